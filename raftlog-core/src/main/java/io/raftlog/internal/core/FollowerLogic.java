@@ -229,7 +229,9 @@ final class FollowerLogic {
     if (rises
         && state.role() instanceof Follower follower
         && follower.leader() != null
-        && follower.respondedIndex > state.commitIndex()) {
+        // If this disk is behind the commit index, the next response may not follow soon.
+        && follower.respondedIndex > 0
+        && follower.respondedIndex != state.commitIndex()) {
       sendSuccess(follower.leader(), follower, follower.respondedIndex, false);
     }
   }

@@ -82,8 +82,10 @@ final class LeaderLogic {
         sendAhead(p, nowNanos);
       }
       boolean heartbeatDue = isBeatDue(p.lastSentNanos, nowNanos);
+      // A follower can apply a committed entry before its own disk has it.
+      long received = p.mode() == Mode.REPLICATE ? p.nextIndex() - 1 : p.matchIndex();
       boolean commitOwed =
-          p.wantsCommit && p.sentCommitIndex < Math.min(state.commitIndex(), p.matchIndex());
+          p.wantsCommit && p.sentCommitIndex < Math.min(state.commitIndex(), received);
       boolean needsResponse = (newRound && !hasEntriesInFlight) || heartbeatDue;
       if (!sent && (needsResponse || commitOwed)) {
         long prev = p.nextIndex() - 1;

@@ -82,6 +82,34 @@ final class BusyLogTest {
   }
 
   @Test
+  void shouldAnnounceCommitsToAFollowerWhoseDiskHangs() {
+    slow.tell(core -> core.wantCommit(true));
+    commit(10, 2);
+    cluster.run(10);
+    cluster.diskMillis(slow.id().value(), 60_000, 60_000);
+
+    for (int i = 0; i < 3; i++) {
+      commit(1, 2);
+      cluster.run(1);
+      assertThat(slow.commitIndex()).isEqualTo(leader.commitIndex());
+    }
+  }
+
+  @Test
+  void shouldAskForCommitsWithoutWaitingForAHungDisk() {
+    cluster.run(10);
+    cluster.diskMillis(slow.id().value(), 60_000, 60_000);
+    commit(1, 2);
+    cluster.run(300);
+
+    slow.tell(core -> core.wantCommit(true));
+    commit(1, 2);
+    cluster.run(1);
+
+    assertThat(slow.commitIndex()).isEqualTo(leader.commitIndex());
+  }
+
+  @Test
   void shouldAnnounceCommitsWithoutAResponseAndStillConfirmReads() {
     fast.tell(core -> core.wantCommit(true));
 
