@@ -19,11 +19,13 @@ final class ConnectionGuard {
       Pattern.compile("(?i)\\s*(commit|rollback|end|abort)(\\s+(work|transaction))?\\s*(;|$)");
 
   private final BooleanSupplier isValid;
+  private final Runnable beforeStatement;
   private final Connection physical;
   private final Connection guarded;
   private volatile @Nullable SQLException fatalFailure;
 
-  ConnectionGuard(Connection connection, BooleanSupplier isValid) {
+  ConnectionGuard(Connection connection, BooleanSupplier isValid, Runnable beforeStatement) {
+    this.beforeStatement = beforeStatement;
     this.isValid = isValid;
     this.physical = connection;
     this.guarded = wrap(Connection.class, connection);
@@ -70,6 +72,9 @@ final class ConnectionGuard {
           "a handler must not end its transaction with %s; return to commit, or throw to roll back"
               .formatted(name),
           "2D000");
+    }
+    if (name.startsWith("execute")) {
+      beforeStatement.run();
     }
     try {
       return guard(method.getReturnType(), method.invoke(target, arguments));

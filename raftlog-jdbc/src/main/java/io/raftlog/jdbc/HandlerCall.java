@@ -20,6 +20,10 @@ final class HandlerCall {
   private record Running(Connection connection, Thread thread) {}
 
   final Batch batch;
+
+  /** Set before the call starts, if the consumer has a handler timeout. */
+  @Nullable LockDeadline lockDeadline;
+
   private @Nullable Running running;
   private volatile Phase phase = Phase.BEFORE_HANDLER;
   private volatile boolean isAbandoned;
@@ -33,7 +37,8 @@ final class HandlerCall {
       TransactionalHandler<? super List<LogRecord>> handler,
       List<LogRecord> records)
       throws Exception {
-    ConnectionGuard guard = new ConnectionGuard(connection, this::isRunning);
+    ConnectionGuard guard =
+        new ConnectionGuard(connection, this::isRunning, () -> beforeStatement(connection));
     enter(connection);
     try {
       handler.handle(guard.connection(), records);
@@ -53,6 +58,12 @@ final class HandlerCall {
     if (isAbandoned) {
       throw new TimeoutException(
           "the handler exceeded its timeout, so its transaction was rolled back");
+    }
+  }
+
+  private void beforeStatement(Connection connection) {
+    if (lockDeadline != null) {
+      lockDeadline.maybeShorten(connection);
     }
   }
 

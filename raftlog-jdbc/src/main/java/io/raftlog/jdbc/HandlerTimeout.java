@@ -33,8 +33,10 @@ final class HandlerTimeout {
 
   void run(HandlerCall call, ConsumeHandler<HandlerCall> work) throws Exception {
     long startNanos = System.nanoTime();
-    CompletableFuture<Optional<Throwable>> failure = start(call, work);
     Duration margin = Collections.min(List.of(limit.dividedBy(5), Duration.ofMillis(250)));
+    call.lockDeadline =
+        new LockDeadline(startNanos + limit.minus(margin).toNanos(), limit.toNanos());
+    CompletableFuture<Optional<Throwable>> failure = start(call, work);
     try {
       if (!Threads.awaitDone(failure, limit.dividedBy(2)) && call.abandonIfNotStarted()) {
         throw databaseIsSlow();

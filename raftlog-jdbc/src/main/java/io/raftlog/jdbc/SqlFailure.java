@@ -44,8 +44,13 @@ enum SqlFailure {
   /** One of raftlog's own tables is missing or may not be used. */
   OWN_SCHEMA,
 
-  /** A table, column or privilege is missing, usually until a migration has finished. */
-  SCHEMA("42P01", "42703", "42501", "42S02", "42S03", "42S04", "42S22", "90079", "90096"),
+  /**
+   * A table, column, function, type or privilege is missing, usually until a migration has
+   * finished.
+   */
+  SCHEMA(
+      "42P01", "42703", "42883", "42704", "42501", "42S02", "42S03", "42S04", "42S22", "90079",
+      "90096"),
 
   RECORD;
 

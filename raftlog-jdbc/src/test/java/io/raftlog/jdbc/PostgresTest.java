@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftlog.ConsumerFeed;
 import io.raftlog.harness.database.PostgresServer;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -197,6 +198,27 @@ class PostgresTest {
       Sql.update(migration, "LOCK TABLE bills");
       append("a");
       awaitBlocked(startBilling(ONE_ATTEMPT), "55P03");
+
+      migration.commit();
+
+      assertBilled("a");
+    }
+
+    @Test
+    void shouldNotBlameASlowHandlerForWaitingOnAMigrationsLock() throws SQLException {
+      Connection migration = transaction();
+      Sql.update(migration, "LOCK TABLE bills");
+      append("a");
+      ConsumerFeed feed =
+          db.consume(
+              log,
+              "billing",
+              ONE_ATTEMPT.withHandlerTimeout(Duration.ofSeconds(3)),
+              (connection, record) -> {
+                Sql.update(connection, "SELECT pg_sleep(1.5)");
+                bill(connection, record);
+              });
+      awaitBlocked(feed, "55P03");
 
       migration.commit();
 

@@ -50,6 +50,7 @@ class SqlFailureTest {
           HYT00      | IN_HANDLER     | 1       |              | WAIT
           42P01      | IN_HANDLER     | 1       |              | WAIT
           42703      | IN_HANDLER     | 1       |              | WAIT
+          42883      | IN_HANDLER     | 1       |              | WAIT
           42501      | IN_HANDLER     | 1       |              | WAIT
           42S02      | IN_HANDLER     | 1       |              | WAIT
           own table  | IN_HANDLER     | 1       | five minutes | WAIT
