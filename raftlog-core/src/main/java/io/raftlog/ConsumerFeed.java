@@ -31,8 +31,7 @@ public interface ConsumerFeed extends Feed {
    * the exception's message, on every member. An {@link UnfitInstanceException} also moves the
    * slices to other instances, if one of them is fit. Handler calls continue.
    *
-   * @param problem the current problem, whose delay is ignored, or null to clear it. Clearing an
-   *     {@code UnfitInstanceException} makes the consumer fit again immediately
+   * @param problem the current problem, whose delay is ignored, or null to clear it
    */
   default void setProblem(@Nullable RetryLaterException problem) {}
 

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Thrown by a consumer's handler when this instance cannot process records but another instance
  * might, for example because it gets no database connection. Like any {@link RetryLaterException},
- * it uses no attempt. In addition, the consumer is unfit for 30 seconds: its slices move to other
- * instances if one of them is fit, and otherwise it keeps trying.
+ * it uses no attempt. In addition, the consumer is unfit until a call succeeds, or for 30 seconds:
+ * its slices move to other instances if one of them is fit, and otherwise it keeps trying.
  */
 public class UnfitInstanceException extends RetryLaterException {
   private static final long serialVersionUID = 1L;

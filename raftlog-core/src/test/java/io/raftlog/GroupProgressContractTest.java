@@ -3,6 +3,7 @@ package io.raftlog;
 import static io.raftlog.ElasticCluster.soon;
 import static io.raftlog.TestCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.raftlog.ConsumerStatus.State;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -234,10 +236,37 @@ class GroupProgressContractTest {
     soon(() -> handled.size() == 2 && unfit.status().state() == State.STANDBY);
     assertThat(unfit.status().problem()).contains("no connection");
     assertThat(unfit.status().failures()).isZero();
+  }
 
-    unfit.setProblem(new UnfitInstanceException("still none", Duration.ZERO, null));
-    unfit.setProblem(null);
-    soon(() -> unfit.status().problemKind().equals(ProblemKind.NONE));
+  @Test
+  void shouldGiveAllSlicesToTheFirstInstanceThatRecoversFromAnOutage() {
+    RaftLog log = logWith(4);
+    AtomicBoolean isDown = new AtomicBoolean(true);
+    UnfitInstanceException outage = new UnfitInstanceException("down", Duration.ZERO, null);
+    ConsumerFeed broken =
+        log.consume(
+            "g",
+            QUICK.withSlices(2),
+            record -> {
+              throw outage;
+            });
+    ConsumerFeed recovering =
+        log.consume(
+            "g",
+            QUICK.withSlices(2),
+            record -> {
+              if (isDown.get()) {
+                throw outage;
+              }
+            });
+    soon(
+        () ->
+            Stream.of(broken.status(), recovering.status())
+                .allMatch(each -> each.state() == State.BLOCKED && each.slices().size() == 1));
+
+    isDown.set(false);
+
+    await().atMost(Duration.ofSeconds(15)).until(() -> recovering.status().handled() == 4);
   }
 
   @Test

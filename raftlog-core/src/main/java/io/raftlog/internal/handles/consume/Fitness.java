@@ -25,6 +25,9 @@ final class Fitness {
   private @Nullable String lastStall;
   private long lastStallNanos;
 
+  /** Whether the handler itself reported the last stall, so that its next success disproves it. */
+  private boolean endsWithSuccess;
+
   /** Why the application considers this instance unfit, until it says otherwise. */
   private @Nullable String reported;
 
@@ -50,7 +53,7 @@ final class Fitness {
     } else {
       cause = findStall(slices, reads, now);
       if (cause != null) {
-        stalled(cause);
+        stalled(cause, false);
       }
     }
     if (now - lastStallNanos >= Timings.PROBATION_NANOS) {
@@ -88,16 +91,19 @@ final class Fitness {
     abandoned.add(delivery);
   }
 
-  /** An application that withdraws its report knows of the recovery, so no probation follows. */
   void setReported(@Nullable String why) {
-    if (reported != null && why == null) {
-      lastStall = null;
-    }
     reported = why;
   }
 
-  /** Makes the consumer unfit for the probation time. */
-  void stalled(String why) {
+  void succeeded() {
+    if (endsWithSuccess) {
+      lastStall = null;
+    }
+  }
+
+  /** Makes the consumer unfit for the probation time, or only until a handler call succeeds. */
+  void stalled(String why, boolean untilSuccess) {
+    endsWithSuccess = untilSuccess;
     lastStall = why;
     lastStallNanos = call.nowNanos();
   }

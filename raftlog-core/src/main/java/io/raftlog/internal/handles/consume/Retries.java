@@ -117,7 +117,7 @@ final class Retries {
             slice.attempts.used(slice.position),
             failed.wasReleasing());
     if (outcome.isUnfit()) {
-      fitness.stalled(text);
+      fitness.stalled(text, failure == FailureRule.Failure.INSTANCE);
     }
     // An unfit instance gives the leader time to assign the slice to another one.
     long minNanos = outcome.isUnfit() ? Timings.WRITE_NANOS : 0;

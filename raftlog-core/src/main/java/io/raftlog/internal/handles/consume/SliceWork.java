@@ -239,6 +239,9 @@ final class SliceWork {
     boolean wasSuspect = slice.attempts.isSuspect(first);
     slice.state = Slice.IDLE;
     slice.dropHandled();
+    if (hasAdvanced) {
+      fitness.succeeded();
+    }
     countFailure.run();
     // Start a dead letter now, because the slice may move and each new owner tries once more.
     Slice.Chunk rest = slice.chunks.peek();
