@@ -117,7 +117,7 @@ final class StoreChecks {
             ? OptionalLong.empty()
             : OptionalLong.of(waitingSinceNanos.orElse(now));
     if (isSlow(now) && !(failure instanceof RetryLaterException)) {
-      fitness.stalled("its database could not be checked for 10 s");
+      fitness.stalled("its database could not be checked for 10 s", true);
     }
     if (running == null && (now - nextNanos >= 0 || !attempted.containsAll(held))) {
       attempted = Set.copyOf(held);
@@ -213,7 +213,7 @@ final class StoreChecks {
       waitNanos =
           Math.min(TimeUnit.NANOSECONDS.convert(later.delay()), Timings.MAX_RETRY_LATER_NANOS);
       if (later instanceof UnfitInstanceException) {
-        fitness.stalled(String.valueOf(later.getMessage()));
+        fitness.stalled(String.valueOf(later.getMessage()), true);
       }
     } else {
       boolean isPeriodic = passed.containsAll(attempted);
