@@ -42,7 +42,7 @@ public final class ClusterArchive implements Closeable {
     try {
       zip = new ZipFile(file.toFile());
     } catch (ZipException | EOFException e) {
-      throw damaged(e);
+      throw corruptArchive(e);
     }
     try {
       manifest = readManifest();
@@ -63,7 +63,7 @@ public final class ClusterArchive implements Closeable {
     try (InputStream in = open(MANIFEST)) {
       return Manifest.decode(in.readNBytes(MAX_MANIFEST_BYTES));
     } catch (ZipException | EOFException | MalformedEntryException e) {
-      throw damaged(e);
+      throw corruptArchive(e);
     }
   }
 
@@ -85,7 +85,7 @@ public final class ClusterArchive implements Closeable {
       }
       return found;
     } catch (ZipException e) {
-      throw damaged(e);
+      throw corruptArchive(e);
     }
   }
 
@@ -97,7 +97,7 @@ public final class ClusterArchive implements Closeable {
     return zip.getInputStream(entry);
   }
 
-  private IOException damaged(Exception e) {
+  private IOException corruptArchive(Exception e) {
     return new IOException(
         "%s is truncated or corrupted: %s; copy it again, or use another backup"
             .formatted(file, e.getMessage()),

@@ -100,7 +100,7 @@ public final class ClusterRestore {
           log.getValue(),
           reader ->
               new LogImport(reader, target.log(), target.waiter())
-                  .run(origin, ClusterRestore::dropLetterHolds));
+                  .run(origin, ClusterRestore::dropDeadLetterHolds));
     }
     stored.write(copy);
   }
@@ -148,7 +148,7 @@ public final class ClusterRestore {
    * the dead-letter log is backed up with that record unsettled; (4) after the restore, a new
    * record gets offset 7, and the consumer skips it to settle the dead-letter record.
    */
-  private static void dropLetterHolds(ReplicatedTables tables) {
+  private static void dropDeadLetterHolds(ReplicatedTables tables) {
     PositionTable positions = tables.positions();
     positions.ids().stream().filter(DeadLetters::isHold).forEach(positions::drop);
   }

@@ -44,7 +44,7 @@ final class LogReplay {
           "entry %s does not continue the log".formatted(entry.index()));
     }
     if (entry.isCompressed()) {
-      entry.inflated().checkBody();
+      entry.decompressed().checkBody();
       hasCompressed = true;
     }
     if (entry.index() > from.appliedIndex()) {

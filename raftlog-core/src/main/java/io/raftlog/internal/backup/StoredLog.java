@@ -151,7 +151,7 @@ public final class StoredLog {
     long left = limit;
     while (left > 0 && index <= stored.lastIndex()) {
       for (LogEntry asStored : read(log, index, stored.lastIndex())) {
-        LogEntry entry = asStored.inflated();
+        LogEntry entry = asStored.decompressed();
         EntryHeader header = entry.header();
         for (long at = Math.max(from, header.firstOffset()); at < header.endOffset(); at++) {
           if (!entry.isInternal(at) && left-- > 0) {

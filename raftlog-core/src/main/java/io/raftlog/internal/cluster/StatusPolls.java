@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * the rest runs on the agent's thread.
  */
 final class StatusPolls {
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** Calls within this time share a poll, and a poll that lacks answers is repeated after it. */
   private static final long REPEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -100,7 +100,7 @@ final class StatusPolls {
     long now = node.nowNanos();
     if (state.isRemoved()
         || reports.keySet().containsAll(asked)
-        || now - sinceNanos >= PATIENCE_NANOS) {
+        || now - sinceNanos >= TIMEOUT_NANOS) {
       reports.put(node.id(), ownReport.get());
       List<MemberStatus> members =
           state.roster().members().stream()

@@ -35,7 +35,7 @@ final class Waits {
   private final Callbacks callbacks;
   private final Runnable wakeUp;
   private final Queue<Wait<?>> waits = new ConcurrentLinkedQueue<>();
-  private final Semaphore room = new Semaphore(MAX_CALLS);
+  private final Semaphore permits = new Semaphore(MAX_CALLS);
   private volatile @Nullable RaftLogException closed;
 
   Waits(Callbacks callbacks, Runnable wakeUp) {
@@ -47,27 +47,27 @@ final class Waits {
    * Starts a user's call. Its future completes on the callback executor, with an unwrapped failure.
    */
   <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> steps) {
-    RaftLogException refusal = closed;
-    if (refusal != null) {
-      return CompletableFuture.failedFuture(refusal);
+    RaftLogException rejection = closed;
+    if (rejection != null) {
+      return CompletableFuture.failedFuture(rejection);
     }
-    if (!room.tryAcquire()) {
+    if (!permits.tryAcquire()) {
       return CompletableFuture.failedFuture(
           new BackpressureException(
               "too many pending calls about logs and members (limit %s); retry when some have completed"
                   .formatted(MAX_CALLS)));
     }
     return Futures.unwrapped(
-        steps.get().whenComplete((value, thrown) -> room.release()), callbacks);
+        steps.get().whenComplete((value, thrown) -> permits.release()), callbacks);
   }
 
   /** Completes when the condition has a value, and fails when it throws. */
   <T> CompletableFuture<T> until(Supplier<Optional<T>> condition) {
     Wait<T> wait = new Wait<>(condition, new CompletableFuture<>());
     waits.add(wait);
-    RaftLogException refusal = closed;
-    if (refusal != null) {
-      close(refusal);
+    RaftLogException rejection = closed;
+    if (rejection != null) {
+      close(rejection);
     }
     wakeUp.run();
     return wait.future();

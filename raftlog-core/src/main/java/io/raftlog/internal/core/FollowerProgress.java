@@ -315,8 +315,8 @@ final class FollowerProgress {
    * show whether it was lost. The timeout doubles each time a probe is resent to a follower that
    * responds to heartbeats, since that indicates a slow link.
    */
-  boolean awaitsProbe(long nowNanos, long patienceNanos) {
-    return probeOutstanding && nowNanos - probeSentNanos < patienceNanos << slowness;
+  boolean awaitsProbe(long nowNanos, long timeoutNanos) {
+    return probeOutstanding && nowNanos - probeSentNanos < timeoutNanos << slowness;
   }
 
   private void probeAnswered() {

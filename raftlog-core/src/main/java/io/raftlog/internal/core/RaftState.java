@@ -123,7 +123,7 @@ final class RaftState {
   void becomeLeader(VoteTally tally, long nowNanos) {
     if (log.membership() == null) {
       unformed = hardState.formation();
-      setHardState(hardState.formedAnew(random.nextLong(), random.nextLong()));
+      setHardState(hardState.withNewFormation(random.nextLong(), random.nextLong()));
     }
     setRole(new Leader(this, tally, nowNanos));
   }

@@ -45,7 +45,7 @@ final class StorageLag {
       index = state.commitIndex();
       sinceNanos = nowNanos;
     }
-    long patience = MAX_ELECTION_TIMEOUTS * state.config.electionTimeoutNanos();
-    return isFull() || nowNanos - sinceNanos >= patience;
+    long timeoutNanos = MAX_ELECTION_TIMEOUTS * state.config.electionTimeoutNanos();
+    return isFull() || nowNanos - sinceNanos >= timeoutNanos;
   }
 }

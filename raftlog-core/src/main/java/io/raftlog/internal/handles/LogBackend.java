@@ -99,7 +99,7 @@ public interface LogBackend extends LogPort, AppendGate.Limits {
    * Returns why an offset commit with result records is rejected now, regardless of its size, or
    * null.
    */
-  @Nullable BackpressureException refusalOfResults();
+  @Nullable BackpressureException rejectionOfResults();
 
   /** Sets a task to run whenever an append completes and so frees capacity. */
   void onRelease(Runnable task);

@@ -154,8 +154,8 @@ public final class NodeLog implements RaftLog {
     return room.await(call);
   }
 
-  @Nullable BackpressureException refusalOfResults() {
-    return log.refusalOfResults();
+  @Nullable BackpressureException rejectionOfResults() {
+    return log.rejectionOfResults();
   }
 
   /** Ends the subscriptions, before the log is dropped. */

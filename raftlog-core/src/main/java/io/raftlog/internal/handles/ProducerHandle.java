@@ -97,7 +97,7 @@ final class ProducerHandle implements Producer {
     final int count;
     final long bytes;
     final CompletableFuture<AppendResult> future = new CompletableFuture<>();
-    boolean underWay;
+    boolean isInFlight;
 
     /** The append's records; null while it is in flight, when the log's batch has the only copy. */
     @Nullable Supplier<RecordBodies> records;
@@ -255,7 +255,7 @@ final class ProducerHandle implements Producer {
   /** Appends records whose arrays the caller may change after the call. */
   private CompletableFuture<AppendResult> append(RecordBodies records) {
     Unsettled append;
-    RaftLogException refusal = null;
+    RaftLogException rejection = null;
     lock.lock();
     try {
       RuntimeException over = tally.rejection(ended == null ? closed : ended);
@@ -263,8 +263,8 @@ final class ProducerHandle implements Producer {
         return refuse(over);
       }
       long bytes = EntryDraft.bytesFor(producer, records);
-      long mostBytes = waiting > 0 ? log.maxWaitingBytes() : log.maxInFlightBytes();
-      if (window.size() >= MAX_WINDOW || (!window.isEmpty() && windowBytes + bytes > mostBytes)) {
+      long maxBytes = waiting > 0 ? log.maxWaitingBytes() : log.maxInFlightBytes();
+      if (window.size() >= MAX_WINDOW || (!window.isEmpty() && windowBytes + bytes > maxBytes)) {
         return refuse(windowIsFull());
       }
       append = new Unsettled(nextSequence, records.count(), bytes);
@@ -274,9 +274,9 @@ final class ProducerHandle implements Producer {
         append.records = () -> own;
         waiting++;
       } else {
-        refusal = send(append, records);
-        if (refusal instanceof BackpressureException) {
-          return CompletableFuture.failedFuture(refusal);
+        rejection = send(append, records);
+        if (rejection instanceof BackpressureException) {
+          return CompletableFuture.failedFuture(rejection);
         }
       }
       nextSequence = append.lastSequence() + 1;
@@ -286,8 +286,8 @@ final class ProducerHandle implements Producer {
     } finally {
       lock.unlock();
     }
-    if (refusal != null) {
-      failLater(append, refusal);
+    if (rejection != null) {
+      failLater(append, rejection);
     }
     return append.future;
   }
@@ -315,14 +315,14 @@ final class ProducerHandle implements Producer {
    * Hands an append to the log. Returns the rejection, if the log has no capacity or has stopped.
    */
   private @Nullable RaftLogException send(Unsettled append, RecordBodies records) {
-    RaftLogException refusal =
+    RaftLogException rejection =
         log.tryAppend(producer, registration, append.sequence, records, append);
-    if (!(refusal instanceof BackpressureException)) {
-      append.underWay = true;
+    if (!(rejection instanceof BackpressureException)) {
+      append.isInFlight = true;
       append.provenWhenSent = lastSequence;
       append.records = null;
     }
-    return refusal;
+    return rejection;
   }
 
   /**
@@ -341,8 +341,8 @@ final class ProducerHandle implements Producer {
    * Fails an append on the callback thread. The caller's thread must not do it, since it would also
    * run the callbacks of other appends.
    */
-  private void failLater(Unsettled append, RaftLogException refusal) {
-    log.complete(() -> onFailure(append, refusal, null));
+  private void failLater(Unsettled append, RaftLogException rejection) {
+    log.complete(() -> onFailure(append, rejection, null));
   }
 
   private void onSuccess(Unsettled append, AppendResult result) {
@@ -387,7 +387,7 @@ final class ProducerHandle implements Producer {
     Throwable told = thrown;
     lock.lock();
     try {
-      append.underWay = false;
+      append.isInFlight = false;
       append.doubtful |= thrown instanceof AppendOutcomeUnknownException;
       boolean repeatable =
           Failure.of(thrown).retry() == Failure.Retry.LATER
@@ -434,29 +434,29 @@ final class ProducerHandle implements Producer {
    * memory, it and all later appends are retried after a backoff.
    */
   void sendWaiting() {
-    Map<Unsettled, RaftLogException> refusals = new LinkedHashMap<>();
+    Map<Unsettled, RaftLogException> rejections = new LinkedHashMap<>();
     lock.lock();
     try {
       if (waiting == 0 || ended != null || renewal != null) {
         return;
       }
       for (Unsettled append : window) {
-        if (!append.underWay) {
-          RaftLogException refusal = sendIfThereIsMemory(append);
-          if (!append.underWay) {
+        if (!append.isInFlight) {
+          RaftLogException rejection = sendIfThereIsMemory(append);
+          if (!append.isInFlight) {
             log.sendLater(this, this::sendWaiting);
             break;
           }
           waiting--;
-          if (refusal != null) {
-            refusals.put(append, refusal);
+          if (rejection != null) {
+            rejections.put(append, rejection);
           }
         }
       }
     } finally {
       lock.unlock();
     }
-    refusals.forEach(this::failLater);
+    rejections.forEach(this::failLater);
   }
 
   /**
@@ -471,7 +471,7 @@ final class ProducerHandle implements Producer {
       first = ended == null ? cause : ended;
       ended = first;
       for (Unsettled append : window) {
-        if (!append.underWay) {
+        if (!append.isInFlight) {
           given.add(append);
         }
       }

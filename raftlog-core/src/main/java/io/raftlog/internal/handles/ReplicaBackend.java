@@ -202,8 +202,8 @@ public final class ReplicaBackend implements LogBackend {
   }
 
   @Override
-  public @Nullable BackpressureException refusalOfResults() {
-    return replica.appends().refusalOfResults();
+  public @Nullable BackpressureException rejectionOfResults() {
+    return replica.appends().rejectionOfResults();
   }
 
   @Override

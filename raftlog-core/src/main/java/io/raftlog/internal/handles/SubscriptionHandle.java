@@ -52,7 +52,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
   static final int MAX_CALLS = 65_536;
 
   /** Calls of {@link #commit} that are sent as one commit. */
-  private static final class Wave {
+  private static final class CommitBatch {
     final List<CompletableFuture<Void>> calls = new ArrayList<>();
     final List<RecordBodies> results = new ArrayList<>();
     long bytes;
@@ -71,8 +71,8 @@ final class SubscriptionHandle implements Subscription, RecordSource {
   /** The {@code Flow} subscriptions to {@link #records}, which end when this handle ends. */
   private final Subscriptions subscribers;
 
-  private @Nullable Wave underWay;
-  private final ArrayDeque<Wave> waiting = new ArrayDeque<>();
+  private @Nullable CommitBatch inFlight;
+  private final ArrayDeque<CommitBatch> waiting = new ArrayDeque<>();
   private int waitingCalls;
   private long waitingBytes;
 
@@ -83,7 +83,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
    * The offsets of rejected commits with results. No commit may pass such an offset until that
    * commit is retried.
    */
-  private final TreeSet<Long> refusedOffsets = new TreeSet<>();
+  private final TreeSet<Long> rejectedOffsets = new TreeSet<>();
 
   private volatile long position;
 
@@ -211,11 +211,11 @@ final class SubscriptionHandle implements Subscription, RecordSource {
   private CompletableFuture<Void> submit(long nextOffset, @Nullable List<Message> results) {
     CompletableFuture<Void> told;
     RaftLogException over;
-    Wave first;
+    CommitBatch first;
     lock.lock();
     try {
       Long passed =
-          results == null ? refusedOffsets.floor(nextOffset) : refusedOffsets.lower(nextOffset);
+          results == null ? rejectedOffsets.floor(nextOffset) : rejectedOffsets.lower(nextOffset);
       if (passed != null && ended == null) {
         ended =
             new NodeClosedException(
@@ -225,7 +225,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
       }
       over = ended;
       told = over == null ? tryQueue(nextOffset, results) : CompletableFuture.failedFuture(over);
-      first = underWay == null ? nextWave() : null;
+      first = inFlight == null ? nextBatch() : null;
     } finally {
       lock.unlock();
     }
@@ -248,7 +248,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
                     .formatted(id, nextOffset, acceptedOffset)));
       }
       // Counts as rejected until it is queued, in case the code below throws.
-      refusedOffsets.add(nextOffset);
+      rejectedOffsets.add(nextOffset);
       records = RecordBodies.ofMessages(results);
       log.writes.checkLimits(id.name(), 0, records);
     }
@@ -260,17 +260,17 @@ final class SubscriptionHandle implements Subscription, RecordSource {
           "the position %s is beyond this node's end offset %s"
               .formatted(nextOffset, log.endOffset()));
     }
-    BackpressureException refused = refusal(records);
+    BackpressureException refused = rejection(records);
     return refused == null ? queue(nextOffset, records) : CompletableFuture.failedFuture(refused);
   }
 
-  private @Nullable BackpressureException refusal(@Nullable RecordBodies records) {
+  private @Nullable BackpressureException rejection(@Nullable RecordBodies records) {
     boolean fits =
         records == null
             || waitingBytes == 0
             || waitingBytes + records.encodedBytes() <= log.writes.maxWaitingBytes();
     if (waitingCalls < MAX_CALLS && fits) {
-      return records == null ? null : log.refusalOfResults();
+      return records == null ? null : log.rejectionOfResults();
     }
     return new BackpressureException(
         "subscription \"%s\": %s commits are already waiting, so this commit was rejected; retry when some have completed"
@@ -281,22 +281,22 @@ final class SubscriptionHandle implements Subscription, RecordSource {
     long alone =
         records == null ? 0 : EntryLayout.HEADER_BYTES + EntryDraft.bytesFor(id.name(), records);
     long bytes = records == null ? 0 : records.encodedBytes();
-    Wave wave = waiting.peekLast();
-    if (wave == null || wave.bytes + alone > log.maxBatchBytes()) {
-      wave = new Wave();
-      waiting.add(wave);
+    CommitBatch batch = waiting.peekLast();
+    if (batch == null || batch.bytes + alone > log.maxBatchBytes()) {
+      batch = new CommitBatch();
+      waiting.add(batch);
     }
     CompletableFuture<Void> told = new CompletableFuture<>();
-    wave.calls.add(told);
+    batch.calls.add(told);
     waitingCalls++;
     if (records != null) {
-      wave.results.add(records);
+      batch.results.add(records);
     }
-    wave.bytes += bytes;
+    batch.bytes += bytes;
     waitingBytes += bytes;
-    wave.position = Math.max(wave.position, nextOffset);
+    batch.position = Math.max(batch.position, nextOffset);
     acceptedOffset = Math.max(acceptedOffset, nextOffset);
-    refusedOffsets.remove(nextOffset);
+    rejectedOffsets.remove(nextOffset);
     return told;
   }
 
@@ -312,31 +312,31 @@ final class SubscriptionHandle implements Subscription, RecordSource {
    * retry.
    */
   void passInternal(long nextOffset) {
-    Wave wave;
+    CommitBatch batch;
     lock.lock();
     try {
-      if (underWay != null || !refusedOffsets.isEmpty()) {
+      if (inFlight != null || !rejectedOffsets.isEmpty()) {
         return;
       }
       var unused = queue(nextOffset, null);
-      wave = Objects.requireNonNull(nextWave());
+      batch = Objects.requireNonNull(nextBatch());
     } finally {
       lock.unlock();
     }
-    send(wave);
+    send(batch);
   }
 
   /** Marks the first waiting commit batch as in flight and returns it. The caller must send it. */
-  private @Nullable Wave nextWave() {
-    underWay = waiting.poll();
-    if (underWay != null) {
-      waitingCalls -= underWay.calls.size();
-      waitingBytes -= underWay.bytes;
+  private @Nullable CommitBatch nextBatch() {
+    inFlight = waiting.poll();
+    if (inFlight != null) {
+      waitingCalls -= inFlight.calls.size();
+      waitingBytes -= inFlight.bytes;
     }
-    return underWay;
+    return inFlight;
   }
 
-  private void send(Wave wave) {
+  private void send(CommitBatch batch) {
     // The outcome is not handled on this caller's thread, even if the commit is rejected
     // immediately:
     // that would also send and complete the commits of other callers.
@@ -344,33 +344,34 @@ final class SubscriptionHandle implements Subscription, RecordSource {
     try {
       sent =
           log.writes.append(
-              new ControlRun.Position(id, generation, wave.position).with(wave.results));
+              new ControlRun.Position(id, generation, batch.position).with(batch.results));
     } catch (OutOfMemoryError e) {
       sent = CompletableFuture.failedFuture(e);
     }
     var unused =
         sent.whenCompleteAsync(
-            (outcome, thrown) -> sent(wave, outcome, thrown), log.writes::complete);
+            (outcome, thrown) -> sent(batch, outcome, thrown), log.writes::complete);
   }
 
-  private void sent(Wave wave, @Nullable ControlOutcome outcome, @Nullable Throwable thrown) {
+  private void sent(
+      CommitBatch batch, @Nullable ControlOutcome outcome, @Nullable Throwable thrown) {
     if (outcome != null && outcome.isDone()) {
       position = Math.max(position, outcome.next());
-      finish(wave, null);
+      finish(batch, null);
     } else if (thrown == null) {
       end(fenced());
-      finish(wave, fenced());
-    } else if (wave.results.isEmpty()) {
-      finish(wave, Futures.cause(thrown));
+      finish(batch, fenced());
+    } else if (batch.results.isEmpty()) {
+      finish(batch, Futures.cause(thrown));
     } else {
-      resultsFailed(wave, Futures.cause(thrown));
+      resultsFailed(batch, Futures.cause(thrown));
     }
   }
 
   /** Retries a commit with results, unless this node has stopped or this handle has ended. */
-  private void resultsFailed(Wave wave, Throwable cause) {
+  private void resultsFailed(CommitBatch batch, Throwable cause) {
     if (cause instanceof RaftLogException known && known.fate() == RaftLogException.Fate.UNKNOWN) {
-      wave.doubtful = true;
+      batch.doubtful = true;
     }
     if (cause instanceof NodeClosedException || cause instanceof LogFailedException) {
       end(UnsentAppends.reasonForOthers(cause));
@@ -385,18 +386,18 @@ final class SubscriptionHandle implements Subscription, RecordSource {
     // tables that would fence it.
     RaftLogException over = over();
     if (over != null) {
-      finish(wave, over);
+      finish(batch, over);
     } else if (cause instanceof AppendOutcomeUnknownException) {
-      send(wave);
+      send(batch);
     } else {
-      log.writes.sendLater(this, () -> send(wave));
+      log.writes.sendLater(this, () -> send(batch));
     }
   }
 
-  private void finish(Wave wave, @Nullable Throwable failure) {
+  private void finish(CommitBatch batch, @Nullable Throwable failure) {
     RaftLogException over;
-    List<Wave> dropped = List.of();
-    Wave following;
+    List<CommitBatch> dropped = List.of();
+    CommitBatch following;
     lock.lock();
     try {
       over = ended;
@@ -404,7 +405,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
         dropped = List.copyOf(waiting);
         waiting.clear();
       }
-      following = nextWave();
+      following = nextBatch();
     } finally {
       lock.unlock();
     }
@@ -412,9 +413,9 @@ final class SubscriptionHandle implements Subscription, RecordSource {
       send(following); // Send first, since a callback of this commit may wait for the next commit.
     }
     log.writes.room().freed();
-    tell(wave, failure != null && wave.doubtful ? unknown(failure) : failure);
+    tell(batch, failure != null && batch.doubtful ? unknown(failure) : failure);
     int abandoned =
-        (failure == null ? 0 : wave.calls.size())
+        (failure == null ? 0 : batch.calls.size())
             + dropped.stream().mapToInt(unsent -> unsent.calls.size()).sum();
     if (abandoned > 0 && over instanceof NodeClosedException) {
       log.writes.warn(
@@ -431,9 +432,9 @@ final class SubscriptionHandle implements Subscription, RecordSource {
             .formatted(id, cause.getMessage()));
   }
 
-  private void tell(Wave wave, @Nullable Throwable failure) {
+  private void tell(CommitBatch batch, @Nullable Throwable failure) {
     log.writes.completeAll(
-        wave.calls.stream()
+        batch.calls.stream()
             .<Runnable>map(
                 call ->
                     failure == null

@@ -32,7 +32,7 @@ final class ClientRequests {
   private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final MachineLog log;
-  private final RequestRoom room;
+  private final RequestCapacity capacity;
   private final Submissions submissions;
 
   /** The principal of each pending request, by id. */
@@ -44,9 +44,9 @@ final class ClientRequests {
   /** When a client's request was last applied. */
   private volatile long appliedNanos;
 
-  ClientRequests(MachineLog log, RequestRoom room, Submissions submissions) {
+  ClientRequests(MachineLog log, RequestCapacity capacity, Submissions submissions) {
     this.log = log;
-    this.room = room;
+    this.capacity = capacity;
     this.submissions = submissions;
     this.appliedNanos = log.ports.nowNanos() - RECHECK_NANOS;
   }
@@ -82,13 +82,13 @@ final class ClientRequests {
       return send(principal, id, command, share);
     }
     if (log.ports.nowNanos() - appliedNanos < RECHECK_NANOS) {
-      throw refusal(principal, usage);
+      throw rejection(principal, usage);
     }
     // The endpoint throttles a failed call, so it is retried after a request in flight has expired
     // old ids.
     return principals.isEmpty()
         ? send(principal, id, command, share)
-        : CompletableFuture.failedFuture(refusal(principal, usage));
+        : CompletableFuture.failedFuture(rejection(principal, usage));
   }
 
   List<QuotaStatus> quotas(String principal, RequestTable.Usage usage) {
@@ -114,7 +114,7 @@ final class ClientRequests {
   }
 
   private StateOptions ofAllClients() {
-    StateOptions all = room.limits();
+    StateOptions all = capacity.limits();
     return all.withMaxRequests(all.maxRequests() - all.maxRequests() / 4)
         .withMaxRequestBytes(all.maxRequestBytes() - all.maxRequestBytes() / 4);
   }
@@ -166,10 +166,10 @@ final class ClientRequests {
       return outcome;
     }
     RequestTable.Usage usage = table.usage(principal);
-    return Outcome.refused(() -> refusal(principal, usage));
+    return Outcome.refused(() -> rejection(principal, usage));
   }
 
-  private BackpressureException refusal(String principal, RequestTable.Usage usage) {
+  private BackpressureException rejection(String principal, RequestTable.Usage usage) {
     StateOptions ofAll = ofAllClients();
     return new BackpressureException(
         log.message(

@@ -186,7 +186,7 @@ final class MachineFeed<S extends StateMachine> {
       if (entry == null) {
         return false;
       }
-      bytes += entry.inflatedLength();
+      bytes += entry.uncompressedLength();
       while (canRead() && entry.holds(nextOffset)) {
         take(entry, nextOffset++);
         if (nextOffset % RECORDS_PER_CLOCK == 0

@@ -63,7 +63,7 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
   private final Mailbox mailbox;
   private final Submissions timed;
   private final Submissions untilAnswered;
-  private final RequestRoom requests;
+  private final RequestCapacity requests;
   private final ClientRequests clients;
   private final RequestScopes scopes;
   private final Queries<S> queries;
@@ -96,11 +96,11 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
     this.log = log;
     completions = new Completions(log.callbacks);
     mailbox = new Mailbox(log);
-    timed = new Submissions(log, Submissions.Patience.TIMED);
-    untilAnswered = new Submissions(log, Submissions.Patience.UNTIL_ANSWERED);
+    timed = new Submissions(log, Submissions.RetryPolicy.TIMED);
+    untilAnswered = new Submissions(log, Submissions.RetryPolicy.UNTIL_ANSWERED);
     queries = new Queries<>(log, completions);
     SignalSender signals = new SignalSender(log);
-    requests = new RequestRoom(log, signals, options, heap);
+    requests = new RequestCapacity(log, signals, options, heap);
     clients = new ClientRequests(log, requests, timed);
     scopes = new RequestScopes(log, signals);
     writer = new SnapshotWriter(log, signals, completions);
@@ -502,11 +502,11 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
           fate ->
               new StateMachineStoppedException(
                   log.message("the state machine " + text), stop.offset(), fate, stop.cause());
-      StateMachineStoppedException refusal = exception.apply(RaftLogException.Fate.NOT_APPENDED);
-      stopped = refusal;
+      StateMachineStoppedException rejection = exception.apply(RaftLogException.Fate.NOT_APPENDED);
+      stopped = rejection;
       publish();
-      timed.refuse(refusal, exception.apply(RaftLogException.Fate.UNKNOWN));
-      untilAnswered.refuse(refusal, exception.apply(RaftLogException.Fate.UNKNOWN));
+      timed.refuse(rejection, exception.apply(RaftLogException.Fate.UNKNOWN));
+      untilAnswered.refuse(rejection, exception.apply(RaftLogException.Fate.UNKNOWN));
       log.error(text, stop.cause());
     }
     if (stopped != null) {

@@ -15,8 +15,9 @@ public final class RequestHeap {
   /** The budget is an eighth of the heap. */
   private static final int HEAP_PARTS = 8;
 
-  private static final StateOptions MOST = StateOptions.DEFAULT;
-  private static final double MOST_BYTES = heapBytes(MOST.maxRequests(), MOST.maxRequestBytes());
+  private static final StateOptions DEFAULTS = StateOptions.DEFAULT;
+  private static final double DEFAULT_HEAP_BYTES =
+      heapBytes(DEFAULTS.maxRequests(), DEFAULTS.maxRequestBytes());
 
   private final long budgetBytes;
   private final AtomicInteger machines = new AtomicInteger();
@@ -42,15 +43,15 @@ public final class RequestHeap {
    * grow concurrently.
    */
   StateOptions limit(StateOptions options, int requests, long bytes) {
-    double perMachine = 1 / (Math.max(1, machines.get()) * MOST_BYTES);
+    double perMachine = 1 / (Math.max(1, machines.get()) * DEFAULT_HEAP_BYTES);
     double least = budgetBytes * perMachine;
     if (least >= 1) {
       return options;
     }
     double more = (budgetBytes - usedBytes.get()) * perMachine;
     return options
-        .withMaxRequests((int) limit(MOST.maxRequests(), requests, least, more))
-        .withMaxRequestBytes(limit(MOST.maxRequestBytes(), bytes, least, more));
+        .withMaxRequests((int) limit(DEFAULTS.maxRequests(), requests, least, more))
+        .withMaxRequestBytes(limit(DEFAULTS.maxRequestBytes(), bytes, least, more));
   }
 
   private static long limit(long most, long used, double leastShare, double moreShare) {

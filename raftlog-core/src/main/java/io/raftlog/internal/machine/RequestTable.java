@@ -240,7 +240,7 @@ final class RequestTable {
           () -> new SequenceReusedException(request.id().text(), matches.get(0).offset()));
     }
     if (requests.size() >= request.maxRequests() || bytes >= request.maxBytes()) {
-      return Outcome.refused(() -> noRoom(request));
+      return Outcome.refused(() -> tableFull(request));
     }
     Answer answer = apply.get();
     add(
@@ -254,7 +254,7 @@ final class RequestTable {
     return Outcome.of(command.offset(), answer);
   }
 
-  private static BackpressureException noRoom(Request request) {
+  private static BackpressureException tableFull(Request request) {
     return new BackpressureException(
         "the request id table is full (maxRequests %s, maxRequestBytes %s); the command was not applied. Retry when ids have expired, or raise these limits in StateOptions. Their defaults depend on the heap size"
             .formatted(request.maxRequests(), request.maxBytes()));

@@ -64,7 +64,7 @@ final class Skips {
     } else {
       completions.fail(
           future,
-          refusal(
+          rejection(
               "cannot skip offset %s: only the command that has stopped this node's state machine can be skipped; `raftlog machine` shows its offset"
                   .formatted(offset)));
     }
@@ -111,24 +111,24 @@ final class Skips {
   }
 
   private IllegalStateException objection(long offset) {
-    return refusal(
+    return rejection(
         "another node has applied the command at offset %s, or is skipping it. If this state machine stays stopped, restart it so that it loads the other node's snapshot"
             .formatted(offset));
   }
 
   private IllegalStateException answered(long offset) {
-    return refusal(
+    return rejection(
         "all members have stopped, but an earlier release has applied the command at offset %s. Skipping it would invalidate responses that callers have received, so deploy code that can apply it. To skip it anyway, overrule any member with `raftlog machine skip --overrule`"
             .formatted(offset));
   }
 
   private IllegalStateException unconfirmed(long offset, Set<String> silent) {
-    return refusal(
+    return rejection(
         "the members %s have not confirmed that they have stopped at the command at offset %s, so nothing was skipped. They may be down or busy, or run no state machine or an older raftlog version. Retry when they are running, or overrule them with `raftlog machine skip --overrule`, which invalidates their responses from that command on"
             .formatted(silent, offset));
   }
 
-  private IllegalStateException refusal(String text) {
+  private IllegalStateException rejection(String text) {
     return new IllegalStateException(log.message(text));
   }
 

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Submissions {
   /** What happens to a command that has no outcome within the append timeout. */
-  enum Patience {
+  enum RetryPolicy {
     /** It fails. */
     TIMED,
     /** It is resent with the same sequence number. */
@@ -91,13 +91,13 @@ final class Submissions {
       log.ports.wakeUp();
     }
 
-    boolean isUnderWay() {
+    boolean isInFlight() {
       return isSent && failure == null && endOffset == NONE;
     }
   }
 
   private final MachineLog log;
-  private final Patience patience;
+  private final RetryPolicy retryPolicy;
   private final Completions completions;
 
   /**
@@ -122,14 +122,14 @@ final class Submissions {
   private @Nullable ProducerId producer;
   private long registration;
   private long nextSequence;
-  private @Nullable RuntimeException refusal;
+  private @Nullable RuntimeException rejection;
 
   /** Whether a new command goes to the log immediately, because no other waits to be sent. */
   private volatile boolean isDirect;
 
-  Submissions(MachineLog log, Patience patience) {
+  Submissions(MachineLog log, RetryPolicy retryPolicy) {
     this.log = log;
-    this.patience = patience;
+    this.retryPolicy = retryPolicy;
     this.completions = new Completions(log.callbacks);
   }
 
@@ -157,7 +157,7 @@ final class Submissions {
 
   /** Returns why a command is rejected, or null. */
   private @Nullable RuntimeException tryAdd(Submission submission, int length) {
-    RuntimeException refused = log.closed() == null ? refusal : log.closed();
+    RuntimeException refused = log.closed() == null ? rejection : log.closed();
     if (refused != null) {
       return refused;
     }
@@ -312,7 +312,7 @@ final class Submissions {
       return true;
     }
     boolean isLate =
-        patience == Patience.TIMED
+        retryPolicy == RetryPolicy.TIMED
             && gate == Gate.CUT_OFF
             && !first.isSent
             && nowNanos - first.deadlineNanos >= 0;
@@ -328,7 +328,7 @@ final class Submissions {
   }
 
   private void onFailure(Submission first, RaftLogException cause) {
-    boolean repeats = patience == Patience.UNTIL_ANSWERED;
+    boolean repeats = retryPolicy == RetryPolicy.UNTIL_ANSWERED;
     boolean isForgotten =
         cause instanceof UnknownProducerException
             || cause instanceof ProducerFencedException
@@ -357,7 +357,7 @@ final class Submissions {
    */
   private void sendAllAgain(boolean underNewId) {
     for (Iterator<Submission> newest = waiting.descendingIterator(); newest.hasNext(); ) {
-      if (newest.next().isUnderWay()) {
+      if (newest.next().isInFlight()) {
         return;
       }
     }
@@ -385,7 +385,7 @@ final class Submissions {
    * second time.
    */
   private boolean hasProducer() {
-    if (producer == null && patience == Patience.TIMED) {
+    if (producer == null && retryPolicy == RetryPolicy.TIMED) {
       producerName = log.newProducerName();
       beginNumbering(0);
     } else if (producer == null && registering == null && !waiting.isEmpty()) {
@@ -416,7 +416,7 @@ final class Submissions {
     for (Iterator<Submission> all = waiting.iterator(); all.hasNext(); ) {
       Submission submission = all.next();
       RaftLogException refused = submission.isSent ? null : trySend(submission);
-      if (refused != null && patience == Patience.UNTIL_ANSWERED) {
+      if (refused != null && retryPolicy == RetryPolicy.UNTIL_ANSWERED) {
         return false;
       }
       if (refused != null) {
@@ -453,7 +453,7 @@ final class Submissions {
     try {
       lock.lock();
       try {
-        refusal = notAppended;
+        rejection = notAppended;
         collect();
         if (!waiting.isEmpty() && log.isClosed() && log.config.isOfUser()) {
           log.warn(
@@ -474,7 +474,7 @@ final class Submissions {
   void acceptAgain() {
     lock.lock();
     try {
-      refusal = null;
+      rejection = null;
     } finally {
       lock.unlock();
     }

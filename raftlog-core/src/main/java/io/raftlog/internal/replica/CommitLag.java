@@ -8,7 +8,7 @@ package io.raftlog.internal.replica;
 final class CommitLag {
   private static final long NONE = -1;
 
-  private final long patienceNanos;
+  private final long timeoutNanos;
 
   /** The leader's commit index at {@link #sinceNanos}. */
   private long target = NONE;
@@ -16,8 +16,8 @@ final class CommitLag {
   private long sinceNanos;
   private boolean caughtUp;
 
-  CommitLag(long patienceNanos) {
-    this.patienceNanos = patienceNanos;
+  CommitLag(long timeoutNanos) {
+    this.timeoutNanos = timeoutNanos;
   }
 
   /**
@@ -34,7 +34,7 @@ final class CommitLag {
       caughtUp = false;
       return false;
     }
-    boolean inTime = target != NONE && nowNanos - sinceNanos < patienceNanos;
+    boolean inTime = target != NONE && nowNanos - sinceNanos < timeoutNanos;
     if (appliedIndex >= target) {
       caughtUp = inTime || appliedIndex >= leaderCommitIndex;
       target = leaderCommitIndex;

@@ -115,7 +115,7 @@ final class DiskGuard {
   }
 
   /** Whether no member is known to have a full disk. */
-  boolean isCalm() {
+  boolean hasNoFullDisk() {
     if (core.role().kind() != Role.Kind.LEADER) {
       return blocking == 0 && reports[self].fullMembers() == 0;
     }
@@ -192,25 +192,25 @@ final class DiskGuard {
       committedEnd = tail.appliedEndOffset();
       handoverNanos = nowNanos;
       DiskReport said = core.role().leader() == null ? DiskReport.NONE : ofLeader;
-      refuseFor(
+      rejectFor(
           said.fullMembers() | (isExhausted ? 1 << self : 0), said.isExhausted() || isExhausted);
     }
   }
 
   private void lead(Admission admission, long nowNanos) {
     long timeout = core.config().electionTimeoutNanos();
-    int present = 0;
+    int reachable = 0;
     int full = 0;
     int exhausted = 0;
     for (int i = 0; i < reports.length; i++) {
       if (i == self || core.role().hasHeard(members.get(i), nowNanos - timeout)) {
-        present |= 1 << i;
+        reachable |= 1 << i;
         full |= reports[i].fullMembers() == 0 ? 0 : 1 << i;
         exhausted |= reports[i].isExhausted() ? 1 << i : 0;
       }
     }
-    boolean takesRecords = !isAnyNeeded(exhausted, present);
-    refuseFor(isAnyNeeded(full, present) ? full : 0, !takesRecords);
+    boolean takesRecords = !isAnyNeeded(exhausted, reachable);
+    rejectFor(isAnyNeeded(full, reachable) ? full : 0, !takesRecords);
     admission.takeRecords(takesRecords);
     if (takesRecords) {
       committedEnd = tail.appliedEndOffset();
@@ -218,14 +218,15 @@ final class DiskGuard {
     pauseExhaustedFollowers();
     // Prefer a majority whose disks are not full. Failing that, prefer a majority whose disks are
     // not exhausted, since it can still store a snapshot.
-    int cramped = hasMajorityBeside(full) ? full : exhausted;
-    int roomy = present & ~cramped;
-    if ((cramped & (1 << self)) == 0 || !hasMajorityBeside(cramped)) {
+    int toAvoid = hasMajorityBeside(full) ? full : exhausted;
+    int candidates = reachable & ~toAvoid;
+    if ((toAvoid & (1 << self)) == 0 || !hasMajorityBeside(toAvoid)) {
       handoverNanos = nowNanos;
     } else if (nowNanos - handoverNanos >= HANDOVER_TIMEOUTS * timeout) {
       handoverNanos = nowNanos;
       core.transferLeadership(
-          node -> has(roomy, node) && core.role().matchIndex(node) >= core.commitIndex(), nowNanos);
+          node -> has(candidates, node) && core.role().matchIndex(node) >= core.commitIndex(),
+          nowNanos);
     }
   }
 
@@ -233,21 +234,21 @@ final class DiskGuard {
    * Whether the other voters form a majority. Voters that this leader cannot reach count too,
    * because the next leader may reach them.
    */
-  private boolean hasMajorityBeside(int these) {
-    return isMajority(~these);
+  private boolean hasMajorityBeside(int mask) {
+    return isMajority(~mask);
   }
 
   /** Whether some of these members have to store a record for this leader to commit it. */
-  private boolean isAnyNeeded(int these, int present) {
-    return (these & (1 << self)) != 0 || ((these & voters) != 0 && !isMajority(present & ~these));
+  private boolean isAnyNeeded(int mask, int reachable) {
+    return (mask & (1 << self)) != 0 || ((mask & voters) != 0 && !isMajority(reachable & ~mask));
   }
 
-  private boolean isMajority(int these) {
-    return Integer.bitCount(these & voters) > Integer.bitCount(voters) / 2;
+  private boolean isMajority(int mask) {
+    return Integer.bitCount(mask & voters) > Integer.bitCount(voters) / 2;
   }
 
-  private boolean has(int these, NodeId node) {
-    return (these & (1 << members.indexOf(node))) != 0;
+  private boolean has(int mask, NodeId node) {
+    return (mask & (1 << members.indexOf(node))) != 0;
   }
 
   /**
@@ -265,15 +266,15 @@ final class DiskGuard {
     }
   }
 
-  private void refuseFor(int these, boolean internalToo) {
-    if (these == blocking && internalToo == blocksInternal) {
+  private void rejectFor(int mask, boolean internalToo) {
+    if (mask == blocking && internalToo == blocksInternal) {
       return;
     }
-    blocking = these;
+    blocking = mask;
     blocksInternal = internalToo;
-    blockingIds = members.stream().filter(node -> has(these, node)).toList();
-    accumulator.refuseRecords(blockingIds, internalToo);
-    if (these == 0) {
+    blockingIds = members.stream().filter(node -> has(mask, node)).toList();
+    accumulator.rejectRecords(blockingIds, internalToo);
+    if (mask == 0) {
       log.info("accepts appends again");
     } else {
       log.warn(

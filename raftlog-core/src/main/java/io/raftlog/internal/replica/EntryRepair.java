@@ -7,7 +7,7 @@ import io.raftlog.internal.format.message.RepairRequest;
 import io.raftlog.internal.format.message.RepairResponse;
 import io.raftlog.internal.replica.append.AppendFailures;
 import io.raftlog.internal.replica.log.CommittedRange;
-import io.raftlog.internal.replica.log.DamagedEntries;
+import io.raftlog.internal.replica.log.CorruptEntries;
 import io.raftlog.internal.replica.log.LogEntry;
 import io.raftlog.internal.replica.log.ReadAhead;
 import io.raftlog.internal.replica.log.ReplicaParts;
@@ -30,7 +30,7 @@ import java.util.function.Consumer;
  * acknowledging meanwhile.
  *
  * <p>When no member sends an entry, the reads that wait for it fail. The entry is recorded in
- * {@link DamagedEntries}, and requested again until it is repaired or trimmed.
+ * {@link CorruptEntries}, and requested again until it is repaired or trimmed.
  */
 final class EntryRepair {
   /**
@@ -38,7 +38,7 @@ final class EntryRepair {
    * requests for it. If an earlier repair of the entry has failed, a read waits for only one
    * timeout.
    */
-  private static final int PATIENCE_TIMEOUTS = 10;
+  private static final int MAX_WAIT_TIMEOUTS = 10;
 
   /** Election timeouts between two ERROR lines while entries stay corrupt: a minute by default. */
   private static final int REPORT_TIMEOUTS = 120;
@@ -62,7 +62,7 @@ final class EntryRepair {
 
   private final ReplicaParts parts;
   private final RaftCore core;
-  private final DamagedEntries damaged;
+  private final CorruptEntries corruptEntries;
   private final Executor disk;
   private final EntryScan scan;
   private final ReadAhead readAhead = new ReadAhead();
@@ -79,7 +79,7 @@ final class EntryRepair {
   EntryRepair(ReplicaParts parts, Executor disk, long nowNanos) {
     this.parts = parts;
     this.core = parts.core();
-    this.damaged = parts.damaged();
+    this.corruptEntries = parts.corruptEntries();
     this.disk = disk;
     this.scan = new EntryScan(parts, disk, nowNanos);
     this.requestedNanos = nowNanos;
@@ -88,7 +88,7 @@ final class EntryRepair {
   void add(FailedRead read, long nowNanos) {
     if (read.index() <= core.baseIndex()) {
       read.retry().run();
-    } else if (LogEntry.isDamage(read.cause())) {
+    } else if (LogEntry.isCorruption(read.cause())) {
       waiting.add(new Waiting(read, nowNanos));
     } else {
       read.giveUp().accept(read.cause());
@@ -98,8 +98,8 @@ final class EntryRepair {
   void work(long nowNanos) {
     roundNanos = nowNanos;
     scan.work(nowNanos);
-    if (!damaged.isEmpty()) {
-      damaged.remove(0, core.baseIndex());
+    if (!corruptEntries.isEmpty()) {
+      corruptEntries.remove(0, core.baseIndex());
     }
     if (state == State.ON_DISK) {
       return;
@@ -113,7 +113,8 @@ final class EntryRepair {
       fetch(first.read());
     } else if (havePassed(1, requestedNanos)) {
       long index = first.read().index();
-      if (damaged.problem(index).isPresent() || havePassed(PATIENCE_TIMEOUTS, first.sinceNanos())) {
+      if (corruptEntries.problem(index).isPresent()
+          || havePassed(MAX_WAIT_TIMEOUTS, first.sinceNanos())) {
         giveUp(index, "no other member has sent it");
       } else {
         request(index);
@@ -127,14 +128,14 @@ final class EntryRepair {
 
   /** Requests the entries whose repair has failed again, one at a time. */
   private void maybeRequestAgain() {
-    if (awaitsCopies() && havePassed(PATIENCE_TIMEOUTS, requestedNanos)) {
-      long next = damaged.firstAfter(requestedIndex);
-      request(next == Long.MAX_VALUE ? damaged.firstAfter(0) : next);
+    if (awaitsCopies() && havePassed(MAX_WAIT_TIMEOUTS, requestedNanos)) {
+      long next = corruptEntries.firstAfter(requestedIndex);
+      request(next == Long.MAX_VALUE ? corruptEntries.firstAfter(0) : next);
     }
   }
 
   private boolean awaitsCopies() {
-    return !damaged.isEmpty() && parts.storage().canRepair() && !core.peers().isEmpty();
+    return !corruptEntries.isEmpty() && parts.storage().canRepair() && !core.peers().isEmpty();
   }
 
   private void fetch(FailedRead read) {
@@ -146,7 +147,7 @@ final class EntryRepair {
       giveUp(read.index(), CANNOT_REPAIR);
       return;
     }
-    if (damaged.isEmpty()) {
+    if (corruptEntries.isEmpty()) {
       parts
           .log()
           .warn(
@@ -209,7 +210,7 @@ final class EntryRepair {
     }
     long index = entries.get(0).index();
     boolean isAwaited = state == State.FETCHING && index == requestedIndex;
-    if (!isAwaited && damaged.problem(index).isEmpty()) {
+    if (!isAwaited && corruptEntries.problem(index).isEmpty()) {
       return;
     }
     if (parts.storage().canRepair()) {
@@ -238,7 +239,7 @@ final class EntryRepair {
         .warn(
             "has repaired entries %s to %s from peer=%s; check this node's disk"
                 .formatted(first, last, from));
-    damaged.remove(first, last);
+    corruptEntries.remove(first, last);
     retry(first, last);
     scan.checkAll();
   }
@@ -329,11 +330,11 @@ final class EntryRepair {
     String problem =
         "entry %s is corrupted on node %s (%s) and was not repaired: %s. First start any member that is down. If no member has an intact copy, %s deletes the entry and all records before it"
             .formatted(index, core.config().self(), AppendFailures.reason(cause), why, trim);
-    if (damaged.isEmpty() || havePassed(REPORT_TIMEOUTS, reportedNanos)) {
+    if (corruptEntries.isEmpty() || havePassed(REPORT_TIMEOUTS, reportedNanos)) {
       reportedNanos = roundNanos;
       parts.log().error("cannot serve an entry to readers or followers: %s".formatted(problem));
     }
-    damaged.add(index, problem);
+    corruptEntries.add(index, problem);
     StorageException failure = StorageException.corrupted(problem, cause);
     reads.forEach(read -> read.giveUp().accept(failure));
   }

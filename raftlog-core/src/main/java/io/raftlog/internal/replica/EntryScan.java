@@ -106,7 +106,7 @@ final class EntryScan {
   }
 
   private void skip(long index, Throwable cause) {
-    if (unreadable++ == 0 && !LogEntry.isDamage(cause)) { // corruption is logged by EntryRepair
+    if (unreadable++ == 0 && !LogEntry.isCorruption(cause)) { // corruption is logged by EntryRepair
       parts
           .log()
           .error(

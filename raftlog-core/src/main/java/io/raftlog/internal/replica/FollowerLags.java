@@ -3,7 +3,7 @@ package io.raftlog.internal.replica;
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.format.entry.MalformedEntryException;
-import io.raftlog.internal.replica.log.DamagedEntries;
+import io.raftlog.internal.replica.log.CorruptEntries;
 import io.raftlog.internal.replica.log.EntryTail;
 import io.raftlog.internal.replica.log.LogApplier;
 import io.raftlog.internal.replica.log.LogEntry;
@@ -31,7 +31,7 @@ final class FollowerLags {
   private final RaftCore core;
   private final EntryTail tail;
   private final LogApplier applier;
-  private final DamagedEntries damaged;
+  private final CorruptEntries corruptEntries;
 
   /** The last entry that each follower was known to have. */
   private final Map<NodeId, Place> places = new TreeMap<>();
@@ -44,11 +44,11 @@ final class FollowerLags {
 
   private final Map<NodeId, TooNew> tooNew = new TreeMap<>();
 
-  FollowerLags(RaftCore core, EntryTail tail, LogApplier applier, DamagedEntries damaged) {
+  FollowerLags(RaftCore core, EntryTail tail, LogApplier applier, CorruptEntries corruptEntries) {
     this.core = core;
     this.tail = tail;
     this.applier = applier;
-    this.damaged = damaged;
+    this.corruptEntries = corruptEntries;
   }
 
   /** Records the offsets of entries that were read from storage for a follower. */
@@ -116,7 +116,7 @@ final class FollowerLags {
    * corrupt.
    */
   Optional<String> problem(NodeId follower, long nowNanos) {
-    if ((damaged.isEmpty() && tooNew.isEmpty())
+    if ((corruptEntries.isEmpty() && tooNew.isEmpty())
         || !core.role().hasHeard(follower, nowNanos - core.config().electionTimeoutNanos())) {
       return Optional.empty();
     }
@@ -131,7 +131,7 @@ final class FollowerLags {
                   entry.level()));
     }
     tooNew.remove(follower);
-    return damaged
+    return corruptEntries
         .problem(Math.max(core.role().matchIndex(follower), core.baseIndex()) + 1)
         .map(problem -> "waits for an entry that the leader cannot read: " + problem);
   }

@@ -45,7 +45,7 @@ record Received(Envelope envelope, List<LogEntry> entries, ByteBuffer body) {
         List<LogEntry> copies = parseEntries(prevIndex, 0, message.term(), joined(body));
         // Validate the copy as a reader would. Storing an unreadable copy would cause endless
         // repairs.
-        copies.forEach(copy -> copy.inflated().checkBody());
+        copies.forEach(copy -> copy.decompressed().checkBody());
         yield new Received(envelope, copies, NO_BODY);
       }
       case SNAPSHOT_REQUEST -> new Received(envelope, List.of(), joined(body));

@@ -17,7 +17,7 @@ import io.raftlog.internal.replica.append.ForwardedAppends;
 import io.raftlog.internal.replica.append.Leadership;
 import io.raftlog.internal.replica.append.PendingAppends;
 import io.raftlog.internal.replica.log.Checkpoint;
-import io.raftlog.internal.replica.log.DamagedEntries;
+import io.raftlog.internal.replica.log.CorruptEntries;
 import io.raftlog.internal.replica.log.EntryTail;
 import io.raftlog.internal.replica.log.Journal;
 import io.raftlog.internal.replica.log.LogApplier;
@@ -125,8 +125,8 @@ public final class Replica {
     this.pending = new PendingAppends(failures, checkpoint.tables(), accumulator, completions);
     this.applier = new LogApplier(tail, checkpoint, recovery.timeSteps());
     this.core = recovery.resume(config, tail, applier, pending, ports.random(), nowNanos);
-    DamagedEntries damaged = new DamagedEntries();
-    FollowerLags lags = new FollowerLags(core, tail, applier, damaged);
+    CorruptEntries corruptEntries = new CorruptEntries();
+    FollowerLags lags = new FollowerLags(core, tail, applier, corruptEntries);
     this.members = new ReplicaMembers(core, tail, applier, loop);
     FeatureLevels levels = members.levels;
     levels.assume(List.of(recovery.reachedLevel()));
@@ -147,7 +147,17 @@ public final class Replica {
         new WaitingReads(config, ports, applier, cache, loop, readRounds, completions, failures);
     ReplicaParts parts =
         new ReplicaParts(
-            config, core, tail, applier, journal, storage, damaged, levels, replicator, loop, log);
+            config,
+            core,
+            tail,
+            applier,
+            journal,
+            storage,
+            corruptEntries,
+            levels,
+            replicator,
+            loop,
+            log);
     this.trimming = new Trimming(parts, pending, completions, ports.catchUpReads(), nowNanos);
     this.repair = new EntryRepair(parts, ports.catchUpReads(), nowNanos);
     this.messages =
@@ -159,7 +169,7 @@ public final class Replica {
         new SleepPolicy(parts, dispatcher, reading, handover, disks, trimming, repair);
     this.status = new StatusBoard(core, applier, journal, lags, disks, ports, nowNanos);
     // Evict replayed entries before the next log is recovered, so that they do not accumulate.
-    makeRoom();
+    releaseMemory();
     log.recovered(recovery, applier.view().endOffset());
   }
 
@@ -279,7 +289,7 @@ public final class Replica {
   public void doWork(long nowNanos) {
     try {
       if (isClosed()) {
-        makeRoom();
+        releaseMemory();
       } else if (failure != null) {
         fail(failure);
       } else {
@@ -334,7 +344,7 @@ public final class Replica {
             || machine().awaitsCommits());
     perform(core.takeEffects(nowNanos), nowNanos);
     reading.settle();
-    makeRoom();
+    releaseMemory();
     machine().watch(members.levels);
     trimming.work(nowNanos);
     repair.work(nowNanos);
@@ -347,7 +357,7 @@ public final class Replica {
    * Evicts cached data that exceeds this log's limits, or whose memory other logs need. Loop thread
    * only.
    */
-  public void makeRoom() {
+  public void releaseMemory() {
     accumulator.giveBack();
     if (isClosed()) {
       tail.cache().evict(tail.cache().toIndex());
@@ -428,11 +438,13 @@ public final class Replica {
    */
   private void fail(Throwable cause) {
     failure = cause; // Set first, so that the next round retries if memory runs out below.
-    RaftLogException refusal = failures.failed(RaftLogException.Fate.NOT_APPENDED, cause);
-    refuse(LogStatus.Role.FAILED, refusal, Optional.of(AppendFailures.reason(cause)));
+    RaftLogException rejection = failures.failed(RaftLogException.Fate.NOT_APPENDED, cause);
+    refuse(LogStatus.Role.FAILED, rejection, Optional.of(AppendFailures.reason(cause)));
     pending.failAll(
         append ->
-            append.attempts == 0 ? refusal : failures.failed(RaftLogException.Fate.UNKNOWN, cause));
+            append.attempts == 0
+                ? rejection
+                : failures.failed(RaftLogException.Fate.UNKNOWN, cause));
     completions.flush();
     isFailureTold = true;
     log.failed(cause);
@@ -442,10 +454,10 @@ public final class Replica {
    * Rejects new calls, and then publishes the new status. The caller fails waiting appends
    * afterwards.
    */
-  private void refuse(LogStatus.Role role, RaftLogException refusal, Optional<String> why) {
-    accumulator.close(refusal);
-    reading.close(refusal);
-    trimming.close(refusal);
+  private void refuse(LogStatus.Role role, RaftLogException rejection, Optional<String> why) {
+    accumulator.close(rejection);
+    reading.close(rejection);
+    trimming.close(rejection);
     status.stopped(role, why);
   }
 

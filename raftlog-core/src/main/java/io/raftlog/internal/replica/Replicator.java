@@ -77,7 +77,7 @@ final class Replicator implements MessageSender {
   private void postEntries(Send send, List<LogEntry> entries) {
     if (send.entries().maxBytes() > 0) {
       long lastIndex = send.entries().fromIndex() + entries.size() - 1;
-      int bytes = entries.stream().mapToInt(LogEntry::inflatedLength).sum();
+      int bytes = entries.stream().mapToInt(LogEntry::uncompressedLength).sum();
       if (core.attached(send.envelope(), lastIndex, bytes)) {
         loop.wakeUp();
       }
@@ -95,7 +95,7 @@ final class Replicator implements MessageSender {
       if (entry == null) {
         break;
       }
-      bytes += entry.inflatedLength();
+      bytes += entry.uncompressedLength();
       if (send.entries().maxBytes() > 0
           && bytes > send.entries().maxBytes()
           && !entries.isEmpty()) {
@@ -128,7 +128,7 @@ final class Replicator implements MessageSender {
     } catch (Throwable e) {
       // The core resends the probe, so the follower receives entries again after a repair or a
       // trim.
-      Consumer<Throwable> giveUp = LogEntry.isDamage(e) ? cause -> {} : loop::fail;
+      Consumer<Throwable> giveUp = LogEntry.isCorruption(e) ? cause -> {} : loop::fail;
       loop.readFailed(new FailedRead(fromIndex, e, () -> {}, giveUp, copy -> sendCopy(send, copy)));
     }
   }

@@ -70,7 +70,7 @@ public final class SleepPolicy {
   public boolean isSettled(long nowNanos) {
     return quiescence.isSettled()
         && !core.hasSuccessor(nowNanos)
-        && disks.isCalm()
+        && disks.hasNoFullDisk()
         && !parts.applier().isRestoring();
   }
 
@@ -138,8 +138,8 @@ public final class SleepPolicy {
   }
 
   /** The memory that this log's cache shares with the others. */
-  public CacheBudget room() {
-    return parts.tail().cache().room();
+  public CacheBudget budget() {
+    return parts.tail().cache().budget();
   }
 
   public RaftCore core() {

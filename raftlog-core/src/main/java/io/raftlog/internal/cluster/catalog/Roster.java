@@ -91,9 +91,9 @@ public record Roster(
    * The membership plan for every log. The given additional nodes also receive entries, as
    * learners.
    */
-  public MemberPlan plan(Collection<NodeId> guests) {
+  public MemberPlan plan(Collection<NodeId> extraLearners) {
     List<NodeId> voters = voters();
-    List<NodeId> learners = new ArrayList<>(guests);
+    List<NodeId> learners = new ArrayList<>(extraLearners);
     learners.addAll(ids(member -> !voters.contains(member.id())));
     return new MemberPlan(planVersion, voters, learners, phase == Phase.SETTLED);
   }

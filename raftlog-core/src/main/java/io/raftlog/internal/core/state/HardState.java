@@ -45,7 +45,7 @@ public record HardState(long term, @Nullable NodeId votedFor, UUID formation) {
    * Returns this state with a new formation id, built from two random halves. An imported log keeps
    * its origin as the upper half, and repeats the origin's last 32 bits in the lower half.
    */
-  public HardState formedAnew(long upper, long lower) {
+  public HardState withNewFormation(long upper, long lower) {
     long origin = formation.getMostSignificantBits();
     long own = origin == 0 ? lower : (lower << Integer.SIZE) | Integer.toUnsignedLong((int) origin);
     return formedAs(

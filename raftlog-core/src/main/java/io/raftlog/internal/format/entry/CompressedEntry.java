@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CompressedEntry {
   /** The longest plain entry that is compressed or decompressed: 16 MiB, the largest batch. */
-  public static final int MAX_INFLATED_BYTES = 16 << 20;
+  public static final int MAX_UNCOMPRESSED_BYTES = 16 << 20;
 
-  private static final int INFLATED_LENGTH = EntryLayout.HEADER_BYTES;
-  private static final int OUTLINE_LENGTH = INFLATED_LENGTH + Integer.BYTES;
+  private static final int UNCOMPRESSED_LENGTH = EntryLayout.HEADER_BYTES;
+  private static final int OUTLINE_LENGTH = UNCOMPRESSED_LENGTH + Integer.BYTES;
   private static final int OUTLINE = OUTLINE_LENGTH + Integer.BYTES;
 
   private CompressedEntry() {}
@@ -34,26 +34,26 @@ public final class CompressedEntry {
    * @param header the plain entry's header
    * @param plain the plain entry with that header, from position 0 to its limit
    * @return the compressed entry; null if it would be longer than {@code maxBytes}, or the plain
-   *     one is longer than {@link #MAX_INFLATED_BYTES}
+   *     one is longer than {@link #MAX_UNCOMPRESSED_BYTES}
    */
   public static @Nullable ByteBuffer tryCompress(
       EntryHeader header, ByteBuffer plain, int maxBytes) {
     int outlineBytes = outlineBytes(plain);
     int blockAt = OUTLINE + outlineBytes;
-    if (header.length() > MAX_INFLATED_BYTES || blockAt >= maxBytes) {
+    if (header.length() > MAX_UNCOMPRESSED_BYTES || blockAt >= maxBytes) {
       return null;
     }
     // Allocate for the worst case, so that the compressor never comes near the array's end.
-    int mostBytes = Lz4.maxCompressedLength(header.length());
-    ByteBuffer room = ByteBuffer.allocate(blockAt + mostBytes);
-    int length = blockAt + Lz4.compress(plain, header.length(), room, blockAt);
+    int maxBlockBytes = Lz4.maxCompressedLength(header.length());
+    ByteBuffer scratch = ByteBuffer.allocate(blockAt + maxBlockBytes);
+    int length = blockAt + Lz4.compress(plain, header.length(), scratch, blockAt);
     if (length > maxBytes) {
       return null;
     }
-    room.position(INFLATED_LENGTH).putInt(header.length()).putInt(outlineBytes);
-    putOutline(plain, room);
+    scratch.position(UNCOMPRESSED_LENGTH).putInt(header.length()).putInt(outlineBytes);
+    putOutline(plain, scratch);
     // Copy into an array of the exact size, since caches keep the whole array.
-    ByteBuffer entry = ByteBuffer.allocate(length).put(0, room, 0, length);
+    ByteBuffer entry = ByteBuffer.allocate(length).put(0, scratch, 0, length);
     EntryLayout.putHeader(entry, header.withLength(length), EntryLayout.COMPRESSED_VERSION);
     return entry;
   }
@@ -79,28 +79,28 @@ public final class CompressedEntry {
    * @return the length of the plain entry
    * @throws MalformedEntryException when no plain entry can have that length
    */
-  public static int inflatedLength(EntryHeader header, ByteBuffer entry) {
+  public static int uncompressedLength(EntryHeader header, ByteBuffer entry) {
     if (header.kind() != EntryKind.RECORDS || header.length() <= OUTLINE) {
       throw new MalformedEntryException("a compressed entry without records: " + header);
     }
-    int inflated = entry.getInt(INFLATED_LENGTH);
+    int decompressed = entry.getInt(UNCOMPRESSED_LENGTH);
     int outline = entry.getInt(OUTLINE_LENGTH);
     long block = (long) header.length() - OUTLINE - outline;
     if (outline < 0
-        || inflated <= header.length()
-        || inflated > Math.min(MAX_INFLATED_BYTES, Lz4.MAX_RATIO * block)) {
+        || decompressed <= header.length()
+        || decompressed > Math.min(MAX_UNCOMPRESSED_BYTES, Lz4.MAX_RATIO * block)) {
       throw new MalformedEntryException(
           "a compressed entry of "
               + header.length()
               + " bytes states an outline of "
               + outline
               + " and a plain entry of "
-              + inflated);
+              + decompressed);
     }
-    return inflated;
+    return decompressed;
   }
 
-  /** The runs of an entry that has passed {@link #inflatedLength}, without their records. */
+  /** The runs of an entry that has passed {@link #uncompressedLength}, without their records. */
   public static RunCursor outline(ByteBuffer entry) {
     return RunCursor.ofOutline(entry, OUTLINE, OUTLINE + entry.getInt(OUTLINE_LENGTH));
   }
@@ -114,13 +114,13 @@ public final class CompressedEntry {
    * @throws MalformedEntryException when the block does not decompress to the entry that the header
    *     and outline describe
    */
-  public static ByteBuffer inflate(EntryHeader header, ByteBuffer entry) {
-    int length = inflatedLength(header, entry);
+  public static ByteBuffer decompress(EntryHeader header, ByteBuffer entry) {
+    int length = uncompressedLength(header, entry);
     int outlineBytes = entry.getInt(OUTLINE_LENGTH);
     ByteBuffer block =
         entry.slice(OUTLINE + outlineBytes, header.length() - OUTLINE - outlineBytes);
     ByteBuffer plain = ByteBuffer.allocate(length);
-    if (!tryInflate(block, plain.array())) {
+    if (!tryDecompress(block, plain.array())) {
       throw new MalformedEntryException("entry " + header.index() + " cannot be inflated");
     }
     if (!EntryLayout.header(plain).equals(header.withLength(length))
@@ -131,11 +131,11 @@ public final class CompressedEntry {
     return plain;
   }
 
-  private static boolean tryInflate(ByteBuffer block, byte[] to) {
+  private static boolean tryDecompress(ByteBuffer block, byte[] to) {
     ByteBuffer from =
         block.hasArray() ? block : ByteBuffer.allocate(block.limit()).put(block).flip();
     int offset = from.arrayOffset();
-    return Lz4Decompressor.tryInflate(from.array(), offset, offset + from.limit(), to);
+    return Lz4Decompressor.tryDecompress(from.array(), offset, offset + from.limit(), to);
   }
 
   private static boolean hasOutline(ByteBuffer plain, ByteBuffer outline) {

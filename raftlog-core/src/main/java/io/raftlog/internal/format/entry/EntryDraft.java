@@ -9,7 +9,7 @@ import java.util.Arrays;
  */
 public final class EntryDraft {
   /** The minimum size of a draft's array, in bytes; the array grows as needed. */
-  public static final int SMALLEST_ROOM_BYTES = 1024;
+  public static final int MIN_BUFFER_BYTES = 1024;
 
   private byte[] bytes;
   private ByteBuffer buffer;
@@ -29,17 +29,17 @@ public final class EntryDraft {
    * @param expectedBytes the entry's probable length; the array grows as needed
    */
   public EntryDraft(int expectedBytes) {
-    this(new byte[Math.max(SMALLEST_ROOM_BYTES, expectedBytes)]);
+    this(new byte[Math.max(MIN_BUFFER_BYTES, expectedBytes)]);
   }
 
   /**
    * An empty draft in an array that may have been used before.
    *
-   * @param room the array, longer than an entry's header; belongs to the draft until {@link #room}
-   *     is called
+   * @param array the array, longer than an entry's header; belongs to the draft until {@link
+   *     #array} is called
    */
-  public EntryDraft(byte[] room) {
-    bytes = room;
+  public EntryDraft(byte[] array) {
+    bytes = array;
     Arrays.fill(bytes, 0, EntryLayout.HEADER_BYTES, (byte) 0);
     buffer = ByteBuffer.wrap(bytes).position(EntryLayout.HEADER_BYTES);
   }
@@ -250,7 +250,7 @@ public final class EntryDraft {
    *
    * @return the array: the one that was given, or at most twice as long as what was reserved
    */
-  public byte[] room() {
+  public byte[] array() {
     return bytes;
   }
 }

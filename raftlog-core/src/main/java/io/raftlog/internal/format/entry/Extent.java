@@ -29,7 +29,7 @@ public record Extent(long index, long term, int bytes, @Nullable Membership memb
             : null;
     int bytes =
         EntryLayout.isCompressed(entry)
-            ? CompressedEntry.inflatedLength(header, entry.slice())
+            ? CompressedEntry.uncompressedLength(header, entry.slice())
             : header.length();
     return new Extent(header.index(), header.term(), bytes, membership);
   }

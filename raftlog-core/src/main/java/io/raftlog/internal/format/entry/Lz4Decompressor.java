@@ -43,7 +43,7 @@ final class Lz4Decompressor {
    *
    * @return whether it is a block of exactly the length of {@code plain}
    */
-  static boolean tryInflate(byte[] block, int from, int to, byte[] plain) {
+  static boolean tryDecompress(byte[] block, int from, int to, byte[] plain) {
     int at = from;
     int filled = 0;
     while (at < to) {

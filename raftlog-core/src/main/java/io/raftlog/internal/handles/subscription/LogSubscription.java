@@ -56,7 +56,7 @@ final class LogSubscription implements Flow.Subscription {
    * How the subscription has ended: with a failure for the subscriber, or null if the subscriber
    * has ended it.
    */
-  private record Ending(@Nullable Throwable told) {}
+  private record Ending(@Nullable Throwable target) {}
 
   private static final Ending CANCELLED = new Ending(null);
 
@@ -136,10 +136,10 @@ final class LogSubscription implements Flow.Subscription {
   void begin() {
     reasons.set(1);
     subscriptions.add(number, this);
-    Flow.Subscriber<? super LogRecord> told = subscriber;
-    if (told != null) {
+    Flow.Subscriber<? super LogRecord> target = subscriber;
+    if (target != null) {
       fetch();
-      call("onSubscribe", () -> told.onSubscribe(this));
+      call("onSubscribe", () -> target.onSubscribe(this));
     }
     if (reasons.decrementAndGet() > 0) {
       threads.execute(this::takeTurns);
@@ -193,30 +193,30 @@ final class LogSubscription implements Flow.Subscription {
 
   /** Delivers at most one batch, so that other subscribers get a thread. */
   private void turn() {
-    Flow.Subscriber<? super LogRecord> told = subscriber;
-    if (told == null) {
+    Flow.Subscriber<? super LogRecord> target = subscriber;
+    if (target == null) {
       return;
     }
     if (ending.get() == null) {
       take();
-      deliver(told);
+      deliver(target);
       fetch();
     }
     Ending over = ending.get();
     if (over != null) {
-      end(told, over);
+      end(target, over);
     }
   }
 
   /** Handles the awaited result, if it has arrived. */
   private void take() {
-    Awaited<?> come = awaited;
-    if (come == null || !come.future().isDone()) {
+    Awaited<?> completed = awaited;
+    if (completed == null || !completed.future().isDone()) {
       return;
     }
     awaited = null;
     try {
-      come.take();
+      completed.take();
     } catch (CompletionException e) {
       failed(e.getCause() == null ? e : e.getCause());
     } catch (Throwable e) {
@@ -224,7 +224,7 @@ final class LogSubscription implements Flow.Subscription {
     }
   }
 
-  private void deliver(Flow.Subscriber<? super LogRecord> told) {
+  private void deliver(Flow.Subscriber<? super LogRecord> target) {
     while (delivered < buffer.size() && ending.get() == null) {
       long wanted = demand.get();
       if (wanted == 0) {
@@ -239,7 +239,7 @@ final class LogSubscription implements Flow.Subscription {
         demand.decrementAndGet();
       }
       LogRecord record = buffer.get(delivered++);
-      call("onNext", () -> told.onNext(record));
+      call("onNext", () -> target.onNext(record));
     }
   }
 
@@ -368,19 +368,19 @@ final class LogSubscription implements Flow.Subscription {
    * Drops all references, including that to the subscriber (§3.13), and signals the failure if
    * there is one.
    */
-  private void end(Flow.Subscriber<? super LogRecord> told, Ending over) {
+  private void end(Flow.Subscriber<? super LogRecord> target, Ending over) {
     subscriber = null;
     buffer = List.of();
     lease.release();
-    Awaited<?> vain = awaited;
+    Awaited<?> abandoned = awaited;
     awaited = null;
-    if (vain != null) {
-      vain.future().cancel(false);
+    if (abandoned != null) {
+      abandoned.future().cancel(false);
     }
     subscriptions.remove(number);
-    Throwable cause = over.told();
+    Throwable cause = over.target();
     if (cause != null) {
-      call("onError", () -> told.onError(cause));
+      call("onError", () -> target.onError(cause));
     }
   }
 }

@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
  * after the first began to wait. Any thread.
  */
 public final class Shortage {
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long WARN_AFTER_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final DeliveryThreads threads;
   private final AtomicBoolean isWatched = new AtomicBoolean();
@@ -23,7 +23,7 @@ public final class Shortage {
   /** Records that a subscriber begins to wait. */
   public void begins(BooleanSupplier lasts, Runnable warn) {
     if (!isWatched.getAndSet(true)) {
-      threads.executeLater(() -> check(lasts, warn), PATIENCE_NANOS);
+      threads.executeLater(() -> check(lasts, warn), WARN_AFTER_NANOS);
     }
   }
 

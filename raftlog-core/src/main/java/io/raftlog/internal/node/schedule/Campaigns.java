@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * restart. Owned by the loop thread.
  */
 final class Campaigns {
-  private static final int MAX_UNDER_WAY = 64;
+  private static final int MAX_IN_PROGRESS = 64;
 
   private final Set<ScheduledLog> waiting = new LinkedHashSet<>();
 
@@ -21,7 +21,7 @@ final class Campaigns {
    * The elections in progress, each with the time at which it stops counting if it has found no
    * leader.
    */
-  private final Map<ScheduledLog, Long> underWay = new LinkedHashMap<>();
+  private final Map<ScheduledLog, Long> inProgress = new LinkedHashMap<>();
 
   /** Queues a log whose election timeout has expired. */
   void add(ScheduledLog log) {
@@ -30,21 +30,21 @@ final class Campaigns {
 
   /** The next log that may start its election, or null. */
   @Nullable ScheduledLog poll(long nowNanos) {
-    if (waiting.isEmpty() && underWay.isEmpty()) {
+    if (waiting.isEmpty() && inProgress.isEmpty()) {
       return null;
     }
-    underWay
+    inProgress
         .entrySet()
         .removeIf(
             campaign ->
                 campaign.getKey().core.role().leader() != null
                     || nowNanos - campaign.getValue() >= 0);
     for (Iterator<ScheduledLog> logs = waiting.iterator();
-        logs.hasNext() && underWay.size() < MAX_UNDER_WAY; ) {
+        logs.hasNext() && inProgress.size() < MAX_IN_PROGRESS; ) {
       ScheduledLog log = logs.next();
       logs.remove();
       if (nowNanos - log.deadlineNanos >= 0) {
-        underWay.put(log, nowNanos + log.core.config().electionTimeoutNanos());
+        inProgress.put(log, nowNanos + log.core.config().electionTimeoutNanos());
         return log;
       }
     }

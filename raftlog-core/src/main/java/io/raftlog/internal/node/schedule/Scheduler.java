@@ -144,7 +144,7 @@ public final class Scheduler {
     do {
       log.run(clock.getAsLong());
     } while (!replica.isClosed());
-    replica.makeRoom();
+    replica.releaseMemory();
     links.recount(logs);
     if (!links.hasManyLogs) {
       wakeAll();
@@ -266,10 +266,10 @@ public final class Scheduler {
   }
 
   private void maybeEvict(ScheduledLog grown) {
-    CacheBudget room = grown.sleepPolicy.room();
-    if (room.now() - evictedAtAge >= room.capacityBytes() / EVICTION_PARTS) {
-      evictedAtAge = room.now();
-      logs.forEach(log -> log.replica.makeRoom());
+    CacheBudget budget = grown.sleepPolicy.budget();
+    if (budget.now() - evictedAtAge >= budget.capacityBytes() / EVICTION_PARTS) {
+      evictedAtAge = budget.now();
+      logs.forEach(log -> log.replica.releaseMemory());
     }
   }
 

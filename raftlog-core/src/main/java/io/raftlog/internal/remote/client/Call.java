@@ -40,7 +40,7 @@ final class Call {
   Faults.About about = Faults.About.NOTHING;
 
   /** The call's timeout; 0 for the log's append timeout. */
-  long patienceNanos;
+  long timeoutNanos;
 
   /**
    * Whether the call belongs to a running producer or subscriber, and so keeps waiting when the

@@ -31,13 +31,13 @@ final class LogChannel implements Outbox.Sender {
    * The client fails over when a member cannot serve the log for four election timeouts, but waits
    * at least this long.
    */
-  private static final long MIN_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long MIN_FAILOVER_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /**
    * The minimum wait before failing over because of a stalled state machine. It is longer, since
    * the state machine may be behind on all members.
    */
-  private static final long MACHINE_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long STATE_MACHINE_FAILOVER_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final long ATTACH_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -90,10 +90,10 @@ final class LogChannel implements Outbox.Sender {
 
   /** Queues a call. Returns why it is rejected, or null if its reply will complete. */
   @Nullable RuntimeException add(Call call) {
-    RuntimeException refusal =
-        mirror.ended != null || call.isOfHandle ? mirror.ended : link.refusal();
-    if (refusal != null) {
-      return refusal;
+    RuntimeException rejection =
+        mirror.ended != null || call.isOfHandle ? mirror.ended : link.rejection();
+    if (rejection != null) {
+      return rejection;
     }
     if (!call.isInOrder() && outbox.otherCalls() >= MAX_OTHER_CALLS) {
       return new BackpressureException(
@@ -232,7 +232,7 @@ final class LogChannel implements Outbox.Sender {
       if (mirror.state.getMachineStalled()) {
         usesMachine = true;
       }
-      link.later(this::sendDue, outbox.putOff(call, reply.getLater(), nowNanos));
+      link.later(this::sendDue, outbox.throttle(call, reply.getLater(), nowNanos));
       return;
     }
     if (call.isExpired) {
@@ -388,15 +388,15 @@ final class LogChannel implements Outbox.Sender {
     if (problem().isEmpty()) {
       servedNanos = nowNanos;
     }
-    long patienceNanos = Math.max(MIN_PATIENCE_NANOS, 4 * mirror.state.getElectionTimeoutNanos());
+    long timeoutNanos = Math.max(MIN_FAILOVER_NANOS, 4 * mirror.state.getElectionTimeoutNanos());
     if (!isServed()) {
       // The member may only be waiting for an election, and a failover loses the results of these
       // commands.
       boolean risksOutcomes =
           outbox.allSent().anyMatch(call -> call.kind == Call.Kind.APPEND_ONCE && !call.isExpired);
-      return nowNanos - servedNanos >= (risksOutcomes ? 2 : 1) * patienceNanos;
+      return nowNanos - servedNanos >= (risksOutcomes ? 2 : 1) * timeoutNanos;
     }
-    if (nowNanos - servedNanos >= Math.max(patienceNanos, MACHINE_PATIENCE_NANOS)
+    if (nowNanos - servedNanos >= Math.max(timeoutNanos, STATE_MACHINE_FAILOVER_NANOS)
         && link.search.tryFindMachine(logId)) {
       servedNanos = nowNanos;
     }
@@ -413,7 +413,7 @@ final class LogChannel implements Outbox.Sender {
 
   private boolean isPastDeadline(Call call, long nowNanos) {
     return nowNanos - call.calledNanos
-        >= (call.patienceNanos == 0 ? mirror.state.getAppendTimeoutNanos() : call.patienceNanos);
+        >= (call.timeoutNanos == 0 ? mirror.state.getAppendTimeoutNanos() : call.timeoutNanos);
   }
 
   /**

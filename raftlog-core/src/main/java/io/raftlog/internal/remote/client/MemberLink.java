@@ -76,7 +76,7 @@ public final class MemberLink {
    * Calls fail after this many consecutive rejected connections. One is not enough, since a single
    * member may have an outdated ACL.
    */
-  private static final int MAX_REFUSALS = 5;
+  private static final int MAX_REJECTIONS = 5;
 
   /** The settings of a link. */
   public record Config(
@@ -105,14 +105,14 @@ public final class MemberLink {
   private volatile Set<String> logIds = Set.of();
   private @Nullable Connection connection;
   private @Nullable RaftLogException closed;
-  private @Nullable RuntimeException refusal;
+  private @Nullable RuntimeException rejection;
   private @Nullable ByteString report;
   private String problem = "the client has not reached a member yet";
   private long lastId;
   private int lastLog;
   private long attachments;
   private int failures;
-  private int refusals;
+  private int rejections;
 
   private long reportedNanos;
   private long tickNanos;
@@ -255,8 +255,8 @@ public final class MemberLink {
   private void welcome(Connection from, NodeId member, long nowNanos) {
     from.member = member;
     from.pingedNanos = nowNanos;
-    refusal = null;
-    refusals = 0;
+    rejection = null;
+    rejections = 0;
     LOG.info(
         "client={} connected: member={} address={}",
         config.client(),
@@ -270,9 +270,9 @@ public final class MemberLink {
 
   private void refused(Fault fault) {
     leave(fault.getMessage());
-    if (fault.getKind() != Fault.Kind.UNAVAILABLE && ++refusals >= MAX_REFUSALS) {
+    if (fault.getKind() != Fault.Kind.UNAVAILABLE && ++rejections >= MAX_REJECTIONS) {
       RuntimeException cause = Faults.decode(fault, Faults.About.NOTHING);
-      refusal = cause;
+      rejection = cause;
       logs.active().forEach(log -> log.refuse(cause));
     }
   }
@@ -480,8 +480,8 @@ public final class MemberLink {
   }
 
   /** Why the members reject this client; null if they do not. */
-  @Nullable RuntimeException refusal() {
-    return refusal;
+  @Nullable RuntimeException rejection() {
+    return rejection;
   }
 
   boolean isDownloading() {

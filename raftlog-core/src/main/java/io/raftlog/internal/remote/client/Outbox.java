@@ -123,7 +123,7 @@ final class Outbox {
   }
 
   /** Requeues a call that the member has throttled, and returns its backoff in nanoseconds. */
-  long putOff(Call call, Later later, long nowNanos) {
+  long throttle(Call call, Later later, long nowNanos) {
     long firstNanos = TimeUnit.MILLISECONDS.toNanos(Math.max(1, later.getPauseMillis()));
     long pauseNanos = new Backoff(firstNanos, LONGEST_PAUSE_NANOS).delayNanos(call.delays++);
     if (call.isRegistration) {

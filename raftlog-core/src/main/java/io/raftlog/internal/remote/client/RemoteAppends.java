@@ -107,7 +107,7 @@ final class RemoteAppends {
     call.about = new Faults.About(submit.getRequestId(), 0, 0);
     call.isCommand = true;
     CompletableFuture<Answer> answer = new CompletableFuture<>();
-    RuntimeException refusal =
+    RuntimeException rejection =
         tryAdd(
             call,
             reply ->
@@ -116,7 +116,7 @@ final class RemoteAppends {
                         reply.getAnswered().getOffset(),
                         reply.getAnswered().getValue().toByteArray())),
             answer::completeExceptionally);
-    return refusal == null ? answer : CompletableFuture.failedFuture(refusal);
+    return rejection == null ? answer : CompletableFuture.failedFuture(rejection);
   }
 
   private @Nullable RuntimeException tryAdd(
@@ -135,18 +135,18 @@ final class RemoteAppends {
                 onFailure.accept(thrown);
               }
             });
-    RuntimeException refusal =
+    RuntimeException rejection =
         link.<@Nullable RuntimeException>ask(
             () -> {
-              RuntimeException full = log.mirror.ended == null ? refusal(call) : null;
+              RuntimeException full = log.mirror.ended == null ? rejection(call) : null;
               count(1, call);
               return full == null ? log.add(call) : full;
             });
-    if (refusal != null) {
+    if (rejection != null) {
       count(-1, call);
-      report(call, null, refusal);
+      report(call, null, rejection);
     }
-    return refusal;
+    return rejection;
   }
 
   private void count(int calls, Call call) {
@@ -155,7 +155,7 @@ final class RemoteAppends {
     link.inFlightBytes.addAndGet(calls * call.bytes);
   }
 
-  private @Nullable BackpressureException refusal(Call call) {
+  private @Nullable BackpressureException rejection(Call call) {
     State state = log.mirror.state;
     int appends = inFlightAppends.get();
     long bytes = inFlightBytes.get();
@@ -164,14 +164,14 @@ final class RemoteAppends {
             && bytes + call.bytes <= state.getMaxInFlightBytes()
             && link.inFlightBytes.get() + call.bytes <= link.maxInFlightBytes;
     if (fits || appends == 0) {
-      return refusalOfRecords();
+      return rejectionOfRecords();
     }
     return new BackpressureException(
         "log %s: %s appends of %s bytes have no outcome yet on this client; nothing was appended, retry when some have completed"
             .formatted(log.logId, appends, bytes));
   }
 
-  @Nullable BackpressureException refusalOfRecords() {
+  @Nullable BackpressureException rejectionOfRecords() {
     State state = log.mirror.state;
     return state.getFullDisksCount() == 0 || !log.mirror.isAttached
         ? null

@@ -86,7 +86,7 @@ public final class RemoteLog implements LogBackend, Commands {
   public CompletableFuture<AppendResult> append(
       ProducerId producer, long firstSequence, RecordBodies records) {
     CompletableFuture<AppendResult> result = new CompletableFuture<>();
-    RuntimeException refusal =
+    RuntimeException rejection =
         appends.tryAppend(
             producer,
             0,
@@ -94,7 +94,7 @@ public final class RemoteLog implements LogBackend, Commands {
             records,
             result::complete,
             (cause, sent) -> result.completeExceptionally(cause));
-    return refusal == null ? result : CompletableFuture.failedFuture(refusal);
+    return rejection == null ? result : CompletableFuture.failedFuture(rejection);
   }
 
   @Override
@@ -104,7 +104,7 @@ public final class RemoteLog implements LogBackend, Commands {
       long firstSequence,
       RecordBodies records,
       AppendCaller caller) {
-    RuntimeException refusal =
+    RuntimeException rejection =
         appends.tryAppend(
             producer,
             registration,
@@ -118,7 +118,7 @@ public final class RemoteLog implements LogBackend, Commands {
                 caller.failed(forHandle(cause), sent);
               }
             });
-    return refusal == null ? null : forHandle(refusal);
+    return rejection == null ? null : forHandle(rejection);
   }
 
   /**
@@ -180,8 +180,8 @@ public final class RemoteLog implements LogBackend, Commands {
 
   private <T> CompletableFuture<T> write(Call call, Function<Reply, T> value) {
     CompletableFuture<T> result = Futures.unwrapped(call.reply.thenApply(value));
-    RuntimeException refusal = link.<@Nullable RuntimeException>ask(() -> log.add(call));
-    return refusal == null ? result : CompletableFuture.failedFuture(refusal);
+    RuntimeException rejection = link.<@Nullable RuntimeException>ask(() -> log.add(call));
+    return rejection == null ? result : CompletableFuture.failedFuture(rejection);
   }
 
   @Override
@@ -334,8 +334,8 @@ public final class RemoteLog implements LogBackend, Commands {
   }
 
   @Override
-  public @Nullable BackpressureException refusalOfResults() {
-    return appends.refusalOfRecords();
+  public @Nullable BackpressureException rejectionOfResults() {
+    return appends.rejectionOfRecords();
   }
 
   @Override

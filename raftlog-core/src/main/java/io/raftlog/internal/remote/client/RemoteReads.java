@@ -217,7 +217,7 @@ final class RemoteReads {
   private Call newCall(
       Call.Filler filler, long bytes, ReadOptions options, boolean isOfSubscriber) {
     Call call = new Call(Call.Kind.READ, link.nowNanos(), bytes, filler);
-    call.patienceNanos =
+    call.timeoutNanos =
         Math.max(LogReader.nanos(options.timeout()), LogReader.nanos(options.waitFor()));
     call.isLongPoll = !options.waitFor().isZero();
     call.isOfHandle = isOfSubscriber;
@@ -234,9 +234,9 @@ final class RemoteReads {
                     Optional.ofNullable(thrown)
                         .map(Futures::cause)
                         .ifPresent(result::completeExceptionally));
-    RuntimeException refusal = link.<@Nullable RuntimeException>ask(() -> log.add(call));
-    if (refusal != null) {
-      result.completeExceptionally(refusal);
+    RuntimeException rejection = link.<@Nullable RuntimeException>ask(() -> log.add(call));
+    if (rejection != null) {
+      result.completeExceptionally(rejection);
       return;
     }
     var unusedToo =

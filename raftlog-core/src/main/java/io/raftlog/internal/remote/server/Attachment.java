@@ -98,7 +98,7 @@ final class Attachment {
    */
   void throttle(Request head) {
     if (!(head.hasAppend() || head.hasSubmit()) || writes.throttleFrom(head)) {
-      laterForRoom(head.getId(), "large requests");
+      throttleForCapacity(head.getId(), "large requests");
     }
   }
 
@@ -149,7 +149,7 @@ final class Attachment {
   }
 
   /** Throttles a request, because the clients have used up a budget. */
-  void laterForRoom(long id, String what) {
+  void throttleForCapacity(long id, String what) {
     later(
         id,
         PAUSE_MILLIS,

@@ -40,7 +40,7 @@ public final class Endpoint implements ClientEndpoint {
   static final int MAX_CONNECTIONS = 2_048;
 
   /** The maximum number of unauthenticated connections. Beyond that, the oldest one is closed. */
-  static final int MAX_STRANGERS = 1_024;
+  static final int MAX_UNAUTHENTICATED = 1_024;
 
   /**
    * The maximum number of client reads waiting for the disk, limited because the node's own reads
@@ -76,7 +76,7 @@ public final class Endpoint implements ClientEndpoint {
   private final ClientAcceptor acceptor;
   private final ClientAccess access;
   private final ExecutorService checks;
-  private final Set<Session> strangers = new LinkedHashSet<>();
+  private final Set<Session> unauthenticated = new LinkedHashSet<>();
   private final Set<Session> sessions = Collections.synchronizedSet(new LinkedHashSet<>());
   private final Map<String, Integer> connectionsByPrincipal = new HashMap<>();
   private final Map<ReplicaBackend, ServedLog> logs = new ConcurrentHashMap<>();
@@ -110,11 +110,11 @@ public final class Endpoint implements ClientEndpoint {
   }
 
   private Session accept(ClientChannel channel) {
-    if (strangers.size() >= MAX_STRANGERS) {
-      strangers.iterator().next().drop("too many unauthenticated connections");
+    if (unauthenticated.size() >= MAX_UNAUTHENTICATED) {
+      unauthenticated.iterator().next().drop("too many unauthenticated connections");
     }
     Session session = new Session(this, channel);
-    strangers.add(session);
+    unauthenticated.add(session);
     return session;
   }
 
@@ -146,14 +146,14 @@ public final class Endpoint implements ClientEndpoint {
     if (sessions.size() >= MAX_CONNECTIONS || own >= MAX_CONNECTIONS / 2) {
       return false;
     }
-    strangers.remove(session);
+    unauthenticated.remove(session);
     sessions.add(session);
     connectionsByPrincipal.put(session.principal(), own + 1);
     return true;
   }
 
   void remove(Session session) {
-    strangers.remove(session);
+    unauthenticated.remove(session);
     if (sessions.remove(session)) {
       connectionsByPrincipal.compute(
           session.principal(), (name, own) -> own == null || own == 1 ? null : own - 1);
@@ -195,7 +195,7 @@ public final class Endpoint implements ClientEndpoint {
     Set<String> present = host.logIds();
     logIds = present.equals(logIds) ? logIds : present;
     logs.keySet().removeIf(log -> !log.status().isAlive());
-    List.copyOf(strangers).forEach(session -> session.sweep(now));
+    List.copyOf(unauthenticated).forEach(session -> session.sweep(now));
     sessions().forEach(session -> session.sweep(now));
     logs.values().stream()
         .sorted(

@@ -26,8 +26,8 @@ record EntrySelection(int maxRecords, int minBytes, int maxBytes) {
   /** Whether an entry is worth sending as it is stored, and fits into a reply. */
   boolean suits(LogEntry entry) {
     return entry.isCompressed()
-        && entry.inflatedLength() >= LARGE_BYTES
-        && entry.inflatedLength() <= maxBytes
+        && entry.uncompressedLength() >= LARGE_BYTES
+        && entry.uncompressedLength() <= maxBytes
         && entry.header().recordCount() <= maxRecords;
   }
 
@@ -43,7 +43,7 @@ record EntrySelection(int maxRecords, int minBytes, int maxBytes) {
     for (LogEntry entry = cached.apply(offset);
         entry != null && entries.size() < MAX_ENTRIES;
         entry = cached.apply(entry.header().endOffset())) {
-      bytes += entry.inflatedLength();
+      bytes += entry.uncompressedLength();
       if (bytes > maxBytes
           || entry.header().endOffset() - offset > maxRecords
           || hasHiddenRecords(entry, startOffset)) {
@@ -69,7 +69,7 @@ record EntrySelection(int maxRecords, int minBytes, int maxBytes) {
     long sentBytes = 0;
     long otherBytes = 0;
     for (LogEntry entry : entries) {
-      bytes += entry.inflatedLength();
+      bytes += entry.uncompressedLength();
       sentBytes += entry.length();
       otherBytes += suits(entry) ? 0 : entry.length();
     }

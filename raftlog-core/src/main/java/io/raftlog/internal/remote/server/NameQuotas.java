@@ -78,7 +78,7 @@ final class NameQuotas {
 
   private final Map<String, Integer> admittedByPrincipal = new HashMap<>();
   private final Map<Permissions, Owned> ownedByPrincipal = new HashMap<>();
-  private final Map<String, Integer> slicesUnderWay = new HashMap<>();
+  private final Map<String, Integer> slicesInFlight = new HashMap<>();
   private Set<ProducerId> known = Set.of();
   private Set<ProducerId> knownOfClients = Set.of();
   private int tableSize;
@@ -129,10 +129,10 @@ final class NameQuotas {
     Owned owned = ownedByPrincipal.computeIfAbsent(who, this::countOwned);
     long own = ClientNonces.isOfClient(nonce) ? owned.ofClients() : owned.ofAnyone();
     int maxProducers = log.settings().maxProducers();
-    long ownRoom = rights.maxProducers() - own;
-    long commonRoom = commonRoom(own, known.size());
-    if (ownRoom <= 0 || commonRoom <= 0) {
-      if (!reclaimer.tryReclaim(who, selectEvictions(owned.evictable(), own, ownRoom), now)) {
+    long ownCapacity = rights.maxProducers() - own;
+    long sharedCapacity = sharedCapacity(own, known.size());
+    if (ownCapacity <= 0 || sharedCapacity <= 0) {
+      if (!reclaimer.tryReclaim(who, selectEvictions(owned.evictable(), own, ownCapacity), now)) {
         throw rejection(rights, producer, own);
       }
       copySoon(now);
@@ -141,8 +141,8 @@ final class NameQuotas {
     long members = log.peers().size() + 1L;
     // All members together, working from outdated copies, must not admit more than the reserved
     // quarter of the table.
-    if (admitted.size() * members >= Math.min(commonRoom, Math.max(1, maxProducers / 8))
-        || admittedByPrincipal.getOrDefault(rights.principal(), 0) * members >= ownRoom) {
+    if (admitted.size() * members >= Math.min(sharedCapacity, Math.max(1, maxProducers / 8))
+        || admittedByPrincipal.getOrDefault(rights.principal(), 0) * members >= ownCapacity) {
       copySoon(now);
       return false;
     }
@@ -168,9 +168,9 @@ final class NameQuotas {
 
   /** Returns the evictions that admit one more id, or none if even all of them would not. */
   private List<ControlRun.Eviction> selectEvictions(
-      List<ControlRun.Eviction> evictable, long own, long ownRoom) {
+      List<ControlRun.Eviction> evictable, long own, long ownCapacity) {
     for (int count = 1; count <= evictable.size(); count++) {
-      if (ownRoom + count > 0 && commonRoom(own - count, known.size() - count) > 0) {
+      if (ownCapacity + count > 0 && sharedCapacity(own - count, known.size() - count) > 0) {
         return evictable.subList(0, (int) Math.min(evictable.size(), count + own / EVICTED_PART));
       }
     }
@@ -213,7 +213,7 @@ final class NameQuotas {
    * principals must not lock a principal out. It may then hold as many ids as remain free, and at
    * least 1% of the table.
    */
-  private long commonRoom(long own, int tableIds) {
+  private long sharedCapacity(long own, int tableIds) {
     int maxProducers = log.settings().maxProducers();
     long share = maxProducers - maxProducers / 4L;
     if (tableIds < share) {
@@ -276,7 +276,7 @@ final class NameQuotas {
    * id. Runs on the loop's thread.
    */
   private List<ControlRun.Eviction> findEvictable() {
-    boolean acceptsRecords = log.refusalOfResults() == null;
+    boolean acceptsRecords = log.rejectionOfResults() == null;
     return log.replica().producers().evictable(acceptsRecords);
   }
 
@@ -344,7 +344,7 @@ final class NameQuotas {
             .map(SubscriptionId::group)
             .filter(id -> !id.name().isInternal() && who.maySubscribe(log.logId(), id.toString()))
             .count();
-    if (own + slicesUnderWay.getOrDefault(principal, 0) + added > who.rights().maxSubscriptions()) {
+    if (own + slicesInFlight.getOrDefault(principal, 0) + added > who.rights().maxSubscriptions()) {
       throw new AccessRefusedException(
           "log %s rejected the new subscription \"%s\": principal \"%s\" would exceed its quota of %s (max-subscriptions), in which each slice counts. Raise the quota, or remove a subscription with `raftlog subscriptions remove`"
               .formatted(log.logId(), group, principal, who.rights().maxSubscriptions()));
@@ -352,9 +352,9 @@ final class NameQuotas {
     if (!leavesReserve(who.rights(), group, added)) {
       return null;
     }
-    slicesUnderWay.merge(principal, added, Integer::sum);
+    slicesInFlight.merge(principal, added, Integer::sum);
     return () ->
-        slicesUnderWay.merge(principal, -added, (all, less) -> all + less == 0 ? null : all + less);
+        slicesInFlight.merge(principal, -added, (all, less) -> all + less == 0 ? null : all + less);
   }
 
   /**
@@ -380,7 +380,7 @@ final class NameQuotas {
           "log %s rejected the new subscription \"%s\": it needs %s slices, %s are in use, and those above %s are reserved for members. Remove a subscription with `raftlog subscriptions remove`"
               .formatted(log.logId(), group, added, used, limit));
     }
-    int inFlight = slicesUnderWay.values().stream().mapToInt(Integer::intValue).sum();
+    int inFlight = slicesInFlight.values().stream().mapToInt(Integer::intValue).sum();
     // Members do not see each other's calls in flight, so all of them together must fit the
     // reserve.
     return inFlight == 0

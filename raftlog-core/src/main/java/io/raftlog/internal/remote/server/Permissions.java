@@ -14,18 +14,18 @@ record Permissions(ClientRights rights) {
   }
 
   boolean mayAppend(String logId, String name) {
-    return rights.allows(Action.APPEND, logId, name) || isOwnLetterName(logId, name);
+    return rights.allows(Action.APPEND, logId, name) || isOwnDeadLetterName(logId, name);
   }
 
   boolean maySubscribe(String logId, String name) {
     return rights.allows(Action.READ, logId)
-        && (rights.allows(Action.SUBSCRIBE, logId, name) || isOwnLetterName(logId, name));
+        && (rights.allows(Action.SUBSCRIBE, logId, name) || isOwnDeadLetterName(logId, name));
   }
 
   /**
    * Whether a name in a dead-letter log is derived from a subscription that the principal may use.
    */
-  private boolean isOwnLetterName(String logId, String name) {
+  private boolean isOwnDeadLetterName(String logId, String name) {
     return rights.allows(Action.APPEND, logId)
         && DeadLetters.isOf(
             name, (source, group) -> rights.allows(Action.SUBSCRIBE, source, group));
@@ -33,7 +33,7 @@ record Permissions(ClientRights rights) {
 
   void check(Action action, String logId) {
     if (!rights.allows(action, logId)) {
-      throw refusal(action, logId, "");
+      throw rejection(action, logId, "");
     }
   }
 
@@ -48,11 +48,11 @@ record Permissions(ClientRights rights) {
           default -> rights.allows(action, logId, name);
         };
     if (!isAllowed) {
-      throw refusal(action, logId, " " + name);
+      throw rejection(action, logId, " " + name);
     }
   }
 
-  private AccessRefusedException refusal(Action action, String logId, String name) {
+  private AccessRefusedException rejection(Action action, String logId, String name) {
     return new AccessRefusedException(
         "permission denied: principal \"%s\" lacks the rule \"allow %s %s%s\"; the call had no effect"
             .formatted(rights.principal(), action.name().toLowerCase(Locale.ROOT), logId, name));

@@ -45,7 +45,7 @@ final class ServedWrites {
   /** Commits and trims have their own share, so that the connection's appends cannot block them. */
   private final Budget.Share controls;
 
-  private boolean isPutOff;
+  private boolean isThrottled;
 
   ServedWrites(Attachment attachment) {
     this.attachment = attachment;
@@ -60,19 +60,19 @@ final class ServedWrites {
   }
 
   void inOrder(Request request) {
-    isPutOff &= !request.getResumes();
-    if (isPutOff) {
+    isThrottled &= !request.getResumes();
+    if (isThrottled) {
       return;
     }
     Drain drain = attachment.session.endpoint.drain;
     if (drain.hasBegun() && !attachment.session.handsOver()) {
-      isPutOff = true;
+      isThrottled = true;
       attachment.later(request.getId(), Drain.BACKOFF_MILLIS, drain.reason());
     } else if (appends.taken() > 2L * Messages.WINDOW_BYTES
         || !appends.hasRoom()
-        || (request.hasSubmit() && !attachment.session.hasRoomFor(0))) {
-      isPutOff = true;
-      attachment.laterForRoom(request.getId(), "appends");
+        || (request.hasSubmit() && !attachment.session.hasCapacityFor(0))) {
+      isThrottled = true;
+      attachment.throttleForCapacity(request.getId(), "appends");
     } else if (request.hasAppend()) {
       append(request.getId(), request.getAppend());
     } else {
@@ -85,8 +85,8 @@ final class ServedWrites {
    * no reply.
    */
   boolean throttleFrom(Request head) {
-    boolean isFirst = !isPutOff || head.getResumes();
-    isPutOff = true;
+    boolean isFirst = !isThrottled || head.getResumes();
+    isThrottled = true;
     return isFirst;
   }
 
@@ -94,7 +94,7 @@ final class ServedWrites {
     ProducerId producer = ProducerId.of(append.getProducer());
     RecordBodies records = records(append.getProducer(), append.getRecords());
     if (!admitsRecords(id)) {
-      isPutOff = true;
+      isThrottled = true;
       return;
     }
     log.backend.sizes().check(producer, append.getFirstSequence(), records);
@@ -104,7 +104,7 @@ final class ServedWrites {
     if (append.getRegistration() == 0
         && append.getFirstSequence() == 0
         && !admitsName(id, producer, 0)) {
-      isPutOff = true;
+      isThrottled = true;
       return;
     }
     callInOrder(
@@ -189,7 +189,7 @@ final class ServedWrites {
   private <T> void callInOrder(
       long id, CompletableFuture<T> call, int bytes, Function<T, Reply.Builder> reply) {
     if (Futures.failureOf(call) instanceof BackpressureException full) {
-      isPutOff = true;
+      isThrottled = true;
       attachment.sendNews(); // a client that knows of a full disk rejects appends itself
       attachment.later(id, Attachment.PAUSE_MILLIS, String.valueOf(full.getMessage()));
     } else {
@@ -208,7 +208,7 @@ final class ServedWrites {
     permissions.check(
         isRegistration ? Action.APPEND : Action.SUBSCRIBE, log.id(), control.getName());
     if (!controls.hasRoom()) {
-      attachment.laterForRoom(id, "calls");
+      attachment.throttleForCapacity(id, "calls");
       return;
     }
     if (isRegistration && !admitsName(id, run.subject().name(), control.getNonce())) {
@@ -224,7 +224,7 @@ final class ServedWrites {
     }
     Runnable ended = admitSlices(run);
     if (ended == null) {
-      attachment.laterForRoom(id, "new subscriptions");
+      attachment.throttleForCapacity(id, "new subscriptions");
       return;
     }
     CompletableFuture<ControlOutcome> call = log.backend.append(run);
@@ -261,7 +261,7 @@ final class ServedWrites {
       throw new IllegalArgumentException("offset must not be negative, but was " + offset);
     }
     if (!controls.hasRoom()) {
-      attachment.laterForRoom(id, "calls");
+      attachment.throttleForCapacity(id, "calls");
       return;
     }
     attachment.await(

@@ -389,7 +389,7 @@ final class Session implements ClientChannel.Receiver, ClientSession {
   }
 
   /** Whether a reply of this size may be sent now. */
-  boolean hasRoomFor(long bytes) {
+  boolean hasCapacityFor(long bytes) {
     return (unsent.taken() < Messages.MAX_READ_BYTES && unsent.hasRoom())
         || unsent.taken() + bytes <= SMALL_BYTES;
   }

@@ -21,7 +21,7 @@ public final class WholeEntries {
     entries.forEach(
         entry -> reply.addEntries(UnsafeByteOperations.unsafeWrap(entry.bytes().duplicate())));
     return reply
-        .setEntriesPlainLength(entries.stream().mapToInt(LogEntry::inflatedLength).sum())
+        .setEntriesPlainLength(entries.stream().mapToInt(LogEntry::uncompressedLength).sum())
         .setNextOffset(entries.get(entries.size() - 1).header().endOffset())
         .setStartOffset(startOffset)
         .setEndOffset(endOffset)
@@ -39,7 +39,7 @@ public final class WholeEntries {
     long allowedBytes = Math.min(reply.getEntriesPlainLength(), Messages.MAX_READ_BYTES);
     for (ByteString bytes : reply.getEntriesList()) {
       LogEntry entry = LogEntry.parse(ByteBuffer.wrap(bytes.toByteArray()));
-      allowedBytes -= entry.inflatedLength();
+      allowedBytes -= entry.uncompressedLength();
       long next = offset + records.size();
       if (allowedBytes < 0 || !entry.holds(next)) {
         throw new MalformedEntryException(

@@ -185,7 +185,7 @@ public final class Admission {
         first = ownUncommitted.peek()) {
       ownUncommittedBytes -= ownUncommitted.remove().bytes();
     }
-    if (tail.cache().isRoomOverfull()) {
+    if (tail.cache().isBudgetOverfull()) {
       return false;
     }
     long half = core.config().maxUncommittedBytes() / 2;
@@ -198,7 +198,7 @@ public final class Admission {
    * Whether the last entry with this node's own appends is neither durable here nor committed.
    * Forwarded appends do not count, since some of them may always be in progress.
    */
-  boolean isOwnUnderWay() {
+  boolean isOwnEntryInFlight() {
     Extent last = ownUncommitted.peekLast();
     return last != null && last.index() > Math.max(core.durableIndex(), core.commitIndex());
   }
@@ -222,20 +222,22 @@ public final class Admission {
   }
 
   /**
-   * Appends the runs that pass the checks. The others are rejected if {@code forGood} is true, and
-   * parked otherwise.
+   * Appends the runs that pass the checks. The others are rejected if {@code isLeaderConfirmed} is
+   * true, and parked otherwise.
    */
-  private Answer decide(ByteBuffer draft, Origin origin, List<Verdict> verdicts, boolean forGood) {
+  private Answer decide(
+      ByteBuffer draft, Origin origin, List<Verdict> verdicts, boolean isLeaderConfirmed) {
     if (!hasRoom(origin.node()) || (!takesRecords && hasRecords(draft))) {
       return Answer.SEND_AGAIN;
     }
     if (tables.producers().needsPrecedence(draft)
         && levels.below(FeatureLevels.PRECEDENCE).isEmpty()) {
       append(new ControlRun.Precedence());
-      return decide(draft, origin, verdicts, forGood);
+      return decide(draft, origin, verdicts, isLeaderConfirmed);
     }
     AdmissionBatch batch =
-        new AdmissionBatch(core, tail, tables, committed, draft, origin, verdicts, forGood);
+        new AdmissionBatch(
+            core, tail, tables, committed, draft, origin, verdicts, isLeaderConfirmed);
     LogEntry entry = batch.take();
     if (entry != null) {
       entry = compressor.maybePack(entry);

@@ -27,7 +27,7 @@ final class AdmissionBatch {
   private final ReplicatedTables tables;
   private final ReplicatedTables committed;
   private final Admission.Origin origin;
-  private final boolean mayRefuse;
+  private final boolean mayReject;
   private final List<Verdict> verdicts;
   private final ByteBuffer draft;
 
@@ -56,7 +56,7 @@ final class AdmissionBatch {
    *     added
    * @param draft an entry whose header is empty
    * @param verdicts receives the verdicts on duplicate and rejected appends
-   * @param mayRefuse whether a quorum has confirmed this leader since the draft was first checked;
+   * @param mayReject whether a quorum has confirmed this leader since the draft was first checked;
    *     if not, appends that must be rejected are to be parked
    */
   AdmissionBatch(
@@ -67,14 +67,14 @@ final class AdmissionBatch {
       ByteBuffer draft,
       Admission.Origin origin,
       List<Verdict> verdicts,
-      boolean mayRefuse) {
+      boolean mayReject) {
     this.core = core;
     this.tables = tables;
     this.committed = committed;
     this.draft = draft;
     this.origin = origin;
     this.verdicts = verdicts;
-    this.mayRefuse = mayRefuse;
+    this.mayReject = mayReject;
     this.firstOffset = tail.endOffset();
     this.timestamp = tail.nextTimestamp();
     this.logTime = tail.nextLogTime();
@@ -196,8 +196,8 @@ final class AdmissionBatch {
           tooEarly = true;
           needsTime |= forgetsByTimeAlone();
         }
-        if (mayRefuse && !early) {
-          verdicts.add(refusal(check.kind(), producer, sequence, count));
+        if (mayReject && !early) {
+          verdicts.add(rejection(check.kind(), producer, sequence, count));
         } else {
           toPark = toPark == null ? new EntryDraft(0) : toPark;
           toPark.appendPart(run, draft, from, to, sequence, count);
@@ -277,7 +277,7 @@ final class AdmissionBatch {
    * drops 0 to 3; (4) the disk fails, and 0 to 3 are lost. Resending records that are about to be
    * committed does no harm.
    */
-  private Verdict refusal(Check.Kind kind, ProducerId producer, long sequence, int count) {
+  private Verdict rejection(Check.Kind kind, ProducerId producer, long sequence, int count) {
     long commitIndex = core.commitIndex();
     if (kind != Check.Kind.GAP) {
       return Verdict.unknownProducer(producer, sequence, count, commitIndex);

@@ -48,7 +48,7 @@ public final class AppendAccumulator {
   private final Runnable wakeUp;
   private final ReentrantLock lock = new ReentrantLock();
   private final InFlightShare share;
-  private final CacheBudget room;
+  private final CacheBudget cacheBudget;
   private final AtomicLong inFlightBytes = new AtomicLong();
   private final AtomicInteger inFlightAppends = new AtomicInteger();
 
@@ -68,9 +68,9 @@ public final class AppendAccumulator {
 
   /**
    * Buffers of earlier batches, kept for reuse: one is filled while the other is copied. Each is at
-   * most {@link AppendBatch#MAX_KEPT_ROOM_BYTES} long.
+   * most {@link AppendBatch#MAX_KEPT_BUFFER_BYTES} long.
    */
-  private final Queue<byte[]> spareRooms = new ArrayBlockingQueue<>(2);
+  private final Queue<byte[]> spareBuffers = new ArrayBlockingQueue<>(2);
 
   /** Bytes in all batches. Read without the lock to see whether there is anything to take. */
   private volatile long openBytes;
@@ -84,7 +84,7 @@ public final class AppendAccumulator {
   public AppendAccumulator(ReplicaConfig config, MemoryBudget memory, Runnable wakeUp) {
     this.config = config;
     this.share = memory.inFlightShare();
-    this.room = memory.newest();
+    this.cacheBudget = memory.newest();
     this.wakeUp = wakeUp;
   }
 
@@ -92,9 +92,9 @@ public final class AppendAccumulator {
   public CompletableFuture<AppendResult> append(
       ProducerId producer, long registration, long firstSequence, RecordBodies records) {
     CompletableFuture<AppendResult> future = new CompletableFuture<>();
-    RaftLogException refusal =
+    RaftLogException rejection =
         tryAppend(producer, registration, firstSequence, records, AppendCaller.completing(future));
-    return refusal == null ? future : CompletableFuture.failedFuture(refusal);
+    return rejection == null ? future : CompletableFuture.failedFuture(rejection);
   }
 
   /**
@@ -108,12 +108,12 @@ public final class AppendAccumulator {
       long firstSequence,
       RecordBodies records,
       AppendCaller caller) {
-    RaftLogException refusal =
-        producer.isInternal() ? refusalOfInternalRecords() : refusalOfRecords();
-    if (refusal == null) {
+    RaftLogException rejection =
+        producer.isInternal() ? rejectionOfInternalRecords() : rejectionOfRecords();
+    if (rejection == null) {
       long bytes = EntryDraft.bytesFor(producer, records);
       AppendStopwatch stopwatch = AppendStopwatch.maybeStart(probe);
-      refusal =
+      rejection =
           tryAdd(
               bytes,
               false,
@@ -123,25 +123,26 @@ public final class AppendAccumulator {
                 added.stopwatch = stopwatch;
               });
     }
-    if (refusal != null) {
-      reportFailure(refusal);
+    if (rejection != null) {
+      reportFailure(rejection);
     }
-    return refusal;
+    return rejection;
   }
 
   /** Appends a control run. It does not enter the log if a conflicting run gets there first. */
   public CompletableFuture<ControlOutcome> append(ControlRun run) {
-    BackpressureException refused = run.kind() == RunKind.RESULTS ? refusalOfResults() : null;
+    BackpressureException refused = run.kind() == RunKind.RESULTS ? rejectionOfResults() : null;
     if (refused != null) {
       return CompletableFuture.failedFuture(refused);
     }
     PendingAppend.Control control = new PendingAppend.Control(run);
     boolean mayWait = run instanceof ControlRun.Position commit && commit.mayWait();
-    RaftLogException refusal = tryAdd(control.reservedBytes, mayWait, batch -> batch.add(control));
-    return refusal == null ? control.future : CompletableFuture.failedFuture(refusal);
+    RaftLogException rejection =
+        tryAdd(control.reservedBytes, mayWait, batch -> batch.add(control));
+    return rejection == null ? control.future : CompletableFuture.failedFuture(rejection);
   }
 
-  private @Nullable BackpressureException refusalOfRecords() {
+  private @Nullable BackpressureException rejectionOfRecords() {
     List<NodeId> full = fullDisks;
     if (full.isEmpty() || closed != null) {
       return null;
@@ -155,7 +156,7 @@ public final class AppendAccumulator {
    * Returns why internal records are rejected now, or null. A state machine's internal records may
    * use the disk reserve, because its log can be trimmed only after a snapshot.
    */
-  private @Nullable BackpressureException refusalOfInternalRecords() {
+  private @Nullable BackpressureException rejectionOfInternalRecords() {
     List<NodeId> full = fullDisks;
     if (full.isEmpty() || !isReserveUsedUp || closed != null) {
       return null;
@@ -169,10 +170,10 @@ public final class AppendAccumulator {
    * Returns why an offset commit with result records is rejected now, regardless of its size, or
    * null.
    */
-  public @Nullable BackpressureException refusalOfResults() {
+  public @Nullable BackpressureException rejectionOfResults() {
     List<NodeId> older = olderMembers.get();
     if (older.isEmpty() || closed != null) {
-      return refusalOfRecords();
+      return rejectionOfRecords();
     }
     return new BackpressureException(
         "log %s: the first commit with results waits for members %s, which are not known to run a version that supports it. Nothing was appended; start or upgrade them, then retry"
@@ -229,9 +230,9 @@ public final class AppendAccumulator {
   private AppendBatch openBatch(long bytes) {
     AppendBatch open = batches.peekLast();
     if (open == null || open.isFull() || open.length() + bytes > config.maxBatchBytes()) {
-      byte[] spare = spareRooms.poll();
-      byte[] room = spare == null ? new byte[EntryDraft.SMALLEST_ROOM_BYTES] : spare;
-      open = new AppendBatch(room, spareRooms::offer);
+      byte[] spare = spareBuffers.poll();
+      byte[] buffer = spare == null ? new byte[EntryDraft.MIN_BUFFER_BYTES] : spare;
+      open = new AppendBatch(buffer, spareBuffers::offer);
       batches.add(open);
     }
     return open;
@@ -281,9 +282,9 @@ public final class AppendAccumulator {
   public void giveBack() {
     share.giveBack(inFlightBytes);
     if (inFlightBytes.get() > 0) {
-      lastUsed = room.now();
-    } else if (room.isStale(lastUsed)) {
-      spareRooms.clear();
+      lastUsed = cacheBudget.now();
+    } else if (cacheBudget.isStale(lastUsed)) {
+      spareBuffers.clear();
     }
   }
 
@@ -360,7 +361,7 @@ public final class AppendAccumulator {
    *
    * @param internalToo whether the internal records of a state machine are refused too
    */
-  public void refuseRecords(List<NodeId> full, boolean internalToo) {
+  public void rejectRecords(List<NodeId> full, boolean internalToo) {
     isReserveUsedUp = internalToo;
     fullDisks = full;
   }

@@ -18,7 +18,7 @@ final class AppendBatch {
    * The largest buffer that is kept for reuse: 2 MiB, the default maximum batch size. It is limited
    * because an idle log keeps its buffers.
    */
-  static final int MAX_KEPT_ROOM_BYTES = 2 << 20;
+  static final int MAX_KEPT_BUFFER_BYTES = 2 << 20;
 
   /**
    * The maximum number of appends in a batch. Many small appends cost the loop as much as a few
@@ -27,7 +27,7 @@ final class AppendBatch {
   static final int MAX_APPENDS = 4096;
 
   private final EntryDraft draft;
-  private final Consumer<byte[]> usedRoom;
+  private final Consumer<byte[]> recycleBuffer;
   private final List<PendingAppend> appends = new ArrayList<>();
   private long reservedBytes;
   private @Nullable ByteBuffer encoded;
@@ -35,13 +35,13 @@ final class AppendBatch {
   /**
    * An empty batch.
    *
-   * @param room the buffer to fill; a larger one replaces it when it is full
-   * @param usedRoom gets the buffer when the batch has been encoded, unless it is longer than
-   *     {@link #MAX_KEPT_ROOM_BYTES}
+   * @param array the buffer to fill; a larger one replaces it when it is full
+   * @param recycleBuffer gets the buffer when the batch has been encoded, unless it is longer than
+   *     {@link #MAX_KEPT_BUFFER_BYTES}
    */
-  AppendBatch(byte[] room, Consumer<byte[]> usedRoom) {
-    this.draft = new EntryDraft(room);
-    this.usedRoom = usedRoom;
+  AppendBatch(byte[] array, Consumer<byte[]> recycleBuffer) {
+    this.draft = new EntryDraft(array);
+    this.recycleBuffer = recycleBuffer;
   }
 
   PendingAppend.Records add(
@@ -99,11 +99,11 @@ final class AppendBatch {
    */
   ByteBuffer encoded() {
     if (encoded == null) {
-      byte[] room = draft.room();
-      boolean kept = room.length <= MAX_KEPT_ROOM_BYTES;
+      byte[] array = draft.array();
+      boolean kept = array.length <= MAX_KEPT_BUFFER_BYTES;
       encoded = kept ? draft.copy() : draft.finish();
       if (kept) {
-        usedRoom.accept(room);
+        recycleBuffer.accept(array);
       }
     }
     return encoded;

@@ -15,7 +15,7 @@ final class LocalRoute extends Route {
 
   @Override
   boolean isBusy() {
-    return admission.isOwnUnderWay();
+    return admission.isOwnEntryInFlight();
   }
 
   @Override

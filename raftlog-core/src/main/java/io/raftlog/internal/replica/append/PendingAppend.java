@@ -68,7 +68,7 @@ public abstract sealed class PendingAppend {
   private State state = State.OPEN;
 
   /** The leader's rejection of the append in that request, or null. */
-  @Nullable Verdict refusal;
+  @Nullable Verdict rejection;
 
   /** Whether the append was already in the log before it was first sent. */
   boolean duplicate;

@@ -129,7 +129,7 @@ public final class PendingAppends implements CommitListener {
     order.rewind();
     Set<Subject> found = new LinkedHashSet<>();
     for (PendingAppend append = order.first(); append != null; append = append.next) {
-      append.refusal = null;
+      append.rejection = null;
       if (!append.isMissing()) {
         append.answered();
         found.add(append.subject);
@@ -308,7 +308,7 @@ public final class PendingAppends implements CommitListener {
       if (calls != null) {
         noteDuplicates(calls, entry.getValue(), requestId);
         decided &= refuse(calls, entry.getValue(), requestId);
-        if (!failRefused(entry.getKey())) {
+        if (!failRejected(entry.getKey())) {
           refused.add(entry.getKey());
         }
         settle(entry.getKey());
@@ -343,25 +343,25 @@ public final class PendingAppends implements CommitListener {
   }
 
   private boolean refuse(SubjectCalls calls, List<Verdict> verdicts, long requestId) {
-    Map<PendingAppend.Span, Verdict> refusals = new HashMap<>();
+    Map<PendingAppend.Span, Verdict> rejections = new HashMap<>();
     for (Verdict verdict : verdicts) {
       if (verdict.kind() != Verdict.Kind.DUPLICATE) {
-        refusals.put(PendingAppend.Span.of(verdict), verdict);
+        rejections.put(PendingAppend.Span.of(verdict), verdict);
       }
     }
-    if (refusals.isEmpty()) {
+    if (rejections.isEmpty()) {
       return true;
     }
-    boolean allBeforeRefused = true;
+    boolean allBeforeRejected = true;
     for (PendingAppend append : calls) {
-      Verdict refusal = append.requestId == requestId ? refusals.get(append.span()) : null;
-      if (refusal != null && !allBeforeRefused) {
+      Verdict rejection = append.requestId == requestId ? rejections.get(append.span()) : null;
+      if (rejection != null && !allBeforeRejected) {
         return false;
       }
-      if (refusal != null) {
-        append.refusal = refusal;
+      if (rejection != null) {
+        append.rejection = rejection;
       }
-      allBeforeRefused &= append.refusal != null;
+      allBeforeRejected &= append.rejection != null;
     }
     return true;
   }
@@ -370,13 +370,13 @@ public final class PendingAppends implements CommitListener {
    * Fails the rejected calls at the head of a subject's queue. Returns false if a rejection must
    * wait; see {@link #isEarly}.
    */
-  private boolean failRefused(Subject subject) {
+  private boolean failRejected(Subject subject) {
     PendingAppend head = head(subject);
-    while (head != null && head.refusal != null) {
-      if (isEarly(head, head.refusal)) {
+    while (head != null && head.rejection != null) {
+      if (isEarly(head, head.rejection)) {
         return false;
       }
-      endWithout(head, failures.refused(head, head.refusal));
+      endWithout(head, failures.refused(head, head.rejection));
       head = head(subject);
     }
     return true;
@@ -393,9 +393,9 @@ public final class PendingAppends implements CommitListener {
    * of its earlier records. A resent append may also be in the log already, even though its
    * producer has since been evicted and has restarted.
    */
-  private boolean isEarly(PendingAppend append, Verdict refusal) {
-    boolean matters = append.attempts > 1 || refusal.kind() == Verdict.Kind.UNKNOWN_PRODUCER;
-    return matters && appliedIndex < refusal.committedIndex();
+  private boolean isEarly(PendingAppend append, Verdict rejection) {
+    boolean matters = append.attempts > 1 || rejection.kind() == Verdict.Kind.UNKNOWN_PRODUCER;
+    return matters && appliedIndex < rejection.committedIndex();
   }
 
   /** Records the applied index, and fails the appends whose rejection was waiting for it. */
@@ -405,7 +405,7 @@ public final class PendingAppends implements CommitListener {
     appliedIndex = index;
     if (more && !refused.isEmpty()) {
       for (Subject subject : List.copyOf(refused)) {
-        if (failRefused(subject)) {
+        if (failRejected(subject)) {
           refused.remove(subject);
         }
         settle(subject);

@@ -76,7 +76,7 @@ final class RemoteRoute extends Route {
    * appends are sent one at a time with a growing backoff, because sending them all would only be
    * rejected again.
    */
-  private int refusals;
+  private int rejections;
 
   /**
    * How many consecutive responses have timed out. The requests may be lost, or queued on a slow
@@ -110,12 +110,12 @@ final class RemoteRoute extends Route {
 
   @Override
   boolean isProbing() {
-    return refusals > 0;
+    return rejections > 0;
   }
 
   @Override
   boolean hasRoom() {
-    boolean oneByOne = refusals > 0 || overdue > 0;
+    boolean oneByOne = rejections > 0 || overdue > 0;
     return core.role().kind() == Role.Kind.FOLLOWER
         && (oneByOne ? unanswered.isEmpty() : unansweredBytes < core.config().maxInflightBytes());
   }
@@ -142,14 +142,14 @@ final class RemoteRoute extends Route {
     if (response.status() == Status.ACCEPTED) {
       List<Verdict> verdicts = forward.answerWith(response);
       if (verdicts != null) {
-        refusals = 0;
+        rejections = 0;
         noteAnswered(forward, nowNanos);
         decide(verdicts, forward.requestId, nowNanos);
         pending.answered(forward.appends, forward.requestId);
       }
     } else if (response.status() == Status.SEND_AGAIN) {
-      pauseAndRestart(1 << refusals, nowNanos);
-      refusals = Math.min(refusals + 1, MAX_DOUBLINGS);
+      pauseAndRestart(1 << rejections, nowNanos);
+      rejections = Math.min(rejections + 1, MAX_DOUBLINGS);
     } else {
       pauseAndRestart(1, nowNanos);
     }

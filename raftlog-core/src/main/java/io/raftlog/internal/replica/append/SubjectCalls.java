@@ -50,7 +50,7 @@ final class SubjectCalls implements Iterable<PendingAppend> {
   SubjectCalls(Subject subject, ReplicatedTables committed) {
     this.subject = subject;
     this.committed = committed;
-    this.registration = registrationInForce();
+    this.registration = currentRegistration();
   }
 
   void add(PendingAppend call) {
@@ -102,7 +102,7 @@ final class SubjectCalls implements Iterable<PendingAppend> {
    */
   void find() {
     missingControls.removeIf(this::isFound);
-    long inForce = registrationInForce();
+    long inForce = currentRegistration();
     if (registration != inForce) {
       registration = inForce;
       findAmongAll();
@@ -113,7 +113,7 @@ final class SubjectCalls implements Iterable<PendingAppend> {
     }
   }
 
-  private long registrationInForce() {
+  private long currentRegistration() {
     return subject instanceof ProducerId producer
         ? committed.producers().registration(producer)
         : 0;

@@ -65,7 +65,7 @@ public final class BackgroundRead {
             unreadable.accept(cause);
           };
       FailedRead failed = new FailedRead(fromIndex, e, () -> isReading = false, giveUp);
-      if (repairs || !LogEntry.isDamage(e)) {
+      if (repairs || !LogEntry.isCorruption(e)) {
         parts.loop().readFailed(failed);
       } else {
         parts.loop().execute(() -> giveUp.accept(e));

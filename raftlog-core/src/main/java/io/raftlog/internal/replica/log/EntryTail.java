@@ -23,7 +23,7 @@ public final class EntryTail {
   private final Timestamps timestamps;
 
   /** The maximum advance of log time between two rounds of the loop. */
-  private final long mostNanosOfRound;
+  private final long maxNanosPerRound;
 
   /** The end offset of the last applied entry. */
   private long appliedEndOffset;
@@ -32,7 +32,7 @@ public final class EntryTail {
   private long lastLogTime;
 
   /** On a leader, the difference between log time and the monotonic clock. */
-  private long logTimeMinusSteady;
+  private long logTimeMinusMonotonic;
 
   private long nowNanos;
 
@@ -45,7 +45,7 @@ public final class EntryTail {
     this.cache = cache;
     this.timestamps = new Timestamps(wallMillis, log, from.timestamp());
     // A leader runs a round at least once in an election timeout.
-    this.mostNanosOfRound = 2 * config.core().electionTimeoutNanos();
+    this.maxNanosPerRound = 2 * config.core().electionTimeoutNanos();
     this.appliedEndOffset = from.endOffset();
     this.lastLogTime = from.logTimeNanos();
   }
@@ -59,7 +59,7 @@ public final class EntryTail {
    * processes are frozen together, no producer can append, so no producer should expire.
    */
   public void setNow(long now) {
-    logTimeMinusSteady -= Math.max(0, now - nowNanos - mostNanosOfRound);
+    logTimeMinusMonotonic -= Math.max(0, now - nowNanos - maxNanosPerRound);
     nowNanos = now;
   }
 
@@ -70,11 +70,11 @@ public final class EntryTail {
 
   /** Continues log time from the last leader's; it does not advance while there is no leader. */
   public void beginToLead() {
-    logTimeMinusSteady = lastLogTime - nowNanos;
+    logTimeMinusMonotonic = lastLogTime - nowNanos;
   }
 
   public long nextLogTime() {
-    return Math.max(lastLogTime, nowNanos + logTimeMinusSteady);
+    return Math.max(lastLogTime, nowNanos + logTimeMinusMonotonic);
   }
 
   public long nextTimestamp() {

@@ -143,7 +143,7 @@ public final class Journal implements StorageListener {
       EntryTail tail) {
     List<StoredEntry> entries = new ArrayList<>();
     long bytes = 0;
-    long inflatedBytes = 0;
+    long uncompressedBytes = 0;
     for (long index = write.fromIndex(); index <= write.toIndex(); index++) {
       LogEntry entry = tail.get(index);
       if (entry == null) {
@@ -152,11 +152,11 @@ public final class Journal implements StorageListener {
       entries.add(entry.stored());
       useLevel(entry.featureLevel()); // stored atomically with the entry
       bytes += entry.length();
-      inflatedBytes += entry.inflatedLength();
+      uncompressedBytes += entry.uncompressedLength();
     }
     Probe observed = probe;
     if (observed != null && bytes > 0) {
-      observed.stored(bytes, inflatedBytes);
+      observed.stored(bytes, uncompressedBytes);
     }
     lastWriteId++;
     inFlight.add(new InFlight(lastWriteId, write.writeId(), nowNanos));

@@ -155,7 +155,7 @@ public final class LogApplier {
     appliedTimestamp = entry.header().timestamp();
     tables.feed(entry, listener::settle);
     marks.add(entry.header());
-    appliedBytes += entry.inflatedLength();
+    appliedBytes += entry.uncompressedLength();
   }
 
   /**

@@ -39,7 +39,7 @@ public final class LogEntry {
   /**
    * Held while the entry is decompressed, so that this is done once. Null if this entry is plain.
    */
-  private final @Nullable ReentrantLock inflating;
+  private final @Nullable ReentrantLock decompressing;
 
   /** The plain form of a compressed entry, once it is known. */
   private volatile @Nullable LogEntry plain;
@@ -48,7 +48,7 @@ public final class LogEntry {
   private int featureLevel;
 
   private LogEntry(EntryHeader header, ByteBuffer bytes) {
-    this.inflating = EntryLayout.isCompressed(bytes) ? new ReentrantLock() : null;
+    this.decompressing = EntryLayout.isCompressed(bytes) ? new ReentrantLock() : null;
     this.header = header;
     this.bytes = bytes;
     this.extent = Extent.of(header, bytes);
@@ -87,7 +87,7 @@ public final class LogEntry {
   }
 
   /** Whether a read has failed because of corrupt bytes, and not because of the disk. */
-  public static boolean isDamage(Throwable cause) {
+  public static boolean isCorruption(Throwable cause) {
     return cause instanceof MalformedEntryException
         || (cause instanceof StorageException failed && failed.isCorruption());
   }
@@ -113,12 +113,12 @@ public final class LogEntry {
   }
 
   public boolean isCompressed() {
-    return inflating != null;
+    return decompressing != null;
   }
 
   /** Whether this entry is compressed, and its decompression has started or finished. */
-  boolean isInflated() {
-    return inflating != null && (inflating.isLocked() || plain != null);
+  boolean isDecompressed() {
+    return decompressing != null && (decompressing.isLocked() || plain != null);
   }
 
   /**
@@ -127,9 +127,10 @@ public final class LogEntry {
    *
    * @throws MalformedEntryException when the entry cannot be decompressed
    */
-  public LogEntry inflated() {
+  public LogEntry decompressed() {
     return isCompressed()
-        ? new LogEntry(header.withLength(inflatedLength()), CompressedEntry.inflate(header, bytes))
+        ? new LogEntry(
+            header.withLength(uncompressedLength()), CompressedEntry.decompress(header, bytes))
         : this;
   }
 
@@ -155,7 +156,7 @@ public final class LogEntry {
   }
 
   /** The uncompressed size, which is the size that limits apply to. */
-  public int inflatedLength() {
+  public int uncompressedLength() {
     return extent.bytes();
   }
 
@@ -164,7 +165,7 @@ public final class LogEntry {
    * entry at any time.
    */
   public int heapBytes() {
-    return isCompressed() ? length() + inflatedLength() : length();
+    return isCompressed() ? length() + uncompressedLength() : length();
   }
 
   /** The whole entry; to be read only through a duplicate. */
@@ -292,7 +293,10 @@ public final class LogEntry {
   private RecordIndex recordIndex() {
     RecordIndex index = records;
     if (index == null) {
-      index = inflating == null ? RecordIndex.of(this) : keepInflated(inflating).recordIndex();
+      index =
+          decompressing == null
+              ? RecordIndex.of(this)
+              : keepDecompressed(decompressing).recordIndex();
       records = index;
     }
     return index;
@@ -302,12 +306,12 @@ public final class LogEntry {
    * Decompresses this entry once and caches the result, so that racing threads share the one copy
    * that the memory budgets account for.
    */
-  private LogEntry keepInflated(ReentrantLock lock) {
+  private LogEntry keepDecompressed(ReentrantLock lock) {
     lock.lock();
     try {
       LogEntry kept = plain;
       if (kept == null) {
-        kept = inflated();
+        kept = decompressed();
         plain = kept;
       }
       return kept;

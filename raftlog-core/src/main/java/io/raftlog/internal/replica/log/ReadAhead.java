@@ -14,25 +14,25 @@ public final class ReadAhead {
   private volatile double storedShare = 1;
 
   /** How many stored bytes to request for a limit in uncompressed bytes. */
-  public int storedBytes(int maxInflatedBytes) {
-    return (int) (maxInflatedBytes * storedShare);
+  public int storedBytes(int maxUncompressedBytes) {
+    return (int) (maxUncompressedBytes * storedShare);
   }
 
   /** Returns the leading entries that fit into the limit, but at least one. */
-  public List<LogEntry> fitting(List<LogEntry> read, int maxInflatedBytes) {
+  public List<LogEntry> fitting(List<LogEntry> read, int maxUncompressedBytes) {
     long stored = 0;
-    long inflated = 0;
+    long decompressed = 0;
     int count = 0;
     for (LogEntry entry : read) {
-      if (count > 0 && inflated + entry.inflatedLength() > maxInflatedBytes) {
+      if (count > 0 && decompressed + entry.uncompressedLength() > maxUncompressedBytes) {
         break;
       }
       stored += entry.length();
-      inflated += entry.inflatedLength();
+      decompressed += entry.uncompressedLength();
       count++;
     }
     if (count > 0) {
-      storedShare = (double) stored / inflated;
+      storedShare = (double) stored / decompressed;
     }
     return count == read.size() ? read : List.copyOf(read.subList(0, count));
   }
@@ -41,14 +41,14 @@ public final class ReadAhead {
    * Decompresses entries on another thread, from the last one backwards, until it meets the reader,
    * which starts at the first. Decompression takes as long as all the rest of a read.
    */
-  public static void inflateFromTheEnd(List<LogEntry> entries, Executor readers) {
+  public static void decompressFromTheEnd(List<LogEntry> entries, Executor readers) {
     if (entries.stream().skip(1).noneMatch(LogEntry::isCompressed)) {
       return;
     }
     try {
       readers.execute(
           () -> {
-            for (int i = entries.size() - 1; i > 0 && !entries.get(i).isInflated(); i--) {
+            for (int i = entries.size() - 1; i > 0 && !entries.get(i).isDecompressed(); i--) {
               var unused = entries.get(i).tryPrepareRecords();
             }
           });

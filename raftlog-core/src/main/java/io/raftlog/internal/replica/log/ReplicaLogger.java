@@ -20,7 +20,7 @@ public final class ReplicaLogger {
    * The maximum number of role changes logged per interval: enough to follow events, without
    * flooding.
    */
-  private static final int MOST_LINES = 20;
+  private static final int MAX_LINES = 20;
 
   private static final long INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -74,7 +74,7 @@ public final class ReplicaLogger {
     if (isIntervalOver(nowNanos)) {
       beginInterval(nowNanos);
     }
-    if (lines < MOST_LINES) {
+    if (lines < MAX_LINES) {
       tellRole(change, standing);
     } else {
       withheld++;

@@ -14,7 +14,7 @@ public record ReplicaParts(
     LogApplier applier,
     Journal journal,
     ShiftedStorage storage,
-    DamagedEntries damaged,
+    CorruptEntries corruptEntries,
     FeatureLevels levels,
     MessageSender outbound,
     LoopTasks loop,

@@ -32,7 +32,7 @@ public final class TailCache {
   }
 
   private final long capacityBytes;
-  private final CacheBudget room;
+  private final CacheBudget budget;
   private final CacheDemand demand;
   private volatile Range range;
 
@@ -44,10 +44,10 @@ public final class TailCache {
   /** The total size that the entries count for against the capacity. Loop thread only. */
   private long countedBytes;
 
-  public TailCache(long capacityBytes, CacheBudget room, long nextIndex) {
+  public TailCache(long capacityBytes, CacheBudget budget, long nextIndex) {
     this.capacityBytes = capacityBytes;
-    this.room = room;
-    this.demand = new CacheDemand(capacityBytes, room);
+    this.budget = budget;
+    this.demand = new CacheDemand(capacityBytes, budget);
     this.range = new Range(new AtomicReferenceArray<>(INITIAL_SLOTS), nextIndex, nextIndex - 1);
   }
 
@@ -71,7 +71,7 @@ public final class TailCache {
       }
     }
     slots.set((int) (entry.index() & (slots.length() - 1)), entry);
-    ages[(int) (entry.index() & (ages.length - 1))] = room.add(entry.heapBytes());
+    ages[(int) (entry.index() & (ages.length - 1))] = budget.add(entry.heapBytes());
     bytes.addAndGet(entry.heapBytes());
     countedBytes += counted(entry);
     demand.added(entry.header().firstOffset());
@@ -137,13 +137,13 @@ public final class TailCache {
    * that are not written or not committed. That happens when its disk hangs and the followers
    * commit without it.
    */
-  public boolean isRoomOverfull() {
-    return room.isOverfull();
+  public boolean isBudgetOverfull() {
+    return budget.isOverfull();
   }
 
   private boolean isWorthKeeping(long index, long replicatedIndex) {
     long age = ages[(int) (index & (ages.length - 1))];
-    return !room.isStale(age) && (index > replicatedIndex || demand.wants(age));
+    return !budget.isStale(age) && (index > replicatedIndex || demand.wants(age));
   }
 
   private void remove(Range now, long index) {
@@ -151,7 +151,7 @@ public final class TailCache {
     if (removed != null) {
       bytes.addAndGet(-removed.heapBytes());
       countedBytes -= counted(removed);
-      room.remove(removed.heapBytes());
+      budget.remove(removed.heapBytes());
     }
   }
 
@@ -204,7 +204,7 @@ public final class TailCache {
     return range.to();
   }
 
-  public CacheBudget room() {
-    return room;
+  public CacheBudget budget() {
+    return budget;
   }
 }

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class CacheBudget {
   private volatile long capacityBytes;
-  private volatile long mostHeldBytes;
+  private volatile long maxHeldBytes;
   private final AtomicLong addedBytes = new AtomicLong();
 
   /** Bytes of all entries in the caches, including stale ones that a cache still has to keep. */
@@ -25,11 +25,11 @@ public final class CacheBudget {
    * Shares memory among a node's caches.
    *
    * @param capacityBytes bytes of the newest entries, which are not stale
-   * @param mostHeldBytes the total size of all cached entries at which the caches count as overfull
+   * @param maxHeldBytes the total size of all cached entries at which the caches count as overfull
    */
-  public CacheBudget(long capacityBytes, long mostHeldBytes) {
+  public CacheBudget(long capacityBytes, long maxHeldBytes) {
     this.capacityBytes = capacityBytes;
-    this.mostHeldBytes = mostHeldBytes;
+    this.maxHeldBytes = maxHeldBytes;
   }
 
   /**
@@ -69,9 +69,9 @@ public final class CacheBudget {
     removals.remove(removeStale);
   }
 
-  void resize(long capacity, long mostHeld) {
+  void resize(long capacity, long maxHeld) {
     capacityBytes = capacity;
-    mostHeldBytes = mostHeld;
+    maxHeldBytes = maxHeld;
   }
 
   /** Runs the registered removal tasks if the caches are overfull. */
@@ -83,6 +83,6 @@ public final class CacheBudget {
 
   /** Whether the caches hold too much, counting the entries that they must keep. */
   public boolean isOverfull() {
-    return heldBytes.get() >= mostHeldBytes;
+    return heldBytes.get() >= maxHeldBytes;
   }
 }

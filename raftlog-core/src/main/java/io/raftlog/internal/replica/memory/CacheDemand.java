@@ -16,7 +16,7 @@ public final class CacheDemand {
   private static final int TURNS_AFTER_MISS = 32;
 
   private final long turnBytes;
-  private final CacheBudget room;
+  private final CacheBudget budget;
 
   /**
    * When the current turn began, as an age in the {@link CacheBudget}, and the turn's first offset.
@@ -34,17 +34,17 @@ public final class CacheDemand {
   /** The age until which the cache keeps all that fits. */
   private volatile long wantedUntilAge;
 
-  public CacheDemand(long capacityBytes, CacheBudget room) {
+  public CacheDemand(long capacityBytes, CacheBudget budget) {
     this.turnBytes = Math.min(capacityBytes, LogOptions.DEFAULT_CACHE_BYTES);
-    this.room = room;
-    this.turnAge = room.now();
+    this.budget = budget;
+    this.turnAge = budget.now();
     boolean isEnlarged = capacityBytes > LogOptions.DEFAULT_CACHE_BYTES;
     this.wantedUntilAge = isEnlarged ? Long.MAX_VALUE : turnAge + TURNS_AFTER_START * turnBytes;
   }
 
   public void added(long firstOffset) {
-    if (room.now() - turnAge >= turnBytes) {
-      turnAge = room.now();
+    if (budget.now() - turnAge >= turnBytes) {
+      turnAge = budget.now();
       reachableOffset = turnOffset;
       turnOffset = firstOffset;
     }
@@ -53,12 +53,12 @@ public final class CacheDemand {
   /** Records a cache miss. Any thread. */
   public void missed(long offset) {
     if (offset >= reachableOffset) {
-      wantedUntilAge = Math.max(wantedUntilAge, room.now() + TURNS_AFTER_MISS * turnBytes);
+      wantedUntilAge = Math.max(wantedUntilAge, budget.now() + TURNS_AFTER_MISS * turnBytes);
     }
   }
 
   /** Whether a reader is expected for an entry of this age. */
   public boolean wants(long age) {
-    return room.now() - age < MIN_BYTES || room.now() < wantedUntilAge;
+    return budget.now() - age < MIN_BYTES || budget.now() < wantedUntilAge;
   }
 }

@@ -43,7 +43,7 @@ public final class HeapShares {
   private static final long MIN_FOLLOWER_BYTES = 1L << 20;
 
   /** Caps the value of an option at 1 TiB, which exceeds any heap but cannot overflow a sum. */
-  private static final long MOST_ASKED_BYTES = 1L << 40;
+  private static final long MAX_OPTION_BYTES = 1L << 40;
 
   private final MemoryBudget budget;
   private final long heapBytes;
@@ -89,7 +89,7 @@ public final class HeapShares {
   }
 
   private static long beyond(long usual, long asked) {
-    return Math.max(0, Math.min(asked, MOST_ASKED_BYTES) - usual);
+    return Math.max(0, Math.min(asked, MAX_OPTION_BYTES) - usual);
   }
 
   /** The memory limits of all logs together. */

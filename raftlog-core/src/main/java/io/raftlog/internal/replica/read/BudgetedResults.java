@@ -20,12 +20,12 @@ final class BudgetedResults {
   private static final int MIN_SHARED_BYTES = 64 << 10;
 
   /** Thrown when not even one record fits into the budget. */
-  static final class NoRoomException extends RuntimeException {
+  static final class NoCapacityException extends RuntimeException {
     private static final long serialVersionUID = 1;
     final transient ReadLease lease;
     final long bytes;
 
-    NoRoomException(ReadLease lease, long bytes) {
+    NoCapacityException(ReadLease lease, long bytes) {
       super(null, null, false, false);
       this.lease = lease;
       this.bytes = bytes;
@@ -47,7 +47,7 @@ final class BudgetedResults {
    *
    * @param whole a result with at least one record
    * @param entries the entries of which the records are views, in order
-   * @throws NoRoomException when not even one record may be held
+   * @throws NoCapacityException when not even one record may be held
    */
   static ReadResult hold(
       ReadResult whole, List<LogEntry> entries, ReadBudget budget, ReadLease lease) {
@@ -55,21 +55,21 @@ final class BudgetedResults {
     if (budget.tryHoldEntries(lease, costOfViews(entries, records))) {
       return whole;
     }
-    long mostBytes = budget.copyBytes(lease);
+    long maxBytes = budget.copyBytes(lease);
     long bytes = bytes(records.get(0));
     int count = 1;
-    while (count < records.size() && bytes + bytes(records.get(count)) <= mostBytes) {
+    while (count < records.size() && bytes + bytes(records.get(count)) <= maxBytes) {
       bytes += bytes(records.get(count++));
     }
     // A large record that is nearly all of its entry is not copied, so that its readers share it.
     LogEntry first = entries.get(0);
     boolean isView =
         count == 1
-            && first.inflatedLength() >= MIN_SHARED_BYTES
-            && 8 * bytes >= 7L * first.inflatedLength();
+            && first.uncompressedLength() >= MIN_SHARED_BYTES
+            && 8 * bytes >= 7L * first.uncompressedLength();
     Cost cost = isView ? costOfViews(List.of(first), records.subList(0, 1)) : Cost.of(bytes);
     if (!budget.tryHold(lease, cost)) {
-      throw new NoRoomException(lease, isView ? cost.bytes() : bytes(records.get(0)));
+      throw new NoCapacityException(lease, isView ? cost.bytes() : bytes(records.get(0)));
     }
     return new ReadResult(
         records.stream().limit(count).map(record -> isView ? record : copy(record)).toList(),
@@ -82,10 +82,10 @@ final class BudgetedResults {
     List<Shared> shared = new ArrayList<>(0);
     long ownBytes = ReadBudget.objectBytes(records);
     for (LogEntry entry : entries) {
-      if (entry.inflatedLength() >= MIN_SHARED_BYTES) {
-        shared.add(new Shared(entry, entry.inflatedLength()));
+      if (entry.uncompressedLength() >= MIN_SHARED_BYTES) {
+        shared.add(new Shared(entry, entry.uncompressedLength()));
       } else {
-        ownBytes += entry.inflatedLength();
+        ownBytes += entry.uncompressedLength();
       }
     }
     return new Cost(shared, ownBytes);

@@ -93,7 +93,7 @@ public final class LogReader {
               "log %s: %s reads are already waiting; retry when some have completed"
                   .formatted(config.logId(), config.maxWaitingReads())));
     }
-    PatientRead read = new PatientRead(offset, options, wanted, nowNanos, lease);
+    DelayedRead read = new DelayedRead(offset, options, wanted, nowNanos, lease);
     if (confirmed) {
       read.awaitKnown(view);
     } else {
@@ -193,7 +193,7 @@ public final class LogReader {
   }
 
   /** A read that has to wait, perhaps for several conditions one after the other. */
-  private final class PatientRead {
+  private final class DelayedRead {
     final CompletableFuture<ReadResult> result = new CompletableFuture<>();
     private final long offset;
     private final ReadOptions options;
@@ -207,7 +207,7 @@ public final class LogReader {
     /** Whether this read has been subtracted from {@link #waiting}. */
     private final AtomicBoolean left = new AtomicBoolean();
 
-    PatientRead(
+    DelayedRead(
         long offset,
         ReadOptions options,
         RecordScan.Wanted wanted,
@@ -259,10 +259,10 @@ public final class LogReader {
         awaitRecord(view);
         return;
       }
-      long patience =
+      long timeoutNanos =
           options.waitFor().isZero() ? config.appendTimeoutNanos() : nanos(options.waitFor());
       await(
-          WaitingRead.forEnd(options.atLeast(), calledNanos + patience),
+          WaitingRead.forEnd(options.atLeast(), calledNanos + timeoutNanos),
           reached -> {
             if (reached.endOffset() < options.atLeast()) {
               fail(lacking(reached));

@@ -165,9 +165,9 @@ public final class ReadRounds {
   }
 
   private long askAgainNanos(Round round) {
-    long patience =
+    long timeoutNanos =
         round.refused ? config.core().heartbeatNanos() / 4 : config.core().electionTimeoutNanos();
-    return round.sentNanos + patience;
+    return round.sentNanos + timeoutNanos;
   }
 
   /** Handles another node's read-index request. */

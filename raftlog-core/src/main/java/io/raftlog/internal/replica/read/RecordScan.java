@@ -59,7 +59,7 @@ final class RecordScan {
       nextOffset = entry.firstVisible(from + records.size() - before);
     } else {
       nextOffset = entry.scan(from, filter, maxRecords, MAX_BYTES - bytes, records);
-      bytes += entry.inflatedLength();
+      bytes += entry.uncompressedLength();
     }
     if (records.size() > before && (before == 0 || viewed.get(viewed.size() - 1) != entry)) {
       viewed.add(entry);

@@ -91,10 +91,10 @@ public final class PositionTable {
 
   /** Whether the table has as many subscriptions as it may have. */
   public boolean isFull() {
-    return !hasRoomFor(1);
+    return !hasCapacityFor(1);
   }
 
-  private boolean hasRoomFor(int more) {
+  private boolean hasCapacityFor(int more) {
     int markers = (hasResults() ? 1 : 0) + (hasSeeks() ? 1 : 0);
     int excess = subscriptions.size() - markers + more - MAX_SUBSCRIPTIONS;
     return excess <= 0 || excess <= marks().count();
@@ -232,7 +232,8 @@ public final class PositionTable {
     if (seek.replaces() != (last == null ? 0 : last.generation())) {
       return Answer.FENCED;
     }
-    boolean fits = seek.slices() == 0 || hasRoomFor(seek.slices() - slicesOf(seek.group()).size());
+    boolean fits =
+        seek.slices() == 0 || hasCapacityFor(seek.slices() - slicesOf(seek.group()).size());
     if (seek.mode() == ControlRun.Seek.Mode.RESLICE
         || (seek.mode() == ControlRun.Seek.Mode.SLICE && hasConfirmed(seek.group()))) {
       fits &= marks().count() - marks().obsolete(groupPositions()).size() < MAX_MARKS;

@@ -26,7 +26,7 @@ final class Checkpoints {
    * After this many election timeouts, trimmed entries are deleted even if that frees less space
    * than the checkpoint uses.
    */
-  private static final int PATIENCE_TIMEOUTS = 120;
+  private static final int MAX_DELAY_TIMEOUTS = 120;
 
   /** A log is quiet when it has applied nothing for this many election timeouts. */
   private static final int QUIET_TIMEOUTS = 2;
@@ -158,8 +158,8 @@ final class Checkpoints {
     Mark base = nextBase(nowNanos);
     long freed = base.bytes() - applier.marks().base().bytes();
     boolean isOverdue =
-        (nowNanos - writtenNanos) / PATIENCE_TIMEOUTS >= timeout
-            || parts.damaged().firstAfter(0)
+        (nowNanos - writtenNanos) / MAX_DELAY_TIMEOUTS >= timeout
+            || parts.corruptEntries().firstAfter(0)
                 <= base.index(); // a follower may wait for this deletion
     return freed > 0
         && (isOverdue ? parts.journal().isCheckpointDue(Long.MAX_VALUE, 0) : isDue(freed, 0));
@@ -215,7 +215,7 @@ final class Checkpoints {
           && core.role().hasHeard(member, nowNanos - 2 * core.config().electionTimeoutNanos())) {
         long matchIndex = core.role().matchIndex(member);
         Mark reached = marks.floor(Mark::index, matchIndex);
-        boolean canReach = parts.damaged().firstAfter(matchIndex) > base.index();
+        boolean canReach = parts.corruptEntries().firstAfter(matchIndex) > base.index();
         if (matchIndex < base.index() && canReach && reached.bytes() >= heldFrom) {
           base = reached;
         }

@@ -50,13 +50,13 @@ public final class ExportHolds {
    * Fetches a corrupt entry from another member; any thread. The future's result says whether to
    * retry the read. A stopped replica never completes it.
    */
-  public CompletableFuture<Boolean> repair(long index, Throwable damage) {
+  public CompletableFuture<Boolean> repair(long index, Throwable corruption) {
     CompletableFuture<Boolean> result = new CompletableFuture<>();
     parts
         .loop()
         .readFailed(
             new FailedRead(
-                index, damage, () -> result.complete(true), cause -> result.complete(false)));
+                index, corruption, () -> result.complete(true), cause -> result.complete(false)));
     return result;
   }
 

@@ -54,7 +54,7 @@ final class LogMeasurement {
   }
 
   private void skip(Throwable cause) {
-    if (LogEntry.isDamage(cause)) {
+    if (LogEntry.isCorruption(cause)) {
       advance(1);
     } else {
       parts.loop().fail(cause);

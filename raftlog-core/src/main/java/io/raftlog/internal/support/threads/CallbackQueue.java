@@ -27,16 +27,16 @@ public final class CallbackQueue implements Callbacks {
   public static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** How long a callback may block while others wait. */
-  static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+  static final long MAX_BLOCK_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /** The shorter limit while the node is closing, since the close waits for callbacks. */
-  private static final long CLOSING_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long CLOSING_MAX_BLOCK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
    * The limit while another callback is already blocked, since they probably all wait for the same
    * outcome.
    */
-  private static final long NEXT_PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long NEXT_MAX_BLOCK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /**
    * The maximum number of callbacks that may be blocked at the same time, each on its own thread.
@@ -45,7 +45,7 @@ public final class CallbackQueue implements Callbacks {
 
   private final NodeId node;
   private final ThreadPoolExecutor pool;
-  private final RefusedCallbacks refused = new RefusedCallbacks();
+  private final RejectedCallbacks refused = new RejectedCallbacks();
   private final Runnable turn = this::runWaiting;
   private final Deque<Batch> waiting = new ConcurrentLinkedDeque<>();
   private final RateLimit warnings = RateLimit.forWarnings();
@@ -173,16 +173,16 @@ public final class CallbackQueue implements Callbacks {
       return;
     }
     boolean othersWait = begun < batch.tasks.size() || !waiting.isEmpty();
-    if (othersWait && now - seenSinceNanos >= patienceNanos()) {
+    if (othersWait && now - seenSinceNanos >= maxBlockNanos()) {
       takeOver(batch, begun);
     }
   }
 
-  private long patienceNanos() {
+  private long maxBlockNanos() {
     if (blocked > 0) {
-      return NEXT_PATIENCE_NANOS;
+      return NEXT_MAX_BLOCK_NANOS;
     }
-    return closing ? CLOSING_PATIENCE_NANOS : PATIENCE_NANOS;
+    return closing ? CLOSING_MAX_BLOCK_NANOS : MAX_BLOCK_NANOS;
   }
 
   /**

@@ -26,13 +26,13 @@ public final class NodeThreads {
    * The number of threads for callbacks that another executor has rejected. There are many, since
    * each callback may block and wait for the others.
    */
-  private static final int REFUSED_CALLBACK_THREADS = 16;
+  private static final int REJECTED_CALLBACK_THREADS = 16;
 
   /** A thread ends after this time without work. */
   public static final int IDLE_SECONDS = 10;
 
   /** How long a closing node waits for reads, and for callbacks: they may block. */
-  private static final int MOST_SECONDS_TO_END = 5;
+  private static final int MAX_SECONDS_TO_END = 5;
 
   /** How often a closing node checks for blocked callbacks. */
   private static final int MEANWHILE_MILLIS = 100;
@@ -41,7 +41,7 @@ public final class NodeThreads {
    * The maximum number of times a closing executor checks for further tasks. Callbacks could add
    * tasks forever by retrying a rejected call.
    */
-  private static final int MOST_ROUNDS_TO_END = 100;
+  private static final int MAX_ROUNDS_TO_END = 100;
 
   private NodeThreads() {}
 
@@ -69,8 +69,8 @@ public final class NodeThreads {
   }
 
   /** Completes users' futures when their own executor rejects the task. */
-  static ThreadPoolExecutor refusedCallbacks() {
-    return pool(mayBlock("raftlog-callbacks"), REFUSED_CALLBACK_THREADS, Integer.MAX_VALUE);
+  static ThreadPoolExecutor rejectedCallbacks() {
+    return pool(mayBlock("raftlog-callbacks"), REJECTED_CALLBACK_THREADS, Integer.MAX_VALUE);
   }
 
   /** Reads entries from the storage for users. */
@@ -118,7 +118,7 @@ public final class NodeThreads {
    * one that the pool has. If the pool has none, the task is rejected, and the caller may try again
    * later.
    */
-  public static void executeOrRefuse(ThreadPoolExecutor pool, Runnable task) {
+  public static void executeOrReject(ThreadPoolExecutor pool, Runnable task) {
     try {
       pool.execute(task);
     } catch (OutOfMemoryError e) {
@@ -130,7 +130,7 @@ public final class NodeThreads {
 
   /** Ends an executor of one thread when it has run all its tasks, and those that they add. */
   static void endWhenDone(ThreadPoolExecutor pool) {
-    endWhenDone(pool, MOST_ROUNDS_TO_END);
+    endWhenDone(pool, MAX_ROUNDS_TO_END);
   }
 
   private static void endWhenDone(ThreadPoolExecutor pool, int rounds) {
@@ -165,7 +165,7 @@ public final class NodeThreads {
     if (NonBlockingThread.isCurrent()) {
       return;
     }
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(MOST_SECONDS_TO_END);
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(MAX_SECONDS_TO_END);
     uninterruptibly(
         () -> {
           while (!pool.awaitTermination(MEANWHILE_MILLIS, TimeUnit.MILLISECONDS)

@@ -31,7 +31,7 @@ public final class SharedCallbacks implements Callbacks {
   private static final int STALLED_WATCHES = 3;
 
   private final Executor executor;
-  private final RefusedCallbacks refused = new RefusedCallbacks();
+  private final RejectedCallbacks refused = new RejectedCallbacks();
   private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
 
   /** Turns that were submitted to the executor and have not begun. */
@@ -69,7 +69,7 @@ public final class SharedCallbacks implements Callbacks {
     if (oldest == null || oldest != seen) {
       seen = oldest;
       seenSinceNanos = nowNanos;
-    } else if (nowNanos - seenSinceNanos >= CallbackQueue.PATIENCE_NANOS
+    } else if (nowNanos - seenSinceNanos >= CallbackQueue.MAX_BLOCK_NANOS
         && warnings.isDue(nowNanos)) {
       LOG.warn(
           "the callbackExecutor has run nothing for {} s though futures are due: all its threads are busy, or blocked by callbacks that wait for these futures. Give it more threads, or compose futures (thenCompose) instead of waiting for them",
@@ -122,7 +122,7 @@ public final class SharedCallbacks implements Callbacks {
 
     // Used by the submitting thread only.
     private boolean submitted;
-    private boolean ranAtOnce;
+    private boolean ranInline;
 
     /** Submits this turn. Returns false if the calling thread has to run the next task itself. */
     boolean handOver() {
@@ -135,14 +135,14 @@ public final class SharedCallbacks implements Callbacks {
         refused.execute(this, e);
       }
       submitted = true;
-      return !ranAtOnce;
+      return !ranInline;
     }
 
     @Override
     public void run() {
       turns.decrementAndGet();
       if (Thread.currentThread() == submitter && !submitted) {
-        ranAtOnce = true;
+        ranInline = true;
       } else {
         runNext();
       }

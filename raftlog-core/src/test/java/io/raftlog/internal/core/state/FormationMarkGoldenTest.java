@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class FormationMarkGoldenTest {
   @Test
   void shouldMarkANewLogForCompressionAndPackedCommits() {
-    HardState state = HardState.EMPTY.formedAnew(-1, 1);
+    HardState state = HardState.EMPTY.withNewFormation(-1, 1);
 
     assertThat(state.formation()).hasToString("524c7638-7631-32ff-0000-000000000001");
     assertThat(state.mayPackCommits()).isTrue();

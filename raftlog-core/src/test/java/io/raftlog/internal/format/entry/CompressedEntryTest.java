@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class CompressedEntryTest {
-  private static final int INFLATED_LENGTH = 56;
+  private static final int UNCOMPRESSED_LENGTH = 56;
   private static final int OUTLINE_LENGTH = 60;
 
   private final ByteBuffer plain = SampleEntries.repetitiveRecords();
@@ -44,7 +44,7 @@ class CompressedEntryTest {
     direct.put(0, compressed, 0, compressed.limit());
 
     for (ByteBuffer bytes : new ByteBuffer[] {within, direct, compressed.asReadOnlyBuffer()}) {
-      assertThat(LogEntry.parse(bytes).checkBody().inflated().bytes()).isEqualTo(plain);
+      assertThat(LogEntry.parse(bytes).checkBody().decompressed().bytes()).isEqualTo(plain);
     }
   }
 
@@ -88,13 +88,14 @@ class CompressedEntryTest {
   void shouldInflateTheLongestEntryThatShrinksMost() {
     int overhead = SampleEntries.single(new byte[0]).limit();
     ByteBuffer longest =
-        SampleEntries.single(new byte[CompressedEntry.MAX_INFLATED_BYTES - overhead]);
+        SampleEntries.single(new byte[CompressedEntry.MAX_UNCOMPRESSED_BYTES - overhead]);
     ByteBuffer longer =
-        SampleEntries.single(new byte[CompressedEntry.MAX_INFLATED_BYTES - overhead + 1]);
+        SampleEntries.single(new byte[CompressedEntry.MAX_UNCOMPRESSED_BYTES - overhead + 1]);
 
-    ByteBuffer inflated = LogEntry.parse(SampleEntries.compressed(longest)).inflated().bytes();
+    ByteBuffer decompressed =
+        LogEntry.parse(SampleEntries.compressed(longest)).decompressed().bytes();
 
-    assertThat(inflated.mismatch(longest)).isEqualTo(-1);
+    assertThat(decompressed.mismatch(longest)).isEqualTo(-1);
     assertThat(CompressedEntry.tryCompress(EntryLayout.header(longer), longer, 1 << 20)).isNull();
   }
 
@@ -121,7 +122,9 @@ class CompressedEntryTest {
   @Test
   void shouldRefuseMoreThanTheLargestBatchEvenFromALongBlock() {
     ByteBuffer entry = ByteBuffer.allocate(1 << 17);
-    entry.putInt(INFLATED_LENGTH, CompressedEntry.MAX_INFLATED_BYTES + 1).putInt(OUTLINE_LENGTH, 0);
+    entry
+        .putInt(UNCOMPRESSED_LENGTH, CompressedEntry.MAX_UNCOMPRESSED_BYTES + 1)
+        .putInt(OUTLINE_LENGTH, 0);
 
     assertThatThrownBy(() -> LogEntry.parse(resealed(entry)))
         .isInstanceOf(MalformedEntryException.class);
@@ -135,10 +138,10 @@ class CompressedEntryTest {
     for (int i = 0; i < 20_000; i++) {
       ByteBuffer damaged = copy();
       for (int changes = random.nextInt(1, 4); changes > 0; changes--) {
-        damaged.put(random.nextInt(INFLATED_LENGTH, damaged.limit()), (byte) random.nextInt());
+        damaged.put(random.nextInt(UNCOMPRESSED_LENGTH, damaged.limit()), (byte) random.nextInt());
       }
       try {
-        assertThat(LogEntry.parse(resealed(damaged)).checkBody().inflated().bytes())
+        assertThat(LogEntry.parse(resealed(damaged)).checkBody().decompressed().bytes())
             .isEqualTo(plain);
       } catch (MalformedEntryException e) {
         refused++;

@@ -115,7 +115,7 @@ class EntryGoldenTest {
     GoldenBytes.assertGolden(
         "entry/records_compressed", SampleEntries.compressed(plain), WHEN_CHANGED);
     ByteBuffer golden = ByteBuffer.wrap(GoldenBytes.read("entry/records_compressed"));
-    assertThat(CompressedEntry.inflate(EntryLayout.header(golden), golden)).isEqualTo(plain);
+    assertThat(CompressedEntry.decompress(EntryLayout.header(golden), golden)).isEqualTo(plain);
   }
 
   @ParameterizedTest

@@ -32,11 +32,11 @@ class Lz4DecompressorTest {
     for (int i = 0; i < 1_000; i++) {
       byte[] plain = someBytes(i < 300 ? i : random.nextInt(1 << random.nextInt(8, 21)));
       byte[] block = COMPRESSOR.compress(plain);
-      byte[] inflated = new byte[plain.length];
+      byte[] decompressed = new byte[plain.length];
 
-      assertThat(Lz4Decompressor.tryInflate(block, 0, block.length, inflated)).isTrue();
+      assertThat(Lz4Decompressor.tryDecompress(block, 0, block.length, decompressed)).isTrue();
 
-      assertThat(Arrays.mismatch(inflated, plain)).isEqualTo(-1);
+      assertThat(Arrays.mismatch(decompressed, plain)).isEqualTo(-1);
     }
   }
 
@@ -46,11 +46,11 @@ class Lz4DecompressorTest {
     byte[] block = COMPRESSOR.compress(plain);
 
     for (int end = 0; end < block.length; end++) {
-      assertThat(Lz4Decompressor.tryInflate(block, 0, end, new byte[plain.length])).isFalse();
+      assertThat(Lz4Decompressor.tryDecompress(block, 0, end, new byte[plain.length])).isFalse();
     }
-    assertThat(Lz4Decompressor.tryInflate(block, 0, block.length, new byte[plain.length - 1]))
+    assertThat(Lz4Decompressor.tryDecompress(block, 0, block.length, new byte[plain.length - 1]))
         .isFalse();
-    assertThat(Lz4Decompressor.tryInflate(block, 0, block.length, new byte[plain.length + 1]))
+    assertThat(Lz4Decompressor.tryDecompress(block, 0, block.length, new byte[plain.length + 1]))
         .isFalse();
   }
 
@@ -59,6 +59,6 @@ class Lz4DecompressorTest {
     byte[] block = new byte[9 << 20];
     Arrays.fill(block, (byte) 255);
 
-    assertThat(Lz4Decompressor.tryInflate(block, 0, block.length, new byte[100])).isFalse();
+    assertThat(Lz4Decompressor.tryDecompress(block, 0, block.length, new byte[100])).isFalse();
   }
 }

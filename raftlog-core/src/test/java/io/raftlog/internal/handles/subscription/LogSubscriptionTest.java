@@ -285,15 +285,15 @@ class LogSubscriptionTest {
             closed)) {
       // given
       FakeSource source = new FakeSource(0, 0);
-      Recorder told = new Recorder();
-      publisher(source, SubscribeOptions.DEFAULT).subscribe(told);
-      told.subscription.request(1);
+      Recorder target = new Recorder();
+      publisher(source, SubscribeOptions.DEFAULT).subscribe(target);
+      target.subscription.request(1);
       threads.runAll();
       // when
       source.waiting().completeExceptionally(cause);
       threads.runAll();
       // then
-      assertThat(told.errors).containsExactly(cause);
+      assertThat(target.errors).containsExactly(cause);
     }
   }
 

@@ -97,10 +97,10 @@ class AppendAccumulatorTest {
   void shouldNotHoldOnToTheRoomOfALongBatch() {
     // given
     List<byte[]> kept = new ArrayList<>();
-    byte[] longestKept = new byte[AppendBatch.MAX_KEPT_ROOM_BYTES];
+    byte[] longestKept = new byte[AppendBatch.MAX_KEPT_BUFFER_BYTES];
     AppendBatch usual = new AppendBatch(longestKept, kept::add);
-    AppendBatch longer = new AppendBatch(new byte[AppendBatch.MAX_KEPT_ROOM_BYTES], kept::add);
-    byte[] payload = new byte[AppendBatch.MAX_KEPT_ROOM_BYTES];
+    AppendBatch longer = new AppendBatch(new byte[AppendBatch.MAX_KEPT_BUFFER_BYTES], kept::add);
+    byte[] payload = new byte[AppendBatch.MAX_KEPT_BUFFER_BYTES];
     Arrays.fill(payload, (byte) 'a');
     // when
     PendingAppend.Records unused =

@@ -27,8 +27,8 @@ class TailCacheTest {
         body);
   }
 
-  private static TailCache cache(int entries, CacheBudget room) {
-    return new TailCache(entries * (long) TailCache.MIN_ENTRY_BYTES, room, 1);
+  private static TailCache cache(int entries, CacheBudget budget) {
+    return new TailCache(entries * (long) TailCache.MIN_ENTRY_BYTES, budget, 1);
   }
 
   private static void append(TailCache cache, int from, int to) {
@@ -50,9 +50,9 @@ class TailCacheTest {
   @Test
   void shouldShareTheRoomWithOtherLogs() {
     // given
-    CacheBudget room = new CacheBudget(100L * EntryLayout.HEADER_BYTES, Long.MAX_VALUE);
-    TailCache quiet = cache(1000, room);
-    TailCache busy = cache(1000, room);
+    CacheBudget budget = new CacheBudget(100L * EntryLayout.HEADER_BYTES, Long.MAX_VALUE);
+    TailCache quiet = cache(1000, budget);
+    TailCache busy = cache(1000, budget);
     // when
     append(quiet, 1, 500);
     quiet.evict(500);
@@ -76,20 +76,20 @@ class TailCacheTest {
 
   @Test
   void shouldKeepWhatIsNotWrittenThoughOthersNeedTheRoom() {
-    CacheBudget room =
+    CacheBudget budget =
         new CacheBudget(10L * EntryLayout.HEADER_BYTES, 30L * EntryLayout.HEADER_BYTES);
-    TailCache cache = cache(1000, room);
+    TailCache cache = cache(1000, budget);
     append(cache, 1, 29);
     cache.evict(0);
     assertThat(cache.fromIndex()).isEqualTo(1);
-    assertThat(cache.isRoomOverfull()).isFalse();
+    assertThat(cache.isBudgetOverfull()).isFalse();
 
     append(cache, 30, 30);
-    assertThat(cache.isRoomOverfull()).isTrue();
+    assertThat(cache.isBudgetOverfull()).isTrue();
 
     cache.evict(5);
     assertThat(cache.fromIndex()).isEqualTo(6);
-    assertThat(cache.isRoomOverfull()).isFalse();
+    assertThat(cache.isBudgetOverfull()).isFalse();
   }
 
   @Test

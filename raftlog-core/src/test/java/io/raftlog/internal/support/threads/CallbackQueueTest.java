@@ -79,7 +79,7 @@ class CallbackQueueTest {
     callbacks.execute(() -> ran.add(9));
     callbacks.execute(() -> joined.complete(null));
     // when
-    pass(CallbackQueue.PATIENCE_NANOS);
+    pass(CallbackQueue.MAX_BLOCK_NANOS);
     assertThat(ran).isEmpty();
     pass(TICK);
     // then
@@ -93,7 +93,7 @@ class CallbackQueueTest {
       // given
       callbacks.executeAll(List.of(this::join, () -> ran.add(0)));
       // when
-      pass(CallbackQueue.PATIENCE_NANOS + TICK);
+      pass(CallbackQueue.MAX_BLOCK_NANOS + TICK);
       // then
       assertThat(log.text())
           .contains("WARN", "node=n1 a callback blocks thread raftlog-n1-callbacks-1")
@@ -105,7 +105,7 @@ class CallbackQueueTest {
   void shouldRunOneAtATimeAgainWhenTheBlockedCallbackHasEnded() {
     // given
     callbacks.executeAll(List.of(this::join, () -> joined.complete(null)));
-    pass(CallbackQueue.PATIENCE_NANOS + TICK);
+    pass(CallbackQueue.MAX_BLOCK_NANOS + TICK);
     await().atMost(SOON).until(joined::isDone);
     // when
     AtomicInteger running = new AtomicInteger();
@@ -184,7 +184,7 @@ class CallbackQueueTest {
   void shouldPassNobodyWhenNobodyWaits() {
     // given
     callbacks.execute(this::join);
-    pass(100 * CallbackQueue.PATIENCE_NANOS);
+    pass(100 * CallbackQueue.MAX_BLOCK_NANOS);
     // when: that one is not told before the others' time has come
     callbacks.execute(() -> ran.add(0));
     assertThat(ran).isEmpty();

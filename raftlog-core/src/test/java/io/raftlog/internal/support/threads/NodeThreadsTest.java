@@ -41,7 +41,7 @@ class NodeThreadsTest {
    */
   @Test
   void shouldRefuseWhatThereIsNoThreadFor() {
-    assertThatThrownBy(() -> NodeThreads.executeOrRefuse(pool, () -> {}))
+    assertThatThrownBy(() -> NodeThreads.executeOrReject(pool, () -> {}))
         .isInstanceOf(RejectedExecutionException.class)
         .hasCauseInstanceOf(OutOfMemoryError.class);
   }
@@ -53,8 +53,8 @@ class NodeThreadsTest {
     threadsLeft.set(1);
     CountDownLatch done = new CountDownLatch(2);
     // when
-    NodeThreads.executeOrRefuse(pool, done::countDown);
-    NodeThreads.executeOrRefuse(pool, done::countDown);
+    NodeThreads.executeOrReject(pool, done::countDown);
+    NodeThreads.executeOrReject(pool, done::countDown);
     // then
     await().atMost(Duration.ofSeconds(20)).until(() -> done.getCount() == 0);
   }

@@ -118,10 +118,10 @@ class SharedCallbacksTest {
       SharedCallbacks callbacks = on(given::add);
       callbacks.executeAll(tasks(0, 2));
       callbacks.watch(0);
-      callbacks.watch(CallbackQueue.PATIENCE_NANOS - 1);
+      callbacks.watch(CallbackQueue.MAX_BLOCK_NANOS - 1);
       assertThat(log.text()).doesNotContain("callbackExecutor");
       // when
-      callbacks.watch(CallbackQueue.PATIENCE_NANOS);
+      callbacks.watch(CallbackQueue.MAX_BLOCK_NANOS);
       // then
       assertThat(log.text()).contains("WARN", "callbackExecutor has run nothing for 5 s");
     }

@@ -66,7 +66,7 @@ public class EncodeKernel {
       draft.append(producer, 0, sequence++, append);
     }
     ByteBuffer entry = draft.copy();
-    room = draft.room();
+    room = draft.array();
     EntryHeader header =
         new EntryHeader(EntryKind.RECORDS, entry.limit(), draft.recordCount(), 1, 1, 0, 0, 0);
     EntryLayout.putHeader(entry, header);

@@ -87,7 +87,7 @@ final class CheckpointsAgree implements Invariant {
             new ProducerTable(new LogSettings(1, Long.MAX_VALUE)), new PositionTable());
     EntryLog.MembershipAt membership = null;
     for (long index = 1; index <= committed.lastIndex(); index++) {
-      LogEntry entry = LogEntry.parse(committed.at(index).entry().bytes()).inflated();
+      LogEntry entry = LogEntry.parse(committed.at(index).entry().bytes()).decompressed();
       tables.feed(entry, subject -> {});
       Membership changed = entry.extent().membership();
       if (changed != null) {

@@ -31,7 +31,7 @@ public final class CommittedLog {
   public record Committed(StoredEntry entry, long prefixHash, long inTerm) {
     /** The runs of a records entry, from its plain form. So no check relies on an outline. */
     public RunCursor runs() {
-      return new RunCursor(LogEntry.parse(entry.bytes()).inflated().bytes());
+      return new RunCursor(LogEntry.parse(entry.bytes()).decompressed().bytes());
     }
   }
 

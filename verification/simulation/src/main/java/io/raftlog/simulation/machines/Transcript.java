@@ -165,7 +165,7 @@ final class Transcript {
   }
 
   private void addCommits(LogEntry entry) {
-    for (RunCursor run = new RunCursor(entry.inflated().bytes().duplicate()); run.nextRun(); ) {
+    for (RunCursor run = new RunCursor(entry.decompressed().bytes().duplicate()); run.nextRun(); ) {
       ControlRun control = run.isControl() ? run.control() : null;
       if (control instanceof ControlRun.Claim claim
           && claim.subscription().equals(SubscriptionId.APPLIED)) {

@@ -75,8 +75,8 @@ public final class ClientMutants {
                       "a member accepts appends behind a throttled append",
                       "appends overtake each other",
                       "remote/server/ServedWrites.java",
-                      "isPutOff &= !request.getResumes();",
-                      "isPutOff = false;")
+                      "isThrottled &= !request.getResumes();",
+                      "isThrottled = false;")
                   .andIsSlow(),
               Mutant.of(
                       "tokens are checked in arrival order, even for closed connections",

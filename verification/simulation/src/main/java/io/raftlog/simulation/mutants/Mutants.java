@@ -165,7 +165,7 @@ public final class Mutants {
                   "a lost probe is never sent again",
                   "a response was lost, and nothing re-sent while idle",
                   "core/FollowerProgress.java",
-                  "return probeOutstanding && nowNanos - probeSentNanos < patienceNanos << slowness;",
+                  "return probeOutstanding && nowNanos - probeSentNanos < timeoutNanos << slowness;",
                   "return probeOutstanding;")
               .andIsSlow(),
           Mutant.of(
@@ -364,7 +364,7 @@ public final class Mutants {
                   "a gap is reported before the caller's node has caught up",
                   "a retried append was refused for good, and was in the log",
                   "replica/append/PendingAppends.java",
-                  "return matters && appliedIndex < refusal.committedIndex();",
+                  "return matters && appliedIndex < rejection.committedIndex();",
                   "return matters && appliedIndex < 0;")
               .andForgets()
               .andIsSlow(),

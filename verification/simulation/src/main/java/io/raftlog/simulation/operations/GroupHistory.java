@@ -92,7 +92,7 @@ final class GroupHistory {
     while (records.size() < entry.header().endOffset()) {
       records.add(entry.record(records.size()));
     }
-    for (RunCursor run = new RunCursor(entry.inflated().bytes().duplicate()); run.nextRun(); ) {
+    for (RunCursor run = new RunCursor(entry.decompressed().bytes().duplicate()); run.nextRun(); ) {
       if (run.isControl() && run.control() instanceof ControlRun.OfSubscription control) {
         boolean wasThere = !positions.of(group.id).isEmpty();
         Mode mode =

@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** The stored entries that are corrupt and could not be repaired yet. Owned by the loop thread. */
-public final class DamagedEntries {
+public final class CorruptEntries {
   /**
    * The maximum number of entries to remember. A forgotten entry is detected again by the next
    * read.

@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The room for request ids. */
-class RequestRoomTest {
+class RequestCapacityTest {
   @Test
   void shouldFitTheDefaultLimitsIntoAnEighthOfTheHeap() {
     StateOptions small = StateOptions.forHeap(128L << 20);

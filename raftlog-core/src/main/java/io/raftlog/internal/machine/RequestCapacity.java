@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * and switches the table from in-order to individual expiry when in-order expiry keeps ids too
  * long. Owned by the machine's thread, except for {@link #limits}.
  */
-final class RequestRoom {
+final class RequestCapacity {
   private final MachineLog log;
   private final SignalSender signals;
   private final StateOptions options;
@@ -22,7 +22,7 @@ final class RequestRoom {
   private volatile long bytes;
   private long checkedNanos;
 
-  RequestRoom(MachineLog log, SignalSender signals, StateOptions options, RequestHeap shared) {
+  RequestCapacity(MachineLog log, SignalSender signals, StateOptions options, RequestHeap shared) {
     this.log = log;
     this.signals = signals;
     this.options = options;

@@ -11,24 +11,24 @@ import org.slf4j.LoggerFactory;
  * Completes futures when their executor rejects the task, since no future may stay incomplete.
  * Usually the executor was shut down, or cannot start a thread. Any thread.
  */
-final class RefusedCallbacks {
-  private static final Logger LOG = LoggerFactory.getLogger(RefusedCallbacks.class);
+final class RejectedCallbacks {
+  private static final Logger LOG = LoggerFactory.getLogger(RejectedCallbacks.class);
 
-  private final ThreadPoolExecutor threads = NodeThreads.refusedCallbacks();
+  private final ThreadPoolExecutor threads = NodeThreads.rejectedCallbacks();
   private final RateLimit warnings = RateLimit.forWarnings();
 
   /**
    * Runs a task on a spare thread, or on the calling thread if there is none. Never throws.
    *
    * @param turn takes tasks from a queue, so it does no harm if the executor runs it too
-   * @param refusal the executor's exception; null if it is expected and needs no warning
+   * @param rejection the executor's exception; null if it is expected and needs no warning
    */
-  void execute(Runnable turn, @Nullable Throwable refusal) {
+  void execute(Runnable turn, @Nullable Throwable rejection) {
     try {
-      if (refusal != null && warnings.isDue(System.nanoTime())) {
-        LOG.warn("the callback executor refused a task; other threads complete futures", refusal);
+      if (rejection != null && warnings.isDue(System.nanoTime())) {
+        LOG.warn("the callback executor refused a task; other threads complete futures", rejection);
       }
-      NodeThreads.executeOrRefuse(threads, turn);
+      NodeThreads.executeOrReject(threads, turn);
     } catch (Throwable e) {
       Callbacks.run(turn);
     }

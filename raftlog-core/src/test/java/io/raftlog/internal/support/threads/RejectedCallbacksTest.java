@@ -13,7 +13,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-class RefusedCallbacksTest {
+class RejectedCallbacksTest {
   private final AtomicInteger ran = new AtomicInteger();
 
   /** Regression: what an executor has kept it ran later, after it had been run elsewhere. */
