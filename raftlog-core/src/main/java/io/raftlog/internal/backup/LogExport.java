@@ -94,7 +94,7 @@ public final class LogExport {
       try {
         return answer.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
       } catch (TimeoutException e) {
-        // The replica may have stopped, and then never answers.
+        // Poll again, since a replica that has stopped never completes the future.
       } catch (ExecutionException e) {
         Throwable cause = Objects.requireNonNull(e.getCause());
         throw failure(

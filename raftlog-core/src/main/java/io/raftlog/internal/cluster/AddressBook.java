@@ -26,7 +26,7 @@ final class AddressBook {
     return members;
   }
 
-  /** Whether the transport can reach a node once that is a member. */
+  /** Whether the transport will be able to reach a node once it is a member. */
   boolean canReach(NodeId id) {
     return node.transport().setMembers(members) || members.containsKey(id);
   }

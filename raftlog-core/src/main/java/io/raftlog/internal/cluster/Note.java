@@ -16,8 +16,8 @@ import java.util.UUID;
  * @param formation the formation id of the sender's {@link ClusterContext#anchor}, or {@link
  *     RosterMember#UNKNOWN} if it has none yet
  * @param logsHash see {@link ClusterContext#builderLogsHash}
- * @param pollId pairs a poll with its answer
- * @param report empty unless this is an answer
+ * @param pollId pairs a poll with its response
+ * @param report empty unless this is a response to a poll
  * @param leaving the members that a call is about to remove. Their versions do not matter for the
  *     founding of the catalog. Left out when empty
  */

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 final class StatusPolls {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** Calls within this time share a poll, and a poll that lacks answers is repeated after it. */
+  /** Calls within this time share a poll, and a poll that lacks responses is retried after it. */
   private static final long REPEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final ClusterContext node;
@@ -36,7 +36,7 @@ final class StatusPolls {
   private final Supplier<LogsReport> ownReport;
   private final Waits waits;
 
-  /** Each member's last answer. A poll's id is the time when it was sent. */
+  /** Each member's last response. A poll's id is the time when it was sent. */
   private final Map<NodeId, Note> answers = new HashMap<>();
 
   private long polledNanos;

@@ -36,7 +36,7 @@ final class ReplicationTracker {
   }
 
   /**
-   * Adds and drops followers when the peers have changed. A learner's first response tells its
+   * Adds and drops followers when the peers have changed. A learner's first response reveals its
    * incarnation.
    */
   void followPeers(long nowNanos) {

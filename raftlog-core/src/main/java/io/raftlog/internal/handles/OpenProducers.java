@@ -60,7 +60,8 @@ final class OpenProducers {
     try {
       log.withRegistrations(this::renew);
     } catch (OutOfMemoryError e) {
-      // The timer would never repeat a task that throws. The next check is still in time.
+      // Swallow the error, since the timer would never rerun a task that throws. The next check is
+      // still early enough.
     }
   }
 

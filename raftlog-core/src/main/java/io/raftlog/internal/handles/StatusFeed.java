@@ -71,7 +71,8 @@ final class StatusFeed implements Feed {
     boolean wasIdle;
     lock.lock();
     try {
-      status = source.get(); // under the lock, or an older status could follow a newer one
+      // Read under the lock, or an older status could be queued after a newer one.
+      status = source.get();
       if (newest != null && !StatusListeners.isChange(newest, status)) {
         return;
       }

@@ -37,7 +37,7 @@ final class AppliedMark {
     this.log = log;
   }
 
-  /** The offset before which all commands were applied by some machine. Any thread. */
+  /** The offset before which all commands were applied by some state machine. Any thread. */
   static long offsetIn(MachineLog log) {
     Subscribed mark = log.replica.positions().get(SubscriptionId.APPLIED);
     return mark == null ? 0 : mark.position() - BEYOND_ALL_RECORDS;

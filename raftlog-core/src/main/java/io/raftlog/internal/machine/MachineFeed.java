@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Feeds the log into the state machine: restores the state, applies records, and stops at a
  * failure. A stopped feed keeps reading without a state, to find the skip or the snapshot that lets
- * it continue. Owned by the machine's thread.
+ * it continue. Owned by the state machine's thread.
  */
 final class MachineFeed<S extends StateMachine> {
   /**

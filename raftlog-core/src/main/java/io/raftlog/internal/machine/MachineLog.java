@@ -48,7 +48,7 @@ public final class MachineLog {
   /** False while appends wait for a new consumer group; see {@code AppendGate}. */
   final BooleanSupplier mayAppend;
 
-  /** Why the machine has ended, or is about to. */
+  /** Why the state machine has ended, or is about to. */
   private final AtomicReference<@Nullable RaftLogException> closed = new AtomicReference<>();
 
   private volatile boolean wasClaimed;
@@ -95,7 +95,7 @@ public final class MachineLog {
     return snapshot == null ? UNCLAIMED : snapshot.position();
   }
 
-  /** The failure of a call to a machine that was removed from the cluster. */
+  /** The failure of a call to a state machine that was removed from the cluster. */
   public static LogFailedException removed(String logId) {
     return new LogFailedException(
         LogFailedException.Reason.STATE_MACHINE_REMOVED,
@@ -148,7 +148,7 @@ public final class MachineLog {
     return config.core().self() + "-" + Long.toString(ports.nonce(), Character.MAX_RADIX);
   }
 
-  /** Runs a job in the background, and wakes the machine's thread when it has ended. */
+  /** Runs a job in the background, and wakes the state machine's thread when it has ended. */
   <T> CompletableFuture<T> inBackground(Callable<T> job) {
     CompletableFuture<T> result = new CompletableFuture<>();
     ports.inBackground(

@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** A state machine's threads, clocks and random numbers. The simulator has its own. Any thread. */
 public interface MachinePorts {
-  /** Makes the machine's thread run a round soon. */
+  /** Makes the state machine's thread run a round soon. */
   void wakeUp();
 
   /** Waits a limited time for the state machine's thread to end, and then abandons the thread. */

@@ -8,8 +8,8 @@ import io.raftlog.internal.support.Futures;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Removes a log's state machine, by removing its internal subscriptions. A machine that still runs
- * notices that, and closes ({@link MachineLog#snapshotOffset}). Any thread.
+ * Removes a log's state machine, by removing its internal subscriptions. A state machine that still
+ * runs notices that, and closes ({@link MachineLog#snapshotOffset}). Any thread.
  */
 public final class MachineRemoval {
   private MachineRemoval() {}

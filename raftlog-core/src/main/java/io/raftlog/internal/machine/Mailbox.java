@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("CollectionUndefinedEquality") // futures are keys by identity
 final class Mailbox {
-  /** Whether a call may take effect although the machine was closed before its end. */
+  /** Whether a call may take effect although the state machine was closed before its end. */
   enum Effect {
     NONE,
     POSSIBLE
@@ -38,14 +38,16 @@ final class Mailbox {
   private final Map<CompletableFuture<?>, Effect> unfinished = new LinkedHashMap<>();
   private final Map<CompletableFuture<?>, Runnable> tasks = new LinkedHashMap<>();
 
-  /** The unfinished queries, including those that the machine's thread has taken. */
+  /** The unfinished queries, including those that the state machine's thread has taken. */
   private final Map<CompletableFuture<?>, Queries.Query<?, ?>> queries = new LinkedHashMap<>();
 
   Mailbox(MachineLog log) {
     this.log = log;
   }
 
-  /** The future of a new call; it has failed if the machine is closed, or too many calls wait. */
+  /**
+   * The future of a new call; it has failed if the state machine is closed, or too many calls wait.
+   */
   <T> CompletableFuture<T> newCall(Effect effect) {
     lock.lock();
     try {
@@ -80,7 +82,7 @@ final class Mailbox {
     }
   }
 
-  /** Runs an unfinished call's task on the machine's thread. */
+  /** Runs an unfinished call's task on the state machine's thread. */
   void post(CompletableFuture<?> future, Runnable task) {
     post(future, task, null);
   }
@@ -104,7 +106,7 @@ final class Mailbox {
     log.ports.wakeUp();
   }
 
-  /** Runs the tasks of one round. Machine's thread. */
+  /** Runs the tasks of one round. State machine's thread. */
   void run() {
     for (int i = 0; i < MAX_CALLS_OF_A_ROUND; i++) {
       Runnable task = poll();
@@ -143,7 +145,7 @@ final class Mailbox {
     completions.flush();
   }
 
-  /** Fails all unfinished calls of a closed machine. */
+  /** Fails all unfinished calls of a closed state machine. */
   void failAll(RaftLogException withoutEffect, RaftLogException unknown) {
     Completions completions = new Completions(log.callbacks);
     lock.lock();

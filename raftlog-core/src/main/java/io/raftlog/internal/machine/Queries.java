@@ -10,7 +10,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds queries until the state can serve them, or they time out. Owned by the machine's thread.
+ * Holds queries until the state can serve them, or they time out. Owned by the state machine's
+ * thread.
  */
 final class Queries<S> {
   /**

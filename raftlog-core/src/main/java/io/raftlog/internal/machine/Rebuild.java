@@ -11,14 +11,15 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out one call of {@link io.raftlog.Replicated#rebuildFrom}. Owned by the machine's thread.
+ * Carries out one call of {@link io.raftlog.Replicated#rebuildFrom}. Owned by the state machine's
+ * thread.
  *
  * <ol>
  *   <li>A background job searches the log for the snapshot to begin with, and for the skips.
  *   <li>This node's commands in flight get their results; new commands wait.
  *   <li>The feed loads that snapshot, and applies all commands after it. No caller sees that state.
  *   <li>The writer saves it, and appends {@link Signal.Kind#RELOAD} before it commits the snapshot.
- *   <li>Every machine that reads this signal loads the new snapshot, this one too.
+ *   <li>Every state machine that reads this signal loads the new snapshot, this one too.
  * </ol>
  *
  * <p>After a failure in step 3 or 4, the feed returns to the newest snapshot.

@@ -34,8 +34,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one state machine. Any thread calls the methods of {@link Replicated}. The machine's thread
- * calls {@link #doWork}, and owns all other state.
+ * Runs one state machine. Any thread calls the methods of {@link Replicated}. The state machine's
+ * thread calls {@link #doWork}, and owns all other state.
  *
  * @param <S> the application's state machine
  */
@@ -49,7 +49,7 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
    */
   private static final int IDLE_TIMEOUTS = 20;
 
-  /** The part of the status that the machine's thread knows. */
+  /** The part of the status that the state machine's thread knows. */
   private record Published(
       StateStatus.Phase phase,
       long nextOffset,
@@ -83,14 +83,14 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
   private long statusNanos;
   private volatile boolean hasStatusChanged;
 
-  /** The failure of calls while the machine is stopped. */
+  /** The failure of calls while the state machine is stopped. */
   private @Nullable StateMachineStoppedException stopped;
 
   private volatile Published published =
       new Published(StateStatus.Phase.RESTORING, 0, Submissions.Gate.CUT_OFF, null, null, null);
   private boolean hasEnded;
 
-  /** Attaches a machine to its replica, and begins to restore it. */
+  /** Attaches a state machine to its replica, and begins to restore it. */
   public ReplicatedMachine(
       MachineLog log, Supplier<S> factory, StateOptions options, RequestHeap heap) {
     this.log = log;
@@ -294,8 +294,8 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
   }
 
   /**
-   * Whether the log's first machine cannot start before other members are started or updated. Any
-   * thread.
+   * Whether the log's first state machine cannot start before other members are started or updated.
+   * Any thread.
    */
   public boolean waitsForMembers() {
     return log.snapshotOffset() == MachineLog.UNCLAIMED
@@ -307,7 +307,9 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
     return log.wasClaimed();
   }
 
-  /** Records in the log what this machine has applied, before its replica closes. Any thread. */
+  /**
+   * Records in the log what this state machine has applied, before its replica closes. Any thread.
+   */
   public void markApplied() {
     var unused = mark.write();
   }
@@ -330,7 +332,7 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
     endCalls(Objects.requireNonNull(log.closed()));
   }
 
-  /** The failure of calls on a machine whose node is closed. */
+  /** The failure of calls on a state machine whose node is closed. */
   public NodeClosedException closed() {
     return closed(NodeClosedException.Reason.NODE_CLOSED);
   }
@@ -355,7 +357,7 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
             "the state machine was closed before it could respond. The call may take effect; a command with a request id can be retried on another node"));
   }
 
-  /** Whether the machine is closed, and all calls have failed. Machine's thread. */
+  /** Whether the state machine is closed, and all calls have failed. State machine's thread. */
   public boolean hasEnded() {
     return hasEnded;
   }

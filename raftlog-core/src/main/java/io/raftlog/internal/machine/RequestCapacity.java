@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Manages the capacity of the request-id table. It sets the limits that this node's requests carry,
  * and switches the table from in-order to individual expiry when in-order expiry keeps ids too
- * long. Owned by the machine's thread, except for {@link #limits}.
+ * long. Owned by the state machine's thread, except for {@link #limits}.
  */
 final class RequestCapacity {
   private final MachineLog log;

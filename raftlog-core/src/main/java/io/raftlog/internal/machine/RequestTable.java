@@ -43,7 +43,7 @@ final class RequestTable {
   /** The heap that a scope takes besides its text. Replicated decisions depend on this value. */
   private static final int SCOPE_HEAP_BYTES = 128;
 
-  /** A number of requests, and the bytes of their ids and answers. */
+  /** A number of requests, and the bytes of their ids and results. */
   record Amount(int requests, long bytes) {
     static final Amount NONE = new Amount(0, 0);
   }
@@ -194,7 +194,7 @@ final class RequestTable {
     return requests.size();
   }
 
-  /** The bytes of the ids and answers. */
+  /** The bytes of the ids and results. */
   long bytes() {
     return bytes;
   }

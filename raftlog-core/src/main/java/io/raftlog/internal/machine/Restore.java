@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  *   <li>It applies the old commands with the new code, and has a wrong state.
  * </ol>
  *
- * <p>After a crash, a replica may also have forgotten that a command which it answered is
+ * <p>After a crash, a replica may also have forgotten that a command whose result it returned is
  * committed.
  */
 final class Restore<S extends StateMachine> {
@@ -48,7 +48,7 @@ final class Restore<S extends StateMachine> {
     return offset;
   }
 
-  /** Tries until it succeeds, the snapshot is unusable, or the machine is closed. */
+  /** Tries until it succeeds, the snapshot is unusable, or the state machine is closed. */
   MachineState<S> run() throws IOException {
     Progress waiting =
         new Progress(

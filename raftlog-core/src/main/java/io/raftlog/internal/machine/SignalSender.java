@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Appends best-effort signals, whose loss is harmless because they are sent again when needed.
- * Owned by the machine's thread.
+ * Owned by the state machine's thread.
  */
 final class SignalSender {
   private final MachineLog log;

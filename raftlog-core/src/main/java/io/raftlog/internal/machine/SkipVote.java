@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Knows the skipped commands, and gives this node's vote on a further skip; see {@link Skips}.
- * Owned by the machine's thread.
+ * Owned by the state machine's thread.
  */
 final class SkipVote {
   private static final long NO_COMMAND = -1;

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out the calls of {@link io.raftlog.Replicated#skip}. Owned by the machine's thread.
+ * Carries out the calls of {@link io.raftlog.Replicated#skip}. Owned by the state machine's thread.
  *
  * <ol>
  *   <li>A background job takes the {@link SnapshotLease}, checks that the newest snapshot is before
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *       appends the skip under the lease.
  * </ol>
  *
- * <p>So no snapshot between a command and its skip is ever committed, and every machine that
+ * <p>So no snapshot between a command and its skip is ever committed, and every state machine that
  * applies the command also reaches the skip.
  */
 final class Skips {
@@ -138,7 +138,7 @@ final class Skips {
   }
 
   private boolean settle(Call call, boolean isStoppedThere) {
-    // A machine that continues from a later snapshot never reads the skip.
+    // A state machine that continues from a later snapshot never reads the skip.
     boolean isAgreed = call.job().isDone() && !call.job().isCompletedExceptionally();
     if (vote.isSkipped(call.offset()) || (isAgreed && !isStoppedThere)) {
       completions.add(() -> call.future().complete(null));

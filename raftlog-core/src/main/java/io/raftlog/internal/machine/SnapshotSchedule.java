@@ -12,7 +12,7 @@ import java.util.Set;
  * Decides when this node writes a snapshot. When one is due, the followers take turns in the order
  * of their ids, and the leader comes last. A node skips its turn while it sees another node
  * writing. After each failed attempt the backoff doubles, and a different node goes first. Owned by
- * the machine's thread.
+ * the state machine's thread.
  */
 final class SnapshotSchedule {
   /**

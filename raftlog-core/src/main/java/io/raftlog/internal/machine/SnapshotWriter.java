@@ -11,9 +11,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes this node's snapshots. A background job appends a begin mark. When the machine's thread
- * reaches the mark, it hands over the state, and applies nothing until the job has ended. Owned by
- * the machine's thread.
+ * Writes this node's snapshots. A background job appends a begin mark. When the state machine's
+ * thread reaches the mark, it hands over the state, and applies nothing until the job has ended.
+ * Owned by the state machine's thread.
  */
 final class SnapshotWriter {
   /**
@@ -41,7 +41,7 @@ final class SnapshotWriter {
     final CompletableFuture<Long> result;
     volatile @Nullable SnapshotOutput output;
 
-    /** The last progress that the machine's thread saw, and when. */
+    /** The last progress that the state machine's thread saw, and when. */
     long writtenBytes;
 
     long writtenNanos;

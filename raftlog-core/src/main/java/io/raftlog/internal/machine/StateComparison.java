@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Compares the checksums of the nodes' states at agreed offsets. Owned by the machine's thread. */
+/**
+ * Compares the checksums of the nodes' states at agreed offsets. Owned by the state machine's
+ * thread.
+ */
 final class StateComparison {
   /** Election timeouts in which a majority may still settle a difference. */
   private static final int SETTLE_TIMEOUTS = 2;

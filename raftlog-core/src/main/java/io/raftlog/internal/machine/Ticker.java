@@ -5,8 +5,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Appends a record to an idle log when a timer is due. The leader's node does so immediately. The
- * others do so later, since the leader may have no running state machine. Owned by the machine's
- * thread.
+ * others do so later, since the leader may have no running state machine. Owned by the state
+ * machine's thread.
  */
 final class Ticker {
   private final MachineLog log;

@@ -28,7 +28,7 @@ record ClientFlush(NodeId id, MemberLink link, Duration timeout) {
     UnflushedRecords records = link.unflushed;
     long beganNanos = System.nanoTime();
     long timeoutNanos = LogReader.nanos(timeout);
-    // A registration advances on the callback thread, so that thread must not wait for one.
+    // Registrations complete on the callback thread, so that thread must not wait for them.
     boolean awaitsProducers = !NonBlockingThread.isCurrent();
     NodeThreads.waitWhile(
         () -> awaitsProducers && records.registrations() > 0, beganNanos, timeoutNanos);

@@ -393,7 +393,8 @@ final class LocalLogs implements LogHost {
     catchUpReads.shutdown();
     blockingReads.shutdown();
     NodeThreads.awaitEnd(catchUpReads);
-    NodeThreads.awaitEnd(blockingReads); // they use the storage, and complete futures
+    // Wait for the reader threads, which use the storage and complete futures.
+    NodeThreads.awaitEnd(blockingReads);
   }
 
   /**

@@ -123,7 +123,7 @@ public final class NodeLoop implements Runnable {
     if (lentThreadAsked.compareAndSet(false, true)) {
       try {
         lent.execute(lentRound);
-      } catch (Throwable e) { // it was closed, or there is no memory
+      } catch (Throwable e) { // The lent thread's executor is closed, or memory ran out.
         lentThreadAsked.set(false);
         wakeOwnThread();
       }

@@ -178,7 +178,7 @@ final class EntryRepair {
         onEntries(from, received.entries());
       }
     } catch (RejectedExecutionException e) {
-      // This has the effect of a lost message: the request is repeated.
+      // This has the effect of a lost message, and the request is retried.
     }
   }
 

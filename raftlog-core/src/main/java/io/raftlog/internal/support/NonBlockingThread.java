@@ -14,7 +14,10 @@ public final class NonBlockingThread extends Thread {
     setDaemon(true);
   }
 
-  /** Whether the calling thread is one of these, or runs a round of the loop. */
+  /**
+   * Whether the calling thread must not block: it is a {@code NonBlockingThread}, or is running a
+   * round of the loop.
+   */
   public static boolean isCurrent() {
     return Thread.currentThread() instanceof NonBlockingThread || Boolean.TRUE.equals(LENT.get());
   }

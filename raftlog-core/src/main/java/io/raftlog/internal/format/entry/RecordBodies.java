@@ -191,7 +191,7 @@ public final class RecordBodies {
     return structured.get(number);
   }
 
-  /** The same records in arrays of their own. */
+  /** Returns a deep copy of the records. */
   public RecordBodies copy() {
     return new RecordBodies(bodies.stream().map(byte[]::clone).toList(), structured);
   }

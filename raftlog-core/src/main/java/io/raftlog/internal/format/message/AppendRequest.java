@@ -66,7 +66,7 @@ public record AppendRequest(
   }
 
   /**
-   * The same request with entries.
+   * Returns a copy of this request with the given entries.
    *
    * @param attached the entries
    * @return the request

@@ -49,13 +49,13 @@ public record Envelope(
     this(from, to, formation, fromIncarnation, toIncarnation, message, 0, DiskReport.NONE);
   }
 
-  /** The same sender and receiver with other contents. */
+  /** Returns a copy with another message and feature level. */
   public Envelope with(RaftMessage newMessage, int newFeatureLevel) {
     return new Envelope(
         from, to, formation, fromIncarnation, toIncarnation, newMessage, newFeatureLevel, disks);
   }
 
-  /** The same message with another disk report. */
+  /** Returns a copy with another disk report. */
   public Envelope with(DiskReport report) {
     return new Envelope(
         from, to, formation, fromIncarnation, toIncarnation, message, featureLevel, report);

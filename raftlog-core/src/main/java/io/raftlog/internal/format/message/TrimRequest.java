@@ -3,7 +3,7 @@ package io.raftlog.internal.format.message;
 import io.raftlog.internal.format.entry.TrimState;
 
 /**
- * Asks the leader for a trim entry. There is no response: the sender repeats the request until it
+ * Asks the leader for a trim entry. There is no response: the sender retries the request until it
  * finds the result in the log.
  *
  * @param term the leader's term

@@ -26,7 +26,7 @@ final class PeerLink {
 
   long heardNanos;
 
-  /** When this node sent the last heartbeat that the peer had received before its own last one. */
+  /** The send time of the last heartbeat from this node that the peer has confirmed receiving. */
   long confirmedNanos;
 
   private OptionalLong theirStampNanos = OptionalLong.empty();

@@ -359,7 +359,7 @@ public final class AppendAccumulator {
   /**
    * Rejects records because the given members' disks are full. An empty list accepts records again.
    *
-   * @param internalToo whether the internal records of a state machine are refused too
+   * @param internalToo whether the internal records of a state machine are rejected too
    */
   public void rejectRecords(List<NodeId> full, boolean internalToo) {
     isReserveUsedUp = internalToo;

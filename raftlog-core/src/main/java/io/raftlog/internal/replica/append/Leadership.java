@@ -51,8 +51,8 @@ public final class Leadership {
   }
 
   /**
-   * Makes an admission when this replica has become leader, drops it when it has lost leadership,
-   * and appends the control entries that the core wants.
+   * Creates an {@link Admission} when this replica has become leader, drops it when leadership is
+   * lost, and appends the control entries that the core requests.
    *
    * @return the admission of the current term, or null if this replica does not lead
    */

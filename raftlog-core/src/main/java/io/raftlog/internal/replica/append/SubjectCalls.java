@@ -57,7 +57,8 @@ final class SubjectCalls implements Iterable<PendingAppend> {
     calls.add(call);
     addMissing(call);
     if (call instanceof Records records && !records.isOf(registration)) {
-      records.lookUp(committed); // it is fenced, whatever its sequence
+      // An append under an old registration is fenced, regardless of its sequence.
+      records.lookUp(committed);
     }
   }
 

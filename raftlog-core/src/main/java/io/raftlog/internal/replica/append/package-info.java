@@ -2,8 +2,8 @@
  * The append path, from the caller to the outcome.
  *
  * <ol>
- *   <li>{@code AppendAccumulator} takes it on the caller's thread and encodes it into an {@code
- *       AppendBatch}.
+ *   <li>{@code AppendAccumulator} accepts an append on the caller's thread, and encodes it into an
+ *       {@code AppendBatch}.
  *   <li>{@code AppendDispatcher} sends the batch to the leader, by a {@code LocalRoute} or a {@code
  *       RemoteRoute}; {@code PendingAppends} holds all appends without an outcome.
  *   <li>At the leader {@code Admission} checks each producer's sequences and makes the entry; what

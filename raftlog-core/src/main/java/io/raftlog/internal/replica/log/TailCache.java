@@ -162,7 +162,7 @@ public final class TailCache {
   /**
    * The entry that holds a record, or null if it is not in memory.
    *
-   * @param offset of a record that is committed and applied
+   * @param offset the offset of a record that is committed and applied
    */
   public @Nullable LogEntry holding(long offset) {
     Range now = range;

@@ -190,7 +190,9 @@ public final class ReadBudget {
           if (setAside != null && pools.contains(setAside.pool())) {
             return hold(lease, setAside.pool(), cost);
           }
-          giveBack(lease); // the result may be larger than the one that the lease has waited for
+          // Release the reserved memory, since the result may be larger than the one that the lease
+          // waited for.
+          giveBack(lease);
           return hold(
               lease,
               pools.stream().filter(pool -> pool.takes(cost)).findFirst().orElse(null),
@@ -210,7 +212,7 @@ public final class ReadBudget {
 
   private boolean hold(ReadLease lease, @Nullable Pool pool, Cost cost) {
     if (!lease.joins(this)) {
-      return true; // its reader has ended, and drops the result
+      return true; // The lease's reader has ended, and will drop the result.
     }
     if (pool != null) {
       Hold hold = new Hold(pool, cost);

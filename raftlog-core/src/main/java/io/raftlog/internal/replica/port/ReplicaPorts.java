@@ -70,7 +70,7 @@ public record ReplicaPorts(
         ReadPauses.NONE);
   }
 
-  /** The same ports with another storage. */
+  /** Returns a copy of these ports with another storage. */
   public ReplicaPorts with(LogStorage other) {
     return new ReplicaPorts(
         send,

@@ -356,7 +356,8 @@ public final class PositionTable {
   private LongFunction<Subscribed> handOverStore(
       SubscriptionId group, List<SubscriptionId> old, long generation) {
     List<Subscribed> states = old.stream().map(this::stateOf).toList();
-    // A store that has the newer slices' offsets also has the earlier ones that they have passed.
+    // An external store that has the newer slices' offsets also has the earlier offsets that those
+    // slices have passed.
     marks().dropConfirmed(group, states.stream().mapToLong(Subscribed::confirmed).max().orElse(0));
     old.stream()
         .filter(slice -> stateOf(slice).confirmed() > 0)

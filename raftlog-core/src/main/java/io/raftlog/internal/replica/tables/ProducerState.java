@@ -28,7 +28,7 @@ final class ProducerState {
   /** Whether the producer has expired or been evicted. */
   boolean evicted;
 
-  /** Its place in the {@link UseOrder}. */
+  /** This producer's slot in the {@link UseOrder}. */
   int slot;
 
   ProducerState(ProducerId id) {

@@ -32,7 +32,7 @@ final class CheckpointReceiver {
 
   private long snapshotId;
 
-  /** Its parts so far; null when it is finished. */
+  /** The parts received so far; null when the transfer is finished. */
   private @Nullable ByteBuffer bytes;
 
   CheckpointReceiver(ReplicaParts parts, PendingAppends pending) {
