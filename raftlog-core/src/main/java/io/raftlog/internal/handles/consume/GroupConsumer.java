@@ -302,7 +302,7 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
     mustReclaim = false;
     reads.collect();
     int freeThreads = work.advance(slices.values());
-    slices.values().removeIf(slice -> work.tryRelease(slice, lifecycle.isEnding()));
+    slices.values().removeIf(work::tryRelease);
     int[] missing = assigned.stream().filter(index -> !slices.containsKey(index)).toArray();
     if (missing.length > 0 && claims.isDue() && assignment.isOfCurrentLeader()) {
       claims.claim(missing, slices.values(), this::claim);

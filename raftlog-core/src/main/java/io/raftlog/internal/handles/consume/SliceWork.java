@@ -264,17 +264,10 @@ final class SliceWork {
   }
 
   /**
-   * Releases a retired slice once its offset and attempts are stored, and returns whether it did. A
-   * consumer that is ending waits only briefly for a claim, which may lack a majority.
+   * Releases a retired slice once its offset and attempts are stored, and returns whether it did.
    */
-  boolean tryRelease(Slice slice, boolean isEnding) {
-    boolean isIdle =
-        slice.isIdle()
-            || (isEnding
-                && slice.state instanceof Slice.Writing write
-                && write.what() == Slice.Write.CLAIM
-                && call.nowNanos() - write.sinceNanos() >= Timings.WRITE_NANOS);
-    if (!slice.isRetired || !isIdle || slice.claim.commit != null) {
+  boolean tryRelease(Slice slice) {
+    if (!slice.isRetired || !slice.isIdle() || slice.claim.commit != null) {
       return false;
     }
     AttemptNote note = slice.attempts.note(slice.position);
