@@ -34,10 +34,10 @@ import org.slf4j.LoggerFactory;
  * <p>The queue has no bound of its own. Each log's replica bounds its writes in flight, in bytes,
  * and a queued write must not be refused.
  *
- * <p>At most one batch is on its way to the disk, so a record in the write-ahead log proves that
+ * <p>At most one batch is being written at a time, so a record in the write-ahead log proves that
  * the record before it was synced. {@link WalRecovery} relies on that.
  *
- * <p>The first failure is final: nothing is written any more, and every task fails.
+ * <p>The first failure is permanent: nothing more is written, and every task fails.
  */
 final class BatchWriter implements Runnable {
   /** Time without a write after which {@link Committer#syncMark} is called, in milliseconds. */
@@ -47,7 +47,7 @@ final class BatchWriter implements Runnable {
 
   private static final Logger LOG = LoggerFactory.getLogger(BatchWriter.class);
 
-  /** Wakes the thread and ends it. */
+  /** A marker task that wakes the writer thread and stops it. */
   private static final class End implements Task {
     @Override
     public Object owner() {
@@ -97,7 +97,10 @@ final class BatchWriter implements Runnable {
   private volatile @Nullable StorageException failure;
   private boolean ended;
 
-  /** Set without allocating memory, after a failure that the logs may never be told of. */
+  /**
+   * The error that killed the thread or exhausted the heap. Set without allocating memory, because
+   * reporting it to the logs may fail too.
+   */
   private volatile @Nullable Throwable fatal;
 
   /**
@@ -182,7 +185,8 @@ final class BatchWriter implements Runnable {
   }
 
   /**
-   * Fails all tasks, taken or queued, because the thread cannot go on and callers wait for them.
+   * Fails all current and queued tasks, because the thread cannot continue and callers wait for
+   * them.
    */
   private void abandon(Throwable cause) {
     fatal = cause;
@@ -326,7 +330,7 @@ final class BatchWriter implements Runnable {
   }
 
   private String explained(Throwable cause) {
-    // The message of such an exception may be the file's name alone.
+    // The message of a FileSystemException may consist of only the file name.
     boolean isOfFile = cause instanceof FileSystemException;
     String message = isOfFile ? null : cause.getMessage();
     String what = HeldDirectory.readable(message == null ? cause.toString() : message, directory);

@@ -8,9 +8,9 @@ import org.rocksdb.RocksDBException;
 /** Makes batches durable. Called by the writer thread only. */
 interface Committer {
   /**
-   * Prepares an empty batch to be filled. An exception is as final as one of {@link #commit}.
+   * Prepares an empty batch to be filled. An exception is fatal, as in {@link #commit}.
    *
-   * @param inOwnFile whether no other batch may be in the same file
+   * @param inOwnFile whether the batch must have a write-ahead log file to itself
    */
   void begin(Batch batch, boolean inOwnFile) throws IOException, RocksDBException;
 
@@ -20,7 +20,7 @@ interface Committer {
    */
   void commit(Batch batch) throws IOException, RocksDBException;
 
-  /** Whether {@link #syncMark} has something to do. */
+  /** Whether the {@link DurableMark} has changed since it was last synced. */
   boolean isMarkDirty();
 
   /**

@@ -11,18 +11,20 @@ import java.util.concurrent.CompletableFuture;
 import org.rocksdb.RocksDBException;
 
 /**
- * Writes consecutive entries of a log again, so that their old files can be deleted. Queued for the
- * writer thread; the reclaimer waits for it. Immutable.
+ * Copies consecutive entries of a log to the end of the write-ahead log, so that their old files
+ * can be deleted. Queued for the writer thread; the reclaimer waits for it. Immutable.
  *
- * <p>A move is one record, so a crash leaves all entries in their old places or all in the new
- * ones. It writes nothing if one of them was truncated or trimmed since it was read: that entry
- * would come back, or replace its successor.
+ * <p>A move is one write-ahead log record, so a crash leaves all entries in their old places or all
+ * in the new ones. It writes nothing if one of them was truncated or trimmed since it was read:
+ * that entry would reappear, or overwrite the entry that replaced it.
  */
 final class EntryMove implements Task {
-  /** The most bytes of one move, unless it has one entry. Writes of the logs wait behind a move. */
+  /**
+   * The maximum bytes of a move with more than one entry. Other writes have to wait behind a move.
+   */
   static final int MAX_BYTES = 8 << 20;
 
-  /** The most entries of one move. */
+  /** The maximum number of entries in one move. */
   static final int MAX_ENTRIES = 8192;
 
   private final Database database;
@@ -33,7 +35,7 @@ final class EntryMove implements Task {
   private final long bytes;
   private final CompletableFuture<Void> done = new CompletableFuture<>();
 
-  /** Creates the move of {@code entries}, which were read from the first of {@code places}. */
+  /** Creates a move. {@code places} starts with the current locations of {@code entries}. */
   EntryMove(
       Database database,
       int log,
@@ -73,7 +75,10 @@ final class EntryMove implements Task {
     return true;
   }
 
-  /** Among the entries of a busy log, these would have to be moved again after its next trims. */
+  /**
+   * A large move gets its own file. If it shared one with a busy log, its entries would have to be
+   * moved again after that log's next trims.
+   */
   @Override
   public boolean needsOwnFile() {
     return bytes >= OWN_FILE_BYTES || entries.size() == MAX_ENTRIES;
@@ -88,7 +93,7 @@ final class EntryMove implements Task {
       }
       runStarts = used.laterRunStarts();
     } catch (RocksDBException e) {
-      done.completeExceptionally(e); // nothing was added, so the storage goes on
+      done.completeExceptionally(e); // the batch is unchanged, so only this move fails
       return;
     }
     for (int i = 0; i < entries.size(); i++) {

@@ -15,21 +15,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves needed entries out of sparse files, one {@link EntryMove} at a time. Owned by the reclaimer
- * thread.
+ * Compacts sparse (mostly unused) write-ahead log files by moving their live entries, one {@link
+ * EntryMove} at a time. Owned by the reclaimer thread.
  */
 final class EntryMover {
   /** The result of a step. */
   enum Step {
-    /** No move is worth its cost, or the disk has no room for it. */
+    /** No move is worth its cost, or the disk has too little free space for it. */
     NOTHING,
-    /** RocksDB has to write its tables first. */
+    /** RocksDB must first flush the new layout version to its tables. */
     NEEDS_TABLES,
-    /** The usage of files has changed. */
+    /**
+     * Entries were moved or a corrupt file was excluded, so another step may follow immediately.
+     */
     PROGRESS
   }
 
-  /** What a move leaves free on the disk, in bytes: a write that fails stops the storage. */
+  /** The disk space that a move leaves free, in bytes, because a failed write stops the storage. */
   private static final long SPARE_BYTES = 4L << 20;
 
   private static final Logger LOG = LoggerFactory.getLogger(EntryMover.class);
@@ -46,7 +48,8 @@ final class EntryMover {
    * Creates the mover.
    *
    * @param fileBytes the size at which a file is full
-   * @param opening held while a log is opened, which checks the files that its entries are in
+   * @param opening the lock that is held while a log is opened; entries must not move while their
+   *     files are being checked
    */
   EntryMover(
       String node,
@@ -65,7 +68,9 @@ final class EntryMover {
     this.opening = opening;
   }
 
-  /** Makes the writer leave the current file, so that it can be emptied. Waits for that. */
+  /**
+   * Makes the writer roll over to a new file, so that the current file can be compacted. Blocks.
+   */
   void endFile() {
     FileEnd.await(writer);
   }
@@ -89,7 +94,8 @@ final class EntryMover {
     List<EntryLocation> places =
         UsedFiles.read(database, first.log, used -> used.places(first.fromIndex, to, maxBytes));
     if (places.isEmpty() || places.get(0).length() > room) {
-      return Step.NOTHING; // without places, the trim or truncation wakes the reclaimer again
+      // no locations: the entries were trimmed or truncated, which wakes the reclaimer again
+      return Step.NOTHING;
     }
     EntryMove move;
     try (EntryReader reader = new EntryReader("log number " + first.log, files)) {
@@ -121,8 +127,9 @@ final class EntryMover {
   }
 
   /**
-   * Raises the layout's version, and returns whether RocksDB's tables have it. A build that knows
-   * no runs would delete needed files, and it checks the version before it replays any record.
+   * Raises the layout version before the first move, and returns whether RocksDB has flushed it. An
+   * older release that does not support moved entries would delete live files, and it checks the
+   * version before it replays any record.
    */
   private boolean raiseVersion() {
     byte[] key = Layout.metadataKey(Layout.NODE, Layout.KIND_VERSION);

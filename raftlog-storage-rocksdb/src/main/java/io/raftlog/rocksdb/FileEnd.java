@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Makes the writer thread leave the current file of the write-ahead log. Its caller waits for it.
+ * A task that makes the writer roll over to a new write-ahead log file. Its caller waits for it.
  */
 record FileEnd(CompletableFuture<Void> done) implements Task {
   /** Queues the task, and waits until it is done. */

@@ -19,12 +19,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows which entries are needed in each finished file of the write-ahead log, and chooses the
- * entries that are worth moving. Owned by the reclaimer thread. Must not be used after an
- * exception.
+ * Tracks which entries are live (neither trimmed nor truncated) in each finished file of the
+ * write-ahead log, and chooses the entries that are worth moving. Owned by the reclaimer thread.
+ * Must not be used after an exception.
  *
- * <p>A finished file never gains an entry. So outdated knowledge keeps a file for too long, but
- * never gives up a needed one.
+ * <p>A finished file never gains an entry, so stale information may keep a file for too long, but
+ * never causes a file with live entries to be deleted.
  */
 final class FileUsage {
   /**
@@ -37,25 +37,29 @@ final class FileUsage {
 
   private static final long UNKNOWN = -1;
 
-  /** A file is sparse when less than this share of it is needed. */
+  /** A file is sparse when its live entries take up less than this fraction of it. */
   private static final double SPARSE = 0.5;
 
   /**
-   * The same for a file that has lost entries. Other files must not count, or small entries with
-   * the headers of their records would be moved for ever.
+   * Replaces {@link #SPARSE} for a file from which entries were removed. It must not apply to other
+   * files: record headers alone make a file of small entries look sparse, so they would be moved
+   * forever.
    */
   private static final double SPARSE_AFTER_LOSS = 0.8;
 
-  /** The same while the disk is short of space. */
+  /** Replaces {@link #SPARSE_AFTER_LOSS} while disk space is low. */
   private static final double SPARSE_WHEN_SHORT = 0.95;
 
-  /** Sparse files may waste this share of all files, times the needed share of the sparsest. */
+  /**
+   * The tolerated waste in sparse files, as a fraction of the total file size. It is multiplied by
+   * the live fraction of the sparsest file.
+   */
   private static final double ACCEPTED_WASTE = 0.25;
 
   private static final Comparator<Usage> SPARSEST_FIRST =
       Comparator.comparingDouble(Usage::neededShare);
 
-  /** The needed entries of one finished file. */
+  /** The live entries of one finished file. */
   private static final class Usage {
     final long fileBytes;
     final List<Span> spans = new ArrayList<>();
@@ -66,10 +70,12 @@ final class FileUsage {
 
     boolean isDamaged;
 
-    /** Whether entries were removed since the file was finished; assumed for an unknown past. */
+    /**
+     * Whether entries were removed since the file was finished. Assumed for files found at startup.
+     */
     boolean hasLost;
 
-    /** Whether the file is emptied whatever that costs. */
+    /** Whether the file must be compacted regardless of the cost, to erase trimmed entries. */
     boolean isToErase;
 
     Usage(long fileBytes, boolean hasLost) {
@@ -126,13 +132,15 @@ final class FileUsage {
   private void addSpans(int log, long fromFile, long toFile) {
     for (Span span : UsedFiles.read(database, log, used -> used.spans(fromFile, toFile))) {
       Usage usage = files.get(span.file);
-      if (usage != null) { // opening the log reports a missing file
+      if (usage != null) { // a missing file is reported when the log is opened
         usage.spans.add(span);
       }
     }
   }
 
-  /** Looks again at the files that held these entries; {@code toIndex} is exclusive. */
+  /**
+   * Recomputes the usage of the files that held the removed entries; {@code toIndex} is exclusive.
+   */
   void removed(int log, long fromIndex, long toIndex) {
     files.forEach(
         (number, usage) -> {
@@ -145,7 +153,7 @@ final class FileUsage {
         });
   }
 
-  /** The numbers of the files without a needed entry, ascending. */
+  /** The numbers of the files without live entries, ascending. */
   List<Long> unused() {
     return files.entrySet().stream()
         .filter(file -> file.getValue().spans.isEmpty())
@@ -165,19 +173,20 @@ final class FileUsage {
     }
   }
 
-  /** Has the sparse files and one more emptied, although they may waste little. */
+  /** Marks all sparse files and {@code file} for compaction, even if they waste little space. */
   void eraseSparseFilesAnd(long file) {
-    files.values().forEach(usage -> usage.isDamaged = false); // the entry may be repaired by now
+    // the corrupt entry may have been repaired
+    files.values().forEach(usage -> usage.isDamaged = false);
     movable(usage -> usage.neededShare() < SPARSE_AFTER_LOSS || usage.equals(files.get(file)))
         .forEach(usage -> usage.isToErase = true);
   }
 
   /**
    * Chooses entries to move out of sparse files. The more a move costs, the more waste is accepted:
-   * if two fifths of the sparsest file are needed, sparse files may waste a tenth of the size of
-   * all files. So entries that the next trims remove are rarely moved.
+   * if two fifths of the sparsest file are live, sparse files may waste a tenth of the size of all
+   * files. As a result, entries that the next trims remove are rarely moved.
    *
-   * @param acceptedBytes waste that is accepted in addition
+   * @param acceptedBytes additional bytes of waste to tolerate
    * @return null when no move is worth its cost
    */
   @Nullable Choice choose(long acceptedBytes) {
@@ -202,10 +211,10 @@ final class FileUsage {
   }
 
   /**
-   * Chooses for a disk that is short of space, whatever the move costs. One file is emptied after
-   * the other, because a move takes room until its file is deleted.
+   * Chooses entries to move when disk space is low, regardless of the cost. Files are emptied one
+   * at a time, because a move uses extra space until the old file is deleted.
    *
-   * @param roomBytes what moves may write
+   * @param roomBytes the maximum bytes that moves may write
    */
   @Nullable Choice chooseForRoom(long acceptedBytes, long roomBytes) {
     List<Usage> chosen = movable(usage -> usage.hasLost && usage.neededShare() < SPARSE_WHEN_SHORT);
@@ -222,7 +231,9 @@ final class FileUsage {
         .orElse(null);
   }
 
-  /** The files with entries to move that meet a condition; none if the work is cancelled. */
+  /**
+   * Returns the intact files with live entries that meet a condition, or none after cancellation.
+   */
   private List<Usage> movable(Predicate<Usage> condition) {
     for (Usage usage : files.values()) {
       if (isCancelled.getAsBoolean()) {
@@ -240,8 +251,9 @@ final class FileUsage {
   }
 
   /**
-   * Begins with the log's oldest entries in a sparse file, and goes on up to a file that the log
-   * fills. So the scattered entries of a quiet log come together, in the order of their indexes.
+   * Chooses a range that starts at the log's oldest entries in a sparse file, and ends at the next
+   * file that mostly holds this log. This gathers the scattered entries of a quiet log in index
+   * order.
    */
   private Choice choose(int log, List<Usage> sparse) {
     Span first =

@@ -13,12 +13,12 @@ import org.rocksdb.RocksIterator;
  * Deletes a log in one record, so a crash leaves all of it or nothing. Queued for the writer
  * thread; its caller waits for it.
  *
- * <p>Deleted places can become visible again, see {@link UsedFiles}. So the log's number is never
- * used again, and keeps a first index beyond all entries.
+ * <p>Deleted entry locations can reappear in RocksDB (see {@link UsedFiles}). The log's number is
+ * therefore never reused, and its first index is set beyond all entries.
  */
 record LogDeletion(Database database, String logId, int number, CompletableFuture<Void> done)
     implements Task {
-  /** What the deletion is to the reclaimer. */
+  /** Describes the deletion as a trim of the whole log, for the reclaimer. */
   Trim asTrim() {
     return new Trim(number, Long.MAX_VALUE, Long.MAX_VALUE);
   }

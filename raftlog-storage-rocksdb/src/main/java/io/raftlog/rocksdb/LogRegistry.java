@@ -8,9 +8,11 @@ import java.util.TreeMap;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
-/** Finds the numbers of logs in the database. Stateless. */
+/** Maps log ids to the numbers that identify the logs in RocksDB's keys. Stateless. */
 final class LogRegistry {
-  /** The name under which the highest number of a deleted log stays taken. No log can have it. */
+  /**
+   * A reserved log id that stores the highest number of any deleted log, so that it is not reused.
+   */
   static final String DELETED = "";
 
   private LogRegistry() {}

@@ -7,9 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Tracks which entries a log has, without their bytes: first index, last index, and where terms
- * begin. Queued writes count already, before they are on the disk. Owned by the thread that calls
- * {@link RocksDbLog#write}.
+ * Tracks a log's first index, its last index, and the index at which each term begins. Includes
+ * queued writes that are not on disk yet. Owned by the thread that calls {@link RocksDbLog#write}.
  */
 final class LogShape {
   private final ArrayList<TermStart> terms;
@@ -29,7 +28,7 @@ final class LogShape {
     this.terms = new ArrayList<>(terms);
   }
 
-  /** Where the terms of the existing entries begin, none of them before the first index. */
+  /** Returns the first retained index of each term that still has entries. */
   List<TermStart> retainedTerms() {
     List<TermStart> retained = new ArrayList<>(terms);
     if (!retained.isEmpty() && retained.get(0).index() < firstIndex) {

@@ -43,7 +43,7 @@ record LogWrite(RocksDbLog log, StorageWrite write, LogKeyChange change) impleme
     return change.truncates() || change.trims();
   }
 
-  /** A checkpoint is needed in the write-ahead log only until RocksDB has written its tables. */
+  /** A large checkpoint gets its own file, which can be deleted as soon as RocksDB has flushed. */
   @Override
   public boolean needsOwnFile() {
     return remaining(write.checkpoint()) >= OWN_FILE_BYTES;

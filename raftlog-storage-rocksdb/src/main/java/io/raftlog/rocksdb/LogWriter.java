@@ -30,7 +30,7 @@ final class LogWriter {
   private final LongConsumer truncationListener;
 
   /**
-   * The end, exclusive, of the indexes that trims since the opening have covered with tombstones.
+   * The exclusive end of the indexes that trim tombstones have covered since the log was opened.
    */
   private long trimmedIndex;
 
@@ -163,9 +163,9 @@ final class LogWriter {
   }
 
   /**
-   * The first offset that a trim leaves. When the trim reaches the entries of the same write, the
-   * offset comes from these entries: the database does not have them yet, and may still have
-   * truncated entries at their indexes.
+   * Returns the first offset that remains after a trim. When the trim reaches the entries of the
+   * same write, the offset comes from these entries: the database does not have them yet, and may
+   * still have truncated entries at their indexes.
    */
   private long firstOffsetAfterTrim(LogKeyChange change, List<StoredEntry> added)
       throws RocksDBException {
@@ -183,7 +183,10 @@ final class LogWriter {
     return last.firstOffset() + last.recordCount();
   }
 
-  /** One more than the first offset of the last stored entry, or the trimmed offset without one. */
+  /**
+   * Returns the first offset of the last stored entry plus one, or {@code trimmedOffset} if there
+   * is no entry.
+   */
   private long endOffset(RocksIterator iterator) throws RocksDBException {
     iterator.seekForPrev(Layout.key(number, -1));
     iterator.status();

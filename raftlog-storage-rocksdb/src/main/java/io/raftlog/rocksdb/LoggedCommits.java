@@ -18,17 +18,19 @@ import org.rocksdb.RocksDBException;
  */
 final class LoggedCommits implements Committer, AutoCloseable {
   /**
-   * How long batches may still be reported as durable after the directory was deleted or replaced.
+   * The interval between checks that the directory has not been deleted or replaced. Until the next
+   * check, batches are still reported as durable.
    */
   private static final long CHECK_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /**
-   * How long a failed flush or compaction may go unnoticed. The write-ahead log has every batch
-   * meanwhile. Asking RocksDB before each batch takes 2 % of the processor time of single appends.
+   * The interval between checks for a failed flush or compaction. The delay is safe, because the
+   * write-ahead log holds every batch. A check before each batch would cost 2% of the CPU time of
+   * single appends.
    */
   private static final long ERROR_CHECK_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /** The disk is measured after this many bytes, and with each check of the directory. */
+  /** Free disk space is measured after this many bytes, and at each check of the directory. */
   private static final long MEASURE_BYTES = 1 << 20;
 
   /** An operation on RocksDB. */
@@ -47,7 +49,9 @@ final class LoggedCommits implements Committer, AutoCloseable {
   private long unmeasuredBytes;
   private LongConsumer fileListener = number -> {};
 
-  /** Whether the last batch has the current file for itself. */
+  /**
+   * Whether the last batch needed a file to itself, so that the next batch must start a new file.
+   */
   private boolean isFileTaken;
 
   LoggedCommits(
@@ -74,8 +78,8 @@ final class LoggedCommits implements Committer, AutoCloseable {
   /**
    * {@inheritDoc}
    *
-   * <p>With each new file of the write-ahead log, RocksDB begins to write its memory to tables. So
-   * opening the storage takes no longer than reading the last few files.
+   * <p>Each new write-ahead log file triggers a flush of RocksDB's memtables, so startup has to
+   * replay only the last few files.
    */
   @Override
   public void begin(Batch batch, boolean inOwnFile) throws IOException, RocksDBException {
@@ -87,7 +91,7 @@ final class LoggedCommits implements Committer, AutoCloseable {
     }
     if ((isFinished || inOwnFile) && log.hasRecordInFile()) {
       beginFile();
-      if (isFinished) { // otherwise the next batch begins a file too
+      if (isFinished) { // otherwise the next batch starts another file, and flushes then
         withDatabase(database::flush);
       }
       fileListener.accept(log.fileNumber());
@@ -130,14 +134,15 @@ final class LoggedCommits implements Committer, AutoCloseable {
   }
 
   /**
-   * Runs an operation on RocksDB. If RocksDB has failed for want of file descriptors, it is opened
-   * again, and gets all records that its tables lack from the write-ahead log, this batch included.
+   * Runs an operation on RocksDB. If RocksDB has run out of file descriptors, reopens it and
+   * replays all unflushed records from the write-ahead log, including the current batch.
    */
   private void withDatabase(Action action) throws IOException, RocksDBException {
     try {
       action.run();
     } catch (IOException | RocksDBException e) {
-      lock.check(); // without the directory RocksDB fails too, but does not say why
+      // report a lost directory first, because RocksDB's error would not name the cause
+      lock.check();
       if (!descriptors.awaitAfter(e, "write RocksDB's tables")) {
         throw e;
       }

@@ -394,7 +394,8 @@ final class OpenStorage {
   }
 
   /**
-   * Waits until everything is written and all native memory is freed, except on the writer thread.
+   * Waits until everything is written and all native memory is freed. Does not wait if the writer
+   * thread itself calls it.
    */
   void close() {
     reclaimer.end();

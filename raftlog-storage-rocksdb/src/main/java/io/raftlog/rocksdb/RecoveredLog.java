@@ -23,7 +23,7 @@ record RecoveredLog(StoredState state, LogShape shape) {
   /**
    * Finds the state of a log.
    *
-   * @throws StorageException when a file with entries is missing, or was cut short
+   * @throws StorageException when a file with entries is missing, or too short
    */
   static RecoveredLog of(Database db, int number, WalDirectory files) throws RocksDBException {
     try (UsedFiles used = new UsedFiles(db, number)) {

@@ -111,7 +111,7 @@ final class RocksDbLog implements LogStorage {
     return whenThereIsADescriptor(what, () -> read(what, fromIndex, maxBytes));
   }
 
-  /** Repeats a read that fails for want of file descriptors, until there are some. */
+  /** Retries a read for as long as it fails because no file descriptor is available. */
   private <T> T whenThereIsADescriptor(String what, Supplier<T> read) {
     while (true) {
       try {
@@ -125,9 +125,9 @@ final class RocksDbLog implements LogStorage {
   }
 
   /**
-   * Reads entries from their places in the write-ahead log. Meanwhile they may be moved, truncated
-   * or trimmed, and their file deleted. So after a failure the places are looked up again, and the
-   * read is repeated if they have changed.
+   * Reads entries from their places in the write-ahead log. During the read they may be moved,
+   * truncated or trimmed, and their file deleted. So after a failure the places are looked up
+   * again, and the read is retried if they have changed.
    */
   private List<ByteBuffer> read(String what, long fromIndex, int maxBytes) {
     List<EntryLocation> places = places(what, fromIndex, maxBytes);
@@ -155,8 +155,8 @@ final class RocksDbLog implements LogStorage {
   }
 
   /**
-   * Looks up the places of entries. Damage that RocksDB finds ends the list; only a read that
-   * begins there gets the exception.
+   * Looks up the locations of entries. If RocksDB finds corruption, the list ends there; only a
+   * read that starts at the corrupt key throws.
    */
   private List<EntryLocation> places(Database db, long fromIndex, int maxBytes)
       throws RocksDBException {

@@ -29,19 +29,19 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Writing.</b> Logs share their syncs: one thread writes everything that the logs have queued
  * since the last sync as one record of the write-ahead log, and syncs it once. A write is durable
  * when that sync has returned. An entry's bytes are written to the disk only this once; RocksDB
- * stores their location. The first write, sync or flush that fails is final: every log of the node
+ * stores their location. The first write, sync or flush that fails is fatal: every log of the node
  * fails, and nothing is written until the node is started again. A write that finds no space is
- * such a failure, which {@link Builder#diskReserveBytes} is there to prevent, and so is a directory
+ * such a failure, which {@link Builder#diskReserveBytes} is meant to prevent, and so is a directory
  * that was deleted or replaced. While the process has no file descriptor left, writes and reads
  * wait.
  *
- * <p><b>Starting.</b> Every start checks that everything reported as durable is there. A last write
- * that a crash has torn is dropped. A start is refused with {@link io.raftlog.NodeStartException}
- * when
+ * <p><b>Starting.</b> Every start checks that everything reported as durable is present. A final
+ * write that a crash left incomplete is dropped. Startup fails with {@link
+ * io.raftlog.NodeStartException} when
  *
  * <ul>
- *   <li>a file is corrupted or missing, or the database or the write-ahead log is older than it
- *       was;
+ *   <li>a file is corrupted or missing, or the database or the write-ahead log has been rolled back
+ *       to an earlier state;
  *   <li>the directory belongs to another node or cluster, or is in use;
  *   <li>the directory is a copy, or a copy was restored over the original file by file.
  * </ul>
@@ -219,7 +219,7 @@ public final class RocksDbStorage implements NodeStorage {
       this.directory = directory;
     }
 
-    /** For tests, which cannot wait an hour. */
+    /** Shortens the one-hour delay before trimmed entries are erased, for tests. */
     Builder eraseAfter(Duration time) {
       eraseAfter = time;
       return this;
@@ -246,7 +246,7 @@ public final class RocksDbStorage implements NodeStorage {
      * refused, because this recovery needs disk space for a second copy of the logs. Has no effect
      * with fewer than three members, or while that folder exists.
      *
-     * @param replace whether to start anew
+     * @param replace whether to set corrupt files aside and start with empty storage
      * @return this
      */
     public Builder replaceIfDamaged(boolean replace) {
@@ -258,7 +258,7 @@ public final class RocksDbStorage implements NodeStorage {
      * Sets the size, in bytes, at which a file of the write-ahead log is full and the next one
      * begins. The last batch may make a file longer. Default {@value #DEFAULT_LOG_FILE_BYTES}.
      * Opening the storage reads the last few files, and trimming frees disk space by whole files.
-     * So on a small disk a file is full at a 32nd of the disk.
+     * The size is therefore capped at 1/32 of the disk.
      *
      * @param bytes 1 MiB to 1 GiB
      * @return this
@@ -310,7 +310,8 @@ public final class RocksDbStorage implements NodeStorage {
      * checkpoints of all logs. Default: a 20th of the disk, from 256 MiB to 2 GiB, but at most a
      * quarter of the disk.
      *
-     * @param bytes from 0; with 0 nothing is refused, and the storage fails when no space is left
+     * @param bytes at least 0; with 0 no append is rejected, and the storage fails when the disk is
+     *     full
      * @return this
      */
     public Builder diskReserveBytes(long bytes) {
@@ -323,7 +324,7 @@ public final class RocksDbStorage implements NodeStorage {
      * io.raftlog.DiskSpace.Level#LOW}, and a warning is logged each minute. Default: a tenth of the
      * disk up to 20 GiB, but at least one and a half times the reserve.
      *
-     * @param bytes from 0; warnings begin at the reserve at the latest
+     * @param bytes at least 0; a value below the reserve is treated as the reserve
      * @return this
      */
     public Builder diskWarningBytes(long bytes) {

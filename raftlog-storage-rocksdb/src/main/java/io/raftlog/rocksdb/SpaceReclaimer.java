@@ -29,28 +29,37 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A file of the write-ahead log is deleted when no log needs an entry in it, and all its records
  * are in RocksDB's tables. The reclaimer looks for such files after opening, and after each trim,
- * truncation and new file. {@link EntryMover} empties the sparse files.
+ * truncation and new file. {@link EntryMover} compacts sparse (mostly unused) files.
  *
- * <p>Trimmed entries can be read from a file until it is deleted. So some time after a trim, the
- * current file and all sparse ones are emptied, however little space that frees.
+ * <p>Trimmed entries remain readable on disk until their file is deleted. To erase them, the
+ * current file and all sparse files are compacted some time after a trim, however little space that
+ * frees.
  *
- * <p>The thread also begins the flushes of {@link TableFlushes}, so that they cost the writer
- * nothing.
+ * <p>The thread also starts the flushes that {@link TableFlushes} schedules, so that they do not
+ * delay the writer.
  */
 final class SpaceReclaimer implements Runnable {
   /** RocksDB's tables are compacted when the places of trimmed entries take up this many bytes. */
   private static final long COMPACT_FROM_BYTES = 16L << 20;
 
-  /** Bytes that are freed at once, for each unused file: a backlog makes deletion faster. */
+  /**
+   * The bytes freed in each deletion step, multiplied by the number of unused files so that a
+   * backlog is deleted faster.
+   */
   private static final long DELETION_STEP_BYTES = 1L << 20;
 
-  /** The pause while RocksDB writes its tables. */
+  /** The polling interval while waiting for RocksDB to flush. */
   private static final long TABLES_PAUSE_MILLIS = 20;
 
-  /** The longest pause. After it the disk is measured, and failed work is tried again. */
+  /**
+   * The maximum time that the thread sleeps before it measures the disk and retries failed work.
+   */
   private static final long RETRY_PAUSE_MILLIS = 1000;
 
-  /** A start forgets when the last trim was, so a node that restarts often must erase sooner. */
+  /**
+   * Divides the erasure delay after startup. The time of the last trim is not stored, so a node
+   * that restarts often would otherwise never erase.
+   */
   private static final int SOONER_AFTER_START = 60;
 
   private static final long REPORT_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -79,18 +88,21 @@ final class SpaceReclaimer implements Runnable {
   private volatile long currentFile;
   private volatile boolean ended;
 
-  /** Null at first, and after a failure. */
+  /**
+   * The live entries of each file. Null before the first pass and after a failure, to be rebuilt.
+   */
   private @Nullable FileUsage knownUsage;
 
   /**
-   * Entries are moved only after a trim: until then, builds without runs can open the directory.
+   * Whether any log was ever trimmed. Entries are not moved before that, so that older releases,
+   * which do not support moved entries, can still open the directory.
    */
   private boolean isAnyTrimmed;
 
   /** All records up to the end of this file are in RocksDB's tables. */
   private long persistedFile;
 
-  /** When trimmed entries are erased next; empty if none waits for that. */
+  /** When trimmed entries are next erased; empty if no erasure is pending. */
   private OptionalLong eraseNanos = OptionalLong.empty();
 
   private long nextReportNanos = System.nanoTime();
@@ -122,7 +134,10 @@ final class SpaceReclaimer implements Runnable {
     wakeUps.release();
   }
 
-  /** Called when a file has begun, and RocksDB has the keys of all earlier files. */
+  /**
+   * Called when a new write-ahead log file has been started, and RocksDB has the keys of all
+   * earlier files.
+   */
   void fileBegun(long number) {
     currentFile = number;
     wakeUps.release();
@@ -170,7 +185,10 @@ final class SpaceReclaimer implements Runnable {
     }
   }
 
-  /** A failed flush is final, so a full disk gets none that can wait. */
+  /**
+   * Starts a scheduled flush, unless the disk is full: a failed flush is fatal, and this one is
+   * optional.
+   */
   private void flushIfDue() {
     if (gauge.space().filter(space -> space.level().isFull()).isPresent()) {
       return;
@@ -199,7 +217,7 @@ final class SpaceReclaimer implements Runnable {
     }
   }
 
-  /** A failure costs space, not data, so it is only logged. */
+  /** Logs a failure, with a rate limit. A failure to reclaim wastes space but loses no data. */
   private void warn(String what, Throwable cause) {
     long now = System.nanoTime();
     if (!ended && now - nextReportNanos >= 0) {
@@ -212,11 +230,13 @@ final class SpaceReclaimer implements Runnable {
     }
   }
 
-  /** Does the work that is due, and returns the longest pause after it, in milliseconds. */
+  /**
+   * Does the work that is due, and returns the maximum time to sleep afterwards, in milliseconds.
+   */
   private long reclaim() throws IOException {
     FileUsage usage = knownUsage;
     if (usage == null) {
-      gauge.measure(); // also when the work below fails each time
+      gauge.measure(); // measure even if the work below keeps failing
       isAnyTrimmed = database.read("where the logs begin", LogRegistry::isAnyTrimmed);
       usage = new FileUsage(database, files, () -> ended);
       knownUsage = usage;
@@ -279,7 +299,10 @@ final class SpaceReclaimer implements Runnable {
     return isWorthIt;
   }
 
-  /** Returns false when an unused file stays because RocksDB's tables lack some of its records. */
+  /**
+   * Deletes unused files. Returns false if a file must stay because RocksDB has not flushed all its
+   * records.
+   */
   private boolean deleteUnusedFiles(FileUsage usage) throws IOException {
     List<Long> unused = usage.unused();
     for (long number : unused) {

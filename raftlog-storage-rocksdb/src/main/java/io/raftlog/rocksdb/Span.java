@@ -8,14 +8,16 @@ import java.util.List;
 
 /** Consecutive entries of one log in one file of the write-ahead log. Used by one thread. */
 final class Span {
-  /** What a record needs for an entry beside its bytes. */
+  /**
+   * The bytes that a write-ahead log record needs for each entry, in addition to the entry itself.
+   */
   private static final int OVERHEAD_BYTES = WalRecord.OPERATION_BYTES + Layout.KEY_BYTES;
 
   final int log;
   final long file;
   final long fromIndex;
 
-  /** Exclusive. */
+  /** The index after the last entry. */
   final long toIndex;
 
   private long bytes = -1;
@@ -32,8 +34,9 @@ final class Span {
   }
 
   /**
-   * The bytes that the entries take up; looked up once. A long span is estimated from its first
-   * entries. The result is exact for what one move has written, so that it is not moved for ever.
+   * Returns the size of the entries on disk, which is computed once. A long span is estimated from
+   * its first entries. The size is exact for a span that one move wrote, so that the span is not
+   * moved again and again.
    */
   long bytes(Database database) {
     if (bytes < 0) {

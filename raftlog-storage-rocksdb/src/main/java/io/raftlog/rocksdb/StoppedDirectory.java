@@ -117,7 +117,7 @@ public final class StoppedDirectory implements Closeable {
     opened.push(() -> DurableFiles.deleteRecursively(copy));
     try (Stream<Path> files = Files.list(index)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
-        // As a stream, so that the copy of a read-only file is writable.
+        // Copy through a stream, so that the copy of a read-only file is writable.
         try (InputStream bytes = Files.newInputStream(file)) {
           Files.copy(bytes, copy.resolve(file.getFileName()));
         }
@@ -147,7 +147,7 @@ public final class StoppedDirectory implements Closeable {
   /**
    * Lists the stored logs.
    *
-   * @return the names under which the storage has them
+   * @return the ids under which the logs are stored
    */
   public Set<String> logIds() {
     Set<String> ids =

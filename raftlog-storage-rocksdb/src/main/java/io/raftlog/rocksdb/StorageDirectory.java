@@ -45,14 +45,14 @@ import org.slf4j.LoggerFactory;
  * <p>Formatting creates {@code durable} with record number 0, then {@code identity.new}, then the
  * write-ahead log and the database. Finally it renames {@code identity.new} to {@code identity}. So
  * a crash in between leaves no log and no database, or leaves them with {@code identity.new} and
- * with a mark that is 0 or missing. No entry was ever written then, and the directory is formatted
- * again. A log or database without {@code identity} in any other state was not left by a crash, and
- * is refused.
+ * with a durable mark that is 0 or missing. No entry was ever written then, and the directory is
+ * formatted again. A log or database without {@code identity} in any other state was not left by a
+ * crash, and is refused.
  *
- * <p>Two files show whether the directory is a copy. {@code identity} never changes, so a program
- * that restores a backup over the directory may skip it as unchanged, and set everything else back.
- * {@code durable} also stays the same file for ever, but every start writes to it, so such a
- * restore replaces it by another file.
+ * <p>Two files show whether the directory is a copy. {@code identity} never changes, so a tool that
+ * restores a backup over the directory may skip it while it rolls back everything else. {@code
+ * durable} is never recreated either, but every startup writes to it, so such a restore replaces it
+ * with a new file.
  */
 final class StorageDirectory {
   private static final Logger LOG = LoggerFactory.getLogger(StorageDirectory.class);
@@ -77,7 +77,7 @@ final class StorageDirectory {
     return path.resolve("durable");
   }
 
-  /** The exception for a mark that is missing or damaged. */
+  /** Returns the exception for a missing or corrupt {@link DurableMark}. */
   NodeStartException noMark() {
     return Corruption.of(
         durableMark(), "it is missing or damaged, so it is unknown whether the log is complete");
@@ -139,14 +139,17 @@ final class StorageDirectory {
     return identity.incarnation();
   }
 
-  /** Removes the consent, which holds for one start: a copy of this directory must not have it. */
+  /**
+   * Deletes the {@code accept-copy} file. It is valid for one startup only, so that later copies of
+   * this directory do not contain it.
+   */
   private void removeConsent() throws IOException {
     if (Files.deleteIfExists(consent())) {
       DurableFiles.syncDirectory(path);
     }
   }
 
-  /** Whether a crash has interrupted the formatting: the mark is still 0, or missing. */
+  /** Whether a crash has interrupted the formatting: the durable mark is still 0, or missing. */
   private boolean wasBeingFormatted() throws IOException {
     if (!DurableFiles.exists(newIdentity())) {
       return false;
@@ -259,7 +262,9 @@ final class StorageDirectory {
     return incarnation;
   }
 
-  /** Writes {@code identity.new}, with the fingerprints of itself and of the mark. */
+  /**
+   * Writes {@code identity.new}, with the fingerprints of itself and of the durable mark's file.
+   */
   private void writeNewIdentity(String clusterId, String nodeId, UUID incarnation)
       throws IOException {
     FileFingerprint.prepare(durableMark());

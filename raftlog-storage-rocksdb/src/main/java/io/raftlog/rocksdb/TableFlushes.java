@@ -3,21 +3,21 @@ package io.raftlog.rocksdb;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides when RocksDB writes its tables although no file of the write-ahead log is full. A start
- * needs every record that the tables lack intact, so these records are kept few. Owned by the
- * reclaimer thread.
+ * Schedules RocksDB flushes in addition to those at the end of each write-ahead log file. Startup
+ * fails if an unflushed record is corrupt, so the number of such records is kept small. Owned by
+ * the reclaimer thread.
  */
 final class TableFlushes {
   /** A flush is due when no record was written for this long. */
   private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
-   * A flush is due when the tables have lacked a record for this long. This is also the shortest
+   * A flush is due when a record has been unflushed for this long. This is also the shortest
    * average time between two flushes, since every fourth one causes a compaction of some MiB.
    */
   private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /** How many flushes may follow each other sooner. */
+  /** The number of flushes that may run in a burst, less than the interval apart. */
   private static final int BURST = 4;
 
   /** The last record at the last call, and when it was first seen. */
@@ -25,7 +25,7 @@ final class TableFlushes {
 
   private long seenNanos;
 
-  /** A record that the tables lack, and when it was first seen. */
+  /** An unflushed record, and when it was first seen. */
   private long lackedRecord;
 
   private long lackedNanos;
@@ -57,7 +57,7 @@ final class TableFlushes {
         && (nowNanos - seenNanos >= QUIET_NANOS || nowNanos - lackedNanos >= INTERVAL_NANOS);
   }
 
-  /** Counts a flush. */
+  /** Records that a flush has started, for the rate limit. */
   void begun(long nowNanos) {
     long savedNanos = Math.min(nowNanos - allowedNanos, (BURST - 1) * INTERVAL_NANOS);
     allowedNanos = nowNanos - savedNanos + INTERVAL_NANOS;

@@ -5,7 +5,7 @@ import org.rocksdb.RocksDBException;
 
 /** A change that is queued for the writer thread, which calls every method. */
 interface Task {
-  /** From this many bytes on, a file of their own is worth the syncs that it costs. */
+  /** The minimum size, in bytes, at which a separate file for a task is worth the extra syncs. */
   int OWN_FILE_BYTES = 2 << 20;
 
   /**
@@ -14,7 +14,7 @@ interface Task {
    */
   Object owner();
 
-  /** About how many bytes it adds to a batch. */
+  /** The approximate number of bytes that the task adds to a batch. */
   long bytes();
 
   /**

@@ -16,16 +16,16 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
 /**
- * Finds the files of the write-ahead log that hold a log's entries. A log consists of runs, within
- * which the files' numbers grow with the indexes; only an {@link EntryMove} begins another run. So
- * a binary search finds the next file without a look at every entry. Used by one thread, while the
- * database cannot be closed and no entry is moved.
+ * Finds the write-ahead log files that hold a log's entries. A log consists of runs: index ranges
+ * in which the file number never decreases. Only an {@link EntryMove} starts a new run. Within a
+ * run, a binary search finds the next file without reading every location. Used by one thread,
+ * while the database cannot be closed and no entry is moved.
  *
- * <p>A place before the first index is ignored. It was trimmed, but is visible again, because
- * RocksDB has deleted a table with the tombstone while an older table still has the place.
+ * <p>Locations before the log's first index are ignored. They were trimmed, but reappear if RocksDB
+ * deletes the table with the tombstone while an older table still contains them.
  */
 final class UsedFiles implements AutoCloseable {
-  /** A question about one log. */
+  /** A query on the files of one log. */
   interface Query<T> {
     T from(UsedFiles used) throws RocksDBException;
   }
@@ -42,7 +42,7 @@ final class UsedFiles implements AutoCloseable {
     this.places = database.iterator(database.entries());
   }
 
-  /** Answers a question within {@link Database#read}. */
+  /** Runs a query within {@link Database#read}. */
   static <T> T read(Database database, int logNumber, Query<T> query) {
     return database.read(
         "the files of log number " + logNumber,
@@ -53,7 +53,7 @@ final class UsedFiles implements AutoCloseable {
         });
   }
 
-  /** The indexes after the first one at which a run begins. The caller may change the set. */
+  /** Returns the start index of each run except the first. The caller may change the set. */
   NavigableSet<Long> laterRunStarts() throws RocksDBException {
     byte[] value = database.metadata(Layout.metadataKey(logNumber, Layout.KIND_RUN_STARTS));
     NavigableSet<Long> starts = Layout.indexes(value == null ? new byte[0] : value);
@@ -87,7 +87,7 @@ final class UsedFiles implements AutoCloseable {
    * The places of consecutive entries; none if there is no entry {@code fromIndex}.
    *
    * @param toIndex exclusive
-   * @param maxBytes the most bytes of the entries, unless there is only one
+   * @param maxBytes the maximum total size of the entries; the first entry is returned regardless
    */
   List<EntryLocation> places(long fromIndex, long toIndex, long maxBytes) throws RocksDBException {
     List<EntryLocation> found = new ArrayList<>();
@@ -132,7 +132,8 @@ final class UsedFiles implements AutoCloseable {
   }
 
   /**
-   * Moves to the first entry of a run that is in this file or a later one, or else behind the run.
+   * Moves the iterator to the run's first entry in {@code file} or a later file, or past the run if
+   * there is none.
    *
    * @return the index after the entries in earlier files
    */

@@ -10,11 +10,13 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
 /**
- * Puts the keys of records into RocksDB that are in the write-ahead log but not in RocksDB's
- * tables. Owned by the thread that opens the storage, or by the writer thread.
+ * Replays unflushed write-ahead log records into RocksDB. Owned by the thread that opens the
+ * storage, or by the writer thread.
  */
 final class WalReplay implements WalRecovery.Replay, WalRecord.Operations, AutoCloseable {
-  /** Payload bytes after which a batch is written; any size will do that spans many records. */
+  /**
+   * The payload bytes after which a batch is written. Any size that spans many records would do.
+   */
   private static final int BATCH_BYTES = 1 << 20;
 
   private final Database database;
@@ -22,7 +24,9 @@ final class WalReplay implements WalRecovery.Replay, WalRecord.Operations, AutoC
   private long lastRecord;
   private int bytes;
 
-  /** The file of the payload that is being decoded, which begins there at {@code start}. */
+  /**
+   * The file that holds the payload being decoded; {@code start} is the payload's position in it.
+   */
   private long file;
 
   private long start;

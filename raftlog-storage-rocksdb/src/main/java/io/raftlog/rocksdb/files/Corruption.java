@@ -5,7 +5,7 @@ import io.raftlog.NodeStartException.Reason;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Creates the exceptions that refuse a start because of damaged files. Stateless. */
+/** Creates the exceptions that fail startup because of corrupt files. Stateless. */
 public final class Corruption {
   private Corruption() {}
 
@@ -19,7 +19,7 @@ public final class Corruption {
     return of(where, what, null);
   }
 
-  /** The same, with the exception that has shown the damage. */
+  /** Like {@link #of(Path, String)}, with the exception that revealed the corruption. */
   public static NodeStartException of(Path where, String what, @Nullable Throwable cause) {
     return new NodeStartException(
         Reason.CORRUPTED,

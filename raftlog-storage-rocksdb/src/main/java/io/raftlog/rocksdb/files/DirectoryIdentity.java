@@ -12,14 +12,14 @@ import java.util.zip.CRC32C;
  * {@code identity}.
  *
  * <p>The file, big-endian: magic u64, format version u32, incarnation 2 × u64, inode u64 and time
- * of birth u64 of this file, the same of the file {@code durable}, length u16 and bytes (UTF-8) of
- * the cluster id, the same of the node id, CRC32C u32 of all before it. Only magic, version and the
- * CRC at the end stay the same in all future versions.
+ * of birth u64 of this file, the same for the file {@code durable}, length u16 and bytes (UTF-8) of
+ * the cluster id, the same for the node id, CRC32C u32 of all before it. Only magic, version and
+ * the CRC at the end stay the same in all future versions.
  *
  * @param clusterId the cluster's id
  * @param nodeId the node's id
  * @param incarnation a random id, made when the directory was formatted
- * @param witness the fingerprint of the identity file, by which a copy is told from the original
+ * @param witness the fingerprint of the identity file, which distinguishes the original from a copy
  * @param markWitness the fingerprint of the {@link DurableMark}'s file. A restore of older files
  *     may leave out the identity file, which never changes, but not this one
  */
@@ -41,7 +41,7 @@ public record DirectoryIdentity(
   private static final int MIN_BYTES = 8 + 4;
   private static final int FIXED_BYTES = MIN_BYTES + 16 + 16 + 16 + 2 + 2 + 4;
 
-  /** The bytes are not an identity that this version can read. */
+  /** Thrown when the bytes are not an identity file that this version can read. */
   public static final class UnreadableException extends Exception {
     private static final long serialVersionUID = 1;
 

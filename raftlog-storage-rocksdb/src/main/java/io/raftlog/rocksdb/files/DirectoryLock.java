@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * touches any other file there. Owned by the thread that opens the storage, and then by the writer
  * thread.
  *
- * <p>The lock takes two files. On POSIX systems a process loses its lock on a file as soon as it
+ * <p>The lock uses two files. On POSIX systems a process loses its lock on a file as soon as it
  * closes <em>any</em> descriptor of that file, so with one file this would happen:
  *
  * <ol>
@@ -43,8 +43,9 @@ public final class DirectoryLock implements AutoCloseable {
   private static final int MAX_PID_BYTES = 32;
 
   /**
-   * The locked range begins here, far behind the pid: Windows lets no other process read a locked
-   * range. It overlaps the range of earlier builds, which lock the whole file.
+   * The locked range begins here, well past the process id that the file contains, because Windows
+   * lets no other process read a locked range. It overlaps the range of earlier builds, which lock
+   * the whole file.
    */
   private static final long LOCKED_FROM = 1 << 20;
 
@@ -100,7 +101,8 @@ public final class DirectoryLock implements AutoCloseable {
   }
 
   /**
-   * Keeps storages out without writing anything. A copy that lacks the lock files is not locked.
+   * Takes a shared lock, which keeps storages out without writing anything. A copy that lacks the
+   * lock files is not locked.
    *
    * @param opened gets the channels, which the caller closes in reverse order, also after a failure
    * @throws NodeStartException when a storage has the lock
@@ -143,7 +145,10 @@ public final class DirectoryLock implements AutoCloseable {
     channel.write(ByteBuffer.wrap(pid.getBytes(StandardCharsets.US_ASCII)), 0);
   }
 
-  /** Not for a process that holds {@code lock}: closing the file would release the lock. */
+  /**
+   * Reads the lock holder's process id, for an error message. Must not be called by a process that
+   * holds {@code lock}, because closing the file would release the lock.
+   */
   private static String holder(Path directory) throws IOException {
     Path file = directory.resolve(FILE);
     if (!Files.exists(file) || Files.size(file) > MAX_PID_BYTES) {
@@ -166,7 +171,7 @@ public final class DirectoryLock implements AutoCloseable {
     } catch (NoSuchFileException e) {
       // the lock file is gone
     } catch (IOException e) {
-      return; // a failure to look at it does not prove that it is gone
+      return; // an I/O error does not prove that the lock file is gone
     }
     throw new DirectoryLostException(directory);
   }

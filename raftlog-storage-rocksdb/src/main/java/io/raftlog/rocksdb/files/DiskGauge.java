@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Measures the free space of the storage's disk, and logs when it is scarce. The writer and the
- * reclaimer thread measure, under the lock; any thread may ask for the last result.
+ * Measures the free space of the storage's disk, and logs when it is low. The writer and the
+ * reclaimer thread measure, under the lock; any thread may read the last measurement.
  */
 public final class DiskGauge {
   private static final long REPORT_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -33,17 +33,17 @@ public final class DiskGauge {
     measure();
   }
 
-  /** The last result; empty if the file system tells no size. */
+  /** The last measurement; empty if the file system reports no size. */
   public Optional<DiskSpace> space() {
     return space;
   }
 
-  /** The free bytes of the last result, or the largest number without one. */
+  /** The free bytes at the last measurement, or {@link Long#MAX_VALUE} if they are unknown. */
   public long freeBytes() {
     return space.map(DiskSpace::freeBytes).orElse(Long.MAX_VALUE);
   }
 
-  /** Whether the last result was {@link Level#LOW} or worse. */
+  /** Whether the last measurement was {@link Level#LOW} or worse. */
   public boolean isShort() {
     return space.filter(last -> last.level() != Level.OK).isPresent();
   }
@@ -92,7 +92,8 @@ public final class DiskGauge {
   }
 
   /**
-   * A level ends an eighth above its threshold, so that it does not come and go with each write.
+   * Whether free space is low enough for a level. To leave a level, free space must rise an eighth
+   * above its threshold, so that the level does not flap.
    */
   private boolean reaches(Level other, long threshold, long free) {
     return free - threshold < (level.compareTo(other) >= 0 ? threshold / 8 : 0);

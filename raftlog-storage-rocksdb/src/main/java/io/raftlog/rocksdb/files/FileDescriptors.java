@@ -24,9 +24,7 @@ public final class FileDescriptors {
 
   private final String node;
 
-  /**
-   * The {@link System#nanoTime} from which on the next log line about a shortage may be written.
-   */
+  /** The earliest {@link System#nanoTime} at which the next shortage may be logged. */
   private final AtomicLong nextReport = new AtomicLong(System.nanoTime());
 
   private volatile boolean closing;
@@ -46,7 +44,7 @@ public final class FileDescriptors {
   }
 
   /**
-   * Waits a moment when an operation failed for want of a descriptor.
+   * Waits briefly if an operation failed because no file descriptor was available.
    *
    * @param failure what the operation threw
    * @param purpose what the descriptor is for, for the log line

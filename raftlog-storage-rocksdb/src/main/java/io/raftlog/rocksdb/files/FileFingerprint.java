@@ -9,8 +9,8 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 
 /**
- * Tells a file from its copies by inode number and time of birth. The file system assigns both to a
- * new file, keeps them when the file is renamed, and does not let a program choose them.
+ * Distinguishes a file from its copies by inode number and time of birth. The file system assigns
+ * both to a new file, keeps them when the file is renamed, and does not let a program choose them.
  *
  * <p>The device number would tell file systems apart, but is left out, because it may change from
  * boot to boot.
@@ -20,13 +20,13 @@ import java.nio.file.attribute.FileTime;
  *     unknown
  */
 public record FileFingerprint(long inode, long birthMillis) {
-  /** A time at which raftlog has created no file. */
+  /** A sentinel modification time that cannot be the creation time of any raftlog file. */
   private static final FileTime LONG_AGO = FileTime.fromMillis(1000);
 
   /**
-   * Prepares a file for {@link #of}. Where the time of birth is unknown, Java returns the time of
-   * the last modification instead. This sets the latter to a time long ago, so equal times show
-   * that the time of birth is unknown.
+   * Prepares a file for {@link #of} by setting its modification time to a sentinel. If the creation
+   * time is unknown, Java returns the modification time instead, so equal times then mean that the
+   * creation time is unknown.
    */
   public static void prepare(Path file) throws IOException {
     Files.setLastModifiedTime(file, LONG_AGO);
@@ -34,7 +34,7 @@ public record FileFingerprint(long inode, long birthMillis) {
 
   /**
    * Opens a file for writing, after which its fingerprint is final. On an overlay file system, as
-   * containers have it, a file of a lower layer becomes a new file when it is first opened for
+   * used by containers, a file of a lower layer becomes a new file when it is first opened for
    * writing. That happens when a container starts with a directory out of its image. Every other
    * container of that image has the same directory, so it counts as a copy.
    */
@@ -60,7 +60,7 @@ public record FileFingerprint(long inode, long birthMillis) {
     return DurableFiles.isUnix(file) ? of(file) : new FileFingerprint(0, 0);
   }
 
-  /** Whether both may belong to one file. A value that one of them lacks is not compared. */
+  /** Whether both fingerprints may belong to the same file. Unknown values are not compared. */
   public boolean matches(FileFingerprint other) {
     return matches(inode, other.inode) && matches(birthMillis, other.birthMillis);
   }

@@ -16,15 +16,15 @@ import java.util.concurrent.locks.LockSupport;
 public final class GradualDeletion {
   private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(4);
 
-  /** A file of fewer steps is deleted at once. */
+  /** A file that needs fewer steps than this is deleted in one operation. */
   private static final int MIN_STEPS = 8;
 
   private GradualDeletion() {}
 
   /**
-   * Removes the file's name, so that no crash leaves a shortened file. Then frees its blocks in
-   * steps, and leaves the disk to others for a moment after each. A reader that has the file open
-   * finds it cut off.
+   * Unlinks the file first, so that a crash cannot leave a truncated file. Then frees its blocks in
+   * steps, with a pause for other I/O after each. A reader that has the file open sees it
+   * truncated.
    */
   public static void delete(Path file, long stepBytes) throws IOException {
     if (!isOnlyName(file) || Files.size(file) < MIN_STEPS * stepBytes) {
@@ -43,7 +43,9 @@ public final class GradualDeletion {
     }
   }
 
-  /** A file with another link, such as a backup's, must keep its content. */
+  /**
+   * Whether the file has no other hard link. A file that a backup links to must keep its content.
+   */
   private static boolean isOnlyName(Path file) throws IOException {
     return DurableFiles.isUnix(file)
         && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)

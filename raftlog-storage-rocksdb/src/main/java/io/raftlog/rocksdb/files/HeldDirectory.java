@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the data directory open, so that its files are reached wherever its path leads later.
- * Without it this would happen:
+ * Keeps the data directory open, so that its files are still reached if its path later points to
+ * another directory. This prevents the following sequence:
  *
  * <ol>
  *   <li>The directory is deleted under a running node.
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>On Linux {@link #path} leads through an open descriptor ({@code /proc/self/fd}, see proc(5)).
  * It never reaches another directory, and in a deleted directory no file can be created through it.
- * Java does not tell a descriptor's number. So {@link #open} creates a subdirectory, opens it and
+ * Java does not expose a descriptor's number. So {@link #open} creates a subdirectory, opens it and
  * deletes it. Among all descriptors of the process, it finds this one by the subdirectory's inode,
  * which no other open file can have. The parent of the subdirectory is the data directory.
  *

@@ -26,10 +26,16 @@ public record StorageSettings(
     OptionalLong diskReserveBytes,
     OptionalLong diskWarningBytes,
     Duration eraseAfter) {
-  /** Each erasure rewrites up to a file, so it is rare. */
+  /**
+   * The default delay before trimmed entries are erased. It is long because each erasure may
+   * rewrite a whole file.
+   */
   public static final Duration ERASE_AFTER = Duration.ofHours(1);
 
-  /** Half of this holds the default {@code maxInFlightBytes} and the largest checkpoint. */
+  /**
+   * The lower bound of the default reserve, except on small disks. Half of it holds the default
+   * {@code maxInFlightBytes} and the largest checkpoint.
+   */
   private static final long SMALL_RESERVE_BYTES = 256L << 20;
 
   private static final long MAX_RESERVE_BYTES = 2L << 30;

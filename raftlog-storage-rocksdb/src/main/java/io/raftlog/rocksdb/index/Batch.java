@@ -65,7 +65,7 @@ public final class Batch implements AutoCloseable {
     batch.put(entries.handle(), key, place.flip());
   }
 
-  /** Adds the key that leads from an entry's offsets to its index. */
+  /** Adds the key that maps an entry's first offset to its index and record count. */
   public void putExtent(
       Family offsets, int logNumber, long firstOffset, long index, int recordCount)
       throws RocksDBException {

@@ -47,7 +47,7 @@ public final class Database implements AutoCloseable {
 
   private static final byte[] APPLIED = Layout.metadataKey(Layout.NODE, Layout.KIND_APPLIED);
 
-  /** Puts the keys back that a reopened database has lost, because they were only in memory. */
+  /** Restores the unflushed keys that the database lost when it was reopened. */
   public interface Refill {
     void accept(Database database) throws IOException, RocksDBException;
   }
@@ -107,10 +107,10 @@ public final class Database implements AutoCloseable {
   }
 
   /**
-   * Opens RocksDB again after it has failed for want of file descriptors. RocksDB does not recover
-   * from that by itself, and its Java side has no call for it. The keys that were only in memory
-   * are lost; {@code refill} puts them back before any thread can read. Called by the writer
-   * thread. Blocks until there are descriptors.
+   * Opens RocksDB again after it has failed because it ran out of file descriptors. RocksDB does
+   * not recover from that by itself, and its Java side has no call for it. The keys that were only
+   * in memory are lost; {@code refill} puts them back before any thread can read. Called by the
+   * writer thread. Blocks until there are descriptors.
    *
    * @throws IOException when RocksDB cannot be opened for another reason; nothing can be read any
    *     more
@@ -195,13 +195,13 @@ public final class Database implements AutoCloseable {
     return number == null ? 0 : Layout.u64(number);
   }
 
-  /** A metadata value as the synced tables have it, or null. Called by the reclaimer. */
+  /** Returns a metadata value from the flushed tables only, or null. Called by the reclaimer. */
   public byte @Nullable [] persistedMetadata(byte[] key) throws RocksDBException {
     return rocks.get(metadata().handle(), readTables, key);
   }
 
   /**
-   * Adds the number of its record in the write-ahead log to a batch; see {@link #appliedRecord}.
+   * Adds the number of a batch's write-ahead log record to the batch; see {@link #appliedRecord}.
    */
   public void addRecordNumber(WriteBatch batch, long number) throws RocksDBException {
     batch.put(metadata().handle(), APPLIED, Layout.u64(number));
@@ -214,10 +214,10 @@ public final class Database implements AutoCloseable {
   }
 
   /**
-   * Applies a batch that has the number of its record to RocksDB. Both are in memory until RocksDB
-   * writes tables. It writes those of all column families as one change, so its tables always hold
+   * Applies a batch to RocksDB. The batch must contain its record number, and both stay in memory
+   * until the next flush. All column families are flushed atomically, so the tables always hold
    * exactly the records up to some number. Called by the thread that owns the database. Blocks
-   * while RocksDB has too much in memory and writes it to the disk.
+   * while RocksDB stalls writes to flush its memtables.
    *
    * @throws IOException when RocksDB cannot write its memory to the disk. RocksDB itself would wait
    *     for ever when the disk is full
@@ -226,7 +226,7 @@ public final class Database implements AutoCloseable {
     while (!wroteAtOnce(batch)) {
       checkBackgroundErrors();
       if (rocks.getLongProperty("rocksdb.is-write-stopped") == 0) {
-        rocks.write(unlogged, batch); // RocksDB only wants to slow the write, and knows by how much
+        rocks.write(unlogged, batch); // writes are only throttled, so let RocksDB apply the delay
         return;
       }
       LockSupport.parkNanos(STOPPED_PAUSE_NANOS);
@@ -245,7 +245,7 @@ public final class Database implements AutoCloseable {
     }
   }
 
-  /** Makes RocksDB write its memory to tables; does not wait for that. */
+  /** Starts a flush of RocksDB's memtables, and does not wait for it. */
   public void flush() throws RocksDBException {
     rocks.flush(flush, handles);
   }
@@ -260,9 +260,9 @@ public final class Database implements AutoCloseable {
   }
 
   /**
-   * Calls {@link #maybeFlush} for tables that may be tiny. RocksDB never merges tables that do not
-   * overlap, so each flush would leave two more files for ever. The deletion of a key that is lower
-   * than all others, and never exists, makes the tables overlap. Called by the reclaimer.
+   * Calls {@link #maybeFlush} when the flushed tables may be tiny. RocksDB never merges tables that
+   * do not overlap, so each flush would leave two more files for ever. The deletion of a key that
+   * is lower than all others, and never exists, makes the tables overlap. Called by the reclaimer.
    */
   public boolean maybeFlushSmall() throws RocksDBException {
     byte[] lowest = Layout.key(Layout.NODE, 0);
@@ -305,7 +305,7 @@ public final class Database implements AutoCloseable {
   }
 
   /**
-   * Throws when a flush or a compaction has failed. That is as final as a failed write: the disk is
+   * Throws when a flush or a compaction has failed. That is as fatal as a failed write: the disk is
    * not trusted any more. Called by the writer thread.
    */
   public void checkBackgroundErrors() throws IOException, RocksDBException {

@@ -30,7 +30,7 @@ public final class DatabaseOptions implements AutoCloseable {
   /** How many write buffers a column family has, the one that is being filled included. */
   private static final int WRITE_BUFFERS = 4;
 
-  /** The size of a write buffer, in bytes: room for some 100,000 entries. */
+  /** The size of a write buffer, in bytes: enough for about 100,000 entries. */
   private static final long WRITE_BUFFER_BYTES = 8L << 20;
 
   /**
@@ -46,8 +46,9 @@ public final class DatabaseOptions implements AutoCloseable {
   private static final int RANGE_TOMBSTONES = 1000;
 
   /**
-   * With several logs, each new table overlaps all older ones, and a compaction rewrites the level
-   * below it. RocksDB's defaults, 256 and 64 MiB, would make that level the whole index.
+   * The target size of the first level. With several logs, each new table overlaps all older ones,
+   * and a compaction rewrites the level below it. With RocksDB's defaults (256 MiB, and 64 MiB per
+   * table), that level would be the whole index.
    */
   private static final long FIRST_LEVEL_BYTES = 4L << 20;
 
@@ -59,12 +60,14 @@ public final class DatabaseOptions implements AutoCloseable {
    */
   private static final int TABLE_FORMAT = 6;
 
-  /** Larger than RocksDB's default, because places are read in order. */
+  /**
+   * The block size. It is larger than RocksDB's default, because locations are read sequentially.
+   */
   private static final long BLOCK_BYTES = 16L << 10;
 
   /**
-   * Makes the disk write a table continuously, in steps of this many bytes. Written all at once at
-   * its end, a table would delay the syncs of the write-ahead log.
+   * Makes RocksDB sync a table incrementally, in steps of this many bytes. Syncing a whole table at
+   * the end would delay the syncs of the write-ahead log.
    */
   private static final long BYTES_PER_SYNC = 1L << 20;
 
@@ -136,7 +139,10 @@ public final class DatabaseOptions implements AutoCloseable {
         .setStatsPersistPeriodSec(0);
   }
 
-  /** Only a compaction removes replaced checkpoints, so it begins at two tables instead of four. */
+  /**
+   * Returns the options for metadata. Only a compaction removes replaced checkpoints, so compaction
+   * starts at two tables instead of four.
+   */
   private ColumnFamilyOptions metadata(Cache cache) {
     return family(cache)
         .setEnableBlobFiles(true)

@@ -23,8 +23,8 @@ import java.nio.file.Path;
  *       power failure may lose the first of them and keep a later one.
  * </ul>
  *
- * <p>RocksDB takes a header of zeros for the end of its block, and drops that record and those
- * behind it. If the zeros were damage, tables are missing or superfluous then, and RocksDB or
+ * <p>RocksDB interprets a header of zeros as the end of its block, and drops that record and the
+ * following ones. If the zeros were damage, tables are missing or superfluous then, and RocksDB or
  * {@link WalRecovery} refuses the start. In an earlier block, RocksDB would skip the rest of the
  * block and go on with the next one, so zeros there are refused.
  */

@@ -27,14 +27,17 @@ import org.slf4j.LoggerFactory;
  */
 public final class NativeLibrary {
   /**
-   * The environment variable that tells RocksDB where to put the file. If it is set, RocksDB
-   * unpacks and loads the library itself.
+   * The environment variable that tells RocksDB where to put the unpacked library. If it is set,
+   * RocksDB unpacks and loads the library itself.
    */
   private static final String PLACE = "ROCKSDB_SHAREDLIB_DIR";
 
   private static final String PREFIX = "raftlog-rocksdb";
 
-  /** A library that was unpacked less than this long ago may be about to be loaded. */
+  /**
+   * A library unpacked more recently than this is kept, because another process may be about to
+   * load it.
+   */
   private static final Duration LOAD_TIME = Duration.ofMinutes(10);
 
   private static final Logger LOG = LoggerFactory.getLogger(NativeLibrary.class);
@@ -78,7 +81,8 @@ public final class NativeLibrary {
 
   private static void unpackAndLoad() throws IOException {
     Path directory = Files.createTempDirectory(PREFIX);
-    directory.toFile().deleteOnExit(); // at exit, after the loader's file in it
+    // runs after the loader has deleted its file in this directory
+    directory.toFile().deleteOnExit();
     try {
       NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
     } finally {

@@ -49,7 +49,7 @@ public final class RecordFile implements AutoCloseable {
   private final ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES).order(ByteOrder.LITTLE_ENDIAN);
 
   public RecordFile(Path file) throws IOException {
-    this.fileBytes = Files.size(file); // first, so that nothing stays open when it fails
+    this.fileBytes = Files.size(file); // before opening, so that a failure leaks no channel
     this.channel = FileChannel.open(file, StandardOpenOption.READ);
   }
 

@@ -15,7 +15,7 @@ import org.rocksdb.Status;
  * Recognises errors of RocksDB and the disk, and turns them into raftlog's exceptions. Stateless.
  */
 public final class RocksErrors {
-  /** Advice for an error of the system whose cause is not known. */
+  /** The advice appended to the message of an I/O error with an unknown cause. */
   public static final String ADVICE =
       "; check the disk and the limits of this process (ulimit -a), and start again";
 
@@ -23,8 +23,8 @@ public final class RocksErrors {
 
   /**
    * Whether an error means that the disk is full. RocksDB's sub-code says so, but gets lost on some
-   * paths. Then the message counts: the system's, or RocksDB's when the disk has too little space
-   * for the output of a compaction.
+   * paths. The message is therefore checked too: the operating system's, or RocksDB's for a
+   * compaction whose output does not fit on the disk.
    */
   public static boolean isDiskFull(Throwable e) {
     if (e instanceof DiskFullException) {

@@ -20,8 +20,9 @@ import org.slf4j.LoggerFactory;
  * Appends to a file in whole blocks, and bypasses the operating system's cache (direct I/O).
  * Written bytes are hardly ever read from that cache, and under load, freeing memory for them there
  * can take more processor time than all other work of a node. Where the file system does not
- * support direct I/O, the cache is used. So it is on Windows: for direct I/O the JDK opens a second
- * handle there and never closes it ({@code setDirect0}), so that the file cannot be deleted.
+ * support direct I/O, the cache is used. It is also used on Windows, because for direct I/O the JDK
+ * opens a second handle there and never closes it ({@code setDirect0}), so that the file cannot be
+ * deleted.
  *
  * <p>The last block is written again when something is appended to it. Owned by one thread, which
  * uses it for one file after the other.
@@ -30,7 +31,7 @@ public final class BlockWriter implements AutoCloseable {
   /** The size of the written blocks, in bytes; no smaller than a disk's own blocks. */
   private static final int BLOCK_BYTES = 4096;
 
-  /** The most that is written at once, in bytes. */
+  /** The maximum size of one write, in bytes. */
   static final int BUFFER_BYTES = 1 << 20;
 
   /** The smallest buffer, in bytes, for a process that may have little direct memory. */
@@ -52,7 +53,8 @@ public final class BlockWriter implements AutoCloseable {
   private @Nullable FileChannel channel;
 
   /**
-   * Allocates all direct memory that appending ever takes; less of it when there is too little.
+   * Allocates the write buffer, which is the only direct memory that appending needs. Falls back to
+   * a smaller buffer if direct memory is scarce.
    *
    * @throws OutOfMemoryError when there is too little even for {@link #MIN_BUFFER_BYTES}
    */
@@ -82,7 +84,7 @@ public final class BlockWriter implements AutoCloseable {
           throw e;
         }
         LOG.info("{} is written through the operating system's cache: {}", file, e.toString());
-        bypassesCache = false; // and it is not tried again
+        bypassesCache = false; // do not try direct I/O again for later files
       }
     }
     open(file, position, Set.of(READ, WRITE));

@@ -14,19 +14,19 @@ import org.jspecify.annotations.Nullable;
  * Stores the number of the last record of the write-ahead log that was synced, in the file {@code
  * durable}. Owned by the writer thread, and before that by the thread that opens the storage.
  *
- * <p>The mark tells a torn last record, which was never reported as durable, from a last record
- * that was reported as durable and has been damaged since. The mark is written after each sync of
- * the write-ahead log, but is not synced itself, so it costs a system call per batch and no disk
- * access:
+ * <p>The mark distinguishes a torn last record, which was never reported as durable, from a last
+ * record that was reported as durable and has been damaged since. The mark is written after each
+ * sync of the write-ahead log, but is not synced itself, so it costs a system call per batch and no
+ * disk access:
  *
  * <ul>
- *   <li>It never names a record that was not synced, whatever part of it a power failure keeps,
- *       because it is written only when the sync has returned.
- *   <li>After a crash of the process alone it is exact, because the operating system has it.
- *   <li>After a power failure it may be old. Under load that does not matter, since the next record
- *       in the log proves that the one before was synced, and an idle storage syncs the mark
- *       ({@link #sync}). One gap remains: batches of the last second or less were reported as
- *       durable, but the same power failure damages them, and they are taken for torn.
+ *   <li>It never names an unsynced record, whichever of its writes survive a power failure, because
+ *       it is written only after the sync has returned.
+ *   <li>After a crash of the process alone it is exact, because it survives in the page cache.
+ *   <li>After a power failure it may be stale. Under load that does not matter, since the next
+ *       record in the log proves that the one before was synced, and an idle storage syncs the mark
+ *       ({@link #sync}). One risk remains: if the power failure also corrupts batches that were
+ *       reported as durable in the last second or less, they are mistaken for torn writes.
  * </ul>
  *
  * <p>Two slots are written in turn, each in a sector of its own: magic u64, slot counter u64,

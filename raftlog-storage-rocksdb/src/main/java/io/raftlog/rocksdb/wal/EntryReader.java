@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * way, so a reader must not be kept after its read; the reclaimer tries again.
  */
 public final class EntryReader implements AutoCloseable {
-  /** The most that is read at once when entries are small, in bytes. */
+  /** The maximum size of one read that covers several small entries, in bytes. */
   private static final int WINDOW_BYTES = 64 << 10;
 
   /** The largest gap between two entries, in bytes, for which one read is cheaper than two. */

@@ -7,8 +7,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Writes the original bytes of entries over their damaged places. In place, the checksum of the
- * surrounding record matches again, which a start may check. Any thread.
+ * Repairs corrupt entries by overwriting them with their original bytes. Because the repair is in
+ * place, the checksum of the enclosing record, which startup may verify, matches again. Any thread
+ * may call it.
  */
 public final class EntryRewriter {
   private EntryRewriter() {}
@@ -17,7 +18,7 @@ public final class EntryRewriter {
    * Writes and syncs an entry for each place.
    *
    * @param what describes the entries, for messages
-   * @param endFile makes the writer begin the next file, and waits for that
+   * @param endFile makes the writer roll over to a new file, and waits until it has
    * @throws StorageException when an entry is not the one that was stored there, or cannot be
    *     written
    */
@@ -47,9 +48,9 @@ public final class EntryRewriter {
   }
 
   /**
-   * The writer stores the last block of its file again with each record. A repair in that block
-   * could write an older state of it over acknowledged records, so the writer must leave the file
-   * first.
+   * Makes the writer roll over to a new file if it is using the file to be repaired. The writer
+   * rewrites the last block of its file with each record, so a repair in that block could overwrite
+   * acknowledged records with stale bytes.
    */
   private static void keepWriterOut(WalDirectory directory, long number, Runnable endFile)
       throws IOException {

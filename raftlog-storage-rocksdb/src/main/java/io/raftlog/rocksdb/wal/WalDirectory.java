@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /** Finds the files of the write-ahead log. A file's name is its number. Immutable. */
 public final class WalDirectory {
-  /** The end of the name of a file that is being created. */
+  /** The name suffix of a file that is being created. */
   static final String UNFINISHED = ".new";
 
   private static final Pattern NAME = Pattern.compile("(\\d{1,18})\\.wal");
@@ -31,7 +31,8 @@ public final class WalDirectory {
   }
 
   /**
-   * The directory of a storage, whose files are reached by its name until {@link #held()} is used.
+   * Creates a directory whose files are accessed through {@code name}; {@link #held()} switches to
+   * the other path.
    *
    * @param name the directory's path
    * @param held the same directory, reached through the {@link HeldDirectory}
@@ -47,14 +48,14 @@ public final class WalDirectory {
   }
 
   /**
-   * The same directory for a running storage, which must not touch another directory at the same
-   * path.
+   * Returns a view that accesses files through the {@link HeldDirectory}, so that a running storage
+   * never touches another directory created at the same path.
    */
   public WalDirectory held() {
     return new WalDirectory(name, held, held);
   }
 
-  /** Replaces the held path in a message by the path that the operator knows. */
+  /** Replaces the {@link HeldDirectory} path in a message by the path that the operator knows. */
   public String readable(String message) {
     return message.replace(held.toString(), name.toString());
   }

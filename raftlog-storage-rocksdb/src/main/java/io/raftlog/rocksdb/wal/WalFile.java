@@ -20,14 +20,13 @@ import java.util.zip.CRC32C;
  * beginning at a multiple of {@value #ALIGNMENT}: number u64, payload length u32, CRC32C u32 of the
  * payload, CRC32C u32 of the header, 0 u32, payload. The header's checksum also covers incarnation,
  * file number and position, which are not written. So bytes that were written elsewhere, or into
- * the file when it had another number, are never taken for a record.
+ * the file when it had another number, are never mistaken for a record.
  *
- * <p>After a small record the file grows by zeros, for the next records. Their syncs are cheap
- * then: neither the file's length nor its blocks change, so only data is written. After a large
- * record there are no zeros. It costs little to change length and blocks with it, and its bytes are
- * written only once. Nor are there zeros after a small record among large ones, which would
- * overwrite them at once. Records are written by a {@link BlockWriter}; everything else here goes
- * through the operating system's cache.
+ * <p>After a small record, the file is extended with zeros to preallocate space. The next syncs are
+ * then cheap, because they write only data and no file metadata. Nothing is preallocated after a
+ * large record: the metadata update costs relatively little, and each byte is written only once.
+ * The same applies to a small record among large ones, which would overwrite the zeros immediately.
+ * Records are written by a {@link BlockWriter}; all other I/O here uses the page cache.
  */
 public final class WalFile implements AutoCloseable {
   /** Where the first record begins. */
@@ -43,11 +42,11 @@ public final class WalFile implements AutoCloseable {
 
   private static final int RECENT_RECORDS = 8;
 
-  /** The zeros after a small record have space for this many records of the same size. */
+  /** The space preallocated after a small record holds this many records of the same size. */
   private static final int ZEROS_FACTOR = 16;
 
   /**
-   * The fewest zeros after a small record, in bytes: enough that the file rarely grows, too few to
+   * The minimum preallocation, in bytes: large enough that the file rarely grows, but too small to
    * slow a write.
    */
   private static final int MIN_ZEROS = 256 << 10;
@@ -59,7 +58,7 @@ public final class WalFile implements AutoCloseable {
   private static final int SEALED_BYTES = 16 + 8 + 8 + 16;
 
   /**
-   * The most that is read at once, in bytes. Java reads into direct memory first, which may be
+   * The maximum size of one read, in bytes. Java reads into direct memory first, which may be
    * scarce, and keeps that memory for the thread.
    */
   private static final int COPY_BYTES = 64 << 10;
@@ -179,7 +178,7 @@ public final class WalFile implements AutoCloseable {
 
   /**
    * Writes the header and a range of bytes again, unchanged, and syncs them. After a failed sync
-   * the operating system may have bytes in memory that are not on the disk, and take them for
+   * the operating system may have bytes in memory that are not on the disk, but treat them as
    * written:
    *
    * <ol>
@@ -206,7 +205,7 @@ public final class WalFile implements AutoCloseable {
     return end + (-end & (ALIGNMENT - 1));
   }
 
-  /** The next position after this one at which a record may begin. */
+  /** Returns the next aligned position at which a record may begin. */
   static long nextPlace(long position) {
     return position + ALIGNMENT;
   }

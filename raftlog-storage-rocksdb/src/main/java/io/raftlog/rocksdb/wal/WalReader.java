@@ -12,7 +12,7 @@ import java.util.zip.CRC32C;
  * process.
  */
 final class WalReader {
-  /** How much is read at once, in bytes; more for a longer record. */
+  /** The size of one read, in bytes, unless a record is longer. */
   private static final int WINDOW_BYTES = 1 << 20;
 
   private final WalFile file;
@@ -30,7 +30,7 @@ final class WalReader {
     RECORD,
     /** An intact header, but its payload is damaged or torn. */
     HEADER,
-    /** Neither. */
+    /** No intact record header. */
     NOTHING
   }
 
@@ -59,9 +59,9 @@ final class WalReader {
 
   /**
    * Searches for the header of any record with a higher number, from a position on. If there is
-   * one, the record before it had been synced when it was written. A number counts only if that
-   * many records fit in between: the search may pass many old bytes, and a checksum among them may
-   * match by chance.
+   * one, the record before it had been synced when it was written. A header is accepted only if
+   * that many records fit in between: the search may pass many old bytes, and a checksum among them
+   * may match by chance.
    *
    * @return the position of the header, or -1 when there is none
    */

@@ -24,7 +24,7 @@ public final class WalRecord {
   public static final int OPERATION_BYTES = 8;
 
   /**
-   * A batch takes no further task when it has this many bytes. In a larger batch the sync costs
+   * A batch accepts no further task when it has this many bytes. In a larger batch the sync costs
    * little compared with the transfer, so the batch would use more memory without a gain.
    */
   public static final long MAX_BATCH_BYTES = 16L << 20;
@@ -45,7 +45,7 @@ public final class WalRecord {
 
   private int current;
 
-  /** Where the part of the current chunk begins that is not in {@code pieces} yet. */
+  /** The start of the current chunk's bytes that are not in {@code pieces} yet. */
   private int start;
 
   private int length;

@@ -12,12 +12,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the write-ahead log when a storage is opened. It decides whether a crash can have left the
- * log like that, and replays the records that RocksDB's tables lack. A torn last record is dropped;
- * damage to a record that the tables have is passed over; all other damage is refused. Owned by the
- * thread that opens the storage, or by the writer thread.
+ * Reads the write-ahead log when a storage is opened. It decides whether a crash can explain the
+ * state of the log, and replays the records that RocksDB had not flushed. A torn last record is
+ * dropped; a corrupt record that was already flushed is skipped; any other corruption fails
+ * startup. Owned by the thread that opens the storage, or by the writer thread.
  *
- * <p>A log ends where no intact record has the next number. That is an end, and not damage, when
+ * <p>The log ends where no intact record has the next number. This is a normal end, and not
+ * corruption, when
  *
  * <ul>
  *   <li>no later file exists whose header names a higher first record;
@@ -27,11 +28,11 @@ import org.slf4j.LoggerFactory;
  *       from another place never has the right checksum there.
  * </ul>
  *
- * <p>One gap remains: after a power failure the mark may be old. Then damage that the same failure
- * did to the very last record cannot be told from a torn record.
+ * <p>One risk remains: after a power failure the mark may be stale. If the same failure corrupted
+ * the very last record, that record cannot be distinguished from a torn write.
  */
 public final class WalRecovery {
-  /** Receives the records that RocksDB's tables lack. */
+  /** Receives the records that RocksDB had not flushed. */
   public interface Replay {
     /**
      * Receives a record.
@@ -84,7 +85,7 @@ public final class WalRecovery {
    * @param fileBytes the size at which a file is full
    * @param applied the number of the last record that is in RocksDB's tables
    * @param durable the number up to which everything was synced, according to the mark
-   * @param replay receives every later record than {@code applied}, in order
+   * @param replay receives every record after {@code applied}, in order
    * @return the log, ready to append after its last record; everything in it is durable
    * @throws io.raftlog.NodeStartException when a synced record is missing or damaged; nothing was
    *     changed
@@ -155,7 +156,7 @@ public final class WalRecovery {
   }
 
   /**
-   * Reads records of a running storage again.
+   * Replays the records of a running storage, after RocksDB was reopened.
    *
    * @param directory the directory of the log's files
    * @param incarnation the incarnation of the files
@@ -241,9 +242,10 @@ public final class WalRecovery {
   }
 
   /**
-   * Finds the record after damaged ones that are not needed, because the tables have them. Their
-   * entries have checksums of their own, and are repaired when they are read. A later header must
-   * show where the damage ends, or the damage could hide the log's last records.
+   * Skips corrupt records that RocksDB has already flushed, and finds the next record. The entries
+   * in skipped records have their own checksums, and are repaired when they are read. A later
+   * header must show where the corruption ends, because otherwise it could hide the log's last
+   * records.
    *
    * @return where that record begins, or -1 if the damage may have reached a needed record
    */
