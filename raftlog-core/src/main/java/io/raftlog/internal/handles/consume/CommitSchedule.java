@@ -62,7 +62,7 @@ final class CommitSchedule {
     long pause = pauseNanos(slices, now);
     // A tick ends a longer pause. A task for it would keep the timer of a closed node alive.
     if (pause <= Timings.TICK_NANOS) {
-      call.ports().threads().executeLater(wakeUp, pause);
+      call.ports().threads().timer().execute(wakeUp, pause);
     }
   }
 

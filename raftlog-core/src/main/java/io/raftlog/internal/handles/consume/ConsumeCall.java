@@ -35,7 +35,7 @@ record ConsumeCall(
   }
 
   long nowNanos() {
-    return ports.threads().nowNanos();
+    return ports.threads().timer().nowNanos();
   }
 
   /** Begins a log line. */

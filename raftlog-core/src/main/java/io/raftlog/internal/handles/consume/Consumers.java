@@ -8,10 +8,10 @@ import io.raftlog.NodeId;
 import io.raftlog.RaftLogException;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.handles.port.LogPort;
-import io.raftlog.internal.handles.subscription.DeliveryThreads;
 import io.raftlog.internal.replica.port.ReplicaConfig;
 import io.raftlog.internal.support.AppendGate;
 import io.raftlog.internal.support.Callbacks;
+import io.raftlog.internal.support.TaskTimer;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -55,7 +55,7 @@ public final class Consumers {
   static final int MAX_CONSUMERS = 1_000;
 
   private final ConsumerPorts ports;
-  private final DeliveryThreads threads;
+  private final TaskTimer timer;
   private final Peers peers;
   private final RemoteConsumers remoteConsumers;
   private final Leases leases;
@@ -78,11 +78,11 @@ public final class Consumers {
 
   public Consumers(ConsumerPorts ports) {
     this.ports = ports;
-    this.threads = ports.threads();
+    this.timer = ports.threads().timer();
     this.peers = new Peers(ports, this::wakeUp);
     this.remoteConsumers = new RemoteConsumers(ports, peers.session());
     this.leases = new Leases(ports, peers);
-    this.renewedNanos = threads.nowNanos();
+    this.renewedNanos = timer.nowNanos();
   }
 
   /** See {@link io.raftlog.RaftLog#consume}. */
@@ -126,8 +126,7 @@ public final class Consumers {
     Stream<ConsumerHeartbeat.Entry> here =
         own.values().stream()
             .map(each -> new ConsumerHeartbeat.Entry(each.member(), each.status(), 0));
-    return members(Stream.concat(here, remoteConsumers.live()).toList(), threads.nowNanos())
-        .stream()
+    return members(Stream.concat(here, remoteConsumers.live()).toList(), timer.nowNanos()).stream()
         .filter(each -> each.member().logId().equals(logId))
         .map(each -> each.entry().status())
         .filter(status -> status.state() != ConsumerStatus.State.STOPPED)
@@ -140,9 +139,9 @@ public final class Consumers {
     ByteBuffer whole = ByteBuffer.allocate(body.stream().mapToInt(ByteBuffer::remaining).sum());
     body.forEach(part -> whole.put(part.duplicate()));
     ConsumerHeartbeat report = ConsumerHeartbeat.decode(from, whole.flip());
-    threads.executeLater(
+    timer.execute(
         () -> {
-          if (peers.receive(from, report, threads.nowNanos())) {
+          if (peers.receive(from, report, timer.nowNanos())) {
             grant(report.grants(), report.echo().stampNanos());
           }
         },
@@ -155,7 +154,7 @@ public final class Consumers {
       if (consumer != null) {
         consumer.grant(grant, sinceNanos);
       } else {
-        remoteConsumers.grant(grant, sinceNanos, threads.nowNanos());
+        remoteConsumers.grant(grant, sinceNanos, timer.nowNanos());
       }
     }
   }
@@ -170,7 +169,7 @@ public final class Consumers {
     Runnable take =
         () -> {
           ConsumerHeartbeat report = Objects.requireNonNull(newest.getAndSet(null));
-          if (remoteConsumers.receive(connection, report, reported, threads.nowNanos())) {
+          if (remoteConsumers.receive(connection, report, reported, timer.nowNanos())) {
             wakeUp(Timings.CLIENT_NEWS_NANOS);
           }
           reported.clear();
@@ -179,7 +178,7 @@ public final class Consumers {
     return bytes -> {
       ConsumerHeartbeat report = RemoteConsumers.decode(connection.client(), bytes);
       if (newest.getAndSet(report) == null) {
-        threads.executeLater(take, Timings.CLIENT_NEWS_NANOS);
+        timer.execute(take, Timings.CLIENT_NEWS_NANOS);
       }
     };
   }
@@ -214,7 +213,7 @@ public final class Consumers {
 
   private void wakeUp(long delayNanos) {
     if (!isWoken.getAndSet(true)) {
-      threads.executeLater(
+      timer.execute(
           () -> {
             isWoken.set(false);
             round();
@@ -234,7 +233,7 @@ public final class Consumers {
     own.values().forEach(each -> each.tick(statuses.computeIfAbsent(each.log(), LogPort::status)));
     // A wake-up may have been lost in a heap shortage.
     if (isWoken.getAndSet(false)
-        || threads.nowNanos() - roundNanos >= 0
+        || timer.nowNanos() - roundNanos >= 0
         || leases.hasLeadershipChanged()) {
       round();
     }
@@ -243,7 +242,7 @@ public final class Consumers {
   private void planTick() {
     if (cancelTicks == null && leases.hasConsumers()) {
       Runnable tick = this::tick;
-      cancelTicks = threads.repeat(() -> Callbacks.run(tick), Timings.TICK_NANOS);
+      cancelTicks = timer.repeat(() -> Callbacks.run(tick), Timings.TICK_NANOS);
     }
   }
 
@@ -252,7 +251,7 @@ public final class Consumers {
     if (closed.isDone()) {
       return;
     }
-    long now = threads.nowNanos();
+    long now = timer.nowNanos();
     remoteConsumers.expire(now);
     List<ConsumerHeartbeat.Entry> entries =
         Stream.concat(ownEntries().stream(), remoteConsumers.live()).toList();

@@ -114,7 +114,7 @@ record SliceSteps(ConsumeCall call, SliceOwner owner) {
     slice.state = new Slice.Waiting(call.nowNanos() + nanos, isDelay, then);
     // A tick ends a longer wait. A task for it would keep the timer of a closed node alive.
     if (nanos < Timings.TICK_NANOS) {
-      call.ports().threads().executeLater(owner::wakeUp, nanos);
+      call.ports().threads().timer().execute(owner::wakeUp, nanos);
     }
   }
 }

@@ -1,6 +1,6 @@
 package io.raftlog.internal.handles.subscription;
 
-import java.util.concurrent.atomic.AtomicBoolean;
+import io.raftlog.internal.support.TaskTimer;
 
 /** The threads that call subscribers. Any thread. */
 public interface DeliveryThreads {
@@ -12,37 +12,11 @@ public interface DeliveryThreads {
    */
   void execute(Runnable task);
 
-  /**
-   * Runs a short task after a delay.
-   *
-   * @param task never blocks
-   */
-  void executeLater(Runnable task, long delayNanos);
+  /** The clock and the timer of the node or client that owns these threads. */
+  TaskTimer timer();
 
   /** Whether tasks are waiting for a thread, in which case a long-running task should yield. */
   boolean areShort();
-
-  /**
-   * Runs a short task periodically. The task must not throw.
-   *
-   * @return an action that cancels the task
-   */
-  default Runnable repeat(Runnable task, long intervalNanos) {
-    AtomicBoolean isCancelled = new AtomicBoolean();
-    repeat(task, intervalNanos, isCancelled);
-    return () -> isCancelled.set(true);
-  }
-
-  private void repeat(Runnable task, long intervalNanos, AtomicBoolean isCancelled) {
-    executeLater(
-        () -> {
-          if (!isCancelled.get()) {
-            task.run();
-            repeat(task, intervalNanos, isCancelled);
-          }
-        },
-        intervalNanos);
-  }
 
   /** Returns an action that interrupts the calling thread. */
   default Runnable interrupter() {
@@ -52,10 +26,5 @@ public interface DeliveryThreads {
   /** Clears the calling thread's interrupt flag. */
   default void clearInterrupt() {
     var unused = Thread.interrupted();
-  }
-
-  /** The monotonic clock. */
-  default long nowNanos() {
-    return System.nanoTime();
   }
 }

@@ -249,7 +249,7 @@ final class LogSubscription implements Flow.Subscription {
       return;
     }
     if (delivered > 0) {
-      long nanos = threads.nowNanos() - filledNanos;
+      long nanos = threads.timer().nowNanos() - filledNanos;
       kind = nanos < PROMPT_NANOS ? ReadLease.Kind.PROMPT : ReadLease.Kind.SLOW;
       if (source.isRemote() && options.bufferRecords() == SubscribeOptions.DEFAULT_BUFFER_RECORDS) {
         readSize.handled(delivered, nanos);
@@ -297,7 +297,7 @@ final class LogSubscription implements Flow.Subscription {
 
   private void arrived(ReadResult result) {
     buffer = result.records();
-    filledNanos = threads.nowNanos();
+    filledNanos = threads.timer().nowNanos();
     nextOffset = result.nextOffset();
     hasRead |= !buffer.isEmpty();
     linearizable = false;
@@ -342,7 +342,7 @@ final class LogSubscription implements Flow.Subscription {
   /** Waits before the next read, after a temporary failure. */
   private void pause(Throwable cause) {
     long delay = BACKOFF.delayNanos(failures);
-    if (failures++ == 0 && warnings.isDue(threads.nowNanos())) {
+    if (failures++ == 0 && warnings.isDue(threads.timer().nowNanos())) {
       LOG.warn(
           "{} subscription={} could not read, and will retry: {}",
           name,
@@ -351,7 +351,7 @@ final class LogSubscription implements Flow.Subscription {
     }
     CompletableFuture<Void> over = new CompletableFuture<>();
     await(over, nothing -> {});
-    threads.executeLater(() -> over.complete(null), delay);
+    threads.timer().execute(() -> over.complete(null), delay);
   }
 
   /** Calls the application, whose exceptions end its subscription and nothing else (§2.13). */

@@ -2,6 +2,7 @@ package io.raftlog.internal.handles.subscription;
 
 import io.raftlog.NodeId;
 import io.raftlog.internal.support.Callbacks;
+import io.raftlog.internal.support.TaskTimer;
 import io.raftlog.internal.support.threads.NodeThreads;
 import io.raftlog.internal.support.threads.NodeTimer;
 import java.util.Queue;
@@ -27,7 +28,7 @@ public final class PooledDeliveries implements DeliveryThreads {
 
   private final NodeId node;
   private final int maxRunning;
-  private final Shortage shortage = new Shortage(this);
+  private final Shortage shortage;
   private final NodeTimer timer;
   private final ThreadPoolExecutor pool;
   private final AtomicBoolean lacksThreads = new AtomicBoolean();
@@ -51,6 +52,7 @@ public final class PooledDeliveries implements DeliveryThreads {
     this.node = node;
     this.maxRunning = maxRunning;
     this.timer = timer;
+    this.shortage = new Shortage(timer);
     this.pool =
         new ThreadPoolExecutor(
             0,
@@ -139,14 +141,8 @@ public final class PooledDeliveries implements DeliveryThreads {
   }
 
   @Override
-  public void executeLater(Runnable task, long delayNanos) {
-    timer.execute(task, delayNanos);
-  }
-
-  /** The timer reuses its task, which therefore survives a heap shortage. */
-  @Override
-  public Runnable repeat(Runnable task, long intervalNanos) {
-    return timer.repeat(task, intervalNanos);
+  public TaskTimer timer() {
+    return timer;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.raftlog.internal.handles.subscription;
 
+import io.raftlog.internal.support.TaskTimer;
 import io.raftlog.internal.support.RateLimit;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -12,24 +13,24 @@ import java.util.function.BooleanSupplier;
 public final class Shortage {
   private static final long WARN_AFTER_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final DeliveryThreads threads;
+  private final TaskTimer timer;
   private final AtomicBoolean isWatched = new AtomicBoolean();
   private final RateLimit warnings = new RateLimit(TimeUnit.MINUTES.toNanos(1));
 
-  public Shortage(DeliveryThreads threads) {
-    this.threads = threads;
+  public Shortage(TaskTimer timer) {
+    this.timer = timer;
   }
 
   /** Records that a subscriber begins to wait. */
   public void begins(BooleanSupplier lasts, Runnable warn) {
     if (!isWatched.getAndSet(true)) {
-      threads.executeLater(() -> check(lasts, warn), WARN_AFTER_NANOS);
+      timer.execute(() -> check(lasts, warn), WARN_AFTER_NANOS);
     }
   }
 
   private void check(BooleanSupplier lasts, Runnable warn) {
     isWatched.set(false);
-    if (lasts.getAsBoolean() && warnings.isDue(threads.nowNanos())) {
+    if (lasts.getAsBoolean() && warnings.isDue(timer.nowNanos())) {
       warn.run();
     }
   }

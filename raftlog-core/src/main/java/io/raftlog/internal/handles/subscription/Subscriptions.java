@@ -31,7 +31,7 @@ public final class Subscriptions {
     this.threads = threads;
     this.numbers = numbers;
     this.all = all;
-    this.ofMemory = all == null ? new Shortage(threads) : all.ofMemory;
+    this.ofMemory = all == null ? new Shortage(threads.timer()) : all.ofMemory;
   }
 
   /** Creates a child set, which can be closed on its own, and is also closed with this set. */

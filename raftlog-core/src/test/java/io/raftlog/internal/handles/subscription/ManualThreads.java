@@ -1,11 +1,12 @@
 package io.raftlog.internal.handles.subscription;
 
+import io.raftlog.internal.support.TaskTimer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Runs what it is given when the test says so. */
-final class ManualThreads implements DeliveryThreads {
+final class ManualThreads implements DeliveryThreads, TaskTimer {
   final List<Long> delays = new ArrayList<>();
   boolean shortOfThreads;
   long nowNanos;
@@ -22,9 +23,19 @@ final class ManualThreads implements DeliveryThreads {
   }
 
   @Override
-  public void executeLater(Runnable task, long delayNanos) {
+  public void execute(Runnable task, long delayNanos) {
     delays.add(delayNanos);
     later.add(task);
+  }
+
+  @Override
+  public Runnable repeat(Runnable task, long intervalNanos) {
+    throw new UnsupportedOperationException("subscriptions have no periodic tasks");
+  }
+
+  @Override
+  public TaskTimer timer() {
+    return this;
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.raftlog.simulation.cluster;
 
 import io.raftlog.internal.handles.subscription.DeliveryThreads;
+import io.raftlog.internal.support.TaskTimer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -8,7 +9,7 @@ import java.util.List;
  * Simulates the threads on which a process calls its subscribers: tasks run after a random delay,
  * in any order.
  */
-final class SimulatedDeliveries implements DeliveryThreads {
+final class SimulatedDeliveries implements DeliveryThreads, TaskTimer {
   private static final long MAX_DELAY_NANOS = 500_000;
 
   private final World world;
@@ -40,7 +41,7 @@ final class SimulatedDeliveries implements DeliveryThreads {
   }
 
   @Override
-  public void executeLater(Runnable task, long delayNanos) {
+  public void execute(Runnable task, long delayNanos) {
     world.queue.after(
         delayNanos,
         () -> {
@@ -48,6 +49,16 @@ final class SimulatedDeliveries implements DeliveryThreads {
             world.watch(task);
           }
         });
+  }
+
+  @Override
+  public Runnable repeat(Runnable task, long intervalNanos) {
+    throw new UnsupportedOperationException("subscriptions have no periodic tasks");
+  }
+
+  @Override
+  public TaskTimer timer() {
+    return this;
   }
 
   @Override

@@ -193,7 +193,7 @@ final class Group {
       order(process, Mode.MOVE, calls.seek(id.toString(), to));
     }
     if (!site.isHealed && random.chance(0.5)) {
-      process.consumerPorts.executeLater(
+      process.consumerPorts.execute(
           () -> seek(process, log), random.logUniform(Site.MILLI, 100 * Site.MILLI));
     }
   }

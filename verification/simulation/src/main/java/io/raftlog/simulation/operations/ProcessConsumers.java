@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** What the consumers of one process get from it: threads, small reads, and the network. */
@@ -100,7 +101,7 @@ final class ProcessConsumers implements ConsumerPorts, DeliveryThreads, TaskTime
 
   @Override
   public void execute(Runnable task) {
-    executeLater(
+    execute(
         () -> {
           if (site.handlersMayBlock || (!site.isHealed && random.chance(SLOW_SHARE))) {
             Coroutine delivery = new Coroutine(() -> world.watch(task));
@@ -114,13 +115,26 @@ final class ProcessConsumers implements ConsumerPorts, DeliveryThreads, TaskTime
   }
 
   @Override
-  public void execute(Runnable task, long delayNanos) {
-    executeLater(task, delayNanos);
+  public TaskTimer timer() {
+    return this;
   }
 
   @Override
   public Runnable repeat(Runnable task, long intervalNanos) {
-    return DeliveryThreads.super.repeat(task, intervalNanos);
+    AtomicBoolean isCancelled = new AtomicBoolean();
+    repeat(task, intervalNanos, isCancelled);
+    return () -> isCancelled.set(true);
+  }
+
+  private void repeat(Runnable task, long intervalNanos, AtomicBoolean isCancelled) {
+    execute(
+        () -> {
+          if (!isCancelled.get()) {
+            task.run();
+            repeat(task, intervalNanos, isCancelled);
+          }
+        },
+        intervalNanos);
   }
 
   @Override
@@ -152,17 +166,17 @@ final class ProcessConsumers implements ConsumerPorts, DeliveryThreads, TaskTime
   /** Blocks the calling handler, which requires {@link Site#handlersMayBlock}. */
   void sleep(long nanos) {
     Coroutine delivery = Objects.requireNonNull(running);
-    executeLater(() -> resume(delivery), nanos);
+    execute(() -> resume(delivery), nanos);
     delivery.suspend();
   }
 
   @Override
-  public void executeLater(Runnable task, long delayNanos) {
+  public void execute(Runnable task, long delayNanos) {
     world.queue.after(
         delayNanos,
         () -> {
           if (process.isAlive() && process.isPaused()) {
-            executeLater(task, 20 * Site.MILLI);
+            execute(task, 20 * Site.MILLI);
           } else if (process.isAlive()) {
             world.watch(task);
           }
