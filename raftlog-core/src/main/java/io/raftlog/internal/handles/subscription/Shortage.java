@@ -1,7 +1,7 @@
 package io.raftlog.internal.handles.subscription;
 
-import io.raftlog.internal.support.TaskTimer;
 import io.raftlog.internal.support.RateLimit;
+import io.raftlog.internal.support.TaskTimer;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
