@@ -17,8 +17,9 @@ final class Assignment {
   }
 
   /**
-   * Whether a leader's assignment replaces the current one. A higher term takes precedence only
-   * during its lease, because it may belong to a deleted log of the same name.
+   * Whether a leader's assignment replaces the current one. An assignment from a lower term is
+   * accepted once the current lease has expired, because the higher term may belong to a deleted
+   * log of the same name.
    */
   boolean accepts(ConsumerHeartbeat.Grant next) {
     return next.term() >= grant.term() || !hasLease(call.nowNanos());
@@ -44,7 +45,7 @@ final class Assignment {
     return leaseEndNanos;
   }
 
-  /** The caller must not change the result. */
+  /** Returns the assigned slices. The caller must not change the result. */
   BitSet slices() {
     return grant.slices();
   }
@@ -55,7 +56,8 @@ final class Assignment {
   }
 
   /**
-   * An earlier leader's assignment lets slices stay, but the current leader may have moved them.
+   * Whether the assignment came from the current leader. An earlier leader's assignment is enough
+   * to keep slices, but not to claim them, because the current leader may have reassigned them.
    */
   boolean isOfCurrentLeader() {
     return call.log().status().term() <= grant.term();

@@ -1,17 +1,19 @@
 package io.raftlog.internal.handles.consume;
 
 /**
- * What an owner tells the next owner about the record at a slice's committed offset.
+ * An attempt marker (a "note"): the delivery state of the record at a slice's committed offset,
+ * which the slice's owner stores in the log for the next owner.
  *
- * <p>The note is stored in the nonce of a claim, which every version treats as a random number. So
- * it is fenced like a claim, a seek erases it, and it needs no feature level. From the highest bit,
- * the nonce has a zero, 24 bits of a hash of the offset, 2 bits for the kind, 7 for the attempts
- * and 30 random bits. Any commit changes the offset and so invalidates the note, without another
- * write.
+ * <p>The note is stored in the nonce of a claim, which every version treats as a random number. The
+ * note is therefore fenced like a claim, a seek erases it, and it needs no feature level. From the
+ * highest bit, the nonce has a zero, 24 bits of a hash of the offset, 2 bits for the kind, 7 for
+ * the attempts and 30 random bits. Any commit changes the offset and so invalidates the note,
+ * without another write.
  *
- * <p>In the note of a wait, the last 30 bits are 1 bit that marks {@link Kind#POSTPONED}, 4 for the
- * unit of time, the lowest 15 bits of the due time in that unit, and 10 random bits. That little
- * randomness is enough, because only a slice's owner writes such a note, so no claim competes.
+ * <p>For a note that describes a wait, the last 30 bits are: 1 bit that marks {@link
+ * Kind#POSTPONED}, 4 for the time unit, the lowest 15 bits of the due time in that unit, and 10
+ * random bits. So few random bits suffice because only the slice's owner writes such a note, so
+ * there is no competing claim.
  *
  * @param attempts the attempts that the record has used, including one that is running
  * @param dueMillis for a wait, the wall-clock time of the next call; otherwise 0
@@ -31,20 +33,23 @@ record AttemptNote(Kind kind, int attempts, long dueMillis) {
   private static final int MAX_UNIT = 15;
   private static final long SMALLEST_UNIT_MILLIS = 16;
 
-  /** The unit is the smallest in which the wait has at most this length. */
+  /**
+   * The due time is stored in the smallest time unit in which the wait is at most this many units
+   * long.
+   */
   private static final long MAX_WAIT_UNITS = 256;
 
   /** What the owner was doing. The code is stored. */
   enum Kind {
-    /** It had no record to handle, or released the slice in good order. */
+    /** The owner had no record to handle, or released the slice cleanly. */
     CLEAN(1),
-    /** It had records to handle, any of which may have crashed it. */
+    /** The owner had records to handle, any of which may have crashed it. */
     WORKING(2),
-    /** It was calling the handler with this record alone. */
+    /** The owner was calling the handler with only this record. */
     CALLING(3),
-    /** It was waiting for the backoff after a failed attempt. Builds before level 13 ignore it. */
+    /** The owner was in the backoff after a failed attempt. Ignored before feature level 13. */
     BACKOFF(0),
-    /** It was waiting as its handler had requested. Builds before level 13 ignore it. */
+    /** The owner was waiting at its handler's request. Ignored before feature level 13. */
     POSTPONED(0);
 
     final long code;
@@ -66,7 +71,10 @@ record AttemptNote(Kind kind, int attempts, long dueMillis) {
     return kind == Kind.BACKOFF || kind == Kind.POSTPONED;
   }
 
-  /** Returns the note for a new owner's claim. It is never a wait, since claims compete. */
+  /**
+   * Returns the note for a new owner's claim. It never describes a wait, because competing claims
+   * need all 30 random bits.
+   */
   AttemptNote afterClaim(boolean hasBacklog, long nowMillis) {
     if (kind != Kind.CLEAN && !isWait()) {
       return this;
@@ -112,8 +120,9 @@ record AttemptNote(Kind kind, int attempts, long dueMillis) {
   }
 
   /**
-   * A due time that is implausibly far ahead has passed, or comes from a wrong clock. So no clock
-   * can stop a slice for much longer than the original wait.
+   * Decodes the note of a wait. A due time that is implausibly far ahead has wrapped around or
+   * comes from a wrong clock, and is treated as now. Clock errors therefore cannot stop a slice for
+   * much longer than the original wait.
    */
   private static AttemptNote decodeWait(long nonce, int attempts, long nowMillis) {
     long unitMillis = millisOf((nonce >>> UNIT_SHIFT) & MAX_UNIT);

@@ -9,14 +9,16 @@ import org.jspecify.annotations.Nullable;
  * Counts the attempts for a slice's next record, across owners. Owned by the consumer's serial
  * tasks.
  *
- * <p>Healthy records cost no write, so a crash does not reveal its cause immediately:
+ * <p>Successful attempts are not written to the log, so finding the record that crashes a process
+ * takes several steps:
  *
  * <ol>
- *   <li>An owner that claims a slice with a backlog notes that it is working.
- *   <li>If the next owner finds that note at the same offset, the slice is suspect.
- *   <li>That owner delivers the next records one at a time, and stores each attempt before the
- *       call.
- *   <li>An owner that finds such an attempt knows that the process ended during that record.
+ * <li>An owner that claims a slice with a backlog stores an {@link AttemptNote} that says it is
+ * working.
+ * <li>If the next owner finds that note at the same offset, the slice is suspect: one of its next
+ * records may have caused a crash.
+ * <li>That owner delivers the next records one at a time, and stores each attempt before the call.
+ * <li>An owner that finds such an attempt knows that the process ended during that record.
  * </ol>
  *
  * <p>A network failure can make a slice suspect too. A batch handler with slow calls would then
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * process, the next owner delivers all its records one at a time.
  */
 final class Attempts {
-  /** How many records are suspect after a crash, unless a batch has more. */
+  /** The number of records that are suspect after a crash, or the batch size if that is larger. */
   private static final int SUSPECT_RECORDS = 256;
 
   /**
@@ -33,10 +35,13 @@ final class Attempts {
    */
   private static final int SMALL_BATCH = 16;
 
-  /** Suspect records first run concurrently, so one crash does not single out a record. */
+  /**
+   * The minimum number of crashes before a record is blamed. Suspect records of several slices
+   * first run concurrently, so one crash does not identify the record.
+   */
   private static final int MIN_CRASHES = 2;
 
-  /** How the last call with a record has ended. */
+  /** How the last handler call with a record ended. */
   private enum Ending {
     /** This owner has made no call, and knows of no crash. */
     UNKNOWN,
@@ -51,13 +56,13 @@ final class Attempts {
     final long offset;
     Ending ending = Ending.UNKNOWN;
 
-    /** The failed attempts. */
+    /** The number of failed attempts. */
     int used;
 
-    /** All failures in a row, including those that use no attempt. */
+    /** The number of consecutive failures, including those that do not count as an attempt. */
     int setbacks;
 
-    /** The handler's last failure that used an attempt. */
+    /** The exception of the last failed attempt. */
     @Nullable Throwable cause;
 
     @Nullable ConsumerProblem problem;
@@ -81,7 +86,7 @@ final class Attempts {
   /** Only records before this offset can be suspect. */
   private long suspectUntil;
 
-  /** The suspect records that have succeeded, and the time that they took. */
+  /** The number of suspect records that have succeeded, and the time that they took. */
   private int cleared;
 
   private long clearedNanos;
@@ -98,7 +103,7 @@ final class Attempts {
     return last;
   }
 
-  /** Continues the count of the previous owner. */
+  /** Continues the attempt count of the previous owner. */
   void inherit(AttemptNote note, long offset) {
     Tried tried = at(offset);
     if (note.kind() == AttemptNote.Kind.WORKING || note.kind() == AttemptNote.Kind.CALLING) {
@@ -112,8 +117,9 @@ final class Attempts {
       tried.used = note.attempts();
       tried.problem = note.attempts() < MIN_CRASHES ? null : failure(offset, text);
     } else if (note.attempts() > 0) {
-      singlyUntil = offset + 1; // in a batch, its failure would not count
-      // This instance may have a corrected handler, so it gets at least one attempt.
+      // Deliver the record alone, because a failed batch does not count as an attempt. Allow at
+      // least one more attempt, because this instance may have a corrected handler.
+      singlyUntil = offset + 1;
       tried.used = Math.min(note.attempts(), call.options().attempts() - 1);
       tried.problem =
           failure(
@@ -127,22 +133,31 @@ final class Attempts {
     }
   }
 
-  /** Whether the slice is being examined, so that its records are delivered in small calls. */
+  /**
+   * Whether the slice's records are suspect after a crash, and so are delivered alone or in small
+   * batches.
+   */
   boolean isExamining(long offset) {
     return offset < suspectUntil
         && cleared < Math.max(SUSPECT_RECORDS, call.handling().maxRecords());
   }
 
-  /** Whether a call with this record must be noted first, because it may end the process. */
+  /**
+   * Whether the attempt must be stored before the handler gets this record, because it may crash
+   * the process.
+   */
   boolean isSuspect(long offset) {
     return isExamining(offset) && !(last.offset == offset && last.ending == Ending.SURVIVED);
   }
 
-  /** Ends the suspicion against a record whose call has failed without ending the process. */
+  /**
+   * Marks a record as no longer suspect, because its handler call failed without crashing the
+   * process.
+   */
   void survived(long offset) {
     Tried tried = at(offset);
     if (tried.ending == Ending.CRASHED) {
-      // Crashes alone no longer justify a dead letter.
+      // The earlier crashes alone must no longer send the record to the dead-letter log.
       tried.used = Math.min(tried.used, call.options().attempts() - 1);
     }
     tried.ending = Ending.SURVIVED;
@@ -182,7 +197,7 @@ final class Attempts {
             : limit);
   }
 
-  /** The failure that a record's dead letter names. */
+  /** Returns the exception to report in the headers of the dead-letter record. */
   Throwable cause(long offset) {
     return Objects.requireNonNullElseGet(
         at(offset).cause,
@@ -205,7 +220,7 @@ final class Attempts {
         text, OptionalLong.of(offset), call.options().deadLetters().isEmpty());
   }
 
-  /** Notes a failure that uses no attempt. */
+  /** Records a failure that does not count as an attempt. */
   void postponed(long offset, @Nullable ConsumerProblem problem) {
     Tried tried = at(offset);
     tried.setbacks++;
@@ -231,7 +246,7 @@ final class Attempts {
     return last.offset == offset ? last.problem : null;
   }
 
-  /** What the next owner must know, while no call is running. */
+  /** Returns the note to store for the next owner while no handler call is running. */
   AttemptNote note(long offset) {
     int used = used(offset);
     if (hasCrashed(offset)) {

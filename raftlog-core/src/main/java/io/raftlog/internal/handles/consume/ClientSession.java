@@ -3,20 +3,20 @@ package io.raftlog.internal.handles.consume;
 import io.raftlog.NodeId;
 import java.nio.ByteBuffer;
 
-/** One connection of a client, as the consumers of its member see it. Any thread. */
+/** A client connection, as seen by the consumer code of the member that serves it. Thread-safe. */
 public interface ClientSession {
   NodeId client();
 
   String principal();
 
-  /** The number of this connection among those of its client, from 1. */
+  /** The client's connection epoch, which starts at 1 and increases at each reconnect. */
   long attachment();
 
   boolean mayConsume(String logId, String name);
 
-  /** Sends the client an encoded {@link ConsumerHeartbeat} with a grant. */
+  /** Sends the client an encoded {@link ConsumerHeartbeat} with an assignment. */
   void grant(ByteBuffer report);
 
-  /** Ends one of the client's consumers: for lack of rights, or else of room. */
+  /** Rejects one of the client's consumers, because it lacks permissions or a limit is reached. */
   void refuse(long consumer, boolean lacksRights, String why);
 }

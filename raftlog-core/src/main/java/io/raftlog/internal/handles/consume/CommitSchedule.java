@@ -32,10 +32,11 @@ final class CommitSchedule {
   }
 
   /**
-   * Returns true once a second, when the slices without new records must commit too. All consumers
-   * of a process use the same period boundaries, so their commits can share an entry.
+   * Returns true once a second, when slices that got no records of their own must commit too. All
+   * consumers of a process use the same period boundaries, so their commits can share an entry.
    *
-   * @param handled the number of records handled so far; an idle consumer skips its interval
+   * @param handled the number of records handled so far; an idle consumer need not wait for its
+   *     commit interval
    */
   boolean trySweep(long handled) {
     long now = call.nowNanos();
@@ -56,11 +57,12 @@ final class CommitSchedule {
     return now - committedNanos >= pauseNanos(slices, now);
   }
 
-  /** Starts the next interval. */
+  /** Starts the next commit interval. */
   void committed(Collection<Slice> slices, long now) {
     committedNanos = now;
     long pause = pauseNanos(slices, now);
-    // A tick ends a longer pause. A task for it would keep the timer of a closed node alive.
+    // The periodic tick handles longer intervals. A timer task for them would keep the timer of a
+    // closed node alive.
     if (pause <= Timings.TICK_NANOS) {
       call.ports().threads().timer().execute(wakeUp, pause);
     }
@@ -76,9 +78,10 @@ final class CommitSchedule {
   }
 
   /**
-   * An operator can skip a failing record only at the committed offset. And {@link Attempts} finds
-   * a record that crashes its consumers only near the committed offset, so a new owner commits
-   * often while it may be repeating its predecessor's last interval.
+   * Whether a slice must commit more often than usual. A slice with a failing record must, because
+   * an operator can skip a record only at the committed offset. So must a new owner that may be
+   * redelivering its predecessor's uncommitted records, because {@link Attempts} detects a crashing
+   * record only near the committed offset.
    */
   private boolean isUrgent(Slice slice, long now) {
     return (slice.isCommitDue

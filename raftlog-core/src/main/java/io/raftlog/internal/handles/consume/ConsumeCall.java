@@ -38,12 +38,12 @@ record ConsumeCall(
     return ports.threads().timer().nowNanos();
   }
 
-  /** Begins a log line. */
+  /** Returns the prefix for this consumer's log messages. */
   String label() {
     return "node=" + ports.self() + " log=" + logId() + " consumer=" + group;
   }
 
-  /** The pause after a number of failures in a row, at least 1. */
+  /** Returns the backoff after a number of consecutive failures, which must be at least 1. */
   long backoffNanos(long failures) {
     return new Backoff(options.backoff().toNanos(), options.maxBackoff().toNanos())
         .delayNanos(failures - 1);

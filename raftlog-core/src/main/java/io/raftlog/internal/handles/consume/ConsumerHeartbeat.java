@@ -14,20 +14,22 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /**
- * What one node tells another about consumers. Each report replaces the one before. A reader
- * ignores bytes after the fields that it knows.
+ * The message in which a node reports its consumers to another node, and in which a leader sends
+ * assignments. Each heartbeat replaces the previous one. The decoder ignores trailing bytes that it
+ * does not know.
  *
- * @param session differs for each start of the sender
- * @param stampNanos the sender's steady clock, which orders the reports of a session
- * @param echo the receiver's last report that the sender has; leases count from its stamp
- * @param consumers all of the sender's, and those of its clients. If a client has one, the instance
- *     and the attachment of each follow the grants. If one is unfit, these fields are present too,
- *     and the fitness of each follows them
- * @param grants for all of the receiver's consumers on logs that the sender leads
+ * @param session an id that changes each time the sender starts
+ * @param stampNanos the sender's monotonic clock, which orders the heartbeats of a session
+ * @param echo identifies the last heartbeat that the sender got from the receiver; leases count
+ *     from its timestamp
+ * @param consumers the consumers of the sender and of its clients. If any belongs to a client, the
+ *     encoding appends each consumer's instance and connection epoch after the assignments. If any
+ *     is unfit, it appends those fields and then each consumer's fitness
+ * @param grants the assignments for the receiver's consumers on the logs that the sender leads
  */
 record ConsumerHeartbeat(
     long session, long stampNanos, Echo echo, List<Entry> consumers, List<Grant> grants) {
-  /** Names a report. */
+  /** Identifies a heartbeat. */
   record Echo(long session, long stampNanos) {
     static final Echo NONE = new Echo(0, 0);
   }
@@ -35,8 +37,8 @@ record ConsumerHeartbeat(
   /**
    * One consumer.
    *
-   * @param attachment of a client's consumer, the number of the client's connection, which grows
-   *     when the client moves; 0 for a member's own
+   * @param attachment the client's connection epoch, which increases at each reconnect; 0 for a
+   *     member's own consumer
    */
   record Entry(GroupMember member, ConsumerStatus status, long attachment) {
     Entry of(NodeId instance, long newAttachment) {
@@ -56,7 +58,7 @@ record ConsumerHeartbeat(
     }
   }
 
-  /** The slices that a consumer may own, by the leader of a term. */
+  /** The slices that the leader of a term has assigned to a consumer. */
   record Grant(long consumer, long term, BitSet slices) {}
 
   ByteBuffer encode() {
@@ -88,7 +90,7 @@ record ConsumerHeartbeat(
     return Fields.decode(bytes, in -> read(from, in));
   }
 
-  /** Counts the consumers of an encoded report, without decoding them. */
+  /** Counts the consumers of an encoded heartbeat, without decoding them. */
   static int consumersOf(ByteBuffer bytes) {
     return bytes.getInt(bytes.position() + 4 * Long.BYTES);
   }

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** What consumers need of their node. Any thread. */
+/** The services that consumers need from their node or client. Thread-safe. */
 public interface ConsumerPorts {
   NodeId self();
 
@@ -34,10 +34,10 @@ public interface ConsumerPorts {
 
   Optional<LogPort> port(String logId);
 
-  /** A log for dead letters. */
+  /** Looks up a log, for use as a dead-letter log. */
   Optional<RaftLog> log(String logId);
 
-  /** Returns the reader's own future, which can be cancelled. */
+  /** Reads a log, and returns the underlying future so that the caller can cancel the read. */
   default CompletableFuture<ReadResult> read(
       LogPort log,
       long offset,

@@ -36,22 +36,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The consumers of a node. In each round, it lets {@link Leases} assign the slices of the logs that
- * the node leads, and sends heartbeats. Any thread may call; rounds run on the timer's thread,
- * which owns the state.
+ * Manages the consumers of a node. It works in rounds: each round lets {@link Leases} assign the
+ * slices of the logs that the node leads, and sends heartbeats. Any thread may call; rounds run on
+ * the timer's thread, which owns the state.
  *
  * <p>Every node receives every heartbeat, so a new leader already knows the owners and their
- * leases. A node on which no consumer is known has no ticks. A client has one peer, the member that
- * serves it, and never leads.
+ * leases. The periodic tick runs only while the node knows of a consumer. A client has one peer,
+ * the member that serves it, and never leads.
  */
 public final class Consumers {
   /**
-   * A report travels as the body of a message for this log, which does not exist. Earlier versions
-   * drop messages for such a name without a warning.
+   * The reserved log name to which heartbeat messages are addressed. No such log exists, and
+   * earlier versions silently drop messages for it.
    */
   public static final String LOG_ID = ReplicaConfig.RESERVED_PREFIX + "consumers";
 
-  /** Most consumers of a node: its report lists them all. */
+  /** The maximum number of consumers per node, because each heartbeat lists them all. */
   static final int MAX_CONSUMERS = 1_000;
 
   private final ConsumerPorts ports;
@@ -62,7 +62,10 @@ public final class Consumers {
   private final Map<Long, GroupConsumer> own = new ConcurrentSkipListMap<>();
   private final SuspectCalls suspects = new SuspectCalls();
 
-  /** The last consumers that ended with their log, and that the application has not replaced. */
+  /**
+   * Recent consumers that ended because their log was deleted or restored, and that the application
+   * has not replaced.
+   */
   private final Queue<GroupConsumer> lost = new ConcurrentLinkedQueue<>();
 
   private final AtomicInteger count = new AtomicInteger();
@@ -134,7 +137,7 @@ public final class Consumers {
         .toList();
   }
 
-  /** Takes a peer's report. Throws if it is malformed. */
+  /** Handles a peer's heartbeat. Throws if it is malformed. */
   public void receive(NodeId from, List<ByteBuffer> body) {
     ByteBuffer whole = ByteBuffer.allocate(body.stream().mapToInt(ByteBuffer::remaining).sum());
     body.forEach(part -> whole.put(part.duplicate()));
@@ -160,8 +163,8 @@ public final class Consumers {
   }
 
   /**
-   * Returns what takes the reports of a client's connection. It throws for a malformed report. Of
-   * those that wait for the timer, only the newest counts.
+   * Returns the handler for the heartbeats of a client connection. It throws for a malformed
+   * heartbeat. If several heartbeats are waiting for the timer, only the newest is processed.
    */
   public Consumer<ByteBuffer> visit(ClientSession connection) {
     AtomicReference<@Nullable ConsumerHeartbeat> newest = new AtomicReference<>();
@@ -222,7 +225,7 @@ public final class Consumers {
     }
   }
 
-  /** Looks for what no event tells. Most ticks find nothing, and must be cheap. */
+  /** Polls for changes that raise no event. Most ticks find nothing, so they must be cheap. */
   private void tick() {
     if (closed.isDone() || (!leases.hasConsumers() && own.isEmpty())) {
       Objects.requireNonNull(cancelTicks).run();
@@ -231,7 +234,7 @@ public final class Consumers {
     }
     Map<LogPort, LogStatus> statuses = new HashMap<>();
     own.values().forEach(each -> each.tick(statuses.computeIfAbsent(each.log(), LogPort::status)));
-    // A wake-up may have been lost in a heap shortage.
+    // An OutOfMemoryError may have lost a wake-up.
     if (isWoken.getAndSet(false)
         || timer.nowNanos() - roundNanos >= 0
         || leases.hasLeadershipChanged()) {
@@ -275,7 +278,7 @@ public final class Consumers {
     }
   }
 
-  /** All live consumers. One whose client has moved counts where it is attached now. */
+  /** Returns all live consumers. If a client has failed over, only its newest connection counts. */
   private List<Leases.Reported> members(List<ConsumerHeartbeat.Entry> here, long nowNanos) {
     Map<Long, Leases.Reported> byId = new LinkedHashMap<>();
     BiConsumer<NodeId, ConsumerHeartbeat.Entry> add =
@@ -310,7 +313,10 @@ public final class Consumers {
     return entries;
   }
 
-  /** Ends all consumers. The result completes when they have committed, and the peers are told. */
+  /**
+   * Ends all consumers. The future completes when they have committed and the peers have been
+   * notified.
+   */
   public CompletableFuture<Void> beginClose(RaftLogException cause) {
     closing = cause;
     own.values().forEach(consumer -> consumer.closeWithNode(cause));

@@ -30,23 +30,23 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves a slice's failed records to another log, each exactly once. Its calls follow each other, on
- * any thread.
+ * Moves a slice's failed records to the dead-letter log (the target), each exactly once. Calls must
+ * not overlap, but may come from any thread.
  *
- * <p>No append is atomic across two logs, so a letter takes five steps:
+ * <p>No append is atomic across two logs, so moving a record takes five steps:
  *
  * <ol>
- *   <li>Commit the source up to the record.
- *   <li>Claim the hold, a subscription of the target. It marks a letter as unsettled, and keeps the
- *       target's retention from trimming it.
- *   <li>Append the letter, with the record's offset in a header.
- *   <li>Commit the source past the record.
- *   <li>Remove the hold.
+ * <li>Commit the source up to the record.
+ * <li>Claim the hold, which is a subscription on the target. It marks the move as unfinished, and
+ * keeps retention from trimming the dead-letter record.
+ * <li>Append the dead-letter record, with the source offset in a header.
+ * <li>Commit the source past the record.
+ * <li>Remove the hold.
  * </ol>
  *
- * <p>The next owner fences the producer. If it finds a hold, and the last letter is the record at
- * the source's position, the previous owner ended after step 3. The next owner then takes steps 4
- * and 5.
+ * <p>The next owner fences the producer. If it finds a hold, and the last dead-letter record is a
+ * copy of the record at the source's committed offset, the previous owner stopped after step 3. The
+ * next owner then performs steps 4 and 5.
  */
 public final class DeadLetters {
   /** Matches every {@link #writerName}. */
@@ -54,10 +54,10 @@ public final class DeadLetters {
 
   private static final int MAX_EXCEPTION_CHARS = 1_000;
 
-  /** The name under which a dead letter keeps the request id of a command. */
+  /** The header in which a dead-letter record keeps the request id of a state machine command. */
   private static final String SOURCE_REQUEST = "raftlog-source-request";
 
-  /** Commits the source's position. */
+  /** Commits an offset in the source log. */
   interface Source {
     CompletableFuture<?> commit(long position);
   }
@@ -80,20 +80,24 @@ public final class DeadLetters {
     return "dead-letters" + (slices == 1 ? "" : "-" + slice) + "/" + logId + "/" + group;
   }
 
-  /** Whether a subscription marks a letter as unsettled. */
+  /** Whether a subscription is a hold, which marks an unfinished move to a dead-letter log. */
   public static boolean isHold(SubscriptionId id) {
     return HOLD.matcher(id.toString()).matches();
   }
 
   /**
-   * Whether a name is that of a producer or hold for dead letters, whose log and group pass a test.
+   * Whether a name belongs to a dead-letter producer or hold whose source log and group match a
+   * predicate.
    */
   public static boolean isOf(String name, BiPredicate<String, String> source) {
     Matcher parts = HOLD.matcher(name);
     return parts.matches() && source.test(parts.group(1), parts.group(2));
   }
 
-  /** Applies a function to the log and the group in a name for which {@link #isOf} can be true. */
+  /**
+   * Applies a function to the source log and group in the name of a dead-letter producer or hold.
+   * Returns empty for any other name.
+   */
   public static <T> Optional<T> sourceOf(String name, BiFunction<String, String, T> function) {
     Matcher parts = HOLD.matcher(name);
     return parts.matches()
@@ -117,7 +121,7 @@ public final class DeadLetters {
     }
   }
 
-  /** The log may have been deleted and created again since the last call. */
+  /** Looks up the dead-letter log each time, because it may have been deleted and created again. */
   private CompletableFuture<RaftLog> target() {
     return call.ports()
         .log(targetId)
@@ -131,16 +135,16 @@ public final class DeadLetters {
   }
 
   /**
-   * Takes over from the previous owner. Claim the source afterwards: only then does its position
-   * include all settled letters.
+   * Takes over from the previous owner. Claim the source slice afterwards, because only then does
+   * its committed offset reflect all finished moves.
    */
   CompletableFuture<Void> takeOver() {
     return target().thenCompose(this::takeOver);
   }
 
   private CompletableFuture<Void> takeOver(RaftLog target) {
-    // Before the registration: a later owner's hold then fences this one, and is never removed
-    // here.
+    // Claim the retention hold before registering the producer. A newer owner's claim then fences
+    // ours, so we cannot remove its hold.
     return isHeld(target)
         .thenCompose(
             held ->
@@ -175,7 +179,10 @@ public final class DeadLetters {
     return target.subscription(name, StartAt.latest(), SubscribeOptions.DEFAULT);
   }
 
-  /** A letter that is trimmed is older than the hold, so it was settled. */
+  /**
+   * Returns the source offset of a dead-letter record, or -1 if it was trimmed. A trimmed record is
+   * older than the hold, so its move has finished.
+   */
   private static CompletableFuture<Long> sourceOffsetOf(RaftLog target, long letter) {
     return target
         .read(letter, 1)
@@ -191,7 +198,9 @@ public final class DeadLetters {
                     : CompletableFuture.failedFuture(thrown));
   }
 
-  /** Finishes the previous owner's last letter, and returns the source's position after that. */
+  /**
+   * Finishes the previous owner's last move, and returns the source's committed offset after that.
+   */
   CompletableFuture<Long> settle(long position, Source source) {
     Subscription hold = leftoverHold;
     long next = position == unsettledOffset ? position + 1 : position;
@@ -213,7 +222,10 @@ public final class DeadLetters {
                     .whenComplete((removed, thrown) -> hold.close()));
   }
 
-  /** A dead letter that is too large was never sent, so its hold must not block retention. */
+  /**
+   * Appends the dead-letter record. If it is too large to be sent, removes the hold so that it does
+   * not block retention.
+   */
   private CompletableFuture<AppendResult> appendOrRelease(
       LogRecord record, Throwable failure, Subscription hold) {
     try {
@@ -231,7 +243,8 @@ public final class DeadLetters {
       copy = copy.withKey(bytesOf(key));
     }
     for (Header header : record.headers()) {
-      // Only a member may write a request id, and the dead letter is no command.
+      // Rename the header: only a member may write a request id, and the dead-letter record is not
+      // a command.
       boolean isRequestId = header.name().equals(RecordBodies.REQUEST_HEADER);
       copy = copy.withHeader(isRequestId ? SOURCE_REQUEST : header.name(), bytesOf(header.value()));
     }
@@ -244,8 +257,8 @@ public final class DeadLetters {
                       Delivery.causesOf(failure).reduce((outer, inner) -> inner).orElse(failure)))
               .withHeader(DeadLetter.INSTANCE, call.ports().self().value().getBytes(UTF_8)));
     } catch (IllegalArgumentException e) {
-      // The record is too large for more headers, so an empty record after it has them. A replay
-      // by an earlier build recognizes that record only if it has no other than these four headers.
+      // The record is too large for more headers, so they go into an empty record after it. An
+      // earlier release replays that record correctly only if it has exactly these four headers.
       return writer.appendMessages(
           List.of(copy, withSource(Message.of(new byte[0]), record, failure)));
     }

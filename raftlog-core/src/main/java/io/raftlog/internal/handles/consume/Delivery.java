@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Calls the handler with records of a slice's first chunk, on a handler thread. The consumer
- * watches it, and may abandon it. A lock ensures that an abandoned delivery never moves the slice,
- * and that an interrupt reaches only the call for which it was meant.
+ * watches it, and may abandon it. A lock ensures that an abandoned delivery never advances the
+ * slice, and that an interrupt reaches only the call for which it was meant.
  */
 final class Delivery {
   /** A call of the handler that is running. */
@@ -23,7 +23,7 @@ final class Delivery {
   /**
    * A call of the handler that has thrown.
    *
-   * @param wasReleasing whether the slice's release had begun by then
+   * @param wasReleasing whether the consumer had already begun to release the slice
    */
   record Failed(
       SliceBatch batch,
@@ -62,11 +62,12 @@ final class Delivery {
   }
 
   /**
-   * Stops at the first failure, and retires the slice when the consumer no longer owns it.
+   * Delivers the records. Stops at the first failure, and retires the slice when the consumer no
+   * longer owns it.
    *
-   * @param mayHandle tests whether the consumer may start a call at a time
+   * @param mayHandle tests whether the consumer may start a handler call at the given time
    * @param mustYield tests whether the remaining records must wait
-   * @param onHandled gets the number of records of each call that has returned
+   * @param onHandled receives the number of records of each successful handler call
    */
   void run(LongPredicate mayHandle, LongPredicate mustYield, IntConsumer onHandled) {
     try {
@@ -123,12 +124,13 @@ final class Delivery {
     lock.lock();
     try {
       running = null;
-      call.ports().threads().clearInterrupt(); // a leftover flag would fail the next call
+      call.ports().threads().clearInterrupt(); // a leftover interrupt would fail the next call
       if (isAbandoned) {
         return false;
       }
       slice.batchFrom = batch.lastOffset() + 1;
-      slice.claim.confirm(slice.batchFrom); // first: a commit reads it after the position
+      // set before the position, because a commit reads the position first
+      slice.claim.confirm(slice.batchFrom);
       slice.position = nextOffset;
       return true;
     } finally {
@@ -159,12 +161,12 @@ final class Delivery {
     try {
       return call.options().retryIf().test(failure);
     } catch (Throwable e) {
-      return true; // a faulty predicate must not create a dead letter
+      return true; // a faulty predicate must not send the record to the dead-letter log
     }
   }
 
-  /** Gives up on a call, unless it has returned meanwhile. */
-  @SuppressWarnings("ReferenceEquality") // it must be this very call
+  /** Abandons a handler call unless it has already returned, and returns whether it did. */
+  @SuppressWarnings("ReferenceEquality") // compares the identity of the call
   boolean tryAbandon(Running slow, boolean interrupts) {
     lock.lock();
     try {

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * the log. Owned by the consumer's serial tasks.
  */
 final class DueTimes {
-  /** How often the end of the log is sampled within one delay, which bounds the samples. */
+  /** How often the log's end offset is sampled per delay, which bounds the number of samples. */
   private static final int SAMPLES = 64;
 
   private record Sample(long endOffset, long nanos) {}
@@ -28,7 +28,7 @@ final class DueTimes {
     this.delayNanos = call.options().delay().toNanos();
   }
 
-  /** To be called regularly while the consumer has a backlog. */
+  /** Samples the log's end offset. Must be called regularly while the consumer has a backlog. */
   void sample() {
     if (delayNanos == 0) {
       return;

@@ -5,9 +5,9 @@ import io.raftlog.UnfitInstanceException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one rule that decides what follows a failed handler call. {@code FailureRuleTest} has its
- * table, and {@link Retries} carries out the decision. Integrations such as raftlog-jdbc select a
- * row by the exception that they throw.
+ * Decides what happens after a failed handler call. {@code FailureRuleTest} lists all cases, and
+ * {@link Retries} carries out the decision. Integrations such as raftlog-jdbc select a case through
+ * the exception that they throw.
  */
 final class FailureRule {
   /** How a handler call has failed. */
@@ -33,7 +33,10 @@ final class FailureRule {
   enum Next {
     /** They are redelivered one at a time. No attempt is used. */
     DELIVER_SINGLY,
-    /** The record uses an attempt. A backoff follows, or the dead-letter log after the last one. */
+    /**
+     * The failure counts as an attempt. A backoff follows, or the dead-letter log after the last
+     * attempt.
+     */
     USE_ATTEMPT,
     /** The slice waits as long as the handler has requested. No attempt is used. */
     WAIT,
@@ -42,7 +45,7 @@ final class FailureRule {
   }
 
   /**
-   * A decision.
+   * The decision about a failed handler call.
    *
    * @param isUnfit whether the instance leaves its slices to fit instances
    */
@@ -62,7 +65,7 @@ final class FailureRule {
     Next blamed = records > 1 ? Next.DELIVER_SINGLY : Next.USE_ATTEMPT;
     return switch (failure) {
       case EXCEPTION -> new Outcome(isReleasing ? Next.HAND_OVER : blamed, false);
-      // A record that has failed before explains its own timeout.
+      // If the record has failed before, blame the record for the timeout and not the instance.
       case TIMEOUT -> new Outcome(blamed, records == 1 && usedAttempts == 0);
       case ENVIRONMENT -> new Outcome(Next.WAIT, false);
       case INSTANCE -> new Outcome(Next.WAIT, true);

@@ -10,11 +10,14 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether an instance is fit to own slices. The leader assigns slices to an unfit consumer
- * only if the group has no fit one. Owned by the consumer's serial tasks.
+ * Decides whether an instance is fit (healthy enough) to own slices. The leader assigns slices to
+ * an unfit consumer only if the group has no fit one. Owned by the consumer's serial tasks.
  */
 final class Fitness {
-  /** Each timed-out call that ignores its interrupt occupies one of the instance's 256 threads. */
+  /**
+   * The limit on timed-out handler calls that ignore their interrupt. Each occupies one of the
+   * instance's 256 delivery threads.
+   */
   private static final int MAX_ABANDONED_CALLS = 64;
 
   private final ConsumeCall call;
@@ -25,7 +28,9 @@ final class Fitness {
   private @Nullable String lastStall;
   private long lastStallNanos;
 
-  /** Whether the handler itself reported the last stall, so that its next success disproves it. */
+  /**
+   * Whether the handler itself reported the last stall, so that its next success clears the stall.
+   */
   private boolean endsWithSuccess;
 
   /** Why the application considers this instance unfit, until it says otherwise. */
@@ -35,7 +40,10 @@ final class Fitness {
     this.call = call;
   }
 
-  /** Takes whether the consumer has been assigned slices, and holds none of them. */
+  /**
+   * Re-evaluates the fitness. {@code isUnclaimed} means that the consumer has been assigned slices
+   * but holds none.
+   */
   void check(LogStatus log, Collection<Slice> slices, SliceReads reads, boolean isUnclaimed) {
     long now = call.nowNanos();
     abandoned.removeIf(Delivery::isDone);
@@ -125,7 +133,10 @@ final class Fitness {
         && !hasExhaustedDisk(log);
   }
 
-  /** Returns why the consumer is unfit, or null if it is fit or still works on its slices. */
+  /**
+   * Returns why the consumer is unfit, or null if it is fit. A past stall is reported only once the
+   * consumer has no slices.
+   */
   @Nullable ConsumerProblem problem(boolean hasSlices) {
     String why = cause != null ? cause : reported != null || hasSlices ? reported : lastStall;
     return why == null ? null : ConsumerProblem.unfit(why, hasSlices);

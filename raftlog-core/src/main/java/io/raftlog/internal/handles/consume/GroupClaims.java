@@ -43,7 +43,7 @@ final class GroupClaims {
   private @Nullable ConsumerProblem problem;
 
   /**
-   * Creates the claims of a consumer.
+   * Creates the instance for one consumer.
    *
    * @param gate holds the instance's appends until the subscription exists
    * @param onFatal ends the consumer with a failure that no retry can fix
@@ -73,7 +73,7 @@ final class GroupClaims {
     return !creating.isDone();
   }
 
-  /** Whether no creation is in flight, and the pause after the last failure has ended. */
+  /** Whether no creation is in flight, and the backoff after the last failure has ended. */
   boolean isDue() {
     return !isCreating() && call.nowNanos() - nextTryNanos >= 0;
   }
@@ -103,7 +103,8 @@ final class GroupClaims {
   private void creationFailed(Throwable cause) {
     LogStatus log = call.log().status();
     if (log.isAlive() && !log.caughtUp() && !(cause instanceof RaftLogException)) {
-      // A client's log does not exist yet, or its token was rejected. Appends fail for that too.
+      // A client's log does not exist yet, or its token was rejected. Waiting appends would fail
+      // for the same reason.
       gate.failWaiting(cause);
       pause(Timings.RETRY_PAUSE_NANOS);
       report("cannot subscribe: " + cause.getMessage());
@@ -113,7 +114,8 @@ final class GroupClaims {
   }
 
   /**
-   * Claims assigned slices, or takes the next step that must come first.
+   * Claims assigned slices, after first creating the group or changing its slice count if
+   * necessary.
    *
    * @param missing the assigned slices that the consumer does not hold, in ascending order
    * @param claim starts the claim of one slice

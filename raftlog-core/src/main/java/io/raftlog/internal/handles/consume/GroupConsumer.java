@@ -26,9 +26,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One call of {@link io.raftlog.RaftLog#consume}: owns the slices that the leader assigns to it,
- * and passes through the states of its {@link Lifecycle}. Any thread may call. The state is owned
- * by serial tasks, after each of which {@link #step} does what has become possible.
+ * The consumer that one call of {@link io.raftlog.RaftLog#consume} creates. It owns the slices that
+ * the leader assigns to it, and passes through the states of its {@link Lifecycle}. Any thread may
+ * call. The state is owned by tasks that run one at a time (the serial tasks); {@link #step} runs
+ * after each task and starts any work that is ready.
  */
 final class GroupConsumer implements ConsumerFeed, SliceOwner {
   private static final Logger LOG = LoggerFactory.getLogger(GroupConsumer.class);
@@ -56,7 +57,10 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
   /** Whether the replica has caught up and the dead-letter log exists, as of the last tick. */
   private boolean wantsSlices;
 
-  /** Set after a heap shortage, which may have interrupted any change of a slice. */
+  /**
+   * Set after an OutOfMemoryError, which may have left any slice inconsistent, so that all slices
+   * are claimed again.
+   */
   private boolean mustReclaim;
 
   GroupConsumer(ConsumeCall call, AppendGate gate, SuspectCalls suspects, Runnable onChange) {
@@ -192,7 +196,7 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
 
   /**
    * Handles a member's rejection of this client's consumer. If the consumer was accepted before,
-   * the cause may be a mistake in the ACL, so it keeps asking with each heartbeat.
+   * the cause may be a mistake in the ACL, so it retries with each heartbeat.
    */
   void rejected(RuntimeException cause) {
     serial.execute(
@@ -205,7 +209,7 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
         });
   }
 
-  /** Takes a leader's assignment, whose lease counts from the given time. */
+  /** Applies a leader's assignment, whose lease counts from the given time. */
   void grant(ConsumerHeartbeat.Grant next, long sinceNanos) {
     tasks.execute(
         () -> {
@@ -221,7 +225,7 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
         });
   }
 
-  /** Notices what no event tells: the end of the lease, a seek, and the log's failure. */
+  /** Polls for changes that raise no event: an expired lease, a seek, and a failure of the log. */
   void tick(LogStatus logStatus) {
     tasks.execute(
         () -> {
@@ -263,7 +267,10 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
     fitness.check(logStatus, slices.values(), reads, isUnclaimed());
   }
 
-  /** While the slice count is being changed, only the owner of slice 0 has anything to claim. */
+  /**
+   * Whether the consumer has assigned slices but holds none. During a change of the slice count
+   * this applies only to the owner of slice 0, because the others have nothing to claim.
+   */
   private boolean isUnclaimed() {
     return !assigned().isEmpty()
         && !status.ownsSlices()
@@ -311,7 +318,7 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
     publish();
   }
 
-  /** Retries the first creation, or gives it up when the consumer has ended. */
+  /** Retries the initial creation of the subscription, or fails it if the consumer has ended. */
   private void pursueSubscription() {
     if (claims.subscribed.isDone() || claims.isCreating()) {
       return;
@@ -330,7 +337,7 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
     }
   }
 
-  /** Whether nothing is left of the cause for which no slice could be claimed. */
+  /** Whether the problem that prevented claims has been resolved. */
   private boolean hasRecovered(BitSet assigned) {
     return assignment.hasLease(call.nowNanos())
         && claims.subscribed.isDone()

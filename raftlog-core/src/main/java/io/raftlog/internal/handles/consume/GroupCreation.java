@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Creates a consumer's subscription unless it exists, without waiting for an assignment or for the
- * dead-letter log. Attempts follow each other, on any thread.
+ * dead-letter log. Attempts must not overlap, but may run on any thread.
  */
 final class GroupCreation {
   private static final Logger LOG = LoggerFactory.getLogger(GroupCreation.class);
@@ -72,7 +72,10 @@ final class GroupCreation {
             });
   }
 
-  /** A trim may enter the log between the choice of the start offset and the creation. */
+  /**
+   * Moves a new group to the start of the log if its start offset was trimmed while the group was
+   * being created.
+   */
   private CompletableFuture<Void> followTrim() {
     long startOffset = call.log().startOffset();
     long position = proposedOffset == NONE ? startOffset : seeks.lowestPosition(call.group());

@@ -3,12 +3,12 @@ package io.raftlog.internal.handles.consume;
 import java.util.BitSet;
 
 /**
- * What a leader must know of a consumer. Immutable.
+ * The state of a consumer that the leader needs to assign slices. Immutable.
  *
  * @param id random, so it differs from those of other nodes and of earlier starts
- * @param slices into how many slices it divides the subscription
+ * @param slices the slice count that the consumer is configured with
  * @param isWilling whether it wants slices
- * @param held the slices that it was granted, or has not released yet
+ * @param held the slices that are assigned to it, or that it has not released yet
  * @param isFit see {@link Fitness}; true for a version that does not report it
  */
 record GroupMember(

@@ -5,7 +5,7 @@ import io.raftlog.LogRecord;
 import java.util.List;
 import java.util.Objects;
 
-/** The application's handler, and the most records that it takes in one call. */
+/** The application's handler, and the maximum number of records per call. */
 public record Handling(int maxRecords, ConsumeHandler<? super List<LogRecord>> handler) {
   public Handling {
     Objects.requireNonNull(handler, "handler must not be null");

@@ -13,7 +13,7 @@ final class InstanceLoads {
     this.instanceByConsumer = instanceByConsumer;
   }
 
-  /** Has no effect for a consumer that has left. */
+  /** Adds to the slice count of a consumer's instance. Has no effect if the consumer has left. */
   void add(long consumer, int count) {
     NodeId instance = instanceByConsumer.get(consumer);
     if (instance != null) {

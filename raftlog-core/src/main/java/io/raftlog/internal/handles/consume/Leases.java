@@ -24,11 +24,11 @@ import org.jspecify.annotations.Nullable;
  * <p>An old owner stops before the next owner starts, even across a change of the leader:
  *
  * <ol>
- *   <li>An owner counts its lease from when it sent a heartbeat, and the leader from its arrival.
- *   <li>A leader renews no lease beyond what a majority has confirmed; see {@link Tenure}.
- *   <li>A new leader does not know the leases of nodes that it cannot hear. Until those leases must
- *       have expired, it assigns a free slice only if all nodes have answered it, or if the slice's
- *       last owner has.
+ * <li>An owner counts its lease from when it sent a heartbeat, and the leader from its arrival.
+ * <li>A leader renews no lease beyond what a majority has confirmed; see {@link Tenure}.
+ * <li>A new leader does not know the leases of unreachable nodes. Until those leases must have
+ * expired, it assigns a free slice only if all nodes have responded to it, or if the slice's last
+ * owner has.
  * </ol>
  */
 final class Leases {
@@ -177,7 +177,8 @@ final class Leases {
                 round.nowNanos);
 
     if (round.nowNanos - tenure.renewableUntilNanos() >= leaseNanos / 2) {
-      // So short a renewal would also shorten the leases on other logs. Try at the next tick.
+      // Skip this renewal: it would be so short that it also shortens the leases on other logs.
+      // Retry at the next tick.
       round.nextNanos = round.nowNanos;
       return;
     }
@@ -190,7 +191,8 @@ final class Leases {
   }
 
   /**
-   * Whether no consumer that this leader has not heard can still have an earlier leader's lease.
+   * Whether this leader knows every lease that an earlier leader granted and that may still be
+   * valid.
    */
   private boolean knowsAllLeases(LogPort log, Tenure tenure, long leaseNanos, Round round) {
     long expiryNanos = tenure.inheritedUntilNanos() + leaseNanos;

@@ -35,7 +35,10 @@ final class Lifecycle {
    * @param failure why the consumer is closing; null after an orderly close
    */
   private record Phase(State state, long deadlineNanos, @Nullable Throwable failure) {
-    /** Returns this phase if the transition is illegal, because a close can overtake any other. */
+    /**
+     * Returns the next phase, or this phase if the transition is illegal, which happens when a
+     * close came first.
+     */
     Phase tryBecome(State next) {
       return state.mayBecome(next) ? new Phase(next, deadlineNanos, failure) : this;
     }
@@ -65,7 +68,8 @@ final class Lifecycle {
   }
 
   /**
-   * Begins to close, and returns whether this call did. A later call can only advance the deadline.
+   * Begins to close, and returns false if the consumer was already closing. A later call can only
+   * make the deadline earlier.
    *
    * @param deadlineNanos when the consumer stops waiting for its handler
    */
@@ -100,7 +104,10 @@ final class Lifecycle {
     return current().failure;
   }
 
-  /** Whether the consumer has ended with its log, and the application has not closed it since. */
+  /**
+   * Whether the consumer ended because its log was deleted or restored, and the application has not
+   * closed it since.
+   */
   boolean hasLostItsLog() {
     Throwable cause = failure();
     return cause != null

@@ -45,24 +45,29 @@ final class Peers {
   private final Map<NodeId, Sent> sent = new HashMap<>();
 
   /**
-   * Peers that have not heard this node, or have just started. They get a heartbeat immediately.
+   * Peers that have no heartbeat from this node, or have just started. They get one immediately.
    */
   private final Set<NodeId> unanswered = new TreeSet<>();
 
-  /** When each peer was last asked for an immediate answer. */
+  /** When each peer was last asked for an immediate heartbeat. */
   private final Map<NodeId, Long> askedNanos = new HashMap<>();
 
-  /** The peers that the next round asks for an immediate answer. */
+  /** The peers that the next round asks for an immediate heartbeat. */
   private final Set<NodeId> toAsk = new HashSet<>();
 
-  /** Takes a listener for heartbeats that are more than a renewal. */
+  /**
+   * Creates the instance. {@code onNews} runs for each heartbeat that does more than renew leases.
+   */
   Peers(ConsumerPorts ports, Runnable onNews) {
     this.onNews = onNews;
     this.ports = ports;
     this.session = ports.nonce();
   }
 
-  /** Returns whether the heartbeat is new, and its assignments answer one of this session. */
+  /**
+   * Stores a peer's heartbeat. Returns whether its assignments are usable: the heartbeat is not
+   * stale, and responds to one sent since this node started.
+   */
   boolean receive(NodeId from, ConsumerHeartbeat heartbeat, long nowNanos) {
     Heard last = heard.get(from);
     boolean isKnown = last != null && last.heartbeat.session() == heartbeat.session();
@@ -93,7 +98,9 @@ final class Peers {
     return entries.map(entry -> new MemberState(entry.member(), entry.attachment())).toList();
   }
 
-  /** When the next lease of another node's consumer ends, unless a time is earlier. */
+  /**
+   * Returns when the next lease of another node's consumer ends, but at most {@code latestNanos}.
+   */
   long nextLeaseEnd(long nowNanos, long latestNanos) {
     beforeRestart.values().removeIf(last -> last.live(nowNanos).findAny().isEmpty());
     return Stream.concat(heard.values().stream(), beforeRestart.values().stream())
@@ -115,7 +122,10 @@ final class Peers {
         && last.heartbeat.echo().stampNanos() - sinceNanos >= 0;
   }
 
-  /** Asks a peer in this round for an immediate heartbeat, unless it was asked since a time. */
+  /**
+   * Asks a peer in this round for an immediate heartbeat, unless it was asked since {@code
+   * sinceNanos}.
+   */
   void requestAnswer(NodeId peer, long sinceNanos, long nowNanos) {
     Long asked = askedNanos.get(peer);
     if (asked == null || asked - sinceNanos < 0) {
@@ -124,7 +134,7 @@ final class Peers {
     }
   }
 
-  /** Passes on the consumers of other nodes whose leases have not ended. */
+  /** Calls an action for each consumer of another node whose lease has not expired. */
   void forEachLive(long nowNanos, BiConsumer<NodeId, ConsumerHeartbeat.Entry> action) {
     heard.forEach((node, last) -> last.live(nowNanos).forEach(entry -> action.accept(node, entry)));
     beforeRestart.forEach(
@@ -137,7 +147,7 @@ final class Peers {
     List<MemberState> states = states(own.stream());
     Set<NodeId> all = new TreeSet<>(round.peers);
     all.addAll(unanswered);
-    all.addAll(sent.keySet()); // they learn that the last consumer is gone
+    all.addAll(sent.keySet()); // so that former peers learn that the last consumer is gone
     for (NodeId peer : all) {
       Leases.Renewal renewal = round.renewalOf(peer);
       Sent next = new Sent(states, renewal.grants);
@@ -154,7 +164,10 @@ final class Peers {
     sent.keySet().retainAll(round.peers);
   }
 
-  /** The peer counts its leases from the echoed stamp, so an earlier stamp shortens them. */
+  /**
+   * Returns the echo for a peer's last heartbeat. The peer counts its leases from the echoed
+   * timestamp, so the timestamp is moved back when the leases must be shorter.
+   */
   private ConsumerHeartbeat.Echo echoOf(NodeId peer, Leases.Renewal renewal) {
     Heard last = heard.get(peer);
     return last == null

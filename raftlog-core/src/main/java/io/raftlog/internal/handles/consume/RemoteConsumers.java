@@ -16,17 +16,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The consumers of the clients that this member serves. The member reports them as its own, and
- * passes their grants on. Owned by the timer's thread; any thread may call {@link #live}.
+ * Tracks the consumers of the clients that this member serves. The member includes them in its own
+ * heartbeats, and forwards their assignments. Owned by the timer's thread; any thread may call
+ * {@link #live}.
  *
- * <p>A remote stays for its lease after its last report, also when its connection has closed: its
- * client may still be working. The client's lease ends first. It counts from the sending of that
- * report, or from an earlier moment if the leader has last heard this member before its arrival.
+ * <p>A remote consumer is kept for one lease after its last heartbeat, even if its connection has
+ * closed, because its client may still be working. The lease always expires on the client first.
+ * There it counts from when that heartbeat was sent, or from earlier if the leader last heard from
+ * this member before the heartbeat arrived.
  */
 final class RemoteConsumers {
   /**
-   * Most remoteConsumers of a member: its report lists them all. One principal may have half of
-   * them.
+   * The maximum number of remote consumers per member, because each heartbeat lists them all. One
+   * principal may use half of them.
    */
   static final int MAX_CONSUMERS = 4_096;
 
@@ -40,7 +42,7 @@ final class RemoteConsumers {
     }
   }
 
-  /** A grant, and the stamp of this member's report that it answers. */
+  /** An assignment, and the timestamp of this member's heartbeat to which it responds. */
   private record Granted(ConsumerHeartbeat.Grant grant, long sinceNanos) {}
 
   private final ConsumerPorts ports;
@@ -53,7 +55,10 @@ final class RemoteConsumers {
     this.session = session;
   }
 
-  /** Throws for a report that no client sends. */
+  /**
+   * Decodes a client's heartbeat, and throws if it exceeds the limits that every valid client
+   * keeps.
+   */
   static ConsumerHeartbeat decode(NodeId client, ByteBuffer bytes) {
     if (ConsumerHeartbeat.consumersOf(bytes) > Consumers.MAX_CONSUMERS) {
       throw new IllegalArgumentException("the heartbeat lists too many consumers");
@@ -69,9 +74,9 @@ final class RemoteConsumers {
   }
 
   /**
-   * Takes a client's report, and returns whether it is more than a renewal.
+   * Handles a client's heartbeat, and returns whether it does more than renew leases.
    *
-   * @param before the consumers in the connection's previous report
+   * @param before the consumers in the connection's previous heartbeat
    */
   boolean receive(
       ClientSession connection, ConsumerHeartbeat report, Set<Long> before, long nowNanos) {
@@ -95,7 +100,8 @@ final class RemoteConsumers {
         remoteConsumers.put(member.id(), new RemoteConsumer(named, connection, echo, nowNanos));
         isNews |= last == null || !last.entry().member().equals(member);
         if (last != null && last.entry().attachment() != named.attachment()) {
-          // The client may be back from another member. The old grant would then shorten its lease.
+          // The client may have returned from another member. The old assignment would then shorten
+          // its lease.
           grants.remove(member.id());
           isNews = true;
         }
@@ -137,7 +143,10 @@ final class RemoteConsumers {
     return room > 0 && ports.port(member.logId()).isPresent();
   }
 
-  /** Takes a grant, if it is for a remote. The client's next report fetches an unchanged one. */
+  /**
+   * Stores an assignment if it is for a remote consumer. A changed assignment is forwarded
+   * immediately, and an unchanged one in response to the client's next heartbeat.
+   */
   void grant(ConsumerHeartbeat.Grant grant, long sinceNanos, long nowNanos) {
     if (remoteConsumers.containsKey(grant.consumer())) {
       Granted last = grants.put(grant.consumer(), new Granted(grant, sinceNanos));
@@ -168,14 +177,14 @@ final class RemoteConsumers {
     return remoteConsumers.remove(id) != null;
   }
 
-  /** Forgets the remoteConsumers whose leases have ended. */
+  /** Removes the remote consumers whose leases have expired. */
   void expire(long nowNanos) {
     List.copyOf(remoteConsumers.values()).stream()
         .filter(remote -> nowNanos - remote.leaseEndNanos() >= 0)
         .forEach(remote -> remove(remote.entry().member().id()));
   }
 
-  /** When the next lease ends, unless a time is earlier. */
+  /** Returns when the next lease ends, but at most {@code latestNanos}. */
   long nextLeaseEnd(long latestNanos) {
     return remoteConsumers.values().stream()
         .mapToLong(RemoteConsumer::leaseEndNanos)

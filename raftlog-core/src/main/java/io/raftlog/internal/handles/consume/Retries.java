@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out what follows a failure of a slice: a retry, a wait or a dead letter. {@link
- * FailureRule} decides that for a handler call. Owned by the consumer's serial tasks; any thread
- * may read the counts.
+ * Handles a slice's failure by retrying, waiting or sending the record to the dead-letter log. For
+ * handler failures, {@link FailureRule} makes that choice. Owned by the consumer's serial tasks;
+ * any thread may read the counts.
  */
 final class Retries {
   private static final Logger LOG = LoggerFactory.getLogger(Retries.class);
@@ -51,7 +51,8 @@ final class Retries {
           offset,
           note.attempts());
       if (call.options().deadLetters().isEmpty() && slice.attempts.areExhausted(offset)) {
-        steps.waitFor(slice, call.options().maxBackoff().toNanos()); // time to skip the record
+        // gives an operator time to skip the record
+        steps.waitFor(slice, call.options().maxBackoff().toNanos());
       }
     } else if (slice.attempts.isSuspect(offset)) {
       LOG.info(
@@ -61,12 +62,15 @@ final class Retries {
     } else if (note.isWait()) {
       continueWait(slice, note);
     } else if (note.attempts() > 0) {
-      // The previous owner has not stored a due time, as in an earlier build.
+      // The previous owner stored no due time, as happens with earlier releases.
       waitOnAnyOwner(slice, AttemptNote.Kind.BACKOFF, call.backoffNanos(note.attempts()), 0);
     }
   }
 
-  /** The backoff of a new deployment applies immediately if it is shorter. */
+  /**
+   * Resumes the previous owner's wait. A backoff is capped at this instance's maximum, so that a
+   * shorter setting applies immediately.
+   */
   private void continueWait(Slice slice, AttemptNote note) {
     long nanos = TimeUnit.MILLISECONDS.toNanos(note.dueMillis() - call.ports().wallMillis());
     if (note.kind() == AttemptNote.Kind.BACKOFF) {
@@ -79,9 +83,13 @@ final class Retries {
     }
   }
 
-  /** Starts a wait that the next owner continues. This owner waits for at least a minimum. */
+  /**
+   * Starts a wait that the next owner would continue. This owner waits for at least {@code
+   * minNanos}.
+   */
   private void waitOnAnyOwner(Slice slice, AttemptNote.Kind kind, long nanos, long minNanos) {
-    long millis = TimeUnit.NANOSECONDS.toMillis(nanos) + 2; // both terms are rounded down
+    // +2, because both this duration and the wall clock are rounded down
+    long millis = TimeUnit.NANOSECONDS.toMillis(nanos) + 2;
     slice.attempts.waits(slice.position, kind, call.ports().wallMillis() + millis);
     steps.waitFor(slice, Math.max(nanos, minNanos));
   }
@@ -214,7 +222,8 @@ final class Retries {
   }
 
   /**
-   * The dead letter may be in the log. A new claim finds that out, and the attempts stay used up.
+   * Handles a failed write to the dead-letter log. The write may have succeeded, which claiming the
+   * slice again reveals. The record's attempts remain exhausted.
    */
   private void deadLetterFailed(Slice slice, String target, Throwable failure) {
     long offset = slice.position;

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
-/** Creates, moves and removes whole subscriptions of one log. Any thread. */
+/** Creates, seeks and removes whole subscriptions of one log. Thread-safe. */
 public final class Seeks {
   private final LogPort log;
   private final Offsets offsets;
@@ -97,7 +97,10 @@ public final class Seeks {
             });
   }
 
-  /** The slice of a record; all slices if the record cannot be read, and none if there is none. */
+  /**
+   * Returns the slice that a record belongs to, all slices if the record cannot be read, or none if
+   * it does not exist.
+   */
   private CompletableFuture<List<SubscriptionId>> ownersOf(
       SubscriptionId group, List<SubscriptionId> slices, long offset) {
     if (offset < 0 || offset >= log.endOffset()) {
@@ -114,7 +117,10 @@ public final class Seeks {
         .exceptionally(damaged -> slices);
   }
 
-  /** See {@link io.raftlog.RaftLog#removeSubscription}. A plain one needs no feature level. */
+  /**
+   * See {@link io.raftlog.RaftLog#removeSubscription}. Removing a subscription without slices works
+   * at every feature level.
+   */
   public CompletableFuture<Void> remove(SubscriptionId group) {
     return offsets.caughtUp().thenCompose(end -> removeKnown(group));
   }
@@ -139,8 +145,8 @@ public final class Seeks {
   }
 
   /**
-   * Tries once to give a group another slice count. Returns false if another seek came first.
-   * Slices that are all at one offset need no new feature level.
+   * Tries once to change a group's slice count. Returns false if another seek came first. Slices
+   * that are all at one offset need no new feature level.
    */
   CompletableFuture<Boolean> tryDivide(SubscriptionId group, int slices, StartAt start) {
     long lastSeek = lastSeek();
@@ -158,15 +164,16 @@ public final class Seeks {
   /**
    * Creates a group at an offset, unless it exists. This instance must have caught up.
    *
-   * <p>Slices need a seek, but a log accepts only one seek per round trip, and none until all
-   * members support it. Appends are waiting, so the fallback is a plain subscription, which its
-   * first owner divides.
+   * <p>Creating slices needs a seek entry, but a log accepts only one seek per round trip, and none
+   * until all members support it. Because appends are waiting, the fallback is a subscription
+   * without slices, which its first owner divides.
    */
   CompletableFuture<Void> create(SubscriptionId group, int slices, long offset) {
     if (slices == 1) {
       return createPlain(group, offset);
     }
-    long lastSeek = lastSeek(); // first, so that a creation after the next check fences this one
+    // read first, so that a creation after the next check fences this seek
+    long lastSeek = lastSeek();
     if (!slicesOf(group).isEmpty()) {
       return done();
     }
@@ -180,7 +187,8 @@ public final class Seeks {
   }
 
   /**
-   * Works at every feature level. If another instance creates the group first, its offset applies.
+   * Creates a subscription without slices, which works at every feature level. If another instance
+   * creates the group first, its offset applies.
    */
   private CompletableFuture<Void> createPlain(SubscriptionId group, long offset) {
     return log.append(new ControlRun.Claim(group, 0, nonces.getAsLong(), offset))
@@ -196,7 +204,7 @@ public final class Seeks {
         .thenAccept(outcome -> checkFits(group, outcome));
   }
 
-  /** Follows a trim that has overtaken a move to the earliest record. */
+  /** Repeats a seek to the earliest record if a concurrent trim has removed that record. */
   private CompletableFuture<Long> settle(SubscriptionId group, StartAt to, long offset) {
     boolean isOvertaken =
         to.kind() == StartAt.Kind.EARLIEST && lowestPosition(group) < log.startOffset();
@@ -239,7 +247,7 @@ public final class Seeks {
             });
   }
 
-  /** Tries again when another seek of the log has come first. */
+  /** Appends a seek, and retries if another seek on the log came first. */
   private CompletableFuture<Void> seek(SubscriptionId group, Mode mode, int slices, long position) {
     return trySeek(lastSeek(), group, mode, slices, position)
         .thenCompose(isDone -> isDone ? done() : seek(group, mode, slices, position));

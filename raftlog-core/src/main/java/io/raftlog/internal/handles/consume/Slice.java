@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * {@link Delivery} uses the volatile fields.
  *
  * <p>A slice starts by {@link Writing} its claim, and every other state leads back to {@link Idle}.
- * A retired slice finishes its state, commits, and is released.
+ * A slice that the consumer must give up is marked as retired: it finishes its current state,
+ * commits, and is released.
  */
 final class Slice {
   /** What a slice is doing. */
@@ -31,7 +32,7 @@ final class Slice {
   /** Waits for a write to the log. The future's value is the step that follows. */
   record Writing(Write what, CompletableFuture<Runnable> then, long sinceNanos) implements State {}
 
-  /** The writes of a slice. */
+  /** The kinds of log writes that a slice makes. */
   enum Write {
     CLAIM,
     NOTE,
@@ -47,7 +48,7 @@ final class Slice {
   final int index;
   final int count;
 
-  /** Whether the slice belongs to the count that its consumer is about to replace. */
+  /** Whether the slice belongs to the old slice count, which its consumer is about to change. */
   final boolean hasOldCount;
 
   final SliceClaim claim;
@@ -77,11 +78,12 @@ final class Slice {
   final AtomicReference<@Nullable ConsumerProblem> warning = new AtomicReference<>();
 
   /**
-   * False while the position has passed only other slices' records, which need no prompt commit.
+   * Whether the position should be committed soon. False while it has only skipped other slices'
+   * records.
    */
   volatile boolean isCommitDue;
 
-  /** Once true, no further record is handled. */
+  /** Whether the slice is being released. Once true, no further record is handled. */
   volatile boolean isRetired;
 
   Slice(ConsumeCall call, int index, int count) {
@@ -92,7 +94,7 @@ final class Slice {
     this.attempts = new Attempts(call);
   }
 
-  /** Drops the records that were read. No delivery may be running. */
+  /** Drops the buffered records, and continues reading at an offset. No delivery may be running. */
   void restartAt(long offset) {
     while (!chunks.isEmpty()) {
       chunks.remove().release().run();
@@ -103,13 +105,13 @@ final class Slice {
     position = offset;
   }
 
-  /** Continues at an offset that no delivery has led to. */
+  /** Jumps to an offset, as after a claim or a trim, and starts the next batch there. */
   void moveTo(long offset) {
     restartAt(offset);
     batchFrom = offset;
   }
 
-  /** Continues after the next record, which has become a dead letter. */
+  /** Advances past a record that was sent to the dead-letter log. */
   void pass(long offset) {
     position = offset + 1;
     batchFrom = position;
@@ -133,7 +135,10 @@ final class Slice {
     }
   }
 
-  /** The assigned slice that covers this one. The owner of slice 0 holds all of an old count. */
+  /**
+   * The index of the assigned slice that covers this one. The owner of slice 0 holds all slices of
+   * an old slice count.
+   */
   int assignedAs() {
     return hasOldCount ? 0 : index;
   }
@@ -146,7 +151,10 @@ final class Slice {
     return state instanceof Writing writing && writing.what == what;
   }
 
-  /** A slice that has dropped its records during a wait takes none until the wait ends. */
+  /**
+   * Whether the slice accepts records from a read. If it has dropped its records during a wait, it
+   * accepts none until the wait ends.
+   */
   boolean takesRecords() {
     return claim.isHeld() && !isRetired && readFailure == null && (isIdle() || !chunks.isEmpty());
   }

@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
  * timer's thread.
  *
  * <ol>
- *   <li>Unfit consumers get slices only if no consumer is fit.
- *   <li>A slice stays with its consumer. A new leader learns the owners from the heartbeats.
- *   <li>A free slice goes to the {@linkplain Seniority established} consumer that has the fewest,
- *       and then to the least loaded instance.
- *   <li>A consumer that has two slices more than another gives one up. So does a consumer with one
- *       more, if its instance has far more slices in total.
- *   <li>The next owner is granted a slice only when no other consumer holds it any more.
+ * <li>Unfit consumers get slices only if no consumer is fit.
+ * <li>A slice stays with its consumer. A new leader learns the owners from the heartbeats.
+ * <li>A free slice goes to the {@linkplain Seniority established} consumer that has the fewest
+ * slices; ties go to the least loaded instance.
+ * <li>A consumer that has two slices more than another gives one up. So does a consumer with one
+ * more, if its instance has far more slices in total.
+ * <li>A slice is assigned to its next owner only when no other consumer still holds it.
  * </ol>
  */
 final class SliceAssignor {
@@ -41,25 +41,28 @@ final class SliceAssignor {
     }
   }
 
-  /** The consumer that is to have each slice. */
+  /** The id of the intended owner of each slice. */
   private long[] targets = new long[0];
 
-  /** For each slice count, the slices that no unknown consumer can hold; see {@link Leases}. */
+  /**
+   * For each slice count, the slices whose holder this leader knows, so that no unreachable
+   * consumer can have them; see {@link Leases}.
+   */
   private final Map<Integer, BitSet> accounted = new HashMap<>();
 
   private final Seniority seniority = new Seniority();
   private InstanceLoads loads = new InstanceLoads(Map.of());
 
   /**
-   * Adds this group's slices to the loads of a new round. In its first round it only learns the
-   * owners.
+   * Adds this group's slices to the loads of a new round. In its first round, this assignor knows
+   * no owners yet and adds nothing.
    */
   void beginRound(InstanceLoads newLoads) {
     loads = newLoads;
     LongStream.of(targets).forEach(target -> loads.add(target, 1));
   }
 
-  /** Notes the slices of a consumer that this leader has heard since its election. */
+  /** Records the slices of a consumer that this leader has heard from since its election. */
   void accountFor(GroupMember consumer) {
     accounted.computeIfAbsent(consumer.slices(), count -> new BitSet()).or(consumer.held());
   }
@@ -69,7 +72,7 @@ final class SliceAssignor {
    *
    * @param live the consumers whose leases have not ended, in a stable order
    * @param isStored whether the log has the subscription with a number of slices
-   * @param knowsAll false while a consumer that this node has not heard may have a lease
+   * @param knowsAll false while a consumer that this node has not heard from may have a lease
    */
   Shares grants(List<GroupMember> live, IntPredicate isStored, boolean knowsAll, long nowNanos) {
     seniority.update(live, nowNanos);
@@ -107,7 +110,10 @@ final class SliceAssignor {
     return preferred.isEmpty() ? all : preferred;
   }
 
-  /** The stored number holds as long as a consumer wants it: a rolling update changes it once. */
+  /**
+   * Chooses the group's slice count. The stored count is kept as long as any consumer is configured
+   * with it, so a rolling update changes it only once.
+   */
   private static int sliceCount(List<GroupMember> live, IntPredicate isStored) {
     int[] wanted =
         live.stream().filter(GroupMember::isWilling).mapToInt(GroupMember::slices).toArray();
@@ -117,7 +123,7 @@ final class SliceAssignor {
         .orElse(IntStream.of(wanted).max().orElse(0));
   }
 
-  /** Returns the slices that have no consumer. */
+  /** Leaves each slice with its current owner, and returns the slices that have none. */
   private BitSet keepOwners(List<GroupMember> takers, Shares shares) {
     BitSet free = new BitSet();
     for (int slice = 0; slice < targets.length; slice++) {
@@ -144,8 +150,8 @@ final class SliceAssignor {
   }
 
   /**
-   * Takes only slices that a consumer has confirmed. A grant that is still on its way would give a
-   * slice two owners.
+   * Rebalances the slices. Moves only slices that their consumer has confirmed, because an
+   * assignment still in flight could give a slice two owners.
    */
   private void balance(
       List<GroupMember> takers,

@@ -20,12 +20,14 @@ import org.jspecify.annotations.Nullable;
  * consumer's serial tasks, except that a claim in progress sets the volatile fields.
  */
 final class SliceClaim {
-  /** Where a claimed slice continues, and what its previous owner noted about that record. */
+  /**
+   * The offset at which a claimed slice continues, and the previous owner's note about that record.
+   */
   record Start(long offset, AttemptNote note) {}
 
   final SubscriptionId id;
 
-  /** The commit in flight. Commits run beside the slice's state. */
+  /** The commit in flight. Commits run independently of the slice's state. */
   Slice.@Nullable Writing commit;
 
   private final ConsumeCall call;
@@ -34,7 +36,7 @@ final class SliceClaim {
   private volatile boolean isClosed;
   private long committed = -1;
 
-  /** See {@link Batch#confirmed}. It may be ahead of the log. */
+  /** See {@link Batch#confirmed}. It may be ahead of the value stored in the log. */
   private volatile long confirmed = ControlRun.UNTRACKED;
 
   private @Nullable DeadLetters deadLetters;
@@ -47,7 +49,10 @@ final class SliceClaim {
     this.id = id;
   }
 
-  /** Fences the previous owner, and finishes its last dead letter. That owner may be this one. */
+  /**
+   * Claims the slice: fences the previous owner, and finishes its last move to the dead-letter log.
+   * The previous owner may be this consumer.
+   */
   CompletableFuture<Start> take() {
     Optional.ofNullable(deadLetters).ifPresent(DeadLetters::close);
     DeadLetters letters =
@@ -98,7 +103,7 @@ final class SliceClaim {
             });
   }
 
-  /** To be called when {@link #take} has succeeded. */
+  /** Loads the slice's stored progress. Must be called when {@link #take} has succeeded. */
   void taken(long offset) {
     committed = offset;
     confirmed = Math.max(confirmed, storedConfirmed());
@@ -149,7 +154,10 @@ final class SliceClaim {
     return append(commitOf(offset).deferrable());
   }
 
-  /** Leaves out a confirmed offset that the log already has, so that the commit can be packed. */
+  /**
+   * Builds the commit for an offset. Omits the confirmed offset if the log already has it, so that
+   * the commit can use the compact encoding.
+   */
   private ControlRun.Position commitOf(long offset) {
     var commit = new ControlRun.Position(id, generation, offset);
     long reached = Math.min(confirmed, offset);

@@ -13,10 +13,11 @@ import org.jspecify.annotations.Nullable;
  * consumer's serial tasks.
  *
  * <ol>
- *   <li>Claim all old slices. This fences their owners, and finishes their dead letters.
- *   <li>Release them, and append the seek that replaces them.
- *   <li>If that fails, for example because a member runs an older version, handle the old slices'
- *       records for a while, and start again.
+ * <li>Claim all old slices. This fences their owners, and finishes their moves to the dead-letter
+ * log.
+ * <li>Release them, and append the seek that replaces them.
+ * <li>If that fails, for example because a member runs an older version, handle the old slices'
+ * records for a while, and start again.
  * </ol>
  */
 final class SliceCountChange {
@@ -57,7 +58,10 @@ final class SliceCountChange {
             (isDone, thrown) -> ended(thrown == null ? null : Futures.cause(thrown)), serial);
   }
 
-  /** The backoff is randomized, because the seeks of all groups of a log compete. */
+  /**
+   * Schedules the next attempt. The backoff is randomized, because the seeks of all groups of a log
+   * compete.
+   */
   private void ended(@Nullable Throwable cause) {
     long nanos =
         cause == null

@@ -26,9 +26,8 @@ import org.jspecify.annotations.Nullable;
  * Reads the log for the slices of one consumer. Each read names the slices that it is for, so a
  * client receives only its own records. Owned by the consumer's serial tasks.
  *
- * <p>A slow or blocked slice falls behind and reads for itself, so it holds up no other slice.
- * Since every read scans the log, slices join one read again as soon as they are close to each
- * other.
+ * <p>A slow or blocked slice falls behind and reads for itself, so it delays no other slice. Since
+ * every read scans the log, slices join one read again as soon as they are close to each other.
  */
 final class SliceReads {
   private static final int READ_RECORDS = ConsumeOptions.MAX_BATCH;
@@ -41,10 +40,10 @@ final class SliceReads {
    */
   private static final int NEAR_OFFSETS = 8_192;
 
-  /** A slice with fewer chunks causes a read. */
+  /** A slice with fewer buffered chunks than this triggers a read. */
   private static final int FEW_CHUNKS = 2;
 
-  /** A slice with so many chunks takes no more. */
+  /** A slice with this many buffered chunks accepts no more. */
   private static final int MAX_CHUNKS = 4;
 
   /**
@@ -52,7 +51,10 @@ final class SliceReads {
    */
   private static final long READ_AHEAD_BYTES = 8 << 20;
 
-  /** One read. Its records count in the node's budget until the last slice is done with them. */
+  /**
+   * One read. Its records count against the node's memory budget until the last slice is done with
+   * them.
+   */
   private final class Read {
     final ReadLease lease =
         new ReadLease(
@@ -62,7 +64,7 @@ final class SliceReads {
     final CompletableFuture<ReadResult> result;
     final boolean beganAtEnd;
 
-    /** The offset from which each slice has asked for its records. */
+    /** The offset from which this read fetches each slice's records. */
     final Map<Slice, Long> cursors = new LinkedHashMap<>();
 
     int records;
@@ -119,7 +121,7 @@ final class SliceReads {
   private ReadLease.Kind kind = ReadLease.Kind.SLOW;
   private long heldBytes;
 
-  /** The lease of the last successful read, which knows the node's memory budget. */
+  /** The memory reservation of the last successful read, used to check the node's memory budget. */
   private @Nullable ReadLease lastLease;
 
   SliceReads(ConsumeCall call, Collection<Slice> slices, Runnable wakeUp) {
@@ -138,7 +140,8 @@ final class SliceReads {
   }
 
   /**
-   * Returns why a read of records that the log has is overdue, or null. To be called on each tick.
+   * Returns why a read is overdue although the log has its records, or null. Must be called on each
+   * tick.
    */
   @Nullable String stall(long nowNanos) {
     for (Read read : underWay) {
@@ -188,8 +191,9 @@ final class SliceReads {
   }
 
   /**
-   * Waiting records must not take memory from readers that could make progress. Trimmed records are
-   * dropped too, so that the next read reports the gap.
+   * Drops a waiting slice's buffered records when memory is tight, so that they do not block
+   * readers that could make progress. Trimmed records are dropped too, so that the next read
+   * reports the gap.
    */
   private void maybeDropWaitingRecords(Slice slice) {
     if (slice.state instanceof Slice.Waiting
@@ -251,7 +255,7 @@ final class SliceReads {
     var unused = read.result.whenComplete((result, thrown) -> wakeUp.run());
   }
 
-  /** Returns null if the slices want every record. */
+  /** Returns the filter for these slices' records, or null if they need every record. */
   private static @Nullable SliceFilter filterOf(List<Slice> readers) {
     Slice first = readers.get(0);
     if (readers.size() == first.count && readers.get(first.count - 1).cursor == first.cursor) {

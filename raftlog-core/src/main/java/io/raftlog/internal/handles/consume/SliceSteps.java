@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 
 /** Starts the writes and waits of a slice. Owned by the consumer's serial tasks. */
 record SliceSteps(ConsumeCall call, SliceOwner owner) {
-  /** Claims a slice, then passes on the note of its previous owner. */
+  /** Claims a slice, then passes the previous owner's {@link AttemptNote} to {@code then}. */
   void claim(Slice slice, Consumer<AttemptNote> then) {
     slice.state =
         write(
@@ -20,7 +20,7 @@ record SliceSteps(ConsumeCall call, SliceOwner owner) {
             cause -> retire(slice, cause));
   }
 
-  /** Commits the slice's position together with a note. */
+  /** Commits the slice's position together with an {@link AttemptNote}. */
   void note(Slice slice, AttemptNote note, Runnable then) {
     long position = slice.position;
     slice.state =
@@ -45,7 +45,8 @@ record SliceSteps(ConsumeCall call, SliceOwner owner) {
     if (slice.claim.commit != null || !mayWrite(slice)) {
       return false;
     }
-    slice.isCommitDue = false; // first: a delivery sets it after the position
+    // clear before reading the position, because a delivery sets the flag after the position
+    slice.isCommitDue = false;
     long position = slice.position;
     if (slice.claim.hasCommitted(position)) {
       return false;
@@ -57,8 +58,8 @@ record SliceSteps(ConsumeCall call, SliceOwner owner) {
             done -> slice.claim.committed(position),
             cause -> retire(slice, cause),
             () -> {
-              // Otherwise the next step or tick will do. A step for each slice would take quadratic
-              // time.
+              // Other slices can wait for the next step or tick. Waking the consumer for each slice
+              // would take quadratic time.
               if (slice.isRetired || slice.isCommitDue) {
                 owner.wakeUp();
               }
@@ -108,11 +109,12 @@ record SliceSteps(ConsumeCall call, SliceOwner owner) {
     startWait(slice, Math.max(Timings.TICK_NANOS, nanos), true, () -> {});
   }
 
-  /** The slice keeps its records, unless {@link SliceReads} needs the memory. */
+  /** Starts a wait. The slice keeps its records, unless {@link SliceReads} needs the memory. */
   private void startWait(Slice slice, long nanos, boolean isDelay, Runnable then) {
     slice.isCommitDue = true; // an operator can skip only the record at the committed offset
     slice.state = new Slice.Waiting(call.nowNanos() + nanos, isDelay, then);
-    // A tick ends a longer wait. A task for it would keep the timer of a closed node alive.
+    // The periodic tick ends longer waits. A timer task for them would keep the timer of a closed
+    // node alive.
     if (nanos < Timings.TICK_NANOS) {
       call.ports().threads().timer().execute(owner::wakeUp, nanos);
     }

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * serial tasks.
  *
  * <p>{@link #advance} checks what has finished, and callbacks only wake the consumer. If a wake-up
- * is lost in a heap shortage, the next tick makes up for it.
+ * is lost to an OutOfMemoryError, the next tick makes up for it.
  */
 final class SliceWork {
   private static final Logger LOG = LoggerFactory.getLogger(SliceWork.class);
@@ -119,7 +119,10 @@ final class SliceWork {
     }
   }
 
-  /** Stores a long wait, since a crash or a stop of all members leaves no chance to do so later. */
+  /**
+   * Stores a long wait in the log when it begins, because there is no later chance if this process
+   * crashes or all members stop.
+   */
   private void maybeStore(Slice slice, Slice.Waiting waiting) {
     AttemptNote note = slice.attempts.note(slice.position);
     if (note.isWait() && !slice.claim.hasNoted(slice.position, note) && steps.mayWrite(slice)) {
@@ -184,7 +187,10 @@ final class SliceWork {
             });
   }
 
-  /** Runs on the handler's thread. The end of the delivery wakes the consumer in any case. */
+  /**
+   * Counts handled records, on the handler's thread. Wakes the consumer only if the delivery
+   * continues, because its end wakes the consumer anyway.
+   */
   private void handled(Slice slice, int records, boolean mayContinue) {
     handled.add(records);
     if (!slice.isCommitDue) {
@@ -243,7 +249,8 @@ final class SliceWork {
       fitness.succeeded();
     }
     countFailure.run();
-    // Start a dead letter now, because the slice may move and each new owner tries once more.
+    // Start the dead-letter write now, because the slice may be reassigned and each new owner makes
+    // one more attempt.
     Slice.Chunk rest = slice.chunks.peek();
     boolean isDeadLetter = rest != null && retries.tryDeadLetter(slice, rest.records().get(0));
     if (isDeadLetter || !wasSuspect) {

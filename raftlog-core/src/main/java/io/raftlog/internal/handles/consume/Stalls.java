@@ -9,7 +9,7 @@ final class Stalls {
 
   private Stalls() {}
 
-  /** Returns what holds up a slice's next record, or null. */
+  /** Returns what blocks a slice's next record, or null. */
   static @Nullable ConsumerProblem ofRecord(Slice slice, ConsumeOptions options, long nowNanos) {
     SliceBatch hung = hungBatch(slice, options, nowNanos);
     if (hung != null) {

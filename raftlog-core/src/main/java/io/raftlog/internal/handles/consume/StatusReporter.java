@@ -100,7 +100,8 @@ final class StatusReporter {
             worst != null && worst.isBlocking() ? ConsumerStatus.State.BLOCKED : usual,
             owned,
             worst);
-    // A retry that ends with a dead letter logs each attempt itself.
+    // Do not warn about retries that will end in the dead-letter log, because each attempt is
+    // already logged.
     if (worst != null
         && (worst.isBlocking() || worst.offset().isEmpty())
         && !isPlanned(worst)

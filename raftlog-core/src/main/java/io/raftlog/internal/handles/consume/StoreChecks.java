@@ -36,9 +36,9 @@ import org.slf4j.LoggerFactory;
  * consumer's serial tasks.
  *
  * <ol>
- *   <li>After a claim, and then periodically, call the store on a handler thread.
- *   <li>If the group has no store id, append the id that the store has returned.
- *   <li>If the group now has that id, release the slices that were held when step 1 began.
+ * <li>After a claim, and then periodically, call the store on a handler thread.
+ * <li>If the group has no store id, append the id that the store has returned.
+ * <li>If the group now has that id, unblock the slices that were held when step 1 began.
  * </ol>
  *
  * The id is appended only after the check, so a store that lacks confirmed records cannot take over
@@ -101,7 +101,7 @@ final class StoreChecks {
         || (waitingSinceNanos.isEmpty() && nowNanos - nextNanos < 0);
   }
 
-  /** Takes the result of a finished check, and starts the next check if it is due. */
+  /** Applies the result of a finished check, and starts the next check if it is due. */
   void advance(Collection<Slice> slices, long now) {
     ExternalStore store = call.options().store().orElse(null);
     if (store == null) {
@@ -234,7 +234,7 @@ final class StoreChecks {
     return now - waitingSinceNanos.orElse(now) >= Timings.SLOW_NANOS;
   }
 
-  /** Returns why slices are waiting, or null if none is or a check is about to release them. */
+  /** Returns why slices are waiting, or null if none is or a check is about to unblock them. */
   @Nullable ConsumerProblem problem() {
     if (waitingSinceNanos.isEmpty()) {
       return null;
@@ -243,7 +243,8 @@ final class StoreChecks {
       return ConsumerProblem.reported(later);
     }
     if (failure != null) {
-      // The message may contain confidential data, so only the log has it.
+      // The exception's message may contain confidential data, so it appears only in the
+      // application log.
       return ConsumerProblem.of(
           "cannot check its database: %s; see this instance's log"
               .formatted(failure.getClass().getName()));

@@ -6,9 +6,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a record that has been in a crash run alone on its instance, so that the next crash is not
- * blamed on it by mistake. Other deliveries end early and wait for it. Slow calls are waited for
- * only briefly. Any thread, under a lock.
+ * Lets a record that was being handled during a crash run alone on its instance, so that it is not
+ * blamed for a crash that another record causes. Other deliveries stop early and wait for it. Both
+ * sides wait only briefly for slow calls. Thread-safe.
  */
 final class SuspectCalls {
 

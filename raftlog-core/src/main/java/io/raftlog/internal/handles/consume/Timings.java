@@ -12,21 +12,21 @@ import java.time.Duration;
  * The fixed durations of consumer groups. Most depend on each other, in this order:
  *
  * <ol>
- *   <li>A {@linkplain #TICK_NANOS tick} is the precision of all longer durations. Only shorter ones
- *       get a timer task, because a pending task keeps the timer of a closed node alive.
- *   <li>A {@linkplain #WRITE_NANOS write} normally ends within a second, even across an election.
- *       The pauses that give another instance time to write are that long.
- *   <li>The default lease of 3 s spans {@linkplain #RENEWALS several renewals} and a write.
- *   <li>After 5 s, which exceeds the default lease, a crashed owner has been replaced. The waits
- *       for other slices, for a last write and for a lagging replica end then.
- *   <li>After {@linkplain #SLOW_NANOS 10 s}, all those waits are over, so whatever has not advanced
- *       is reported and makes the instance unfit.
- *   <li>{@linkplain #PROBATION_NANOS 30 s} are three such stalls, so a faulty instance is without
- *       slices most of the time.
- *   <li>Only after {@linkplain #HUNG_NANOS a minute} is the application's handler suspected.
+ * <li>A {@linkplain #TICK_NANOS tick} is the precision of all longer durations. Only shorter ones
+ * get a timer task, because a pending task keeps the timer of a closed node alive.
+ * <li>A {@linkplain #WRITE_NANOS write} normally ends within a second, even across an election. The
+ * pauses that give another instance time to write are that long.
+ * <li>The default lease of 3 s spans {@linkplain #RENEWALS several renewals} and a write.
+ * <li>After 5 s, which exceeds the default lease, a crashed owner has been replaced. The waits for
+ * other slices, for a last write and for a lagging replica end then.
+ * <li>After {@linkplain #SLOW_NANOS 10 s}, all those waits are over, so whatever has not advanced
+ * is reported and makes the instance unfit.
+ * <li>{@linkplain #PROBATION_NANOS 30 s} of probation equal three such stalls, so a faulty instance
+ * has no slices most of the time.
+ * <li>A handler call is reported as hung only after {@linkplain #HUNG_NANOS a minute}.
  * </ol>
  *
- * <p>The problem texts and the manual state several of these values.
+ * <p>The status messages and the manual mention several of these values.
  */
 public final class Timings {
   /** How soon an expired lease, a finished backoff, a new leader and a seek are noticed. */
@@ -35,22 +35,25 @@ public final class Timings {
   /** The time that a write to the log is given before work continues without it. */
   static final long WRITE_NANOS = SECONDS.toNanos(1);
 
-  /** How long a changed client heartbeat waits, which bounds the work that a client can cause. */
+  /**
+   * The delay before a client's heartbeat is processed, which bounds the work that a client can
+   * cause.
+   */
   static final long CLIENT_NEWS_NANOS = MILLISECONDS.toNanos(10);
 
   /** How often a lease is renewed within its duration, so that it survives lost heartbeats. */
   static final int RENEWALS = 5;
 
-  /** Heartbeats also carry the statuses, which must not be older than this. */
+  /** The maximum heartbeat interval, which keeps the consumer statuses in the heartbeats fresh. */
   static final long LONGEST_RENEWAL_NANOS = SECONDS.toNanos(1);
 
-  /** The pause after a failed claim, and after a read that failed temporarily. */
+  /** The backoff after a failed claim, and after a transient read failure. */
   static final long RETRY_PAUSE_NANOS = 2 * TICK_NANOS;
 
   /** The commit interval of a slice whose committed offset must be near its failing record. */
   static final long URGENT_COMMIT_NANOS = MILLISECONDS.toNanos(20);
 
-  /** How often offsets are committed that have passed only records of other slices. */
+  /** The commit interval of slices that have only skipped other slices' records. */
   static final long SWEEP_NANOS = SECONDS.toNanos(1);
 
   /** How often slices with a backlog may read while slices behind them are catching up. */
@@ -62,13 +65,17 @@ public final class Timings {
    */
   static final long PROMPT_NANOS = SECONDS.toNanos(1);
 
-  /** How long a read waits for new records. A new read follows, so this only bounds its life. */
+  /**
+   * The long-poll timeout of a read. Another read follows, so this only bounds the read's lifetime.
+   */
   static final Duration READ_WAIT = Duration.ofHours(1);
 
   /** How long a write may delay the release of a slice. Fencing makes it safe to stop waiting. */
   static final long LAST_WRITE_NANOS = SECONDS.toNanos(5);
 
-  /** How long a record that has crashed waits for other handler calls to end, and the reverse. */
+  /**
+   * How long a record suspected of a crash waits for other handler calls to end, and they for it.
+   */
   static final long EXCLUSIVE_TURN_NANOS = SECONDS.toNanos(5);
 
   /** How long a replica may lag before the consumers that it serves are unfit. */
@@ -78,8 +85,8 @@ public final class Timings {
   static final long CAUTION_NANOS = SECONDS.toNanos(5);
 
   /**
-   * A longer backoff is stored when it begins, so that it survives a crash. A shorter backoff is
-   * stored only when the slice is released, because it ends about as soon as a takeover does.
+   * A backoff longer than this is stored when it begins, so that it survives a crash. A shorter
+   * backoff is stored only when the slice is released, because a takeover takes about as long.
    */
   static final long STORED_WAIT_NANOS = SECONDS.toNanos(5);
 
@@ -89,7 +96,10 @@ public final class Timings {
   /** A read, a write or a wait for a thread that takes longer is reported. */
   static final long SLOW_NANOS = SECONDS.toNanos(10);
 
-  /** A consumer without slices cannot see whether a stall is over, so it stays unfit this long. */
+  /**
+   * How long a consumer stays unfit after a stall. Without slices, it cannot tell whether the stall
+   * is over.
+   */
   static final long PROBATION_NANOS = 3 * SLOW_NANOS;
 
   /** A consumer that has run this long is not in a crash loop. */
@@ -113,10 +123,12 @@ public final class Timings {
   /** The longest wait that a handler can request. It equals the limit of the maximum backoff. */
   static final long MAX_RETRY_LATER_NANOS = DAYS.toNanos(1);
 
-  /** The pauses between attempts to write a dead letter. They stay below {@link #SLOW_NANOS}. */
+  /**
+   * The backoff between attempts to write a dead-letter record. It stays below {@link #SLOW_NANOS}.
+   */
   static final Backoff DEAD_LETTER_BACKOFF = Backoff.ofMillis(200, 5_000);
 
-  /** The pauses between attempts to change the slice count. They stay below {@link #SLOW_NANOS}. */
+  /** The backoff between attempts to change the slice count. It stays below {@link #SLOW_NANOS}. */
   static final Backoff COUNT_CHANGE_BACKOFF = Backoff.ofMillis(50, 4_000);
 
   private Timings() {}
