@@ -11,7 +11,7 @@ public final class AccessRefusedException extends IllegalStateException {
   /**
    * Creates the exception.
    *
-   * @param message what was refused, and what would allow it
+   * @param message what was denied, and what would allow it
    */
   public AccessRefusedException(String message) {
     super(message);

@@ -39,7 +39,10 @@ final class AccessRules {
   private String principal = "";
   private String location = "";
 
-  /** Throws {@link IllegalArgumentException} at the first mistake, with its line number. */
+  /**
+   * Parses the rules. Throws {@link IllegalArgumentException} at the first error, with its line
+   * number.
+   */
   AccessRules(String fileName, String text, Map<String, String> environment) {
     this.environment = environment;
     List<String> lines = text.lines().toList();

@@ -39,8 +39,8 @@ public interface BlockingRaftLog {
    * @param firstSequence the sequence number of the first record
    * @param payloads at least one
    * @return the first record's offset
-   * @throws RaftLogException as above
-   * @throws InterruptedException as above
+   * @throws RaftLogException if the append failed
+   * @throws InterruptedException if the thread was interrupted; the records may be in the log
    */
   AppendResult append(String producerId, long firstSequence, List<byte[]> payloads)
       throws InterruptedException;
@@ -52,8 +52,8 @@ public interface BlockingRaftLog {
    * @param sequence the record's sequence number
    * @param message payload, key and headers
    * @return the record's offset
-   * @throws RaftLogException as above
-   * @throws InterruptedException as above
+   * @throws RaftLogException if the append failed
+   * @throws InterruptedException if the thread was interrupted; the records may be in the log
    */
   AppendResult append(String producerId, long sequence, Message message)
       throws InterruptedException;
@@ -65,8 +65,8 @@ public interface BlockingRaftLog {
    * @param firstSequence the sequence number of the first record
    * @param messages at least one
    * @return the first record's offset
-   * @throws RaftLogException as above
-   * @throws InterruptedException as above
+   * @throws RaftLogException if the append failed
+   * @throws InterruptedException if the thread was interrupted; the records may be in the log
    */
   AppendResult appendMessages(String producerId, long firstSequence, List<Message> messages)
       throws InterruptedException;
@@ -96,7 +96,7 @@ public interface BlockingRaftLog {
    * Reads records; see {@link RaftLog#read(long, int)}.
    *
    * @param offset the first record's offset
-   * @param maxRecords the most records to return
+   * @param maxRecords the maximum number of records to return
    * @return the records from that offset on
    * @throws RaftLogException when the read failed
    * @throws InterruptedException when the thread was interrupted

@@ -17,7 +17,10 @@ import java.util.Optional;
  */
 public record CertificateStatus(
     String subject, Instant expiresAt, Instant dueAt, Optional<String> refusal) {
-  /** 30 days: enough to get a certificate from an authority that people operate. */
+  /**
+   * The warning period before expiry. 30 days are enough to get a certificate from a CA with a
+   * manual process.
+   */
   private static final Duration NOTICE = Duration.ofDays(30);
 
   /** Checks that nothing is null. */

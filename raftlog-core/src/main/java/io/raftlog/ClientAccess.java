@@ -52,7 +52,7 @@ public interface ClientAccess {
 
   /**
    * Reads an access control list (ACL) from a text file, and reloads it whenever the file changes.
-   * If a changed file is invalid, an error is logged and the previous rules stay in force.
+   * If a changed file is invalid, an error is logged and the previous rules remain in effect.
    *
    * <pre>{@code
    * # A principal may have several tokens.

@@ -20,8 +20,8 @@ public interface ClientEndpoint extends AutoCloseable {
   int connections();
 
   /**
-   * Stops serving clients, and tells them to move to other members. Blocks for up to 3 seconds
-   * while their open writes finish. Closing the node also closes its endpoint.
+   * Stops serving clients, and tells them to fail over to other members. Blocks for up to 3 seconds
+   * while their pending writes finish. Closing the node also closes its endpoint.
    */
   @Override
   void close();

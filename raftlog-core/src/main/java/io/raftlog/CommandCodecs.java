@@ -15,7 +15,10 @@ record CommandCodecs<C, A>(Codec<C> commands, Codec<A> answers) {
                 "the command cannot be encoded, and nothing was appended: " + cause, cause));
   }
 
-  /** Unlike a dependent stage, it fails with the cause itself. */
+  /**
+   * Decodes the response of a submitted command. Unlike a dependent stage, the result fails with
+   * the original exception and not a CompletionException.
+   */
   CompletableFuture<TypedAnswer<A>> decoded(CompletableFuture<Answer> submitted) {
     CompletableFuture<TypedAnswer<A>> typed = new CompletableFuture<>();
     var unused =
@@ -34,7 +37,7 @@ record CommandCodecs<C, A>(Codec<C> commands, Codec<A> answers) {
     try {
       A value = Objects.requireNonNull(answers.decode(answer.value()), "the codec returned null");
       typed.complete(new TypedAnswer<>(answer.offset(), value));
-    } catch (Throwable e) { // an Error too, or the future would stay open
+    } catch (Throwable e) { // catch Errors too, or the future would never complete
       typed.completeExceptionally(new UnreadableAnswerException(answer.offset(), e));
     }
   }

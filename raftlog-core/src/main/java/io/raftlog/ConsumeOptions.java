@@ -18,7 +18,7 @@ public final class ConsumeOptions {
   /** One slice that starts at the earliest record. A failing record is retried indefinitely. */
   public static final ConsumeOptions DEFAULT = new ConsumeOptions(new Values());
 
-  /** Never changed once options have it. */
+  /** The option values. Never changed once a {@link ConsumeOptions} holds them. */
   private static final class Values {
     int slices = 1;
     @Nullable Integer threads;
@@ -137,7 +137,7 @@ public final class ConsumeOptions {
    * Sets the maximum number of delivery attempts before a record goes to the dead-letter log.
    * Without such a log, the record is retried indefinitely. The count is passed on when the slice
    * is handed over. A record that keeps crashing its process is counted too, once the first crashes
-   * have singled it out.
+   * have identified it.
    *
    * @param newAttempts at least 1; 5 by default
    * @return the changed options
@@ -232,7 +232,8 @@ public final class ConsumeOptions {
   /**
    * Limits the duration of one handler call. When the limit is exceeded, the handler's thread is
    * interrupted, the call counts as a failed attempt, and healthy instances take over this
-   * consumer's slices. A call that ignores the interrupt keeps running beside the next attempt.
+   * consumer's slices. A call that ignores the interrupt keeps running concurrently with the next
+   * attempt.
    *
    * <p>There is no limit by default, because a hung handler looks like a long job. A consumer then
    * reports {@code BLOCKED} after a minute, and keeps the slice.
@@ -254,9 +255,9 @@ public final class ConsumeOptions {
    * the last commit are redelivered. Each commit is replicated and synced, so a longer interval
    * saves CPU time and disk space.
    *
-   * <p>A handover, a close and a dead letter commit immediately, and a consumer that becomes idle
-   * commits within about two seconds. A consumer also commits early when a record fails, and just
-   * after it has taken over a backlog.
+   * <p>A consumer commits immediately when it hands over a slice, closes, or sends a record to the
+   * dead-letter log, and a consumer that becomes idle commits within about two seconds. A consumer
+   * also commits early when a record fails, and just after it has taken over a backlog.
    *
    * @param newInterval from 1 ms to 10 seconds; 100 ms by default
    * @return the changed options
@@ -341,7 +342,7 @@ public final class ConsumeOptions {
     return values.onTrimmed;
   }
 
-  /** {@return the maximum number of attempts before a record becomes a dead letter} */
+  /** {@return the maximum number of attempts before a record goes to the dead-letter log} */
   public int attempts() {
     return values.attempts;
   }

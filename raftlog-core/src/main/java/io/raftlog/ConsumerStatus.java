@@ -15,8 +15,8 @@ import java.util.OptionalLong;
  * @param handled the number of records that were handled successfully
  * @param failures the number of handler calls that failed
  * @param deadLetters the number of records that were sent to the dead-letter log
- * @param blockedOffset the offset of a record that holds up a slice, for {@link RaftLog#skip};
- *     empty if no single record is known to be the cause
+ * @param blockedOffset the offset of a record that blocks a slice, for {@link RaftLog#skip}; empty
+ *     if no single record is known to be the cause
  * @param problem why the consumer is blocked, retrying, waiting or without slices, or else empty.
  *     It names only the class of a handler's exception, because the message may contain a payload.
  *     A consumer without another problem may show a {@linkplain Batch#warn warning}, which begins

@@ -51,9 +51,10 @@ public final class DeadLetter {
   public static final String REPLAY_SUBSCRIPTION = "raftlog-replay-subscription";
 
   /**
-   * Begins the producer id of a copy for one group; the name-based UUID of the group follows.
-   * Unlike a header, the producer id fits a record of any size, and a handler that forwards the
-   * record does not pass it on. raftlog-admin writes these ids, and logs store them.
+   * The prefix of the producer id of a replayed copy; the name-based UUID of its consumer group
+   * follows. The group is encoded here because, unlike a header, the producer id fits a record of
+   * any size, and a handler that forwards the record does not pass it on. raftlog-admin writes
+   * these ids, and logs store them.
    */
   private static final String REPLAY_PRODUCER = "raftlog-replay-for-";
 

@@ -82,7 +82,7 @@ public final class Failure {
    * change of {@link Members}: these operations may still complete after any {@link
    * RaftLogException}, and are safe to retry.
    *
-   * @return the call's fate
+   * @return whether the call took effect
    */
   public Effect effect() {
     if (cause instanceof RaftLogException known) {
@@ -94,9 +94,8 @@ public final class Failure {
     if (cause instanceof UnreadableAnswerException) {
       return Effect.CERTAIN;
     }
-    // A call throws this very class when it refuses its arguments. A subclass, or one from a
-    // future,
-    // may be from the caller's code, which ran after the call had succeeded.
+    // raftlog throws exactly this class, synchronously, when it rejects arguments. A subclass, or
+    // an exception from a future, may come from the caller's own code after the call succeeded.
     boolean isRefused = cause.getClass() == IllegalArgumentException.class && !wasWrapped;
     return isRefused
             || cause instanceof CommandSkippedException

@@ -82,11 +82,11 @@ public final class LogOptions {
    */
   public static final Duration DEFAULT_PRODUCER_EXPIRY = Duration.ofDays(7);
 
-  /** The largest batch that can be configured: half a frame. */
+  /** The upper limit of {@code maxBatchBytes}: half of a network frame's maximum body. */
   private static final int LARGEST_BATCH_BYTES = 16 << 20;
 
   /**
-   * The highest limit for bytes in flight. 1 TiB: more than memory holds, and small enough to be
+   * The upper limit of {@code maxInFlightBytes}. 1 TiB exceeds any heap, and is small enough to be
    * multiplied without overflow.
    */
   private static final long MOST_IN_FLIGHT_BYTES = 1L << 40;
@@ -97,7 +97,10 @@ public final class LogOptions {
    */
   private static final Duration LONGEST_TIME = Duration.ofDays(36_500);
 
-  /** The highest limit for producers: a checkpoint can hold this many with the longest ids. */
+  /**
+   * The upper limit of {@code maxProducers}. A checkpoint can hold this many producers with ids of
+   * maximum length.
+   */
   private static final int MOST_PRODUCERS = 150_000;
 
   /** The bytes that a batch needs beside one payload of maximum length. */
@@ -112,7 +115,10 @@ public final class LogOptions {
     this.values = values;
   }
 
-  /** A default that a small heap can hold, and that is never less than the largest batch. */
+  /**
+   * Returns the usual default, reduced to a share of a small heap but never below the largest
+   * batch.
+   */
   static long fitting(long usualBytes, long shareBytes) {
     return Math.max(LARGEST_BATCH_BYTES, Math.min(usualBytes, shareBytes));
   }
@@ -448,7 +454,7 @@ public final class LogOptions {
      *
      * @return the options
      * @throws IllegalArgumentException when options are invalid or conflict; the message names
-     *     every fault, with both values of a conflict
+     *     every problem, with both values of a conflict
      */
     public LogOptions build() {
       List<String> faults = new ArrayList<>();
@@ -511,8 +517,8 @@ public final class LogOptions {
     }
 
     /**
-     * Converts a time to milliseconds. A time above the limit is a fault, and is replaced by the
-     * limit.
+     * Converts a duration to milliseconds. A duration above the limit is reported as an error, and
+     * replaced by the limit.
      */
     private static long millis(List<String> faults, String what, Duration time) {
       boolean fits = time.compareTo(LONGEST_TIME) <= 0;

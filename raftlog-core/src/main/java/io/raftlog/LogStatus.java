@@ -83,21 +83,22 @@ public record LogStatus(
   }
 
   /**
-   * Creates the status of a replica that has no formation id.
+   * Creates the status of a replica that does not know the log's bootstrap id ({@link
+   * #formationId}).
    *
    * @param role the replica's current role; for details of each parameter see the record
    * @param term the Raft term
-   * @param formed whether the log is formed
+   * @param formed whether the log is bootstrapped
    * @param leader the known leader
    * @param voting whether this replica votes
    * @param startOffset the first offset that is retained
    * @param endOffset the end of what is committed, exclusive
    * @param failure why the replica has stopped permanently, if it has
-   * @param caughtUp whether this node has what is committed
+   * @param caughtUp whether this node has all committed records
    * @param storageDelay how long the oldest write has been waiting
    * @param peers the other members
-   * @param disk the room on this node's disk
-   * @param fullDisks the members whose full disks make this node refuse records
+   * @param disk the free space on this node's disk
+   * @param fullDisks the members whose full disks make this node reject appends
    */
   public LogStatus(
       Role role,
@@ -135,13 +136,13 @@ public record LogStatus(
    *
    * @param role the replica's current role; for details of each parameter see the record
    * @param term the Raft term
-   * @param formed whether the log is formed
+   * @param formed whether the log is bootstrapped
    * @param leader the known leader
    * @param voting whether this replica votes
    * @param startOffset the first offset that is retained
    * @param endOffset the end of what is committed, exclusive
    * @param failure why the replica has stopped permanently, if it has
-   * @param caughtUp whether this node has what is committed
+   * @param caughtUp whether this node has all committed records
    * @param storageDelay how long the oldest write has been waiting
    * @param peers the other members
    */
@@ -179,7 +180,7 @@ public record LogStatus(
    *
    * @param role the replica's current role; for details of each parameter see the record
    * @param term the Raft term
-   * @param formed whether the log is formed
+   * @param formed whether the log is bootstrapped
    * @param leader the known leader
    * @param voting whether this replica votes
    * @param startOffset the first offset that is retained

@@ -26,7 +26,7 @@ final class Names {
     return "log id must be 1 to 64 letters, digits, '.', '_' or '-', but is \"" + logId + "\"";
   }
 
-  /** Checks names that reach a storage without a builder. */
+  /** Validates names that are passed to a storage without going through the node's builder. */
   static void check(String cluster, String logId) {
     check(cluster, List.of(logId));
   }

@@ -7,9 +7,9 @@ package io.raftlog;
  * with this sequence had an unknown outcome, its record may be in the log: then retry only with the
  * same payload.
  *
- * <p>A linearizable read also fails with this exception when a leader has answered, but this node
- * has not applied the log up to the leader's answer within the read's timeout. Read again, here or
- * on another node.
+ * <p>A linearizable read also fails with this exception when a leader has responded, but this node
+ * has not applied the log up to the leader's commit index within the read's timeout. Read again,
+ * here or on another node.
  */
 public final class NoLeaderException extends RaftLogException {
   private static final long serialVersionUID = 1;

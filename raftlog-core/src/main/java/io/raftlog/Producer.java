@@ -100,7 +100,7 @@ public interface Producer extends AutoCloseable {
   /**
    * Appends as soon as there is capacity. Blocks while the append fails with {@link
    * BackpressureException}, and retries it when an append in flight completes. Does not wait for
-   * the outcome of the accepted append, so several appends can be in flight at once.
+   * the outcome of the accepted append, so several appends can be in flight concurrently.
    *
    * <pre>{@code
    * for (byte[] item : items) {
@@ -119,8 +119,8 @@ public interface Producer extends AutoCloseable {
    *     ended or the node is closed
    * @throws InterruptedException when the thread was interrupted while it waited; nothing was
    *     appended, and no sequence was used
-   * @throws IllegalStateException on a thread on which futures complete, see {@link
-   *     BlockingRaftLog}; nothing was appended
+   * @throws IllegalStateException if called on a callback thread, see {@link BlockingRaftLog};
+   *     nothing was appended
    */
   default <T> CompletableFuture<T> whenRoom(Supplier<CompletableFuture<T>> append)
       throws InterruptedException {

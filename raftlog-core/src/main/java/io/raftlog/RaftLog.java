@@ -123,8 +123,8 @@ public interface RaftLog {
    * @return the future of the call that was accepted
    * @throws InterruptedException when the thread was interrupted while it waited; nothing was
    *     appended
-   * @throws IllegalStateException on a thread on which futures complete, see {@link
-   *     BlockingRaftLog}; nothing was appended
+   * @throws IllegalStateException if called on a callback thread, see {@link BlockingRaftLog};
+   *     nothing was appended
    */
   default <T> CompletableFuture<T> whenRoom(Supplier<CompletableFuture<T>> call)
       throws InterruptedException {
@@ -167,7 +167,7 @@ public interface RaftLog {
    * Reads committed records that this node knows; see {@link #read(long, ReadOptions)}.
    *
    * @param offset the first record's offset
-   * @param maxRecords the most records to return
+   * @param maxRecords the maximum number of records to return
    * @return the records from that offset on
    * @throws IllegalArgumentException when the offset is negative or maxRecords below 1
    */
@@ -190,8 +190,8 @@ public interface RaftLog {
    *   <li>{@link NoLeaderException} when a linearizable read found no leader in time, or this node
    *       had not applied in time what the leader has committed;
    *   <li>{@link StaleReadException} when this node lags more than the options allow;
-   *   <li>{@link BackpressureException} when too many reads already wait, for the log or for this
-   *       node's disk, or the results that wait for their callers take too much memory;
+   *   <li>{@link BackpressureException} when too many reads are already waiting for new records or
+   *       for this node's disk, or undelivered results use too much memory;
    *   <li>{@link CorruptedLogException} when the record is corrupted on this node and cannot be
    *       repaired now;
    *   <li>{@link LogFailedException} or {@link NodeClosedException} when this node can no longer
@@ -253,9 +253,9 @@ public interface RaftLog {
    * <p>{@code onSubscribe} is called on the subscribing thread, and so is {@code onError} if the
    * node is already closed. All other calls are made on threads of the node, one at a time for each
    * subscriber. A subscriber may block there. Subscribers on one node share 256 threads, and an
-   * eighth of the heap for their records. When those that block or are slow hold all of either,
-   * other subscribers wait, and the node logs a warning. If a subscriber throws, the exception is
-   * logged and its subscription ends.
+   * eighth of the heap for their records. When blocked or slow subscribers use up the threads or
+   * the memory, other subscribers wait, and the node logs a warning. If a subscriber throws, the
+   * exception is logged and its subscription ends.
    *
    * <p>A publisher never calls {@code onComplete}. A subscription ends when it is cancelled, or
    * with {@code onError} and
@@ -329,7 +329,7 @@ public interface RaftLog {
   /**
    * Lists all durable subscriptions of the log that this node knows.
    *
-   * @return the position and lag of each, ordered by name
+   * @return the committed offset and lag of each, ordered by name
    */
   List<SubscriptionStatus> subscriptions();
 
@@ -376,8 +376,8 @@ public interface RaftLog {
   /**
    * Joins a consumer group like {@link #consume(String, ConsumeOptions, ConsumeHandler)}, but
    * delivers batches. All records of a batch belong to one slice. If the handler throws, the
-   * records are redelivered one at a time, so that only a bad record blocks the slice or becomes a
-   * dead letter.
+   * records are redelivered one at a time, so that only a bad record blocks the slice or goes to
+   * the dead-letter log.
    *
    * @param name the group's name
    * @param options slices, retries, dead letters and the batch size
@@ -486,8 +486,8 @@ public interface RaftLog {
 
   /**
    * Deletes all records before an offset, permanently and on every node. Neither the {@link
-   * Retention} nor a durable subscription keeps them. Offsets, producers and positions stay as they
-   * are. Any thread; never blocks.
+   * Retention} nor a durable subscription keeps them. Record offsets, producers and committed
+   * offsets do not change. Thread-safe and non-blocking.
    *
    * <p>The future completes when the trim is committed, and applied on this node. It fails with
    * {@link OffsetOutOfRangeException} when the offset is beyond the log's end, with {@link
@@ -506,12 +506,12 @@ public interface RaftLog {
   }
 
   /**
-   * Sets the retention for all nodes. It is stored in the log, and from now on takes the place of
-   * {@link LogOptions#retention}. Any thread; never blocks. The future completes and fails like
-   * that of {@link #trimBefore}.
+   * Sets the retention for all nodes. It is stored in the log, and from now on overrides {@link
+   * LogOptions#retention}. Thread-safe and non-blocking. The future completes and fails like that
+   * of {@link #trimBefore}.
    *
-   * <p>A retention with {@link Retention#maxBytes} waits until every member is known to run a
-   * version that has it, unless the stored retention has one already.
+   * <p>Setting {@link Retention#maxBytes} waits until every member is known to support that limit,
+   * unless the stored retention already uses it.
    *
    * @param retention what the log keeps from now on
    * @return completes when the change is committed
@@ -531,16 +531,16 @@ public interface RaftLog {
   }
 
   /**
-   * Hands this node's leadership to the most up-to-date of some members. Appends wait meanwhile,
-   * usually for one election. Any thread; never blocks.
+   * Transfers this node's leadership to the most up-to-date of the given members. Appends wait
+   * meanwhile, usually for one election. Thread-safe and non-blocking.
    *
    * <p>The future completes immediately if a candidate leads already. It fails with {@link
    * IllegalStateException} when this node does not lead or is connected to no candidate, and with
    * {@link NoLeaderException} when no candidate leads after four election timeouts. Calling again
    * is always safe.
    *
-   * <p>A member that {@link RaftLogNode.Builder#leadsOnlyIfItMust} is chosen last. If it is named
-   * here and takes over, it keeps the leadership as any other member would.
+   * <p>A member configured with{@link RaftLogNode.Builder#leadsOnlyIfItMust} is chosen last. If it
+   * is named here and takes over, it keeps the leadership as any other member would.
    *
    * @param candidates the ids of the members that may take over; none for any other member
    * @return the new leader. A later election may choose another one
@@ -551,9 +551,9 @@ public interface RaftLog {
   }
 
   /**
-   * The same log with methods that block: appends, {@link #producer}, reads and {@link #offsetAt}.
-   * For a durable subscription, wait for the future of {@link #subscription}. Cheap; may be called
-   * any number of times.
+   * Returns a blocking view of this log, for appends, {@link #producer}, reads and {@link
+   * #offsetAt}. For a durable subscription, wait for the future of {@link #subscription}. Cheap;
+   * may be called any number of times.
    *
    * @return this log, with methods that block
    */

@@ -153,7 +153,7 @@ public final class RaftLogNode implements RaftLogs {
    * @param logId the log of its commands and snapshots
    * @param factory creates an empty state
    * @param <S> the application's state machine
-   * @return the running machine
+   * @return the running state machine
    */
   public <S extends StateMachine> Replicated<S> replicated(String logId, Supplier<S> factory) {
     return replicated(logId, factory, StateOptions.DEFAULT);
@@ -168,12 +168,13 @@ public final class RaftLogNode implements RaftLogs {
    * {@link Retention#NEEDED} it is trimmed up to there. Snapshots and timers occupy offsets, but
    * readers of the log do not see them.
    *
-   * @param logId the log of its commands and snapshots; not trimmed before its first machine starts
+   * @param logId the log for its commands and snapshots, which must not have been trimmed before
+   *     its first state machine starts
    * @param factory creates a new, empty state each time; called again when the state has to be
    *     rebuilt
    * @param options snapshots, request ids and comparisons
    * @param <S> the application's state machine
-   * @return the running machine
+   * @return the running state machine
    * @throws IllegalArgumentException when this node has no such log
    * @throws IllegalStateException when this node already runs a state machine on that log
    */
@@ -191,8 +192,8 @@ public final class RaftLogNode implements RaftLogs {
    * @param factory creates an empty state
    * @param <S> the application's state machine
    * @param <C> the type of its commands
-   * @param <A> the type of its answers
-   * @return the running machine
+   * @param <A> the type of its responses
+   * @return the running state machine
    */
   public <S extends TypedStateMachine<C, A>, C, A> TypedReplicated<S, C, A> replicatedTyped(
       String logId, Supplier<S> factory) {
@@ -207,8 +208,8 @@ public final class RaftLogNode implements RaftLogs {
    * @param options snapshots, request ids and comparisons
    * @param <S> the application's state machine
    * @param <C> the type of its commands
-   * @param <A> the type of its answers
-   * @return the running machine
+   * @param <A> the type of its responses
+   * @return the running state machine
    */
   public <S extends TypedStateMachine<C, A>, C, A> TypedReplicated<S, C, A> replicatedTyped(
       String logId, Supplier<S> factory, StateOptions options) {
@@ -222,7 +223,7 @@ public final class RaftLogNode implements RaftLogs {
    * Returns the {@link Replicated#status} of a log's state machine on this node, for health checks
    * and metrics. Thread-safe and non-blocking.
    *
-   * @param logId the machine's log
+   * @param logId the state machine's log
    * @return empty when this node has no such log, or no state machine on it
    */
   public Optional<StateStatus> stateStatus(String logId) {
@@ -247,7 +248,7 @@ public final class RaftLogNode implements RaftLogs {
    * Finds the state machine that was started on a log of this node, for an operator's tools.
    * Thread-safe and non-blocking.
    *
-   * @param logId the machine's log
+   * @param logId the state machine's log
    * @return empty when this node has no such log, or no state machine on it
    */
   public Optional<Replicated<?>> findReplicated(String logId) {
@@ -334,9 +335,9 @@ public final class RaftLogNode implements RaftLogs {
   }
 
   /**
-   * Measures a log's pending dead letters and its subscriptions' lag as a time, from this member's
-   * replica. Does not block, and needs no leader. The first call for a dead-letter log reads all
-   * its retained records; later calls read only the new ones.
+   * Measures a log's pending dead-letter records and its subscriptions' lag as a time, from this
+   * member's replica. Does not block, and needs no leader. The first call for a dead-letter log
+   * reads all its retained records; later calls read only the new ones.
    *
    * @param logId the name of the log
    * @return the backlog; fails as {@link RaftLog#read(long)} does
@@ -425,9 +426,9 @@ public final class RaftLogNode implements RaftLogs {
   }
 
   /**
-   * Closes the node. Connected clients get up to 3 seconds to finish their writes and move to other
-   * members. The node then hands over leadership and waits for appends in flight, both for at most
-   * an election timeout. Then every future that is still pending fails, exactly once. Finally
+   * Closes the node. Connected clients get up to 3 seconds to finish their writes and fail over to
+   * other members. The node then hands over leadership and waits for appends in flight, both for at
+   * most an election timeout. Then every future that is still pending fails, exactly once. Finally
    * threads, sockets and the data directory are released. Not interruptible; may be called more
    * than once.
    *
@@ -435,8 +436,8 @@ public final class RaftLogNode implements RaftLogs {
    * time limit: while a disk hangs, so does this method. It waits up to 5 seconds for reads in
    * progress, and up to 5 seconds for callbacks on the node's own thread. So do not call it while
    * you hold a lock that a callback needs. If a callback takes longer than a second, the futures
-   * behind it complete on another thread. This method does not wait for tasks on an executor of
-   * yours, see {@link Builder#callbackExecutor}.
+   * queued after it complete on another thread. This method does not wait for tasks on an executor
+   * of yours, see {@link Builder#callbackExecutor}.
    */
   @Override
   public void close() {
@@ -454,7 +455,7 @@ public final class RaftLogNode implements RaftLogs {
    * }</pre>
    *
    * @throws InterruptedException when the thread was interrupted; the node keeps running
-   * @throws IllegalStateException on a thread on which futures complete: {@link #close} waits for
+   * @throws IllegalStateException if called on a callback thread, because {@link #close} waits for
    *     that thread
    */
   public void awaitClosed() throws InterruptedException {
@@ -482,7 +483,7 @@ public final class RaftLogNode implements RaftLogs {
     }
 
     /**
-     * Sets the cluster's name. Nodes of other clusters are refused.
+     * Sets the cluster's name. Nodes of other clusters are rejected.
      *
      * @param name 1 to 64 characters, the same on every node
      * @return this builder
@@ -515,8 +516,8 @@ public final class RaftLogNode implements RaftLogs {
     /**
      * Adds several members from one setting, each as {@link #member} does.
      *
-     * @param list such as {@code n1=host1:7400,n2=host2:7400}, or one member a line; white space
-     *     around ids and addresses is ignored. {@link #start} refuses any other form
+     * @param list such as {@code n1=host1:7400,n2=host2:7400}, or one member per line; white space
+     *     around ids and addresses is ignored. {@link #start} rejects any other form
      * @return this builder
      */
     public Builder members(String list) {
@@ -636,7 +637,7 @@ public final class RaftLogNode implements RaftLogs {
      *
      * @return the running node
      * @throws IllegalArgumentException when the configuration is invalid; the message names every
-     *     fault, and nothing was opened
+     *     problem, and nothing was opened
      * @throws NodeStartException when the node cannot start. Everything that it opened is closed
      *     again; a storage or transport that another node uses is left alone
      * @throws IllegalStateException when the storage or the transport notices that it was started
@@ -675,7 +676,10 @@ public final class RaftLogNode implements RaftLogs {
           leadsOnlyIfItMust);
     }
 
-    /** Returns the addresses of the members with valid ids, and adds the list's faults. */
+    /**
+     * Returns the addresses of the members with valid ids, and adds any errors in the member list
+     * to {@code found}.
+     */
     private Map<NodeId, String> checkMembers(@Nullable NodeId id, List<String> found) {
       Map<NodeId, String> checkedMembers = new TreeMap<>();
       Map<String, String> idByAddress = new TreeMap<>();

@@ -36,7 +36,9 @@ import java.util.Objects;
  *     timeout, and after every 32 MiB
  */
 public record Retention(Duration age, long bytes, long heldBytes, long maxBytes) {
-  /** The default of {@link #heldBytes}: 10 GiB, a day of 100 records of 1 KiB a second. */
+  /**
+   * The default of {@link #heldBytes}: 10 GiB, about one day of 1 KiB records at 100 per second.
+   */
   public static final long DEFAULT_HELD_BYTES = 10L << 30;
 
   private static final Duration LONGEST_AGE = Duration.ofDays(36_500);
@@ -62,7 +64,7 @@ public record Retention(Duration age, long bytes, long heldBytes, long maxBytes)
       throw new IllegalArgumentException(
           "minBytes and heldBytes must not be negative, but were " + bytes + " and " + heldBytes);
     }
-    // Settings and JSON that are bound by reflection give 0 for a component that they lack.
+    // Settings and JSON that are bound by reflection pass 0 for a missing component.
     maxBytes = maxBytes == 0 ? Long.MAX_VALUE : positive(maxBytes);
     if (bytes > maxBytes && bytes < Long.MAX_VALUE) {
       throw new IllegalArgumentException(
@@ -96,7 +98,7 @@ public record Retention(Duration age, long bytes, long heldBytes, long maxBytes)
    * Retains at least the given size of the newest records, and more if durable subscriptions have
    * not committed them.
    *
-   * @param minBytes how many bytes stay
+   * @param minBytes the minimum retained size
    * @return the retention
    */
   public static Retention ofMinBytes(long minBytes) {
@@ -107,7 +109,7 @@ public record Retention(Duration age, long bytes, long heldBytes, long maxBytes)
    * Retains records up to a maximum size, and trims older records even if durable subscriptions
    * have not committed them.
    *
-   * @param maxBytes the most bytes that stay
+   * @param maxBytes the maximum retained size
    * @return the retention
    */
   public static Retention ofMaxBytes(long maxBytes) {
@@ -117,7 +119,7 @@ public record Retention(Duration age, long bytes, long heldBytes, long maxBytes)
   /**
    * Equivalent to {@link #ofMinBytes}: the size is a minimum, not a limit.
    *
-   * @param bytes how many bytes stay at least
+   * @param bytes the minimum retained size
    * @return the retention
    */
   public static Retention ofBytes(long bytes) {

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Thrown by a consumer's handler when the record is fine but cannot be processed now, for example
  * during a database outage. The slice waits without occupying a thread, and the records are then
- * redelivered. This uses no attempt, splits no batch, and never creates a dead letter. It also
- * works as the cause of another exception.
+ * redelivered. This does not count as an attempt, does not split a batch, and never sends a record
+ * to the dead-letter log. It also works as the cause of another exception.
  *
  * <p>Until the handler succeeds, the consumer reports {@code BLOCKED} with this exception's
  * message. Operators see that message, so do not put a payload into it.

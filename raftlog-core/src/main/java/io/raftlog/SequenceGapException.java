@@ -41,7 +41,7 @@ public final class SequenceGapException extends RaftLogException {
    * Returns the sequence number that the log expects next from the producer.
    *
    * @return one more than the producer's last sequence that the leader knew to be committed when it
-   *     refused the append. If other appends were in flight, their records may be in the log by
+   *     rejected the append. If other appends were in flight, their records may be in the log by
    *     now; resending them gives duplicates, which are not stored again
    */
   public long expectedSequence() {

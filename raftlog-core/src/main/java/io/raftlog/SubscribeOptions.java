@@ -7,10 +7,10 @@ import java.util.Objects;
  *
  * @param onTrimmed what to do when the next record was trimmed
  * @param gapListener receives the ranges that were skipped for that reason
- * @param bufferRecords how many records are read at once and held for the subscriber, at least 1.
- *     Never more than the subscriber has requested, nor more than one read returns (4 MiB, or one
- *     larger record). On a client, the default value is only the initial size: reads grow up to
- *     those limits while the subscriber keeps up, so that round trips do not limit its rate
+ * @param bufferRecords how many records are fetched per read and buffered for the subscriber, at
+ *     least 1. Never more than the subscriber has requested, nor more than one read returns (4 MiB,
+ *     or one larger record). On a client, the default value is only the initial size: reads grow up
+ *     to those limits while the subscriber keeps up, so that round trips do not limit its rate
  */
 public record SubscribeOptions(OnTrimmed onTrimmed, GapListener gapListener, int bufferRecords) {
   /** The default maximum number of records buffered for a subscriber: 256. */

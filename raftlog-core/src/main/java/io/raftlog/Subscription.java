@@ -14,9 +14,10 @@ import java.util.concurrent.Flow;
  * were delivered but not committed are delivered again. Commit a record after its effect is
  * durable, or together with it.
  *
- * <p>In the log of a {@link StateMachine}, snapshots and timers take offsets that no subscriber
- * gets. When only such offsets follow the position, the owner's node commits them by itself, also
- * after {@link #close}. So the position may be beyond the last offset that the owner has committed.
+ * <p>In the log of a {@link StateMachine}, snapshots and timers occupy offsets that are not
+ * delivered to subscribers. When only such offsets follow the position, the owner's node commits
+ * them automatically, even after {@link #close}. So the position may be beyond the last offset that
+ * the owner has committed.
  *
  * <p>A later claim of the same name, on any node, fences this owner. Its commits then fail with
  * {@link SubscriptionFencedException} and do not move the position. Its publishers end with that
@@ -31,15 +32,16 @@ public interface Subscription extends AutoCloseable {
   String name();
 
   /**
-   * The last position that this owner knows to be committed.
+   * Returns the committed offset, as far as this owner knows it.
    *
    * @return the offset of the first record that is not yet processed
    */
   long position();
 
   /**
-   * How many records from the position on this node knows to be committed. The offsets of a state
-   * machine's snapshots and timers count only behind a record that is not yet processed.
+   * Returns the number of records from the committed offset to the end of the log, as this node
+   * knows it. The offsets of a state machine's snapshots and timers count only if an unprocessed
+   * record precedes them.
    *
    * @return the number of records that are not yet processed
    */
@@ -67,9 +69,9 @@ public interface Subscription extends AutoCloseable {
    *   <li>with {@link SubscriptionFencedException} when the subscription was claimed again or
    *       removed; every later commit fails too;
    *   <li>with {@link NoLeaderException} or {@link AppendOutcomeUnknownException} when the commit
-   *       takes longer than the log's append timeout, or with {@link BackpressureException}, also
-   *       when 65,536 calls already wait for the commit in flight: then commit again, or continue
-   *       and commit a later offset;
+   *       takes longer than the log's append timeout, or with {@link BackpressureException}, for
+   *       example when 65,536 calls already wait for the commit in flight: then commit again, or
+   *       continue and commit a later offset;
    *   <li>with {@link OffsetOutOfRangeException} when the leader confirms that the log ends before
    *       the offset;
    *   <li>with {@link LogFailedException} or {@link NodeClosedException} when this node cannot
@@ -99,10 +101,10 @@ public interface Subscription extends AutoCloseable {
    * for it. The future fails
    *
    * <ul>
-   *   <li>immediately with {@link BackpressureException} when too much waits, when disks are full,
-   *       or, before the log's first results, when a member is not known to run a version that
-   *       supports them. Retry the call, as {@link RaftLog#whenRoom} does. A commit that would skip
-   *       rejected results closes this object instead;
+   *   <li>immediately with {@link BackpressureException} when too many results are pending, when
+   *       disks are full, or, before the log's first results, when a member is not known to run a
+   *       version that supports them. Retry the call, as {@link RaftLog#whenRoom} does. A commit
+   *       that would skip rejected results closes this object instead;
    *   <li>immediately with {@link IllegalStateException} when there are results, and the offset is
    *       not beyond the position and all accepted calls: a repeated call appends nothing;
    *   <li>with {@link SubscriptionFencedException}, {@link NodeClosedException} or {@link
@@ -133,8 +135,9 @@ public interface Subscription extends AutoCloseable {
 
   /**
    * Stops committing, and ends this owner's publishers with {@link NodeClosedException}. The log
-   * keeps the position. A commit in flight still gets its own outcome; those that wait behind it
-   * fail with the same exception as the publishers. Does not block; may be called more than once.
+   * keeps the position. A commit in flight still gets its own outcome; those that are queued after
+   * it fail with the same exception as the publishers. Does not block; may be called more than
+   * once.
    */
   @Override
   void close();

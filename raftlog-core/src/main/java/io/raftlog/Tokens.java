@@ -14,7 +14,8 @@ final class Tokens {
   static final int MIN_CHARS = 16;
 
   /**
-   * What shells, Kubernetes, Spring and template engines leave behind when they substitute nothing.
+   * Matches the unresolved placeholders that shells, Kubernetes, Spring and template engines leave
+   * behind.
    */
   private static final Pattern PLACEHOLDER =
       Pattern.compile(
@@ -28,7 +29,7 @@ final class Tokens {
 
   private Tokens() {}
 
-  /** Validates a token that is to admit clients, and returns its digest. */
+  /** Validates a newly configured token, and returns its digest. */
   static String digestOfNew(String token) {
     String stripped = token.strip();
     checkNoPlaceholder(stripped);

@@ -25,12 +25,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes one instance through the steps of a {@link StateMachineCheck}, by a node's rules for timers
- * and snapshots. The first run records its results, and repetitions compare theirs. Owned by the
- * check's thread.
+ * Runs one state machine instance through the steps of a {@link StateMachineCheck}, following a
+ * node's rules for timers and snapshots. The first run records its results, and later runs compare
+ * theirs with them. Owned by the check's thread.
  */
 final class CheckRun {
-  /** A record of the log; without a command it only moves the time. */
+  /** One simulated log record. Without a command, it only advances the time. */
   record Step(String name, long timestamp, @Nullable LogRecord command) {
     Step at(long otherTimestamp) {
       return new Step(
@@ -49,10 +49,16 @@ final class CheckRun {
     }
   }
 
-  /** The JVM's defaults during a run, and whether it saves before its last step too. */
+  /**
+   * The JVM's default locale and zone during a run, and whether the run also takes snapshots before
+   * its last step.
+   */
   private record Setting(Locale locale, ZoneOffset zone, boolean savesOften) {}
 
-  /** How a repetition differs from the first run. The first one's causes affect all others too. */
+  /**
+   * How a later run differs from the first run. The causes listed for {@code LATER} can affect all
+   * other variations too.
+   */
   enum Variation {
     LATER(
         "ran later",
@@ -75,10 +81,10 @@ final class CheckRun {
 
   private record Point(int step, String subject) {}
 
-  /** Has a dotless i, other digits and other separators. */
+  /** A locale with a dotless i, and with different digits and separators than the first run's. */
   private static final Locale OTHER_LOCALE = Locale.forLanguageTag("tr-TR-u-nu-arab");
 
-  /** Other separators, another calendar, another alphabetical order, another weekend. */
+  /** Locales that differ in separators, calendar, collation and weekend, respectively. */
   private static final List<Locale> MORE_LOCALES =
       Stream.of("de-DE", "th-TH", "da-DK", "ar-EG").map(Locale::forLanguageTag).toList();
 
@@ -88,14 +94,15 @@ final class CheckRun {
   private static final ZoneOffset OTHER_ZONE = ZoneOffset.ofHoursMinutes(17, 45);
 
   /**
-   * Zones at this distance meet each hour of the day, and each quarter by which real zones differ.
+   * The step between tested zones, which reaches every hour of the day and every quarter-hour
+   * offset of real zones.
    */
   private static final Duration ZONE_STEP = Duration.ofMinutes(45);
 
   private static final Duration DAY = Duration.ofDays(1);
   private static final int WEEK_DAYS = 7;
 
-  /** A run saves this many bytes, and {@link #STEP_BYTES} more for each step. */
+  /** A run's initial budget for snapshot bytes. Each step adds {@link #STEP_BYTES}. */
   private static final int INITIAL_BYTES = 1 << 20;
 
   private static final int STEP_BYTES = 1 << 10;
@@ -107,10 +114,10 @@ final class CheckRun {
   private final Map<Point, Object> results;
   private final Setting setting;
 
-  /** Null in the first run. */
+  /** How this run differs from the first run; null in the first run. */
   private final @Nullable Variation variation;
 
-  /** The present step; -1 for the empty state. */
+  /** The index of the current step; -1 for the empty state. */
   private int index = -1;
 
   private long budgetBytes = INITIAL_BYTES;
@@ -134,8 +141,9 @@ final class CheckRun {
   }
 
   /**
-   * Repeats this run with each variation. Two settings may agree by chance, as on "is it lunch
-   * time", so more locales and zones follow. Those save only at the end, to stay quick.
+   * Repeats this run with each variation. Two settings may give the same result by chance, as for
+   * "is it lunch time?", so more locales and zones follow. To stay fast, those runs take a snapshot
+   * only at the end.
    */
   void repeatAll() {
     for (Variation other : Variation.values()) {
@@ -150,7 +158,8 @@ final class CheckRun {
       int seconds = FIRST_ZONE.getTotalSeconds() + (int) east.toSeconds();
       repeat(Variation.ZONE, new Setting(Locale.US, ZoneOffset.ofTotalSeconds(seconds), false));
     }
-    // No zone makes a Wednesday a Sunday, or the middle of a month another month.
+    // Shift the timestamps too: changing the time zone alone cannot reach a weekend or a month
+    // boundary.
     for (int days = 1; days < WEEK_DAYS; days++) {
       long shiftMillis = DAY.toMillis() * days;
       compareZonesAt(timestamp -> timestamp + shiftMillis);
@@ -162,7 +171,7 @@ final class CheckRun {
     new CheckRun(factory, steps, results, otherSetting, other).run();
   }
 
-  /** Compares two zones with each other, in a log with other timestamps. */
+  /** Runs the steps with shifted timestamps in two time zones, and compares the results. */
   private void compareZonesAt(LongUnaryOperator time) {
     List<Step> moved = steps.stream().map(s -> s.at(time.applyAsLong(s.timestamp()))).toList();
     CheckRun first =
@@ -176,7 +185,10 @@ final class CheckRun {
     first.repeat(Variation.ZONE, new Setting(Locale.US, OTHER_ZONE, false));
   }
 
-  /** Returns the answers. Leaves the JVM's default locale and time zone changed. */
+  /**
+   * Runs all steps and returns the responses. Leaves the JVM's default locale and time zone
+   * changed.
+   */
   List<byte[]> run() {
     Locale.setDefault(setting.locale());
     TimeZone.setDefault(TimeZone.getTimeZone(setting.zone()));
@@ -223,7 +235,8 @@ final class CheckRun {
   }
 
   /**
-   * Returns the instance that goes on. Equal runs have equal budgets, so they save at equal steps.
+   * Takes a snapshot if the budget allows, and returns the instance with which to continue. Equal
+   * runs have equal budgets, so they take snapshots at the same steps.
    */
   private StateMachine maybeSave(StateMachine machine) throws IOException {
     budgetBytes += STEP_BYTES;

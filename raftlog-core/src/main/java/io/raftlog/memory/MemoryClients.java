@@ -25,8 +25,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects the clients of a {@link MemoryNetwork} to its members. Any thread. A connection that has
- * lost a frame to a cut delivers nothing more in that direction, as one whose packets vanish.
+ * Connects the clients of a {@link MemoryNetwork} to its members. Thread-safe. Once a partition has
+ * dropped a frame, the connection delivers nothing more in that direction, like a TCP connection
+ * whose packets are lost.
  */
 final class MemoryClients {
   private final BiPredicate<NodeId, NodeId> isCut;
@@ -173,7 +174,7 @@ final class MemoryClients {
     private volatile boolean isBroken;
     volatile @Nullable End other;
 
-    /** Null before the connection is accepted, and after its last call. */
+    /** Null before the connection is accepted, and after {@code onClosed}. */
     volatile @Nullable Receiver receiver;
 
     End(Side side, int maxFrameBytes) {

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 public final class MemoryNetwork {
   /**
    * A started node. A thread calls the listener only while it holds the read lock; if it cannot get
-   * the lock at once, it drops the call. Close takes the write lock and never releases it. So no
-   * call begins after close, and send never waits.
+   * the lock immediately, it drops the call. Close takes the write lock and never releases it. So
+   * no call begins after close, and send never waits.
    */
   private record Endpoint(
       TransportContext context,

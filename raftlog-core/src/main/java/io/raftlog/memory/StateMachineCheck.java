@@ -44,8 +44,8 @@ import java.util.function.Supplier;
  *   <li>a query that changes the state.
  * </ul>
  *
- * <p>{@link io.raftlog.StateOptions#compareInterval} finds their effects on the states of running
- * nodes.
+ * <p>{@link io.raftlog.StateOptions#compareInterval} finds the effects of these faults on the
+ * states of running nodes.
  */
 public final class StateMachineCheck {
   /** The timestamp of commands before the first {@link #pass}: 2030-01-01, 00:00 UTC. */
@@ -67,7 +67,7 @@ public final class StateMachineCheck {
     this.factory = Objects.requireNonNull(factory, "factory must not be null");
   }
 
-  @SuppressWarnings("ReferenceEquality") // equal empty states are fine
+  @SuppressWarnings("ReferenceEquality") // distinct instances may be equal, so compare identity
   private void checkFactory() {
     StateMachine first = factory.get();
     if (first != null && first == factory.get()) {

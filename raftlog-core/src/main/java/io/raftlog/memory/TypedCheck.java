@@ -13,7 +13,7 @@ import java.util.Objects;
  * one thread.
  *
  * @param <C> the type of the commands
- * @param <A> the type of the answers
+ * @param <A> the type of the responses
  */
 public final class TypedCheck<C, A> {
   private final StateMachineCheck check;
@@ -29,7 +29,7 @@ public final class TypedCheck<C, A> {
   /**
    * Adds a command. Failures number the commands from 0.
    *
-   * @param command encoded at once
+   * @param command encoded immediately
    * @return this check
    * @throws AssertionError when it cannot be encoded
    */

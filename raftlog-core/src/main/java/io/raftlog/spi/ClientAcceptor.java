@@ -17,7 +17,7 @@ public interface ClientAcceptor extends Executor, AutoCloseable {
    * @param member the node that serves the clients
    * @param membersAreOpen whether any host that reaches the members' own port can act as a member;
    *     see {@link Transport#admitsAnyHost}
-   * @param receivers makes the receiver of each new connection
+   * @param receivers creates the receiver of each new connection
    * @return the address that it listens on
    * @throws io.raftlog.NodeStartException when it cannot listen; nothing is left open
    * @throws IllegalArgumentException when its settings are unsafe

@@ -40,7 +40,7 @@ public interface ClientChannel {
      * Called when the connection has ended or could not be established, including after {@link
      * ClientChannel#close}. No further call follows.
      *
-     * @param reason for people
+     * @param reason a human-readable reason
      */
     void onClosed(String reason);
   }
@@ -64,7 +64,7 @@ public interface ClientChannel {
   /**
    * Returns a description of the remote peer.
    *
-   * @return its address, for people
+   * @return its address, in human-readable form
    */
   String remote();
 

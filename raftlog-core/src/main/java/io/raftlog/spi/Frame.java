@@ -8,8 +8,8 @@ import java.util.List;
  * large. {@link io.raftlog.spi} has the rules for its buffers.
  *
  * <p>The sender's buffers are shared, not copied. They may belong to entries in the sender's cache,
- * and one frame may be sent to several members at once. Raftlog is not notified when a frame was
- * sent or dropped. A transport that holds a frame keeps its entries in memory.
+ * and one frame may be sent to several members concurrently. Raftlog is not notified when a frame
+ * was sent or dropped. A transport that holds a frame keeps its entries in memory.
  *
  * <p>A received frame must have the same header bytes, and the same bytes in its body's buffers
  * together. The body may be split into buffers differently. One heap buffer is best, since several
@@ -20,8 +20,8 @@ import java.util.List;
  * bodies are at most 1 MiB long, or hold one batch of at most {@link
  * io.raftlog.LogOptions#maxBatchBytes}. A transport must still carry bodies of the maximum length.
  *
- * @param priority which frames the transport should send first when it cannot send all at once;
- *     ignored in a received frame
+ * @param priority which frames the transport should send first when it cannot send them all
+ *     immediately; ignored in a received frame
  * @param header the header, at most {@link #MAX_HEADER_BYTES}
  * @param body the body's buffers in order, together at most {@link #MAX_BODY_BYTES}; often empty
  */
@@ -30,7 +30,7 @@ public record Frame(Priority priority, ByteBuffer header, List<ByteBuffer> body)
   public static final int MAX_HEADER_BYTES = 64 << 10;
 
   /**
-   * The maximum body size, in bytes: 32 MiB. A receiver may refuse a longer one before it allocates
+   * The maximum body size, in bytes: 32 MiB. A receiver may reject a longer one before it allocates
    * memory.
    */
   public static final int MAX_BODY_BYTES = 32 << 20;
@@ -40,7 +40,7 @@ public record Frame(Priority priority, ByteBuffer header, List<ByteBuffer> body)
    *
    * <p>Use one ordered stream for each priority between two nodes, not one for each frame. The
    * order of frames with different priorities does not matter. Bulk frames should stay in order: a
-   * receiver refuses entries that overtake earlier ones, and they must be sent again.
+   * receiver rejects entries that overtake earlier ones, and they must be sent again.
    */
   public enum Priority {
     /**

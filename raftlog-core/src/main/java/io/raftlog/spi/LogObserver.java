@@ -34,7 +34,7 @@ public interface LogObserver {
   default void appendTimed(AppendTiming timing) {}
 
   /**
-   * Reports an attempt to append that was refused or has failed. A {@link Producer} or a blocking
+   * Reports an attempt to append that was rejected or has failed. A {@link Producer} or a blocking
    * call may try again, so the application does not see each failure.
    *
    * @param cause the reason
@@ -66,7 +66,7 @@ public interface LogObserver {
   default void read(ReadOptions options, int records, long nanos) {}
 
   /**
-   * Reports a read that was refused or has failed. A read that its caller ends is not reported.
+   * Reports a read that was rejected or has failed. A read that its caller cancels is not reported.
    *
    * @param cause the reason
    */
@@ -87,7 +87,7 @@ public interface LogObserver {
 
   /**
    * Reports that the log, its node or the observation has ended. Called once, after the last {@link
-   * #refresh} and before a new log of the same name is opened. Events that are under way on other
+   * #refresh} and before a new log of the same name is opened. Events that are in flight on other
    * threads may still arrive.
    */
   default void closed() {}

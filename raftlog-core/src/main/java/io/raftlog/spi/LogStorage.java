@@ -28,7 +28,7 @@ public interface LogStorage {
    * disk failure, but calls {@link StorageListener#onFailure}.
    *
    * <p>The calling thread may be interrupted, and stays interrupted. After {@link
-   * NodeStorage#close} a write is ignored, or refused with an {@link IllegalStateException}; the
+   * NodeStorage#close} a write is ignored, or rejected with an {@link IllegalStateException}; the
    * listener is not called.
    *
    * <p>Writes become durable in the order of the calls: a write is never durable before an earlier
@@ -67,7 +67,7 @@ public interface LogStorage {
    * storage itself must retry.
    *
    * @param fromIndex the first entry's index; any number
-   * @param maxBytes the most bytes to return in total, from 0; but at least one entry, however
+   * @param maxBytes the maximum bytes to return in total, from 0; but at least one entry, however
    *     large. The storage may return fewer than would fit, but a node that catches up needs a
    *     round trip for each call
    * @return the entries in index order without a gap, beginning with {@code fromIndex}, one buffer
@@ -76,7 +76,7 @@ public interface LogStorage {
    *     buffers, and passes parts of them to the application. A buffer that is a view of a larger
    *     array keeps the whole array in memory
    * @throws StorageException when the disk fails, the bytes are known to be corrupted, the storage
-   *     is closed, or the calling thread is interrupted. A storage may refuse an interrupted
+   *     is closed, or the calling thread is interrupted. A storage may reject an interrupted
    *     thread, but must continue to serve the others
    */
   List<ByteBuffer> read(long fromIndex, int maxBytes);
@@ -93,12 +93,13 @@ public interface LogStorage {
   long indexOf(long offset);
 
   /**
-   * Returns the free disk space, so that raftlog can refuse appends before a write fails. Called
+   * Returns the free disk space, so that raftlog can reject appends before a write fails. Called
    * very often, by the thread that calls {@link #write}, so it returns the last measurement and
    * never blocks. The storage measures while it is idle too, logs its own warnings, and accepts
    * writes at every level. A wrapper around a storage should delegate this call.
    *
-   * @return the last measurement; by default empty, and then nothing is refused for this disk
+   * @return the last measurement; empty by default, in which case no append is rejected because of
+   *     this disk
    */
   default Optional<DiskSpace> space() {
     return Optional.empty();

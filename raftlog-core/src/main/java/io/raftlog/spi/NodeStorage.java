@@ -11,9 +11,9 @@ import java.util.UUID;
  *
  * <p><b>Durability across restarts.</b> A storage must keep everything that it reported as durable
  * and that was not replaced or removed since. If it notices that durable data is missing or
- * damaged, it refuses to open, and never replaces the missing data. It should be built to notice,
- * because raftlog cannot: its checksums reveal damaged bytes, but not missing or outdated ones. An
- * unnoticed loss endangers the log:
+ * corrupted, it refuses to open, and never replaces the missing data. It should be built to notice,
+ * because raftlog cannot: its checksums reveal corrupted bytes, but not missing or outdated ones.
+ * An unnoticed loss endangers the log:
  *
  * <ul>
  *   <li>With an outdated hard state, a node may vote twice in a term.
@@ -24,9 +24,9 @@ import java.util.UUID;
  * <p>So a storage should record which logs exist, and how much of each is durable, apart from the
  * logs themselves.
  *
- * <p>If a storage refuses to open because of missing or damaged data, start the node with an empty
- * one. An empty storage gets a new incarnation, so the node has no vote until the other nodes have
- * brought it up to date.
+ * <p>If a storage refuses to open because of missing or corrupted data, start the node with an
+ * empty one. An empty storage gets a new incarnation, so the node has no vote until the other nodes
+ * have brought it up to date.
  */
 public interface NodeStorage extends AutoCloseable {
   /**
@@ -48,7 +48,7 @@ public interface NodeStorage extends AutoCloseable {
    * @return the incarnation that was created when this storage was formatted
    * @throws io.raftlog.NodeStartException when the storage is locked ({@code DIRECTORY_LOCKED}),
    *     belongs to another node ({@code WRONG_NODE}) or cluster ({@code WRONG_CLUSTER}), is a copy
-   *     ({@code COPIED_DIRECTORY}), damaged or incomplete ({@code CORRUPTED}), in a newer format
+   *     ({@code COPIED_DIRECTORY}), corrupted or incomplete ({@code CORRUPTED}), in a newer format
    *     ({@code NEWER_FORMAT}), or cannot be read or written ({@code DIRECTORY_UNUSABLE}); nothing
    *     was changed
    * @throws IllegalStateException if the storage notices that it was opened or closed before
@@ -58,7 +58,7 @@ public interface NodeStorage extends AutoCloseable {
   /**
    * Opens one log, and creates it if it never existed. Blocks until the log's stored state is
    * recovered. Recovery drops a torn last write, which was never reported as durable. Any other
-   * damage is an error.
+   * corruption is an error.
    *
    * <p>Each log is opened at most once until it is deleted, possibly while others are written. Logs
    * that are stored but not opened are kept: a later start may open them.
@@ -67,7 +67,7 @@ public interface NodeStorage extends AutoCloseable {
    *     Names are case-sensitive, and {@code .} and {@code ..} are valid names
    * @param listener receives the outcome of this log's writes
    * @return the log
-   * @throws io.raftlog.NodeStartException when the stored log is damaged or incomplete ({@code
+   * @throws io.raftlog.NodeStartException when the stored log is corrupted or incomplete ({@code
    *     CORRUPTED}), or cannot be read ({@code DIRECTORY_UNUSABLE})
    * @throws IllegalStateException if the storage notices that it is not open, or that the log is
    *     already open
@@ -104,9 +104,9 @@ public interface NodeStorage extends AutoCloseable {
   }
 
   /**
-   * Provides an empty storage in the place of this one, whose data must be kept aside, not deleted.
-   * Blocks. Called at most once, after {@link #close} or a refused {@link #open}, when a node of
-   * three or more members has found its data corrupted at its start.
+   * Provides an empty storage to replace this one, whose data must be set aside and not deleted.
+   * Blocks. Called at most once, after {@link #close} or a failed {@link #open}, when a node in a
+   * cluster of three or more members finds its data corrupted during startup.
    *
    * @return a storage that is not open yet, and gets a new incarnation; by default none, and the
    *     start fails
@@ -135,8 +135,8 @@ public interface NodeStorage extends AutoCloseable {
    * fail with a {@link StorageException}; later reads fail with it. Raftlog does not call this
    * method from a listener's method.
    *
-   * <p>May be called more than once, before {@link #open}, and by several threads at once, each of
-   * which waits. An interrupted thread waits too, and stays interrupted. Never throws.
+   * <p>May be called more than once, before {@link #open}, and by several threads concurrently,
+   * each of which waits. An interrupted thread waits too, and stays interrupted. Never throws.
    */
   @Override
   void close();

@@ -2,9 +2,9 @@ package io.raftlog.spi;
 
 /**
  * Receives the outcome of a log's writes. Implemented by raftlog. Every method may be called from
- * any thread, by several at once, and from within {@link LogStorage#write}. The caller may hold
- * locks, since the listener calls no method of the storage. Each method returns quickly and never
- * throws.
+ * any thread, by several concurrently, and from within {@link LogStorage#write}. The caller may
+ * hold locks, since the listener calls no method of the storage. Each method returns quickly and
+ * never throws.
  */
 public interface StorageListener {
   /**

@@ -36,7 +36,7 @@ import java.util.concurrent.Executor;
  * The members change only through {@link #setMembers}.
  */
 public interface Transport extends AutoCloseable {
-  /** The maximum size of a note for {@link #introduce}, in bytes: 64 KiB. */
+  /** The maximum size of a gossip message (a note) for {@link #introduce}, in bytes: 64 KiB. */
   int MAX_NOTE_BYTES = 64 << 10;
 
   /**
@@ -45,13 +45,13 @@ public interface Transport extends AutoCloseable {
    *
    * <p>Blocks until the local address is bound. The transport connects to other nodes in the
    * background, and reconnects without limit when a connection breaks. A peer that cannot be
-   * reached is no error. Peers of another cluster, and nodes that are not members, must be refused
+   * reached is no error. Peers of another cluster, and nodes that are not members, must be rejected
    * before any of their frames is delivered.
    *
    * @param context this node's identity and the members' addresses
    * @param listener receives frames, possibly before this method has returned
    * @throws io.raftlog.NodeStartException when the local address cannot be parsed or resolved
-   *     ({@code BAD_ADDRESS}), is taken or not one of this machine's ({@code ADDRESS_IN_USE}), or
+   *     ({@code BAD_ADDRESS}), is taken or not one of this host's ({@code ADDRESS_IN_USE}), or
    *     cannot be bound for another reason ({@code OTHER}); also {@code BAD_ADDRESS} if the
    *     transport finds that another member's address cannot be parsed. The transport then has no
    *     threads, and raftlog does not close it
@@ -60,8 +60,8 @@ public interface Transport extends AutoCloseable {
   void start(TransportContext context, TransportListener listener);
 
   /**
-   * Sends a frame, or drops it. Never blocks and never throws. Called from any number of threads at
-   * once; an interrupted thread stays interrupted.
+   * Sends a frame, or drops it. Never blocks and never throws. Called from any number of threads
+   * concurrently; an interrupted thread stays interrupted.
    *
    * <p>When the peer's outbound queue is full, the frame is dropped. The queue's limit is in bytes,
    * so that memory is bounded. A frame to a peer that is not connected should be dropped too: if it
@@ -89,11 +89,11 @@ public interface Transport extends AutoCloseable {
    * between.
    *
    * <p>The node also has a thread of its own. If the executor runs a task late or never, that
-   * thread takes over, usually after a heartbeat interval. If the executor refuses a task, as after
-   * {@link #close}, it takes over at once. If the transport has {@linkplain #permanentFailure
-   * failed permanently}, the executor may throw {@link io.raftlog.NodeClosedException} with the
-   * reason. The node then detects the failure even through a wrapper that does not forward {@code
-   * permanentFailure}.
+   * thread takes over, usually after a heartbeat interval. If the executor rejects a task, as after
+   * {@link #close}, the node's thread takes over immediately. If the transport has {@linkplain
+   * #permanentFailure failed permanently}, the executor may throw {@link
+   * io.raftlog.NodeClosedException} with the reason. The node then detects the failure even through
+   * a wrapper that does not forward {@code permanentFailure}.
    *
    * @return an executor that runs tasks on that thread, soon; empty, the default, when there is no
    *     such thread
@@ -139,10 +139,11 @@ public interface Transport extends AutoCloseable {
   }
 
   /**
-   * Tries once to deliver a note to {@link TransportListener#onStranger} of a node of this cluster.
-   * Neither node need be among the other's members, but both are authenticated as members would be.
-   * So a node learns of members that were added or removed while it was down. Called from any
-   * thread, about once a second for a node. Never blocks and never throws; by default does nothing.
+   * Makes one attempt to deliver a gossip message (a note) to {@link TransportListener#onStranger}
+   * of a node of this cluster. Neither node has to list the other as a member, but both are
+   * authenticated as members would be. This is how a node learns of members that were added or
+   * removed while it was down. Called from any thread, about once a second per node. Never blocks
+   * and never throws; does nothing by default.
    *
    * @param to the node
    * @param address where it listens
@@ -179,8 +180,8 @@ public interface Transport extends AutoCloseable {
    * returned, the listener is not called, and the address can be bound again. Raftlog does not call
    * this method from a listener's method.
    *
-   * <p>May be called more than once, before {@link #start}, by several threads at once, and by an
-   * interrupted thread, which stays interrupted. Never throws.
+   * <p>May be called more than once, before {@link #start}, by several threads concurrently, and by
+   * an interrupted thread, which stays interrupted. Never throws.
    */
   @Override
   void close();

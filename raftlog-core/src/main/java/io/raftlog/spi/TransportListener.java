@@ -5,10 +5,10 @@ import java.nio.ByteBuffer;
 
 /**
  * Receives frames and lost connections from a transport. Implemented by raftlog. Every method may
- * be called from any thread, by several at once, and from within {@link Transport#start} and {@link
- * Transport#send}. The caller may hold locks, since the listener uses nothing of the transport but
- * the executor of {@link Transport#frameThread}. Each method returns quickly, never blocks and
- * never throws.
+ * be called from any thread, by several concurrently, and from within {@link Transport#start} and
+ * {@link Transport#send}. The caller may hold locks, since the listener uses nothing of the
+ * transport but the executor of {@link Transport#frameThread}. Each method returns quickly, never
+ * blocks and never throws.
  */
 public interface TransportListener {
   /**
@@ -42,11 +42,12 @@ public interface TransportListener {
   void onDisconnected(NodeId peer);
 
   /**
-   * Reports a node of this cluster that has sent a note with {@link Transport#introduce}, or that
-   * was refused only because it is not a member. Raftlog decides whether to believe the note.
+   * Reports a node of this cluster that has sent a gossip message with {@link Transport#introduce},
+   * or that was rejected only because it is not a member. Raftlog decides whether to trust the
+   * message.
    *
    * @param from the node, authenticated as a member would be
-   * @param note belongs to the receiver from now on; empty for a node that was refused
+   * @param note the gossip message, which now belongs to the receiver; empty for a rejected node
    */
   default void onStranger(NodeId from, ByteBuffer note) {}
 }

@@ -39,7 +39,10 @@ import org.slf4j.LoggerFactory;
  * current keys stay in use, and the renewal is retried.
  */
 public final class Certificates {
-  /** Reading three small files costs nothing, and an operator who waits sees the result soon. */
+  /**
+   * The interval between checks for renewed keys. It is short because reading three small files is
+   * cheap.
+   */
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
 
   private static final Duration REMINDER_INTERVAL = Duration.ofDays(1);
@@ -54,7 +57,9 @@ public final class Certificates {
   private volatile @Nullable String refusal;
   private Instant remindAt = Instant.MIN;
 
-  /** Guards changes of the fields below. A source that hangs does not hold it. */
+  /**
+   * Guards changes of the fields below. Not held while the source is read, because that may hang.
+   */
   private final ReentrantLock lock = new ReentrantLock();
 
   private final List<Use> uses = new ArrayList<>();
@@ -160,7 +165,11 @@ public final class Certificates {
     }
   }
 
-  /** A node need not trust itself: its authorities may be the other members' own certificates. */
+  /**
+   * Returns an error if the configured CAs accept the current certificate but not the renewed one.
+   * If they accept neither, that is fine: the trust store may hold only the other members'
+   * certificates.
+   */
   private Optional<String> lostTrust(Inspection next) {
     return next.distrust
         .filter(reason -> current.distrust.isEmpty())
@@ -246,7 +255,7 @@ public final class Certificates {
     return started;
   }
 
-  /** A periodic task that throws is never run again, and nothing would say so. */
+  /** Runs a check and logs any Error, because a periodic task that throws is silently cancelled. */
   private void checkAndGoOn() {
     try {
       var unused = check();

@@ -21,23 +21,26 @@ import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the faults of keys by handshakes of the keys with themselves, in memory. So the rules are
- * those that the JDK applies to a real connection. Immutable.
+ * Validates keys by running TLS handshakes in memory, with the same keys on both sides. This
+ * applies the same rules as the JDK does on a real connection. Immutable.
  */
 final class Inspection {
   private static final List<String> KEY_TYPES = List.of("EC", "RSA", "RSASSA-PSS", "EdDSA", "DSA");
 
-  /** Each round passes at least one TLS record, and a handshake has about ten. */
+  /**
+   * The maximum number of handshake rounds. Each transfers at least one TLS record, and a handshake
+   * has about ten.
+   */
   private static final int ROUNDS = 50;
 
   private static final int BUFFER_BYTES = 128 << 10;
 
   final TlsKeys keys;
 
-  /** The own chain and the authorities; the one that expires first is the first. */
+  /** The statuses of the node's certificate chain and the CAs, earliest expiry first. */
   final List<CertificateStatus> statuses;
 
-  /** Why the keys' own authorities refused them when they were read. */
+  /** Why the configured CAs rejected the node's certificate when it was read, if they did. */
   final Optional<String> distrust;
 
   private final List<X509Certificate> own = new ArrayList<>();
@@ -78,7 +81,7 @@ final class Inspection {
     distrust = trusted == null ? Optional.empty() : handshakeFailure(keys, null, true);
   }
 
-  /** Why no peer would accept these keys now, whomever it trusts. */
+  /** Returns why every peer would reject these keys now, regardless of the CAs that it trusts. */
   Optional<String> fault(Instant now) {
     // A key store may still hold an old certificate beside the one that is used.
     if (own.stream().noneMatch(certificate -> isValid(certificate, now))) {
@@ -96,7 +99,10 @@ final class Inspection {
         && !now.isAfter(certificate.getNotAfter().toInstant());
   }
 
-  /** Why a client that trusts the certificate itself, at any date, fails to reach that host. */
+  /**
+   * Returns why a client that trusts this exact certificate, ignoring its validity period, would
+   * fail to connect to the host.
+   */
   Optional<String> failureWhenTrusted(@Nullable String host) {
     try {
       return handshakeFailure(new TlsKeys(keys.own(), PemFiles.trusting(own)), host, false);
@@ -135,7 +141,10 @@ final class Inspection {
     }
   }
 
-  /** The client sends a byte as soon as it can. It arrives only if both ends are content. */
+  /**
+   * Advances one side of the handshake. The client sends a byte as soon as it can, which arrives
+   * only if both sides have accepted the handshake.
+   */
   private static void step(SSLEngine end, ByteBuffer in, ByteBuffer out, ByteBuffer received)
       throws SSLException {
     end.unwrap(in.flip(), received);

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads keys from three PEM files. One thread at a time.
  *
- * <p>It compares the files' contents: a copy may keep the time of the last change, and Kubernetes
- * replaces a link.
+ * <p>Changes are detected by comparing the files' contents, because a copy may preserve the
+ * modification time, and Kubernetes swaps a symbolic link.
  */
 final class PemFiles implements Supplier<TlsKeys> {
   private static final String PKCS8_LABEL = "PRIVATE KEY";

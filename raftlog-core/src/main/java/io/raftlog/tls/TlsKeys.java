@@ -25,7 +25,7 @@ public record TlsKeys(KeyManagerFactory own, @Nullable TrustManagerFactory trust
    * Creates a JDK {@code SSLContext} from these keys.
    *
    * @return a new context that shares no sessions with other contexts
-   * @throws IllegalStateException when the JDK refuses the factories
+   * @throws IllegalStateException when the JDK rejects the factories
    */
   public SSLContext newContext() {
     try {

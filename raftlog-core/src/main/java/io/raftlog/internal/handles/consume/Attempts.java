@@ -13,12 +13,13 @@ import org.jspecify.annotations.Nullable;
  * takes several steps:
  *
  * <ol>
- * <li>An owner that claims a slice with a backlog stores an {@link AttemptNote} that says it is
- * working.
- * <li>If the next owner finds that note at the same offset, the slice is suspect: one of its next
- * records may have caused a crash.
- * <li>That owner delivers the next records one at a time, and stores each attempt before the call.
- * <li>An owner that finds such an attempt knows that the process ended during that record.
+ *   <li>An owner that claims a slice with a backlog stores an {@link AttemptNote} that says it is
+ *       working.
+ *   <li>If the next owner finds that note at the same offset, the slice is suspect: one of its next
+ *       records may have caused a crash.
+ *   <li>That owner delivers the next records one at a time, and stores each attempt before the
+ *       call.
+ *   <li>An owner that finds such an attempt knows that the process ended during that record.
  * </ol>
  *
  * <p>A network failure can make a slice suspect too. A batch handler with slow calls would then

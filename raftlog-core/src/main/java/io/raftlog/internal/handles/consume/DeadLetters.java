@@ -36,12 +36,12 @@ import org.jspecify.annotations.Nullable;
  * <p>No append is atomic across two logs, so moving a record takes five steps:
  *
  * <ol>
- * <li>Commit the source up to the record.
- * <li>Claim the hold, which is a subscription on the target. It marks the move as unfinished, and
- * keeps retention from trimming the dead-letter record.
- * <li>Append the dead-letter record, with the source offset in a header.
- * <li>Commit the source past the record.
- * <li>Remove the hold.
+ *   <li>Commit the source up to the record.
+ *   <li>Claim the hold, which is a subscription on the target. It marks the move as unfinished, and
+ *       keeps retention from trimming the dead-letter record.
+ *   <li>Append the dead-letter record, with the source offset in a header.
+ *   <li>Commit the source past the record.
+ *   <li>Remove the hold.
  * </ol>
  *
  * <p>The next owner fences the producer. If it finds a hold, and the last dead-letter record is a

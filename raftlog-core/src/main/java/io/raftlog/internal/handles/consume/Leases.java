@@ -24,11 +24,11 @@ import org.jspecify.annotations.Nullable;
  * <p>An old owner stops before the next owner starts, even across a change of the leader:
  *
  * <ol>
- * <li>An owner counts its lease from when it sent a heartbeat, and the leader from its arrival.
- * <li>A leader renews no lease beyond what a majority has confirmed; see {@link Tenure}.
- * <li>A new leader does not know the leases of unreachable nodes. Until those leases must have
- * expired, it assigns a free slice only if all nodes have responded to it, or if the slice's last
- * owner has.
+ *   <li>An owner counts its lease from when it sent a heartbeat, and the leader from its arrival.
+ *   <li>A leader renews no lease beyond what a majority has confirmed; see {@link Tenure}.
+ *   <li>A new leader does not know the leases of unreachable nodes. Until those leases must have
+ *       expired, it assigns a free slice only if all nodes have responded to it, or if the slice's
+ *       last owner has.
  * </ol>
  */
 final class Leases {

@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
  * consumer's serial tasks.
  *
  * <ol>
- * <li>Claim all old slices. This fences their owners, and finishes their moves to the dead-letter
- * log.
- * <li>Release them, and append the seek that replaces them.
- * <li>If that fails, for example because a member runs an older version, handle the old slices'
- * records for a while, and start again.
+ *   <li>Claim all old slices. This fences their owners, and finishes their moves to the dead-letter
+ *       log.
+ *   <li>Release them, and append the seek that replaces them.
+ *   <li>If that fails, for example because a member runs an older version, handle the old slices'
+ *       records for a while, and start again.
  * </ol>
  */
 final class SliceCountChange {

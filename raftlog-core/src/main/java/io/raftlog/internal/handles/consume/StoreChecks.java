@@ -36,9 +36,9 @@ import org.slf4j.LoggerFactory;
  * consumer's serial tasks.
  *
  * <ol>
- * <li>After a claim, and then periodically, call the store on a handler thread.
- * <li>If the group has no store id, append the id that the store has returned.
- * <li>If the group now has that id, unblock the slices that were held when step 1 began.
+ *   <li>After a claim, and then periodically, call the store on a handler thread.
+ *   <li>If the group has no store id, append the id that the store has returned.
+ *   <li>If the group now has that id, unblock the slices that were held when step 1 began.
  * </ol>
  *
  * The id is appended only after the check, so a store that lacks confirmed records cannot take over

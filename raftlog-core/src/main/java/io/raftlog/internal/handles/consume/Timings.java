@@ -12,18 +12,18 @@ import java.time.Duration;
  * The fixed durations of consumer groups. Most depend on each other, in this order:
  *
  * <ol>
- * <li>A {@linkplain #TICK_NANOS tick} is the precision of all longer durations. Only shorter ones
- * get a timer task, because a pending task keeps the timer of a closed node alive.
- * <li>A {@linkplain #WRITE_NANOS write} normally ends within a second, even across an election. The
- * pauses that give another instance time to write are that long.
- * <li>The default lease of 3 s spans {@linkplain #RENEWALS several renewals} and a write.
- * <li>After 5 s, which exceeds the default lease, a crashed owner has been replaced. The waits for
- * other slices, for a last write and for a lagging replica end then.
- * <li>After {@linkplain #SLOW_NANOS 10 s}, all those waits are over, so whatever has not advanced
- * is reported and makes the instance unfit.
- * <li>{@linkplain #PROBATION_NANOS 30 s} of probation equal three such stalls, so a faulty instance
- * has no slices most of the time.
- * <li>A handler call is reported as hung only after {@linkplain #HUNG_NANOS a minute}.
+ *   <li>A {@linkplain #TICK_NANOS tick} is the precision of all longer durations. Only shorter ones
+ *       get a timer task, because a pending task keeps the timer of a closed node alive.
+ *   <li>A {@linkplain #WRITE_NANOS write} normally ends within a second, even across an election.
+ *       The pauses that give another instance time to write are that long.
+ *   <li>The default lease of 3 s spans {@linkplain #RENEWALS several renewals} and a write.
+ *   <li>After 5 s, which exceeds the default lease, a crashed owner has been replaced. The waits
+ *       for other slices, for a last write and for a lagging replica end then.
+ *   <li>After {@linkplain #SLOW_NANOS 10 s}, all those waits are over, so whatever has not advanced
+ *       is reported and makes the instance unfit.
+ *   <li>{@linkplain #PROBATION_NANOS 30 s} of probation equal three such stalls, so a faulty
+ *       instance has no slices most of the time.
+ *   <li>A handler call is reported as hung only after {@linkplain #HUNG_NANOS a minute}.
  * </ol>
  *
  * <p>The status messages and the manual mention several of these values.

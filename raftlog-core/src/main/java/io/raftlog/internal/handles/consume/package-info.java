@@ -3,17 +3,17 @@
  * deterministic if its {@code ConsumerPorts} are.
  *
  * <ol>
- * <li>{@code Consumers} sends each peer a {@code ConsumerHeartbeat} of this node's consumers, which
- * renews their leases.
- * <li>On a log's leader, {@code Leases} lets a {@code SliceAssignor} decide who gets which slice.
- * The assignments go back in the leader's heartbeat.
- * <li>A {@code GroupConsumer} claims each assigned {@code Slice} in the log, which fences the
- * previous owner.
- * <li>{@code SliceReads} reads the log once for all slices. {@code SliceWork} starts a {@code
- * Delivery}, which calls the handler, and commits. {@code FailureRule} decides what follows a
- * failure, and {@code Retries} carries that out.
- * <li>{@code Stalls} and {@code Fitness} explain what is not advancing, for the status and for the
- * leader.
+ *   <li>{@code Consumers} sends each peer a {@code ConsumerHeartbeat} of this node's consumers,
+ *       which renews their leases.
+ *   <li>On a log's leader, {@code Leases} lets a {@code SliceAssignor} decide who gets which slice.
+ *       The assignments go back in the leader's heartbeat.
+ *   <li>A {@code GroupConsumer} claims each assigned {@code Slice} in the log, which fences the
+ *       previous owner.
+ *   <li>{@code SliceReads} reads the log once for all slices. {@code SliceWork} starts a {@code
+ *       Delivery}, which calls the handler, and commits. {@code FailureRule} decides what follows a
+ *       failure, and {@code Retries} carries that out.
+ *   <li>{@code Stalls} and {@code Fitness} explain what is not advancing, for the status and for
+ *       the leader.
  * </ol>
  *
  * <p>Safety rests on the claim alone. Leases and assignments live in memory, and only keep the
