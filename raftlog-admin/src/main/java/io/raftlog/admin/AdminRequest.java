@@ -35,13 +35,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * An authenticated request: its parameters, body, deadline and answer. Owned by its worker thread.
+ * An authenticated request, with its parameters, body, deadline and response. Owned by its worker
+ * thread.
  */
 final class AdminRequest {
   private static final int MAX_URI_CHARS = 2_048;
   private static final long DEFAULT_TIMEOUT_MILLIS = 10_000;
 
-  /** How long a caller may take to send its body, or to take an answer or a part of an export. */
+  /**
+   * The time limit for a caller to send its body, or to receive a response or one part of an
+   * export.
+   */
   private static final Duration TRANSMISSION = Duration.ofSeconds(60);
 
   private final HttpExchange exchange;
@@ -98,7 +102,7 @@ final class AdminRequest {
     return value.equals("true");
   }
 
-  /** A parameter within bounds, both inclusive. */
+  /** Returns an optional numeric parameter, which must lie within the inclusive bounds. */
   Optional<Long> number(String name, long min, long max) {
     try {
       Optional<Long> number = optional(name).map(Long::valueOf);
@@ -106,7 +110,7 @@ final class AdminRequest {
         return number;
       }
     } catch (NumberFormatException e) {
-      // refused below
+      // Rejected below, with the same message as a number out of range.
     }
     throw new IllegalArgumentException(
         "%s must be a number from %s to %s, but was %s".formatted(name, min, max, required(name)));
@@ -129,8 +133,8 @@ final class AdminRequest {
   }
 
   /**
-   * Call before a refusal: closing a connection with unread bytes resets it, and the answer is
-   * lost.
+   * Reads and drops the body. Call this before rejecting a request, because closing a connection
+   * with unread bytes resets it, and the caller loses the response.
    */
   void discardBody() throws IOException {
     var unused = readBody();
@@ -192,7 +196,10 @@ final class AdminRequest {
     return exchange.getResponseCode() > 0;
   }
 
-  /** An answer of any length. Until its first byte, the request can still be refused. */
+  /**
+   * Returns a stream for a response of any length. The request can still be rejected until the
+   * first byte is written.
+   */
   OutputStream stream() {
     return new OutputStream() {
       @Override
@@ -257,7 +264,9 @@ final class AdminRequest {
     return e instanceof IllegalArgumentException ? Problem.Kind.BAD_REQUEST : Problem.Kind.INTERNAL;
   }
 
-  /** For the node's log. The URI stays encoded, so it has no control characters. */
+  /**
+   * Describes the request for log lines. The URI stays encoded, so it has no control characters.
+   */
   @Override
   public String toString() {
     return "uri=" + exchange.getRequestURI().toASCIIString();

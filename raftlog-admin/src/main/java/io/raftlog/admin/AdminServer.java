@@ -194,7 +194,7 @@ public final class AdminServer implements AutoCloseable {
       return this;
     }
 
-    /** Sets how long a caller may take to show the token; for tests. */
+    /** Sets the time limit for a caller to authenticate. Only for tests. */
     Builder headerTimeout(Duration timeout) {
       headerTimeout = timeout;
       return this;

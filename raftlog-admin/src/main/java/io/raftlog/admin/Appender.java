@@ -21,8 +21,8 @@ import java.util.function.IntFunction;
 /**
  * Appends the records of a request in order, up to the first failure. Thread-safe.
  *
- * <p>Requests without a producer share one id for each node. An id for each request would push the
- * application's producers out of the log's bounded table.
+ * <p>Requests that name no producer share one producer id for each node. A new id for each request
+ * would evict the application's producers from the log's bounded producer table.
  */
 final class Appender {
   private final String sharedId;
@@ -35,7 +35,8 @@ final class Appender {
   }
 
   Appends.Outcome append(RaftLog log, Appends appends, AdminRequest request) throws IOException {
-    // Without a majority this fails while it is still certain that nothing is appended.
+    // Read first, so that a request without a majority fails while it is still certain that nothing
+    // was appended.
     request.await(log.endOffset(Consistency.LINEARIZABLE));
     String id = appends.producer();
     if (id != null) {
@@ -69,8 +70,8 @@ final class Appender {
     int count = appends.payloads().size();
     try {
       while (stored.size() < count) {
-        // One at a time until a record is new. Otherwise the end of a longer, different input would
-        // be appended although its beginning reuses sequences.
+        // Append one record at a time until a record is not a duplicate. Otherwise the end of a
+        // longer, different input would be appended although its beginning reuses sequence numbers.
         int from = stored.size();
         int to = from == 0 || stored.get(from - 1).duplicate() ? from + 1 : count;
         for (CompletableFuture<AppendResult> call : start(from, to, append)) {
@@ -87,8 +88,9 @@ final class Appender {
   }
 
   /**
-   * Starts appends until one is refused. If others are in flight, that one is left for the next
-   * round: they may have taken its room.
+   * Starts appends until one is rejected. An append that fails with backpressure while earlier
+   * appends are in flight is left for the next round, because those appends may be using the
+   * capacity.
    */
   private static List<CompletableFuture<AppendResult>> start(
       int from, int to, IntFunction<CompletableFuture<AppendResult>> append) {

@@ -10,14 +10,14 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers a request with a backup of the cluster. Runs on the request's thread. */
+/** Responds to a request with a backup of the cluster. Runs on the request's thread. */
 final class Backups {
   private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
 
   private Backups() {}
 
   static void send(RaftLogNode node, AdminRequest request) throws IOException {
-    // The backup waits for leaders too, but without the request's deadline.
+    // Wait for the leaders here, because the backup's own wait ignores the request's deadline.
     request.await(
         CompletableFuture.allOf(
             node.logs().stream()

@@ -15,10 +15,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Starts changes of the members, which may take hours, and keeps their outcomes for callers that
- * poll. Thread-safe.
+ * Starts membership changes, which may take hours, and keeps their outcomes for callers that poll.
+ * Thread-safe.
  *
- * <p>A caller cannot poll by repeating its request: that would begin a cancelled change again.
+ * <p>A caller cannot poll by repeating its request: that would restart a cancelled change.
  */
 final class MemberChanges {
   private static final int MAX_TICKETS = 64;
@@ -71,7 +71,8 @@ final class MemberChanges {
     } catch (TimeoutException e) {
       return new MembersView.Progress(id, false);
     } catch (ExecutionException e) {
-      if (e.getCause() instanceof RaftLogException cause) { // whatever its fate; see Members
+      // The change may still happen after any RaftLogException; see Members.
+      if (e.getCause() instanceof RaftLogException cause) {
         throw new ProblemException(
             Problem.Kind.OUTCOME_UNKNOWN, String.valueOf(cause.getMessage()));
       }

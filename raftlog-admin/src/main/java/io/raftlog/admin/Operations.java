@@ -75,7 +75,8 @@ final class Operations {
       case "POST /v1/subscriptions" ->
           request.answer(Repairs.subscription(node, log(request), request));
       case "GET /v1/groups" -> request.answer(Groups.view(node, request));
-      // An older node reports an unknown route, but not an unknown action, as a version problem.
+      // A separate route, because an older node reports an unknown route as a version problem, but
+      // an unknown action as a bad request.
       case "POST /v1/groups" -> request.answer(Repairs.pauseOrResume(log(request), request));
       case "GET /v1/replay" -> request.answer(replay(ALL_GROUPS, request).plan(null).counts());
       case "POST /v1/replay" -> request.answer(replay(ALL_GROUPS, request).step(false));

@@ -30,7 +30,7 @@ final class Repairs {
         log.id(), request.awaitChange(log.trimBefore(request.offset("before"))));
   }
 
-  /** Only a POST stores the result. */
+  /** Computes the changed retention. A POST stores it, and a GET only previews it. */
   static NodeView.RetentionChange retention(RaftLog log, AdminRequest request) throws IOException {
     request.await(log.endOffset(Consistency.LINEARIZABLE));
     NodeView.Limits before = NodeView.Limits.of(log.retention());
@@ -42,8 +42,9 @@ final class Repairs {
   }
 
   /**
-   * An option that the request does not name keeps its value. But a log that has kept everything
-   * had no use for a bound on held bytes, and gets the default with its first age.
+   * Applies the request's options to a retention; omitted options keep their values. A log that has
+   * kept every record has no limit on held bytes, so it gets the default limit when an age is first
+   * set.
    */
   private static Retention changed(NodeView.Limits old, AdminRequest request) {
     long millis =
@@ -107,8 +108,9 @@ final class Repairs {
   }
 
   /**
-   * Removes holds whose source is gone. A hold would keep its log from being trimmed, and let a new
-   * source of that name pass the record at the last letter's offset.
+   * Removes the {@linkplain LetterHold retention holds} of deleted logs and consumer groups. A
+   * leftover hold would keep its dead-letter log from being trimmed. It would also make a new group
+   * with the same name skip the record at the last dead letter's source offset.
    */
   static CompletableFuture<Void> removeHolds(RaftLogNode node, Predicate<LetterHold> isGone) {
     return CompletableFuture.allOf(

@@ -35,22 +35,23 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends the dead letters of one subscription to their log again, each once. Owned by a request's
- * thread.
+ * Copies the dead letters of one consumer group back to their source log, each exactly once. Owned
+ * by a request's thread.
  *
- * <p>No append is atomic across two logs. So the log of the letters has two subscriptions, and a
- * window of letters takes five steps:
+ * <p>No append is atomic across two logs, so the progress is stored in two subscriptions of the
+ * dead-letter log: the cursor (the bookmark), and the end of the current window. Replaying a window
+ * of dead letters takes five steps:
  *
  * <ol>
- *   <li>Claim the window's end. If an earlier attempt has left one, that one holds.
+ *   <li>Claim the window's end. If an earlier attempt has left an end, keep its offset.
  *   <li>Claim the cursor, where the window begins.
- *   <li>Append the window's letters, with a producer id that depends on its beginning.
- *   <li>Commit the cursor at the end.
- *   <li>Remove the end.
+ *   <li>Append the window's dead letters, with a producer id derived from its first offset.
+ *   <li>Commit the cursor at the window's end.
+ *   <li>Remove the subscription for the window's end.
  * </ol>
  *
- * <p>All attempts at a window, also concurrent ones, append the same records with the same
- * sequences, so the log stores them once.
+ * <p>All attempts at a window, even concurrent ones, append the same records with the same sequence
+ * numbers, so the log deduplicates them.
  */
 final class Replay {
   /** Which consumer groups receive the replayed copies. */
@@ -59,7 +60,9 @@ final class Replay {
     ALL_GROUPS
   }
 
-  /** The offsets of a window. A request appends them one by one, within its timeout. */
+  /**
+   * The number of offsets in a window. One request must append all its records within its timeout.
+   */
   private static final int WINDOW = 100;
 
   private static final List<String> ADDED_HEADERS =
@@ -83,7 +86,10 @@ final class Replay {
   private final String endName;
   private final SingleReplays singles;
 
-  /** Exclusive. A record that fails again becomes a letter beyond it, so a replay ends. */
+  /**
+   * The exclusive offset in the dead-letter log at which the replay stops. A record that fails
+   * again becomes a dead letter beyond this offset, so the replay always ends.
+   */
   private final long until;
 
   private record Source(String log, String subscription) {
@@ -96,7 +102,10 @@ final class Replay {
     }
   }
 
-  /** A dead-letter record, and the record that names its source: usually the same one. */
+  /**
+   * A dead-letter record, and the record whose headers name its source. They are the same record
+   * unless the dead letter was too large for those headers.
+   */
   private record Letter(LogRecord content, LogRecord description) {}
 
   Replay(RaftLog letters, RaftLog log, Audience audience, AdminRequest request) {
@@ -116,7 +125,7 @@ final class Replay {
     singles = new SingleReplays(letters, source.log(), source.subscription(), request);
   }
 
-  /** Counts a page of the letters that wait, and changes nothing. */
+  /** Lists one page of the pending dead letters, and changes nothing. */
   ReplayPlan plan(@Nullable Redeliveries seeks) throws IOException {
     long from = Math.max(position(), request.number("from", 0, Long.MAX_VALUE).orElse(0L));
     long to = Math.min(until, from + Protocol.MAX_RECORDS);
@@ -142,7 +151,10 @@ final class Replay {
         new NodeView.Replayed(pending.size(), 0, Math.max(from, to), strays, straysEnd), pending);
   }
 
-  /** Includes the content, because a restored or recreated log reuses offsets. */
+  /**
+   * Identifies a dead letter's source record. The result includes a hash of the content, because a
+   * restored or recreated log reuses offsets.
+   */
   private String origin(Letter letter) {
     LogRecord content = letter.content();
     return "%s/%s/%x"
@@ -152,7 +164,7 @@ final class Replay {
             Objects.hashCode(content.key()));
   }
 
-  /** The offset of the first failure, even if the letter is that of a replayed copy. */
+  /** Returns the offset of the original record, even if a replayed copy of it has failed. */
   private Optional<String> originalOffset(Letter letter) {
     LogRecord content = letter.content();
     // A handler may have forwarded these headers from a copy in another log, or for another group.
@@ -166,8 +178,9 @@ final class Replay {
   }
 
   /**
-   * Whether a letter is no copy of the log's record at its offset, as with a deleted log of the
-   * same name. A formation id could not tell that, since a restore changes it too.
+   * Whether a dead letter differs from the source log's record at its source offset, as happens
+   * when a log is deleted and created again. Comparing formation ids would not do, because a
+   * restore changes the id too.
    */
   private boolean isStray(Letter letter, long logEnd) throws IOException {
     Optional<Long> offset =
@@ -187,8 +200,8 @@ final class Replay {
   }
 
   /**
-   * Replays the next window, or skips to {@link #until}. A skip cannot divide a window that an
-   * earlier attempt has begun, and replays it whole.
+   * Replays the next window, or skips to {@link #until}. If {@code until} lies within a window that
+   * an earlier attempt has begun, a skip replays that whole window.
    */
   NodeView.Replayed step(boolean isSkip) throws IOException {
     long position = position();
@@ -212,7 +225,7 @@ final class Replay {
     }
   }
 
-  /** Replays only the letter just before {@link #until}; see {@link SingleReplays}. */
+  /** Replays only the dead letter just before {@link #until}; see {@link SingleReplays}. */
   NodeView.Replayed one() throws IOException {
     long offset = until - 1;
     Letter letter = position() > offset ? null : new Reader(offset, until, singles.done()).next();
@@ -258,7 +271,7 @@ final class Replay {
   }
 
   private String producer(String from, Audience receivers) {
-    // The formation tells a log of letters from a deleted one of the same name.
+    // The formation id distinguishes the dead-letter log from a deleted log of the same name.
     String window =
         letters.status().formationId().orElseThrow()
             + "/"
@@ -332,7 +345,7 @@ final class Replay {
     return log.append(producer, sequence, original);
   }
 
-  /** Finds the source's letters from one offset to another, exclusive. */
+  /** Reads the group's dead letters in a range of offsets, whose end is exclusive. */
   private final class Reader {
     private final Deque<LogRecord> page = new ArrayDeque<>();
     private final long to;
@@ -348,8 +361,8 @@ final class Replay {
     @Nullable Letter next() throws IOException {
       for (LogRecord record = peek(); record != null && record.offset() < to; record = peek()) {
         page.removeFirst();
-        // An empty letter looks the same as the headers of a large one that is trimmed, or is in
-        // the previous window.
+        // Skip records that have only headers. An empty dead letter looks the same as the separate
+        // headers of a large dead letter that was trimmed or is in the previous window.
         if (isOnlyHeaders(record) || excluded.contains(record.offset())) {
           continue;
         }
@@ -363,7 +376,7 @@ final class Replay {
       return null;
     }
 
-    /** Looks one record beyond the range, which may have the headers of the last letter. */
+    /** Looks one record beyond the range, which may have the headers of the last dead letter. */
     private @Nullable LogRecord peek() throws IOException {
       while (page.isEmpty() && nextOffset <= to && nextOffset < letters.status().endOffset()) {
         var result = request.await(letters.read(nextOffset, WINDOW));
@@ -380,7 +393,10 @@ final class Replay {
         && record.headers().stream().allMatch(header -> ADDED_HEADERS.contains(header.name()));
   }
 
-  /** The copy may have such headers from an earlier move, but then they name another source. */
+  /**
+   * Whether {@code following} holds the source headers of the dead letter {@code copy}. The copy
+   * may itself have such headers from an earlier dead-letter log, but those name another source.
+   */
   private static boolean describes(LogRecord following, LogRecord copy) {
     return isOnlyHeaders(following)
         && following.offset() == copy.offset() + 1

@@ -19,14 +19,20 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Admits a request, runs its operation, and answers a failure. Thread-safe. */
+/**
+ * Authenticates a request, runs its operation, and turns a failure into an error response.
+ * Thread-safe.
+ */
 final class RequestHandler implements HttpHandler {
   private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
 
-  /** The scheme has any case, see RFC 9110, section 11.1. */
+  /** The authentication scheme is case-insensitive; see RFC 9110, section 11.1. */
   private static final Pattern BEARER = Pattern.compile("(?i)bearer +(\\S+)");
 
-  /** Reads, appends and exports at a time. The other threads stay free for status and repairs. */
+  /**
+   * The maximum number of concurrent reads, appends and exports. The other threads stay free for
+   * status and repairs.
+   */
   private static final int MAX_DATA_REQUESTS = Workers.THREADS / 2;
 
   private final NodeId node;
@@ -54,7 +60,8 @@ final class RequestHandler implements HttpHandler {
   }
 
   /**
-   * An {@link IOException} makes the server drop the connection, so a part never looks complete.
+   * An {@link IOException} makes the server drop the connection, so that a partial response never
+   * looks complete.
    */
   @Override
   public void handle(HttpExchange exchange) throws IOException {

@@ -49,7 +49,7 @@ final class SingleReplays {
     return offsets(DONE);
   }
 
-  /** Takes step 1. */
+  /** Begins the replay of one record by claiming its reservation (step 1). */
   Subscription begin(long offset) throws IOException {
     if (letters.subscriptions().stream().filter(each -> each.name().startsWith(DONE)).count()
         >= MAX_MARKS) {
@@ -60,7 +60,7 @@ final class SingleReplays {
     return claim(RESERVED, offset);
   }
 
-  /** Takes step 5. */
+  /** Marks a record as replayed, and removes its reservation (step 5). */
   void finish(long offset, Subscription reservation) throws IOException {
     claim(DONE, offset).close();
     request.awaitChange(reservation.remove());

@@ -34,13 +34,16 @@ import org.slf4j.LoggerFactory;
  * needs it.
  */
 final class TlsRelay implements AutoCloseable {
-  /** More than the requests that run or wait in {@link Workers}, for idle connections. */
+  /**
+   * Exceeds the number of requests that {@link Workers} runs or queues, to allow for idle
+   * connections.
+   */
   static final int MAX_CONNECTIONS = 128;
 
-  /** The longest time that the HTTP server gives a caller to take an answer. */
+  /** The longest time that the HTTP server gives a caller to receive a response. */
   private static final Duration WRITE_TIMEOUT = Duration.ofMinutes(2);
 
-  /** The content of one TLS record. */
+  /** The maximum payload of one TLS record. */
   private static final int BUFFER_BYTES = 16 << 10;
 
   private static final long ACCEPT_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -53,7 +56,7 @@ final class TlsRelay implements AutoCloseable {
   private final Set<Socket> accepted = ConcurrentHashMap.newKeySet();
   private final WarningLimit warnings = new WarningLimit();
 
-  /** The callers' addresses, by those that the HTTP server sees instead. */
+  /** Maps the loopback address that the HTTP server sees to the caller's real address. */
   private final Map<SocketAddress, SocketAddress> callers = new ConcurrentHashMap<>();
 
   private volatile SSLContext context;
@@ -70,7 +73,7 @@ final class TlsRelay implements AutoCloseable {
     threads.execute(() -> acceptAll(http));
   }
 
-  /** Only new connections use these keys. */
+  /** Uses renewed keys for new connections. Open connections are not affected. */
   void renew(TlsKeys keys) {
     context = keys.newContext();
   }
@@ -135,7 +138,10 @@ final class TlsRelay implements AutoCloseable {
     }
   }
 
-  /** Leaves the closing to the other direction, on which an answer may still come. */
+  /**
+   * Copies the caller's bytes to the HTTP server. Does not close the sockets, because a response
+   * may still be on its way.
+   */
   private static void passRequests(SSLSocket tls, Socket plain) {
     try {
       tls.getInputStream().transferTo(plain.getOutputStream());
@@ -164,7 +170,10 @@ final class TlsRelay implements AutoCloseable {
     void run() throws IOException;
   }
 
-  /** Closes the socket below TLS, because closing TLS waits for a thread that is blocked on it. */
+  /**
+   * Runs a step with a time limit. On a timeout it closes the TCP socket, because closing the TLS
+   * socket would wait for the blocked thread.
+   */
   private void within(Duration time, Socket tcp, Step step) throws IOException {
     long startNanos = System.nanoTime();
     Future<?> deadline = workers.after(time, () -> closeQuietly(tcp));
@@ -195,7 +204,10 @@ final class TlsRelay implements AutoCloseable {
     }
   }
 
-  /** Call it after the HTTP server has stopped. The port is free when its thread has ended. */
+  /**
+   * Call this after the HTTP server has stopped. Waits for the relay's threads, because the port is
+   * free only when the accepting thread has ended.
+   */
   @Override
   public void close() {
     closeQuietly(listener);

@@ -3,7 +3,10 @@ package io.raftlog.admin;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Allows one log line in 10 seconds, of a kind that any caller can cause. Thread-safe. */
+/**
+ * Limits a warning that unauthenticated callers can trigger to one log line every 10 seconds.
+ * Thread-safe.
+ */
 final class WarningLimit {
   private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 

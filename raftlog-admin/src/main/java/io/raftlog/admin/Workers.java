@@ -17,12 +17,15 @@ import org.jspecify.annotations.Nullable;
  * Runs requests on a bounded number of threads, each with a deadline. Thread-safe.
  *
  * <p>The JDK's server reads and writes on these threads without a timeout; its own limits are
- * properties of the whole JVM. So a late thread is interrupted, which closes its connection.
+ * properties of the whole JVM. A thread that misses its deadline is therefore interrupted, which
+ * closes its connection.
  */
 final class Workers implements Executor {
   static final int THREADS = 16;
 
-  /** The server closes the connection of a further request. */
+  /**
+   * The maximum number of queued requests. The server closes the connection of any further request.
+   */
   private static final int MAX_QUEUED = 64;
 
   private final Duration headerTimeout;
@@ -83,7 +86,10 @@ final class Workers implements Executor {
             });
   }
 
-  /** Atomic with the end of a request, so that the thread's next request is not interrupted. */
+  /**
+   * Interrupts a thread whose deadline has passed. This is atomic with the end of a request, so
+   * that the thread's next request is not interrupted.
+   */
   private void interruptIfLate(Thread thread) {
     var unused =
         deadlines.computeIfPresent(

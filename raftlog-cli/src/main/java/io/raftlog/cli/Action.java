@@ -18,7 +18,7 @@ abstract class Action implements Callable<Integer> {
     }
   }
 
-  /** Says what a command will do, and ends it there without {@code --yes}. */
+  /** Prints what a command will do. Without {@code --yes}, ends the command instead. */
   static void announce(boolean yes, String consequence, Terminal terminal) {
     confirm(yes, consequence + ". Nothing was changed");
     terminal.note(consequence);

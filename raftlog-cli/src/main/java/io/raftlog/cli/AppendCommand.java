@@ -28,7 +28,8 @@ import picocli.CommandLine.Parameters;
 @Command(name = "append", description = "Append arguments, a file, or the lines of standard input.")
 final class AppendCommand extends Action {
   /**
-   * A batch ends here. With one more payload of the default limit, its JSON still fits a request.
+   * The size at which a batch is sent. Even if its last payload has the default maximum size, the
+   * batch's JSON fits into one request.
    */
   private static final int BATCH_BYTES = 256 << 10;
 
@@ -98,7 +99,7 @@ final class AppendCommand extends Action {
         .forEach(AppendCommand::checkDecoded);
     List<HeaderView> parsed = headers.stream().map(AppendCommand::header).toList();
     Cluster cluster = connection.open(terminal);
-    var unused = cluster.any(node -> node.status(log)); // fails before a person has typed the input
+    var unused = cluster.any(node -> node.status(log)); // fail before the user types the input
     try {
       InputLines lines =
           file == null && texts.isEmpty() ? new InputLines(terminal, raw, MAX_PAYLOAD_BYTES) : null;
@@ -123,8 +124,8 @@ final class AppendCommand extends Action {
   }
 
   /**
-   * In a locale that is not UTF-8, the JVM has already replaced the characters that it cannot
-   * decode.
+   * Rejects an argument in which the JVM has replaced undecodable characters, as happens in a
+   * locale that is not UTF-8.
    */
   private static void checkDecoded(String argument) {
     if (argument.indexOf(REPLACEMENT_CHARACTER) >= 0) {
@@ -183,7 +184,10 @@ final class AppendCommand extends Action {
     }
   }
 
-  /** Removes what the node confirms, so that another node gets only the rest. Returns the total. */
+  /**
+   * Sends the waiting payloads, and removes those that the node confirms, so that a retry sends
+   * only the rest. Returns the total number of stored records.
+   */
   private long send(
       Endpoint node, Deque<Bytes> waiting, List<HeaderView> parsed, Terminal terminal) {
     Appends appends =

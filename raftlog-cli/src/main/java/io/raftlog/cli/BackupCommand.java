@@ -52,7 +52,7 @@ final class BackupCommand extends Action {
     }
     ClusterBackup backup;
     try (BackupFile target = new BackupFile(file)) {
-      target.partial().toFile().deleteOnExit(); // also after Ctrl-C
+      target.partial().toFile().deleteOnExit(); // even after Ctrl-C
       backup =
           directories.isEmpty()
               ? download(terminal, target)
@@ -72,7 +72,7 @@ final class BackupCommand extends Action {
     return ClusterBackup.verify(target.partial());
   }
 
-  /** Opens the directories that follow those that are open, and then writes. */
+  /** Recursively opens the remaining directories, and writes the backup once all are open. */
   private ClusterBackup fromDirectories(List<StoppedDirectory> open, OutputStream out)
       throws IOException {
     if (open.size() < directories.size()) {

@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * What the commands print of a {@link ClusterBackup}.
  *
- * @param created the names of the logs that no builder names
+ * @param created the names of the logs that were created at runtime
  */
 record BackupSummary(
     String cluster,

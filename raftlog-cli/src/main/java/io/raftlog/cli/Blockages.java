@@ -14,7 +14,9 @@ import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Describes blocked consumers and abandoned holds, each with the command that ends it. */
+/**
+ * Describes blocked consumers and abandoned retention holds, each with the command that fixes it.
+ */
 final class Blockages {
   /** Unless they block a consumer, these problems end by themselves or with a dead letter. */
   private static final Set<ProblemKind> WAITS = Set.of(ProblemKind.DELAYED, ProblemKind.RECORD);
@@ -92,7 +94,10 @@ final class Blockages {
     return reports.stream();
   }
 
-  /** Takes a node's view of all logs. An older node does not know consumers. */
+  /**
+   * Describes the retention holds whose group has no consumer. The view must contain all logs. An
+   * older node reports no consumers, so its holds are ignored.
+   */
   static List<String> ofHolds(NodeView node) {
     List<String> problems = new ArrayList<>();
     for (NodeView.Log letters : node.logs()) {
@@ -126,7 +131,10 @@ final class Blockages {
     return Objects.requireNonNullElse(log.consumers(), List.of());
   }
 
-  /** A report may be older than the skip that has moved the position past its record. */
+  /**
+   * Whether a consumer is still blocked. Its status may predate a skip that has moved the committed
+   * offset past the failing record.
+   */
   private static boolean isBlocked(NodeView.Log log, NodeView.Consumer consumer) {
     Long offset = consumer.blockedOffset();
     return consumer.state() == ConsumerStatus.State.BLOCKED

@@ -11,13 +11,13 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The endpoints that a command may ask. Owned by the main thread. */
+/** The admin endpoints that a command may query. Owned by the main thread. */
 final class Cluster {
   private final Terminal terminal;
   private final List<Endpoint> endpoints;
   private int current;
 
-  /** The nodes that have told their status, in the given order, and why the others have not. */
+  /** The status of each node that responded, in the given order, and the failures of the others. */
   record Survey(Map<Endpoint, NodeView> nodes, Map<Endpoint, Failure> failures) {}
 
   Cluster(Terminal terminal, List<Endpoint> endpoints) {
@@ -30,7 +30,10 @@ final class Cluster {
     return any(false, call);
   }
 
-  /** A call that is safe to repeat also goes to the next node when its outcome is unknown. */
+  /**
+   * Makes a call on the first available node. A call that is safe to retry also goes to the next
+   * node when its outcome is unknown.
+   */
   <T> T any(boolean isRepeatable, Function<Endpoint, T> call) {
     boolean isUnknown = false;
     for (int left = endpoints.size() - 1; ; left--) {
@@ -49,7 +52,7 @@ final class Cluster {
     }
   }
 
-  /** Asks all nodes at once. Fails if none of them answers. */
+  /** Queries the status of all nodes concurrently. Fails if none of them responds. */
   Survey survey(@Nullable String log) {
     Map<Endpoint, CompletableFuture<NodeView>> calls = new LinkedHashMap<>();
     for (Endpoint endpoint : endpoints) {

@@ -22,7 +22,7 @@ import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that say which nodes to ask, and how. Owned by the main thread. */
+/** The options that say which nodes to connect to, and how. Owned by the main thread. */
 final class Connection {
   @Option(
       names = "--node",
@@ -88,7 +88,10 @@ final class Connection {
                     "no token: pass --token-file, or set RAFTLOG_TOKEN_FILE or RAFTLOG_TOKEN"));
   }
 
-  /** Completes an address. Only a literal loopback address, or localhost, gets plain HTTP. */
+  /**
+   * Turns an address into a URI with a scheme and a port. Only a literal loopback address, or
+   * localhost, gets plain HTTP.
+   */
   static URI uri(String address, boolean hasAuthority) {
     try {
       URI given = new URI(address.contains("://") ? address : "//" + address);

@@ -24,7 +24,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Calls the admin endpoint of one node. Immutable. */
 final class Endpoint {
-  /** Lets the node's own timeout come first, since its message says more. */
+  /**
+   * Extra read time, so that the node times out first, because its error message is more specific.
+   */
   private static final int GRACE_MILLIS = 2_000;
 
   private final URI uri;
@@ -47,7 +49,7 @@ final class Endpoint {
   }
 
   static {
-    // By default the JDK silently repeats a POST that got no answer, which could append twice.
+    // By default the JDK silently retries a POST that got no response, which could append twice.
     System.setProperty("sun.net.http.retryPost", "false");
   }
 

@@ -83,7 +83,9 @@ final class ExportCommand extends Action {
         });
   }
 
-  /** Writes all that is read from a node, so that an export is checked on its way. */
+  /**
+   * Copies every byte that is read to an output, so that an export is verified while it downloads.
+   */
   static final class Copying extends InputStream {
     private final InputStream in;
     private final OutputStream out;

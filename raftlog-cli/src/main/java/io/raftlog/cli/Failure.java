@@ -32,7 +32,10 @@ final class Failure extends RuntimeException {
     return e instanceof Failure known ? known : new Failure(Exit.FAILED, describe(e));
   }
 
-  /** The message of an exception. Some of the JDK's have only a name as theirs. */
+  /**
+   * Returns an exception's message. Adds an explanation to the JDK's exceptions whose message is
+   * only a file or host name.
+   */
   static String describe(Exception e) {
     String message = Objects.requireNonNullElse(e.getMessage(), e.toString());
     if (e instanceof NoSuchFileException) {

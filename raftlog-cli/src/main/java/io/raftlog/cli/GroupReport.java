@@ -27,7 +27,7 @@ final class GroupReport {
     this.gaps = gaps;
   }
 
-  /** Asks the nodes in order. If none answers, the report is empty and says why. */
+  /** Queries the nodes in order. If none responds, the report is empty and says why. */
   static GroupReport fetch(List<Endpoint> nodes) {
     List<String> gaps = List.of();
     for (Endpoint node : nodes) {
@@ -40,7 +40,7 @@ final class GroupReport {
     return new GroupReport(new GroupsView(List.of(), List.of(), List.of()), gaps);
   }
 
-  /** Says why the report is empty, such as nodes that run an older version. */
+  /** Prints why the report is empty, for example because the nodes run an older version. */
   void printGaps(Terminal terminal) {
     gaps.forEach(terminal::note);
   }

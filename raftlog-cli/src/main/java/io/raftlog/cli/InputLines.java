@@ -16,14 +16,15 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts standard input into payloads. Text gives the same payloads however it was saved: UTF-8,
- * without a byte order mark or carriage return. Owned by the main thread.
+ * Splits standard input into one payload per line. Whatever the text's encoding and line endings, a
+ * payload is UTF-8 without a byte order mark or a trailing carriage return. Owned by the main
+ * thread.
  */
 final class InputLines {
-  /** UTF-8's byte order mark, with a character for each byte. */
+  /** UTF-8's byte order mark, decoded as one character for each byte. */
   private static final String MARK = new String("\uFEFF".getBytes(UTF_8), ISO_8859_1);
 
-  /** The beginning of Latin text in UTF-16. */
+  /** Matches the beginning of Latin text in UTF-16 that has no byte order mark. */
   private static final Pattern WIDE = Pattern.compile("\\x00?[ -~]\\x00[ -~\r](\\x00|$)");
 
   private final Terminal terminal;
@@ -31,7 +32,10 @@ final class InputLines {
   private final int maxChars;
   private final boolean isWide;
 
-  /** Has a character for each byte, unless the input is wide. */
+  /**
+   * Returns one character for each byte, unless a byte order mark names an encoding other than
+   * UTF-8.
+   */
   private final BufferedReader in;
 
   private final Set<String> remarks = new HashSet<>();
@@ -40,8 +44,9 @@ final class InputLines {
   /**
    * Waits for the first byte.
    *
-   * @param isRaw whether all bytes but line feeds stay as they are
-   * @param maxBytes a longer line is returned only in part, but is still longer than this
+   * @param isRaw whether to preserve all bytes except the line feeds
+   * @param maxBytes the maximum payload size. A longer line is truncated, but still exceeds this
+   *     size, so that the caller can reject it
    */
   InputLines(Terminal terminal, boolean isRaw, int maxBytes) throws IOException {
     this.terminal = terminal;
@@ -65,7 +70,7 @@ final class InputLines {
     if (line == null || isRaw) {
       return line == null ? null : line.getBytes(ISO_8859_1);
     }
-    // Files that were joined have a mark each.
+    // Each of several concatenated files may begin with a byte order mark.
     String mark = isWide ? "\uFEFF" : MARK;
     String text =
         line.substring(
@@ -103,7 +108,7 @@ final class InputLines {
     }
   }
 
-  /** Names the first line of each kind. */
+  /** Prints a remark about the current line, unless an earlier line has caused the same remark. */
   private void remark(String what) {
     if (remarks.add(what)) {
       terminal.note("line %s %s".formatted(number, what));

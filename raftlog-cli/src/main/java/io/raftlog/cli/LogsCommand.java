@@ -68,7 +68,7 @@ final class LogsCommand {
 
     @Override
     Exit run(Terminal terminal) throws IOException {
-      if (minSize != null && Values.lacksUnit(minSize)) { // earlier versions took it, so no refusal
+      if (minSize != null && Values.lacksUnit(minSize)) { // only warn: older versions allow it
         terminal.note(
             "--min-size %s has no unit, so it means bytes; `raftlog retention` changes it"
                 .formatted(minSize));

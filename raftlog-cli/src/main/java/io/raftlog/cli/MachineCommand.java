@@ -151,11 +151,11 @@ final class MachineCommand {
     @Parameters(index = "0", paramLabel = "LOG", description = "The name of the log.")
     String log = "";
 
-    /** The nodes whose machine can take the call. */
+    /** Returns the nodes whose state machine can accept the call. */
     final Cluster choose(String condition, Predicate<NodeView.Machine> fits, Terminal terminal)
         throws IOException {
       Cluster.Survey survey = connection.open(terminal).survey(log);
-      // A refused skip takes 10 s by default, and its reason must not be lost to the timeout.
+      // Rejecting a skip takes 10 s by default, so the usual timeout would hide the reason.
       Duration timeout =
           Objects.requireNonNull(spec).commandLine().getParseResult().hasMatchedOption("--timeout")
               ? connection.timeout

@@ -76,7 +76,8 @@ public final class Main {
    * @param args see {@code --help}
    */
   public static void main(String[] args) {
-    // Not in a resource: the command line may share a class path with a service.
+    // Logging is configured here and not in a resource, because the command line may share a class
+    // path with a service.
     Map.of(
             "defaultLogLevel",
             "warn",
@@ -117,7 +118,7 @@ public final class Main {
                 line, args.length == 0 || args[0].equals("help") ? asHelp(args) : args));
   }
 
-  /** With {@code --help}, picocli lets a mistyped command pass. */
+  /** Rejects a mistyped command, which picocli would accept together with {@code --help}. */
   private static int executeIfMatched(CommandLine.ParseResult parsed) {
     if (!parsed.unmatched().isEmpty()) {
       throw new UnmatchedArgumentException(parsed.commandSpec().commandLine(), parsed.unmatched());

@@ -224,7 +224,7 @@ final class MembersCommand {
       MembersView.Change change = node.get(MEMBERS, MembersView.class).change();
       return change == null ? "waiting for the members to confirm" : describe(change);
     } catch (Failure e) {
-      return Failure.describe(e); // a node that removes itself still tells the outcome
+      return Failure.describe(e); // a node that removes itself still reports the outcome
     }
   }
 

@@ -6,7 +6,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.TypeConversionException;
 
-/** An offset that an operator has named, and the log as it was then. */
+/** An offset that an operator has specified, and the log's status when it was resolved. */
 record Place(NodeView.Log log, long offset) {
   static final String FORMS =
       "start, end, an offset, an age such as 1h30m, or a time such as 2026-01-31 or 2026-01-31T12:00Z";
@@ -34,7 +34,7 @@ record Place(NodeView.Log log, long offset) {
     return new Place(status, offset);
   }
 
-  /** The log with all that was committed before this call. */
+  /** Returns the log's status, which includes everything that was committed before this call. */
   static NodeView.Log current(Cluster cluster, String log) {
     return ask(cluster, log, null).status();
   }

@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 abstract class RecordsCommand extends Action {
   private static final long RETRY_MILLIS = 2_000;
 
-  /** Limits the requests of a reader that keeps up with a busy log. */
+  /** The pause at the end of the log, which limits the request rate when following a busy log. */
   private static final long PAUSE_MILLIS = 50;
 
   @Mixin final Connection connection = new Connection();
@@ -37,7 +37,7 @@ abstract class RecordsCommand extends Action {
 
   /**
    * Prints matching records, up to a count and an exclusive timestamp. Without {@code --follow} it
-   * stops at the end that the first page names.
+   * stops at the end offset that the first page reports.
    */
   final Exit print(Endpoint.Query first, long limit, long untilMillis, Terminal terminal)
       throws IOException, InterruptedException {
@@ -48,7 +48,7 @@ abstract class RecordsCommand extends Action {
     while (true) {
       for (RecordView record : page.records()) {
         if (record.timestamp() >= untilMillis) {
-          // A timestamp in the future comes from a wrong clock, and earlier ones may follow it.
+          // A timestamp in the future comes from a wrong clock, and earlier timestamps may follow.
           if (record.timestamp() <= System.currentTimeMillis()) {
             end = Math.min(end, record.offset());
           }

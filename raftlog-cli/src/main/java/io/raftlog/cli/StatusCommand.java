@@ -101,7 +101,8 @@ final class StatusCommand extends Action {
                 .distinct()
                 .forEach(all::add);
           }
-          // A rolling update that corrects these waits after each node, and must get on.
+          // --wait ignores the problems that a rolling update may fix, because that update calls it
+          // after each node and must be able to continue.
           boolean healthy = (patience.isZero() ? all : problems).isEmpty();
           return new Health(healthy, all, survey.nodes());
         }
@@ -153,7 +154,7 @@ final class StatusCommand extends Action {
                     .formatted(node.node(), voters));
   }
 
-  /** Names each problem once, however many logs have it. */
+  /** Lists the problems, each only once even if several logs have it. */
   private List<String> diagnose(Cluster.Survey survey) {
     List<String> problems = new ArrayList<>();
     survey
@@ -253,7 +254,10 @@ final class StatusCommand extends Action {
     }
   }
 
-  /** A machine that waits for the update of other members leaves its node ready. */
+  /**
+   * Whether a log is ready. A state machine that is waiting for other members to be updated counts
+   * as ready, as it does for its node.
+   */
   private static boolean isReady(NodeView node, NodeView.Log log) {
     NodeView.Machine machine = log.stateMachine();
     return log.ready() && (machine == null || machine.ready() || node.ready());
@@ -306,7 +310,7 @@ final class StatusCommand extends Action {
     ReplayCommand.printBookmarks(newest.values(), terminal);
   }
 
-  /** Of each node, the certificate that expires first. */
+  /** Prints each node's certificate that expires first. */
   private static void printCertificates(List<NodeView> nodes, Terminal terminal) {
     List<List<?>> rows = new ArrayList<>();
     for (NodeView node : nodes) {
@@ -322,7 +326,10 @@ final class StatusCommand extends Action {
     }
   }
 
-  /** An update must wait for these: a node that restarts has only the refused files. */
+  /**
+   * Describes the rejected certificate renewals. A rolling update must wait until they are fixed,
+   * because a restarted node would have only the rejected files.
+   */
   private static List<String> refusedRenewals(NodeView node) {
     return certificates(node).stream()
         .map(NodeView.Certificate::refusal)

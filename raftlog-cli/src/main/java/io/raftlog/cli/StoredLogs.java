@@ -80,7 +80,7 @@ final class StoredLogs implements Closeable {
     return Optional.ofNullable(names.problem());
   }
 
-  /** All logs, with the catalog's own. */
+  /** Returns the names of all logs, including the catalog's log. */
   Set<String> names() {
     return names.storageIds().keySet();
   }
@@ -104,7 +104,10 @@ final class StoredLogs implements Closeable {
     return new StoredLog(log, directory.log(stored), terminal::progress);
   }
 
-  /** The message of a log's failure. The storage knows a created log only by an internal id. */
+  /**
+   * Returns a failure's message with the log's name in place of its storage id, because the storage
+   * knows a log created at runtime only by that id.
+   */
   String describe(String log, RuntimeException failure) {
     return String.valueOf(failure.getMessage())
         .replace(names.storageIds().getOrDefault(log, log), log);

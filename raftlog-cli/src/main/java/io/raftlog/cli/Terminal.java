@@ -24,7 +24,7 @@ import picocli.CommandLine.ScopeType;
 
 /**
  * The streams and the environment of a command. Escapes all control characters, so that stored text
- * can neither steer a terminal nor forge a line. Owned by the main thread.
+ * can neither control the terminal nor forge a line of output. Owned by the main thread.
  */
 final class Terminal {
   private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -52,7 +52,7 @@ final class Terminal {
     this.environment = environment;
   }
 
-  /** An option's value, or else that of an environment variable. */
+  /** Returns an option's value if it is set, and otherwise the value of an environment variable. */
   Optional<String> setting(@Nullable String option, String variable) {
     return option != null
         ? Optional.of(option)
@@ -63,7 +63,7 @@ final class Terminal {
     return new PrintWriter(out, true, UTF_8);
   }
 
-  /** Standard output, for a result that is no text. */
+  /** Standard output, for a binary result. */
   OutputStream bytes() {
     return out;
   }

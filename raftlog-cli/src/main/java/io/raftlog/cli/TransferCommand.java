@@ -69,7 +69,10 @@ final class TransferCommand extends Action {
     return exit;
   }
 
-  /** Tries again if an election has come between the survey and the transfer. */
+  /**
+   * Transfers the leadership of one log, and retries if an election has happened since the status
+   * was read.
+   */
   private void transfer(NodeView.Log log, Cluster cluster, int attempts, Terminal terminal)
       throws InterruptedException {
     try {

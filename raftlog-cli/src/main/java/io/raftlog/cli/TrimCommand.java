@@ -47,7 +47,10 @@ final class TrimCommand extends Action {
     return Exit.OK;
   }
 
-  /** The node refuses this too, but only after the preview. */
+  /**
+   * Rejects a trim of records that a state machine needs. The node would reject it too, but only
+   * after the operator has confirmed the preview.
+   */
   private void checkMachine(Place place) {
     NodeView.Machine machine = place.log().stateMachine();
     Long needed = machine == null ? null : machine.snapshotOffset();

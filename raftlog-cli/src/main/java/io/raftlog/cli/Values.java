@@ -60,7 +60,9 @@ final class Values {
     };
   }
 
-  /** A duration as {@link #duration} takes it, in the largest unit that divides it. */
+  /**
+   * Formats a duration so that {@link #duration} can parse it, in the largest unit that divides it.
+   */
   static String text(Duration duration) {
     for (String unit : List.of("d", "h", "m", "s")) {
       long millis = duration("1" + unit).toMillis();
@@ -99,7 +101,9 @@ final class Values {
     }
   }
 
-  /** Takes what the Spring Boot starter takes. All units are powers of 1,024. */
+  /**
+   * Parses a size, with the same syntax as the Spring Boot starter. All units are powers of 1,024.
+   */
   static long bytes(String text) {
     Matcher parts = SIZE.matcher(text.strip().toUpperCase(Locale.ROOT));
     if (parts.matches()) {
@@ -121,7 +125,10 @@ final class Values {
     return size.strip().matches("[0-9]+") && bytes(size) > 0 && bytes(size) < 1 << 20;
   }
 
-  /** A size that decides what is deleted. */
+  /**
+   * Parses a size that decides what is deleted, and therefore rejects a small number without a
+   * unit.
+   */
   static long limit(String option, String size) {
     if (lacksUnit(size)) {
       String number = size.strip();
@@ -133,7 +140,7 @@ final class Values {
     return bytes(size);
   }
 
-  /** An operand that is an offset. */
+  /** Parses an offset, and reports an invalid offset as a usage error. */
   static long offset(String text) {
     try {
       return natural(text);
@@ -142,7 +149,7 @@ final class Values {
     }
   }
 
-  /** A name as one word of a command that a POSIX shell takes. */
+  /** Quotes a name if necessary, so that a POSIX shell reads it as one word. */
   static String word(String name) {
     return name.matches("[\\w./:@-]+") ? name : "'" + name.replace("'", "'\\''") + "'";
   }

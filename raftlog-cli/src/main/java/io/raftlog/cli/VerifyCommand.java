@@ -69,7 +69,7 @@ final class VerifyCommand extends Action {
         checksum = intact.get(0).checksum();
       }
     } catch (FileSystemException e) {
-      throw e; // missing or forbidden, not damaged
+      throw e; // the file is missing or inaccessible, not corrupted
     } catch (IOException e) {
       problems.add(Failure.describe(e));
     }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records to append in order, but not atomically. All get the same key and headers. Without a
- * producer, the node uses its own.
+ * producer id, the node uses its own id.
  */
 public record Appends(
     @Nullable String producer,
@@ -18,7 +18,7 @@ public record Appends(
   /** A record that is in the log. The offset of a very old duplicate is -1. */
   public record Stored(long offset, boolean duplicate) {}
 
-  /** The first records, which are in the log, and what has stopped the others. */
+  /** The leading records that were stored, and the problem that stopped the remaining records. */
   public record Outcome(List<Stored> stored, @Nullable Problem problem) {}
 
   public Appends {

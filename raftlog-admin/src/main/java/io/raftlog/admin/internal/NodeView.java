@@ -21,9 +21,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The status of a node and its logs.
  *
- * @param unconfigured the voters that its list of members lacks; null from an earlier version
- * @param certificates of its transport and this endpoint, the one that expires first at the head;
- *     null from an earlier version
+ * @param unconfigured the voters that the node's configured member list lacks; null from an earlier
+ *     version
+ * @param certificates the certificates of the node's transport and of this endpoint, ordered by
+ *     expiry; null from an earlier version
  */
 public record NodeView(
     String node,
@@ -33,7 +34,10 @@ public record NodeView(
     List<Log> logs,
     @Nullable List<String> unconfigured,
     @Nullable List<Certificate> certificates) {
-  /** See {@link CertificateStatus}. The node's clock decides whether it is due or has expired. */
+  /**
+   * See {@link CertificateStatus}. The node's clock decides whether the certificate expires soon or
+   * has expired.
+   */
   public record Certificate(
       String subject, long expiresMillis, boolean due, boolean expired, @Nullable String refusal) {
     public static Certificate of(CertificateStatus status, Instant now) {
@@ -50,9 +54,11 @@ public record NodeView(
   /**
    * See {@link LogStatus}.
    *
-   * @param ready of the replica alone, as earlier versions of the command line expect
-   * @param stateMachine null without one, and from an earlier version
-   * @param consumers of all nodes that this one hears; null from an earlier version
+   * @param ready whether the replica is ready, regardless of its state machine, as earlier versions
+   *     of the command line expect
+   * @param stateMachine null if the log has no state machine, and from an earlier version
+   * @param consumers the consumers of all nodes whose heartbeats reach this node; null from an
+   *     earlier version
    * @param usedFeatureLevel see {@link RaftLogNode#usedFeatureLevel}; null from an earlier version
    */
   public record Log(
@@ -76,7 +82,10 @@ public record NodeView(
       @Nullable Machine stateMachine,
       @Nullable List<Consumer> consumers,
       @Nullable Integer usedFeatureLevel) {
-    /** A learner's node is ready although its replicas do not vote. */
+    /**
+     * Describes a log. A learner's replica counts as ready if its node is, although it does not
+     * vote.
+     */
     public static Log of(RaftLogNode node, RaftLog log, boolean isNodeReady) {
       StateStatus state = node.stateStatus(log.id()).orElse(null);
       LogStatus status = log.status();
@@ -152,13 +161,17 @@ public record NodeView(
     }
   }
 
-  /** The answer to a change: the new position, start of the log, or snapshot's offset, if any. */
+  /**
+   * The response to a change, with the new committed offset, start offset or snapshot offset, if
+   * any.
+   */
   public record Done(String log, @Nullable Long offset) {}
 
   /**
-   * The dead letters from one offset to the next, exclusive.
+   * The counts for one range of the dead-letter log, which ends before {@code nextOffset}.
    *
-   * @param strays counted letters whose log has another record or none at their offset
+   * @param strays the counted dead letters whose source log has a different record, or no record,
+   *     at their source offset
    * @param straysEnd the offset after the last stray; 0 without one
    */
   public record Replayed(
@@ -182,8 +195,8 @@ public record NodeView(
   public record RetentionChange(Limits before, Limits after) {}
 
   /**
-   * A {@link Retention} as options that can be changed one by one. An absent one is unlimited. In a
-   * request, {@link Long#MAX_VALUE} says that.
+   * A {@link Retention} as options that can be changed one by one. An absent option is unlimited. A
+   * request uses {@link Long#MAX_VALUE} for an unlimited option.
    */
   public record Limits(
       @Nullable Long keepMillis, long minBytes, @Nullable Long heldBytes, @Nullable Long maxBytes) {
@@ -240,18 +253,18 @@ public record NodeView(
     }
   }
 
-  /** The answer to a transfer. */
+  /** The response to a leadership transfer. */
   public record Leader(String log, String leader) {}
 
   /**
-   * The answer to a creation or deletion, with whether the asked node had the log before. The
-   * retention is absent after a deletion, and from versions without ceilings.
+   * The response to creating or deleting a log, which says whether the queried node had the log
+   * before. The retention is absent after a deletion, and from versions that have no maximum size.
    */
   public record LogChange(String log, boolean existed, @Nullable Kept retention) {}
 
   /**
-   * A {@link Retention}. Both of the first two are absent if it keeps all that fits, the last if it
-   * has no ceiling.
+   * A {@link Retention}. {@code keepMillis} and {@code minBytes} are absent if only the maximum
+   * size limits it, and {@code maxBytes} is absent if it has no maximum size.
    */
   public record Kept(@Nullable Long keepMillis, @Nullable Long minBytes, @Nullable Long maxBytes) {
     public static Kept of(Retention retention) {

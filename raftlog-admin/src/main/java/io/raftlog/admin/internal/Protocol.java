@@ -13,16 +13,16 @@ import java.util.regex.Pattern;
 public final class Protocol {
   public static final int DEFAULT_PORT = 7500;
 
-  /** In every answer. It tells the endpoint from another web server. */
+  /** A header in every response, which distinguishes the endpoint from another web server. */
   public static final String VERSION_HEADER = "Raftlog-Admin-Version";
 
   /** Fits a payload of the default limit, 1 MiB, in any encoding. */
   public static final int MAX_BODY_BYTES = 4 << 20;
 
-  /** The most records of one append or read. */
+  /** The maximum number of records in one append or read. */
   public static final int MAX_RECORDS = 1_000;
 
-  /** Begins the refusal of an unknown route, in every version. */
+  /** The beginning of the error message for an unknown route. It is the same in every version. */
   public static final String NO_SUCH_OPERATION = "no such operation: ";
 
   public static final long MAX_TIMEOUT_MILLIS = 60_000;
@@ -33,11 +33,11 @@ public final class Protocol {
   private Protocol() {}
 
   /**
-   * Returns the token without surrounding white space or a mark. The exception never shows the
-   * token.
+   * Returns the token without surrounding white space or a byte order mark. The exception never
+   * shows the token.
    */
   public static String checkToken(String token) {
-    // A variable that was filled from a file may have its byte order mark.
+    // An environment variable that was read from a file may contain the file's byte order mark.
     String stripped = token.replaceFirst("^\uFEFF", "").strip();
     if (!TOKEN.matcher(stripped).matches()) {
       throw new IllegalArgumentException(
@@ -47,12 +47,12 @@ public final class Protocol {
     return stripped;
   }
 
-  /** Names the subscription, in a log of dead letters, that a replay has got to. */
+  /** Returns the name of a replay's bookmark, which is a subscription of the dead-letter log. */
   public static String replayCursor(String log, String subscription) {
     return "replay/" + log + "/" + subscription;
   }
 
-  /** Says why a subscription is not removed, given the consumers of its log. */
+  /** Returns why a subscription must not be removed, or empty if it has no consumers. */
   public static Optional<String> removalRefusal(String name, List<NodeView.Consumer> consumers) {
     List<String> nodes =
         consumers.stream()

@@ -14,7 +14,7 @@ public record RecordView(
     @Nullable Bytes key,
     List<HeaderView> headers,
     Bytes payload) {
-  /** The answer to a read; see {@link io.raftlog.ReadResult}. */
+  /** The response to a read; see {@link io.raftlog.ReadResult}. */
   public record Page(List<RecordView> records, long nextOffset, long startOffset, long endOffset) {}
 
   public static RecordView of(LogRecord record) {
