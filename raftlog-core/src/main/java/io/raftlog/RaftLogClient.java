@@ -147,7 +147,7 @@ public final class RaftLogClient implements RaftLogs {
    * Flushes the client's records and closes it. Blocks, ignores interrupts, and may be called more
    * than once.
    *
-   * <p>The client first gives its consumers up to 3 seconds to finish and commit. It then rejects
+   * <p>The client first gives its consumers up to 4 seconds to finish and commit. It then rejects
    * new appends and commands with {@link NodeClosedException}, and waits up to the {@linkplain
    * Builder#closeTimeout close timeout} for the earlier ones. Meanwhile it connects, fails over and
    * retries as usual. Finally, all futures that are still pending fail.
