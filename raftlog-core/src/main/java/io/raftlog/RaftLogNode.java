@@ -427,10 +427,10 @@ public final class RaftLogNode implements RaftLogs {
 
   /**
    * Closes the node. Connected clients get up to 3 seconds to finish their writes and fail over to
-   * other members. The node then hands over leadership and waits for appends in flight, both for at
-   * most an election timeout. Then every future that is still pending fails, exactly once. Finally
-   * threads, sockets and the data directory are released. Not interruptible; may be called more
-   * than once.
+   * other members. The node's consumers get up to 4 seconds to finish and commit. The node then
+   * hands over leadership and waits for appends in flight, both for at most an election timeout.
+   * Then every future that is still pending fails, exactly once. Finally threads, sockets and the
+   * data directory are released. Not interruptible; may be called more than once.
    *
    * <p>This method blocks until the storage has finished all writes that it was given, without a
    * time limit: while a disk hangs, so does this method. It waits up to 5 seconds for reads in
