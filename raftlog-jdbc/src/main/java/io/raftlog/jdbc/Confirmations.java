@@ -2,6 +2,7 @@ package io.raftlog.jdbc;
 
 import io.raftlog.Batch;
 import io.raftlog.ExternalStore;
+import io.raftlog.StartAt;
 import io.raftlog.UnfitInstanceException;
 import java.sql.SQLException;
 import java.util.Collections;
@@ -20,6 +21,7 @@ final class Confirmations {
   private final Connections connections;
   private final Group group;
   private final PositionTable table;
+  private final boolean startsLate;
 
   /** The confirmed offsets of all slice counts at the last check. */
   private volatile List<List<Long>> lastConfirmed = List.of();
@@ -27,10 +29,11 @@ final class Confirmations {
   /** The lowest committed offset at the first check. Rows that began later could hide a loss. */
   private volatile long firstCommitted = Long.MAX_VALUE;
 
-  Confirmations(Connections connections, Group group, PositionTable table) {
+  Confirmations(Connections connections, Group group, PositionTable table, StartAt start) {
     this.connections = connections;
     this.group = group;
     this.table = table;
+    this.startsLate = start.kind() != StartAt.Kind.EARLIEST;
   }
 
   /** Returns the database's id, or blocks. */
@@ -45,7 +48,8 @@ final class Confirmations {
           null);
     }
     lastConfirmed = List.copyOf(expected.confirmed().values());
-    blockIfLost(firstLost(connections.autoCommit(table::checkedRows)));
+    List<Positions.Row> rows = connections.autoCommit(table::checkedRows);
+    blockIfLost(rows, firstLost(rows));
     if (firstCommitted == Long.MAX_VALUE) {
       firstCommitted = Collections.min(group.committedOffsets());
     }
@@ -59,7 +63,7 @@ final class Confirmations {
     List<Positions.Row> rows = connections.autoCommit(table::checkedRows);
     long next = next(rows, batch.slices(), batch.slice());
     // Other slices matter too: rows for a new slice count would pass the old slices' lost records.
-    blockIfLost(Math.min(firstLost(rows), next < confirmed ? next : NOTHING_LOST));
+    blockIfLost(rows, Math.min(firstLost(rows), next < confirmed ? next : NOTHING_LOST));
     long committed = Math.min(batch.from(), Collections.min(group.committedOffsets()));
     long initial = Math.min(committed, firstCommitted);
     group.createMarkIfMissing(connections, initial);
@@ -98,9 +102,16 @@ final class Confirmations {
                     .orElse(0));
   }
 
-  private void blockIfLost(long firstLost) throws SQLException, InterruptedException {
+  private void blockIfLost(List<Positions.Row> rows, long firstLost)
+      throws SQLException, InterruptedException {
     if (firstLost == NOTHING_LOST) {
       return;
+    }
+    if (rows.isEmpty() && startsLate) {
+      // Only the lost rows knew where the group began.
+      throw Problems.blocked(
+          "the database has lost commits, including all of the group's offsets, as after a failover or a restore; to apply the lost records, call Database.moveTo(log, \"%s\", offset) with the offset at which the group began, or with the log's start offset if that is higher"
+              .formatted(group.name()));
     }
     // A seek moves every slice, so it must not pass the committed offset of a lagging slice.
     long committed = Collections.min(group.committedOffsets());

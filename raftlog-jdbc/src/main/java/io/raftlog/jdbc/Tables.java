@@ -16,9 +16,8 @@ import org.slf4j.LoggerFactory;
  * Knows in which database and schema raftlog's tables are, and qualifies their names, so that a
  * connection's current schema does not matter. Thread-safe.
  *
- * <p>The schema is fixed when a relay or a consumer first uses the tables. What {@link #probe}
- * finds before that is provisional, because a migration may not have run yet, and because a routing
- * data source may give an application's thread the connection of a tenant.
+ * <p>The schema is fixed when a relay or a consumer first uses the tables. Until then, {@link
+ * #probe} may change it, because the tables may not have been created yet.
  */
 final class Tables {
   private static final Logger LOG = LoggerFactory.getLogger(Tables.class);
@@ -64,7 +63,21 @@ final class Tables {
 
   private String schema(Connection connection) throws SQLException {
     String schema = fixedSchema;
-    return schema != null ? schema : fix(findSchema(connection));
+    return schema != null ? schema : fix(probedOrCurrentSchema(connection));
+  }
+
+  /**
+   * Prefers the probed schema, because messages may have been added there, and because a pool may
+   * keep the schema that a connection's previous user has set. The probe does not count if a
+   * routing data source gave it another database.
+   */
+  private String probedOrCurrentSchema(Connection connection) throws SQLException {
+    Location probed = location;
+    String select = "SELECT " + Dialect.of(connection).server();
+    return probed != null
+            && Sql.query(connection, select, row -> row.getString(1)).contains(probed.server)
+        ? probed.schema
+        : findSchema(connection);
   }
 
   private synchronized String fix(String schema) {
@@ -117,13 +130,17 @@ final class Tables {
 
   /** Reads the location again, and returns the database's id, which it creates if necessary. */
   UUID refresh(Connections connections) throws SQLException {
+    Location known = location;
     Location found = connections.autoCommit(each -> locate(each, schema(each)));
-    location = found;
     if (found.id == null) {
-      connections.insertIfMissing(each -> update(each, INSERT_ID, UUID.randomUUID()));
+      // Emptying the tables does not make this another database.
+      UUID kept = known != null && known.server.equals(found.server) ? known.id : null;
+      UUID id = kept != null ? kept : UUID.randomUUID();
+      location = new Location(found.schema, found.server, kept);
+      connections.insertIfMissing(each -> update(each, INSERT_ID, id));
       found = connections.autoCommit(each -> locate(each, schema(each)));
-      location = found;
     }
+    location = found;
     return Objects.requireNonNull(found.id, "the database's id was deleted while it was created");
   }
 

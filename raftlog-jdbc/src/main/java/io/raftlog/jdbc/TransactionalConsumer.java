@@ -66,7 +66,7 @@ final class TransactionalConsumer implements ConsumeHandler<List<LogRecord>>, Ex
     this.handler = handler;
     this.table = new PositionTable(connections.tables, group);
     this.alignment = new Alignment(connections, group, table, options.start());
-    this.confirmations = new Confirmations(connections, group, table);
+    this.confirmations = new Confirmations(connections, group, table, options.start());
     this.timeout =
         options
             .handlerTimeout()

@@ -54,6 +54,45 @@ abstract class LostCommitsContract extends DatabaseFixture {
   }
 
   @Test
+  void shouldNotAdviseApplyingTheRecordsBeforeALateStart() throws Exception {
+    append(items(0, 10));
+    backUp();
+    ConsumerFeed feed = startBilling(SLICED.withStart(StartAt.latest()));
+    cluster.await(feed.subscribed());
+    append(items(10, 20));
+    assertBilled(items(10, 20));
+    restore();
+    append("20");
+
+    awaitBlocked(feed, "with the offset at which the group began");
+    assertThat(feed.status().problem()).doesNotContain("subscriptions seek");
+    db.moveTo(log, "billing", 10);
+
+    assertBilled(items(10, 21));
+  }
+
+  @Test
+  void shouldContinueIfTheTablesAreEmptiedBeforeAnythingIsConfirmed() throws Exception {
+    ConsumerFeed feed =
+        db.consume(
+            log,
+            "billing",
+            ONE_ATTEMPT,
+            (connection, record) -> {
+              throw new IllegalStateException("a bad record");
+            });
+    append("bad"); // The log stores the database's id before it delivers a record.
+    assertBilled();
+    stopBilling(feed);
+    Sql.update(admin, "DELETE FROM raftlog_mark");
+    Sql.update(admin, "DELETE FROM raftlog_position");
+
+    startBilling(QUICK);
+
+    appendAndAwait(0, 10);
+  }
+
+  @Test
   void shouldBlockIfTheLossPrecedesASliceCountChange() throws Exception {
     ConsumerFeed feed = startBilling(SLICED);
     appendAndAwait(0, 20);

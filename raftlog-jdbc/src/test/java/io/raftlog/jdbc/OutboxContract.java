@@ -247,6 +247,24 @@ abstract class OutboxContract extends DatabaseFixture {
   }
 
   @Test
+  void shouldKeepItsSchemaIfThePoolKeepsATenantsSchema() throws Exception {
+    String tenant = createTenant();
+    try (Connection only = pool.dataSource().getConnection()) {
+      only.setSchema(tenant);
+      only.commit();
+    }
+    Connection connection = transaction();
+    Outbox outbox = open();
+
+    outbox.add(connection, message("a"));
+    connection.commit();
+
+    cluster.awaitAsserted(() -> assertThat(relayed()).containsExactly("a"));
+    assertThat(query("SELECT name FROM \"%s\".raftlog_mark".formatted(tenant)))
+        .containsExactly("database");
+  }
+
+  @Test
   void shouldRejectAConnectionToAnotherDatabase() throws Exception {
     FaultyPool other = closeLater(new FaultyPool(createOtherDatabase(), 1));
     Database.of(other.dataSource()).createTables();
