@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Computes the delays between attempts to connect. The limit of a delay doubles with each attempt,
- * up to a maximum. The delay is a random value between half of its limit and the whole, so that the
- * members of a cluster do not all dial a restarted one at the same moment. Owned by its peer's
+ * Computes an exponential backoff with jitter for connection attempts. The upper bound doubles with
+ * each attempt, up to a maximum. Each delay is random between half of that bound and the bound, so
+ * that the members do not all reconnect to a restarted node at the same moment. Owned by its peer's
  * event loop.
  */
 final class Backoff {

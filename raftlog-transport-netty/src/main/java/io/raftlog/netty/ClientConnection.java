@@ -19,14 +19,16 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection between a client and a member: frames, each after its length as four bytes. Any
- * thread may send and close; the event loop owns the rest. Frames that are sent while the loop is
- * busy share one write.
+ * One connection between a client and a member. It carries frames, each prefixed with its four-byte
+ * length. Any thread may send and close; the event loop owns the rest. Frames that are sent while
+ * the loop is busy share one write.
  */
 // Netty's futures may be ignored: a failure closes the connection, and that is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class ClientConnection extends ChannelInboundHandlerAdapter implements ClientChannel {
-  /** The largest buffer for the socket, and the largest frame that needs no {@link LargeFrames}. */
+  /**
+   * The maximum size of a socket buffer. Larger frames need a reservation in {@link LargeFrames}.
+   */
   static final int CHUNK_BYTES = 64 << 10;
 
   private final ClientLoop loop;
@@ -42,10 +44,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
   private volatile boolean isClosed;
   private @Nullable Channel channel;
 
-  /** Null before the start, and after its last call. */
+  /** Null before {@link #begin}, and after the receiver's {@code onClosed}. */
   private @Nullable Receiver receiver;
 
-  /** How many bytes of the first unsent frame are written; -1 before its length. */
+  /**
+   * How many bytes of the first unsent frame are written; -1 until its length prefix is written.
+   */
   private int written = -1;
 
   private int length;
@@ -54,7 +58,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
   private int filled;
   private boolean hasHeard;
 
-  /** Takes a listener for bytes or behaviour of the other end that close the connection. */
+  /**
+   * Creates a connection. {@code onFault} receives the reason if invalid data or another error
+   * closes it.
+   */
   ClientConnection(
       ClientLoop loop,
       LargeFrames largeFrames,
@@ -125,7 +132,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     }
   }
 
-  /** Returns the bytes as {@link Receiver#onWritten} counts them. */
+  /**
+   * Copies queued frames into a buffer, and returns the byte count to report to {@link
+   * Receiver#onWritten}.
+   */
   private long fill(ByteBuf chunk) {
     long counted = 0;
     for (byte[] next = unsent.peek(); next != null; next = unsent.peek()) {
@@ -153,7 +163,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
 
   private void written(long bytes, @Nullable Throwable failure) {
     if (failure != null) {
-      loop.execute(() -> failed(failure)); // a failed handshake fails the writes before it is told
+      // deferred, because a failed handshake fails the writes before it reports its cause
+      loop.execute(() -> failed(failure));
     } else if (receiver != null) {
       receiver.onWritten(bytes);
     }
@@ -167,7 +178,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     read();
   }
 
-  /** Goes on reading, now that there is memory for the frame. */
+  /** Resumes reading, once memory for the frame is available. */
   void resume() {
     loop.execute(
         () -> {
@@ -203,7 +214,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     return lengthBytes == Integer.BYTES && frame == null;
   }
 
-  /** Returns false if reading cannot go on now. */
+  /** Reads the next part of a frame. Returns false if reading must pause or stop. */
   private boolean readPart(ByteBuf in, Receiver to) {
     if (lengthBytes < Integer.BYTES) {
       length = length << Byte.SIZE | in.readUnsignedByte();
@@ -239,7 +250,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     return true;
   }
 
-  /** A record of TLS begins with a type from 20 to 23, and the version 3. */
+  /**
+   * Explains an invalid frame length. It may be the start of a TLS record: a type from 20 to 23,
+   * then version 3.
+   */
   private String misfit() {
     int type = length >>> 24;
     return type >= 20 && type <= 23 && (length >>> 16 & 0xff) == 3
@@ -261,7 +275,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     onAuthenticated = task;
   }
 
-  // ---- the end
+  // ---- closing
 
   @Override
   public String remote() {
@@ -309,7 +323,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
                 : " without an answer; check that this is the port for clients, and that both ends use TLS or neither"));
   }
 
-  /** Closes the connection for a reason that is worth a log line. */
+  /** Closes the connection because of an error, and reports the error for logging. */
   void fail(String why) {
     if (!isClosed) {
       onFault.accept(why);

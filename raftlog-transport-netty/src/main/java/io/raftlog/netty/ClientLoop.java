@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** The one thread of an acceptor or a dialer, and its connections. Any thread may call it. */
+/** The single event loop of an acceptor or a dialer, with its connections. Thread-safe. */
 // Netty's futures may be ignored: the threads are joined instead.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class ClientLoop implements Executor {
@@ -43,7 +43,10 @@ final class ClientLoop implements Executor {
     loop = group.next();
   }
 
-  /** Each connection gets two reads of 64 KiB in a round, so that none holds up the others. */
+  /**
+   * Configures a socket. Each connection gets at most two reads of 64 KiB per turn, so that it
+   * cannot starve the others.
+   */
   static void configure(SocketChannel channel) {
     channel
         .config()
@@ -65,7 +68,7 @@ final class ClientLoop implements Executor {
     }
   }
 
-  /** Sends what is queued, and closes all sockets. Blocks, unless the loop itself calls. */
+  /** Sends what is queued, and closes all sockets. Blocks, unless called on the event loop. */
   void close() {
     if (isClosed.getAndSet(true)) {
       return;

@@ -47,7 +47,7 @@ final class Delivery {
     return stopped;
   }
 
-  /** Prevents further calls of the listener; a call in progress may still end. */
+  /** Prevents further calls of the listener; a call in progress may still be running. */
   void stop() {
     stopped = true;
   }

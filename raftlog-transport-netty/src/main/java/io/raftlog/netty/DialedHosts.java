@@ -29,7 +29,10 @@ import javax.net.ssl.X509KeyManager;
  * return in a failover. Thread-safe.
  */
 final class DialedHosts {
-  /** Clients choose the names, and each name costs two test handshakes per renewal. */
+  /**
+   * The limit on registered hosts. Clients choose the names, and each name costs two test
+   * handshakes per renewal.
+   */
   private static final int MAX_HOSTS = 32;
 
   /** The types dNSName and iPAddress of RFC 5280. */
@@ -41,7 +44,8 @@ final class DialedHosts {
   private volatile boolean isPresuming = true;
 
   /**
-   * Until the first client connects, any host in the certificate may be the one that clients dial.
+   * Registrations for all hosts in the certificate. They last until the first client connects,
+   * because until then it is unknown which host clients dial.
    */
   private final List<Certificates.Use> presumed;
 
@@ -77,7 +81,7 @@ final class DialedHosts {
     }
   }
 
-  /** Stops protecting all hosts. Idempotent. */
+  /** Unregisters all hosts. Idempotent. */
   void close() {
     isClosed = true;
     presumed.forEach(Certificates.Use::close);
@@ -96,7 +100,7 @@ final class DialedHosts {
     }
   }
 
-  /** Protects the host of an authenticated connection. Idempotent. */
+  /** Registers the host that an authenticated client has dialed. Idempotent. */
   void add(SocketChannel channel) {
     if (!channel.isActive() || byHost.size() >= MAX_HOSTS) {
       return;
@@ -110,7 +114,9 @@ final class DialedHosts {
     }
   }
 
-  /** A client that dials an IP address sends no name. */
+  /**
+   * Returns the host that the client dialed: its SNI name, or the local IP address if it sent none.
+   */
   private static String hostOf(SocketChannel channel) {
     SSLEngine engine = channel.pipeline().get(SslHandler.class).engine();
     if (engine.getSession() instanceof ExtendedSSLSession session) {

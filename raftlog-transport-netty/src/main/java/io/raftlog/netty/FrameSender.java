@@ -17,9 +17,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * Sends frames over one connection, control frames before bulk frames. Any thread may call {@link
  * #trySend}; all else is owned by the connection's event loop.
  *
- * <p>Frames wait in a queue of their own. Netty's outbound buffer is filled up to its high water
- * mark only, because control frames cannot overtake the bytes in it. At most one drain is due at a
- * time, however many frames are sent meanwhile, and it flushes many packets at once.
+ * <p>Frames wait in a separate queue. Netty's outbound buffer is filled only up to its high water
+ * mark, because control frames cannot overtake the bytes in it. A drain task moves frames from the
+ * queue to Netty, and flushes many packets together. At most one drain is scheduled at a time.
  */
 // Netty's futures may be ignored: a failure closes the connection, and that is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -31,8 +31,8 @@ final class FrameSender extends ChannelInboundHandlerAdapter {
   private static final int DRAIN_BYTES = 1 << 20;
 
   /**
-   * How long frames wait when there is no memory to send them with: 100 ms. Each attempt may make
-   * the JVM collect garbage, which blocks the event loop.
+   * The backoff when there is no direct memory for a send buffer. Each attempt may trigger a
+   * garbage collection, which blocks the event loop.
    */
   private static final long NO_BUFFER_MILLIS = 100;
 
@@ -64,10 +64,10 @@ final class FrameSender extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Handles the result of a write. A write that succeeds during a drain says nothing new: the
-   * operating system had space for the bytes. One that succeeds later shows that it has space
-   * again. If a write fails, for instance because TLS had no memory, its bytes are lost. The peer
-   * could not decode the bytes after them, so the connection is closed.
+   * Handles the result of a write. A write that succeeds during a drain only shows that the socket
+   * buffer had space. One that succeeds later shows that the peer has received data. If a write
+   * fails, for instance because TLS had no memory, its bytes are lost. The peer could not decode
+   * the bytes after them, so the connection is closed.
    */
   private void written(ChannelFuture written, Liveness liveness) {
     if (!written.isSuccess()) {
@@ -133,12 +133,12 @@ final class FrameSender extends ChannelInboundHandlerAdapter {
     } else if (channel.isWritable()) {
       channel.eventLoop().execute(this::drain);
     }
-    // Otherwise the drain stays due, and runs when the channel is writable again.
+    // Otherwise the drain remains pending, and runs when the channel is writable again.
   }
 
   /**
-   * Tries again later: buffers free their memory when they have been written. The drain stays due,
-   * and new frames are queued, or dropped when the queue is full.
+   * Retries the drain later, when written buffers have freed their memory. Meanwhile, new frames
+   * are queued, or dropped when the queue is full.
    */
   private void waitForBuffers(FramePacker.NoBufferException cause) {
     log.limitedWarn(

@@ -14,11 +14,11 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits for the other end's greeting, for a limited time and number of bytes. Both ends of a
- * connection do this part of the handshake. With TLS, the TLS handshake comes before the greetings
- * and counts as a part of this one: it must be over within the same time, and its failures are
- * logged here. Owned by the connection's event loop; removed from the connection when the handshake
- * has succeeded.
+ * Waits for the other end's greeting (a {@link HandshakeMessage}), for a limited time and number of
+ * bytes. Both ends of a connection do this part of the handshake. With TLS, the TLS handshake comes
+ * before the greetings and counts as a part of this one: it must be over within the same time, and
+ * its failures are logged here. Owned by the connection's event loop; removed from the connection
+ * when the handshake has succeeded.
  */
 // Netty's futures may be ignored: a failure closes the connection, and that is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -43,7 +43,7 @@ abstract class HandshakeHandler extends ByteToMessageDecoder {
   abstract void greetedInOtherVersion(
       ChannelHandlerContext ctx, HandshakeMessage.UnsupportedVersionException version);
 
-  /** The name of the other end in log lines, and in the key by which these are limited. */
+  /** Identifies the other end in log messages, and in the key for their rate limit. */
   abstract String remoteName(ChannelHandlerContext ctx);
 
   final LocalNode node() {
@@ -115,8 +115,8 @@ abstract class HandshakeHandler extends ByteToMessageDecoder {
   }
 
   /**
-   * Logs a failure of TLS. Does not close: TLS does so itself after telling the other end the
-   * reason.
+   * Logs a TLS failure. Does not close the connection, because the TLS handler does so after it has
+   * sent its alert.
    */
   private void tlsFailed(ChannelHandlerContext ctx, Throwable cause) {
     if (state == State.OVER) {
@@ -134,8 +134,8 @@ abstract class HandshakeHandler extends ByteToMessageDecoder {
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     SSLException tlsFailure = Tls.failureIn(cause);
     if (tlsFailure != null) {
-      // This may come after the TLS handshake: only then does the dialing end learn that its
-      // certificate is refused.
+      // This may happen after the TLS handshake, because only then does the dialing end learn that
+      // its certificate was rejected.
       tlsFailed(ctx, tlsFailure);
       ctx.close();
     } else if (cause instanceof IOException) {

@@ -59,8 +59,8 @@ record HandshakeMessage(
   static final int MAX_CONTENT_BYTES = 1_024;
 
   /**
-   * The longest greeting, in bytes. It bounds what is kept of a connection before its handshake is
-   * over.
+   * The longest greeting, in bytes. It bounds the data buffered for a connection during its
+   * handshake.
    */
   static final int MAX_BYTES = PREFIX_BYTES + MAX_CONTENT_BYTES + CRC_BYTES;
 
@@ -75,7 +75,10 @@ record HandshakeMessage(
     WRONG_TARGET(4),
     UNSUPPORTED_VERSION(5),
     NODE_ID_IN_USE(6),
-    /** Sent instead of a hello, before a note. Older builds close the connection on it. */
+    /**
+     * Sent instead of a hello, before a gossip message. Older releases close the connection when
+     * they receive it.
+     */
     NOTE(7);
 
     private final int code;
@@ -148,8 +151,8 @@ record HandshakeMessage(
   }
 
   /**
-   * Takes a greeting from the buffer. If it is not complete, leaves the buffer alone and returns
-   * null. Bytes of another protocol are recognised at the first one that differs.
+   * Reads a greeting from the buffer. If it is not complete, leaves the buffer alone and returns
+   * null. Bytes of another protocol are detected at the first byte that differs.
    *
    * @throws CorruptedFrameException when the bytes are not a greeting
    * @throws UnsupportedVersionException when the greeting has another protocol version

@@ -37,7 +37,7 @@ final class InboundHandshake extends HandshakeHandler {
     }
   }
 
-  /** Serves the dialing node and returns null, or returns the fault for which it is refused. */
+  /** Accepts the dialing node and returns null, or returns the reason to reject it. */
   private @Nullable Refusal judge(ChannelHandlerContext ctx, HandshakeMessage hello) {
     PeerIdentity self = node().identity();
     if (!hello.clusterId().equals(self.clusterId())) {
@@ -67,7 +67,10 @@ final class InboundHandshake extends HandshakeHandler {
     return claim(ctx, hello, link);
   }
 
-  /** Logs no warning, because every new node is a stranger until it is added. */
+  /**
+   * Rejects a node that is not a member. Logs no warning, because this happens to every new node
+   * until it is added.
+   */
   private void refuseStranger(ChannelHandlerContext ctx, NodeId stranger) {
     String detail = "node " + stranger + " is not a member here";
     node()

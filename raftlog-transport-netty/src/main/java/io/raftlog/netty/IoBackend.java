@@ -18,7 +18,7 @@ enum IoBackend {
   /** Linux, with Netty's native library. */
   EPOLL {
     @Override
-    @SuppressWarnings("deprecation") // Netty 4.1 has no other.
+    @SuppressWarnings("deprecation") // Netty 4.1 has no replacement for this class.
     EventLoopGroup newLoops(int count, ThreadFactory threads) {
       return new EpollEventLoopGroup(count, threads);
     }
@@ -33,10 +33,10 @@ enum IoBackend {
       return EpollServerSocketChannel::new;
     }
   },
-  /** The JDK's own, on every system. */
+  /** The JDK's selector, which works on every system. */
   NIO {
     @Override
-    @SuppressWarnings("deprecation") // Netty 4.1 has no other.
+    @SuppressWarnings("deprecation") // Netty 4.1 has no replacement for this class.
     EventLoopGroup newLoops(int count, ThreadFactory threads) {
       return new NioEventLoopGroup(count, threads);
     }

@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
  * Limits the memory for frames of which only a part has arrived. Current clients split their
  * requests into small frames, so this matters for older clients. Owned by the event loop.
  *
- * <p>A connection waits for its turn without reading. While others wait, a connection is closed if
- * it receives less than 16 KiB in two seconds.
+ * <p>A connection that is waiting for memory stops reading. While any is waiting, a connection that
+ * holds memory is closed if it receives less than 16 KiB in two seconds.
  */
 final class LargeFrames {
   private static final long HOLD_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -28,7 +28,10 @@ final class LargeFrames {
     this.capacityBytes = capacityBytes;
   }
 
-  /** Returns false if the connection must wait; it is resumed when it holds the bytes. */
+  /**
+   * Reserves memory for a frame. Returns false if the connection must wait; it is resumed once the
+   * memory is reserved.
+   */
   boolean tryHold(ClientConnection connection, int bytes) {
     if (!holders.containsKey(connection) && !waiters.containsKey(connection)) {
       // Small frames may exceed the capacity by half, so that slow uploads do not delay them.

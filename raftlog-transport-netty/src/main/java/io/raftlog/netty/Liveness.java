@@ -16,17 +16,17 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>After an interval without a received byte, a ping is sent, which the other end answers.
  * Without an answer within the limit, the connection is closed. But a slow network or a slow peer
- * is not a dead one, and megabytes of frames may be sent before the ping. So the time starts again
- * whenever the operating system takes bytes after it had refused some: then the other end has
- * received earlier ones. Otherwise, bytes that the operating system takes prove nothing, because it
- * takes megabytes for a dead peer too.
+ * is not a dead one, and megabytes of frames may be sent before the ping. The timeout therefore
+ * restarts whenever a full socket buffer accepts bytes again, which shows that the peer has
+ * received earlier ones. Other successful writes prove nothing, because the operating system
+ * buffers megabytes for a dead peer too.
  */
 // Netty's futures may be ignored: a failure closes the connection, and that is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Liveness extends ChannelInboundHandlerAdapter {
   /**
-   * A ping's bytes, on the heap. The copy that is sent needs direct memory. Without it only the
-   * write fails, and not the timer or the reader that has asked for the ping.
+   * An encoded ping, kept on the heap. If direct memory is exhausted, only the write then fails,
+   * and not the timer or reader that requested the ping.
    */
   private static final byte[] PING = packet(PacketHeader.Type.PING);
 
@@ -88,7 +88,9 @@ final class Liveness extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Called when the operating system has taken bytes of frames that it had refused before. */
+  /**
+   * Called when a full socket buffer has accepted bytes again, which shows that the peer is alive.
+   */
   void progressed() {
     waitingSinceNanos = System.nanoTime();
   }

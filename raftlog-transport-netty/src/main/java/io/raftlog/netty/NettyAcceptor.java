@@ -31,15 +31,20 @@ import org.jspecify.annotations.Nullable;
 // Netty's futures may be ignored: the repeated task ends with the loop.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class NettyAcceptor implements ClientAcceptor {
-  /** Connections that wait to be accepted: the clients of a member that has died come at once. */
+  /**
+   * The TCP accept backlog. It is large because all clients of a failed member reconnect together.
+   */
   private static final int BACKLOG = 1_024;
 
-  /** Frames that have partly arrived may take this part of the heap, and 16 MiB at least. */
+  /** Partly received frames may use the heap size divided by this number, but at least 16 MiB. */
   private static final int LARGE_FRAME_PARTS = 32;
 
   private static final long MIN_LARGE_FRAME_BYTES = 16L << 20;
 
-  /** A host gets one log line in 10 s for each reason, as far as these first characters tell. */
+  /**
+   * Warnings are rate-limited per host and reason. This many leading characters identify the
+   * reason.
+   */
   private static final int KIND_CHARS = 20;
 
   private final Address address;

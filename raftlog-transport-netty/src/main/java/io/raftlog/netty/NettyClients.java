@@ -64,7 +64,7 @@ public final class NettyClients {
     }
   }
 
-  /** Whether an address stays on this host, judging by its text. */
+  /** Whether an address is a loopback address, without resolving it. */
   static boolean isLoopback(Address address) {
     try {
       return address.isLiteral()

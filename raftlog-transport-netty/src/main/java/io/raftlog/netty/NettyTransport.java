@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * it on a network that only trusted hosts can reach. With it every connection uses mutual TLS, and
  * a peer without a certificate that the other end trusts is refused before the greeting.
  *
- * <p>Control frames overtake bulk frames, also in the middle of a large one. Frames of one priority
+ * <p>Control frames overtake bulk frames, even in the middle of a large one. Frames of one priority
  * from one node to another arrive in the order of their {@link #send} calls; when a connection
  * breaks, some are lost. This transport's threads, named {@code raftlog-<node>-net-<n>}, call the
  * listener; with more than one thread, several calls may run at the same time.
@@ -65,7 +65,7 @@ public final class NettyTransport implements Transport {
   private final ReentrantLock lifecycle = new ReentrantLock();
   private State state = State.NEW;
 
-  /** Set by {@link #start}, and kept when closed: calls to it have no effect then. */
+  /** Set by {@link #start}. Kept after the close, when calls to it have no effect. */
   private volatile @Nullable RunningTransport running;
 
   private enum State {
@@ -96,7 +96,7 @@ public final class NettyTransport implements Transport {
    * @param listener receives frames, on this transport's threads
    * @throws NodeStartException with reason {@code BAD_ADDRESS} when a member's address is not
    *     {@code host:port}, or this node's own cannot be resolved; with {@code ADDRESS_IN_USE} when
-   *     another socket has the address or it is not one of this machine's; with {@code OTHER} also
+   *     another socket has the address or it is not one of this host's; with {@code OTHER} also
    *     when the Netty on the class path cannot work, or direct memory is short. Nothing is left
    *     open then, and this transport is closed
    * @throws IllegalArgumentException when the cluster id is longer than 512 bytes in UTF-8
@@ -165,13 +165,14 @@ public final class NettyTransport implements Transport {
     return Optional.ofNullable(running).flatMap(RunningTransport::permanentFailure);
   }
 
-  /** Returns the expiry dates of the {@link Builder#tls(Certificates) certificates}, or none. */
+  /** Returns true unless TLS is enabled or the transport listens only on loopback. */
   @Override
   public boolean admitsAnyHost() {
     RunningTransport current = running;
     return settings.tls() == null && (current == null || !current.isOnLoopback());
   }
 
+  /** Returns the expiry dates of the {@link Builder#tls(Certificates) certificates}, or none. */
   @Override
   public List<CertificateStatus> certificates() {
     Tls tls = settings.tls();
@@ -189,8 +190,8 @@ public final class NettyTransport implements Transport {
   }
 
   /**
-   * Sends the note over a connection of its own, with TLS if that is configured. Drops the note if
-   * 4 notes to that node, or 128 in all, are still in flight.
+   * Sends a gossip message over a separate connection, with TLS if that is configured. Drops it if
+   * 4 such messages to that node, or 128 in total, are still in flight.
    */
   @Override
   public void introduce(NodeId to, String address, ByteBuffer note) {
@@ -380,7 +381,7 @@ public final class NettyTransport implements Transport {
      * the JDK knows, and so every holder of a certificate from one of them.
      *
      * <p><b>A certificate proves that a process may be a member, not which member it is.</b> A
-     * process with a trusted certificate can introduce itself under any node id, also that of
+     * process with a trusted certificate can introduce itself under any node id, even that of
      * another node.
      *
      * <p>The contexts may use the JDK's provider or OpenSSL (netty-tcnative). They belong to the

@@ -41,8 +41,8 @@ final class NettyVersion {
   private NettyVersion() {}
 
   /**
-   * Checks the versions of Netty's jars on the class path. A jar that does not say its version, as
-   * after repackaging, passes: if it lacks a class or method, that shows on use.
+   * Checks the versions of Netty's jars on the class path. A jar that does not declare its version,
+   * as after repackaging, passes: if it lacks a class or method, the error appears on first use.
    *
    * @throws NodeStartException when the versions cannot work; names them, and those that can
    */
@@ -74,7 +74,9 @@ final class NettyVersion {
     return found;
   }
 
-  /** The reason why these versions, by the names of the jars, cannot work; null when they can. */
+  /**
+   * Returns why these versions, keyed by artifact, are unsupported, or null if they are supported.
+   */
   static @Nullable String problemOf(Map<String, String> versions) {
     Set<String> generations = new TreeSet<>();
     boolean tooOld = false;

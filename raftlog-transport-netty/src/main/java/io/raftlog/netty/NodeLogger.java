@@ -15,13 +15,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes a node's log lines, each of which begins with the node. Lines that a peer can cause are
- * limited to one per interval and key, and the next line has the number of suppressed ones. Any
- * thread may call it.
+ * Writes the transport's log messages, each prefixed with the node id. Messages that a peer can
+ * cause are limited to one per interval and key, and the next message reports how many were
+ * suppressed. Thread-safe.
  */
 final class NodeLogger {
   /**
-   * A problem gets one line per key in this time: 1 minute shows that it lasts, without a flood.
+   * The rate limit's interval. One message per minute shows that a problem persists, without
+   * flooding the log.
    */
   static final Duration INTERVAL = Duration.ofMinutes(1);
 
@@ -32,7 +33,10 @@ final class NodeLogger {
    */
   static final int MAX_KEYS = 256;
 
-  /** Connects and disconnects get more lines per peer and interval: 10, to show their order. */
+  /**
+   * The number of connect and disconnect messages allowed per peer and interval, which is enough to
+   * show their order.
+   */
   private static final int CHANGES = 10;
 
   private static final Logger LOGGER = LoggerFactory.getLogger(NettyTransport.class);
@@ -106,7 +110,9 @@ final class NodeLogger {
     }
   }
 
-  /** The text to append to the line, or null when the line is suppressed. */
+  /**
+   * Applies the rate limit. Returns a suffix for the message, or null if the message is suppressed.
+   */
   private @Nullable String tryAcquire(String key, int maxLines) {
     long now = nanoClock.getAsLong();
     lock.lock();
@@ -157,7 +163,7 @@ final class NodeLogger {
     return '"' + printable(foreign, 100) + '"';
   }
 
-  /** The same without quotes, with at most {@code maxChars} characters. */
+  /** Like {@link #quoted}, without quotes and with at most {@code maxChars} characters. */
   static String printable(String foreign, int maxChars) {
     StringBuilder out = new StringBuilder();
     foreign

@@ -15,9 +15,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 
 /**
- * Reads the note that follows a greeting of kind {@code NOTE}, delivers it, and closes the
- * connection. Owned by the connection's event loop. The connection counts among the {@link
- * PendingHandshakes} until it is closed. Layout, big-endian:
+ * Reads the gossip message (a note) that follows a greeting of kind {@code NOTE}, delivers it, and
+ * closes the connection. Owned by the connection's event loop. The connection counts among the
+ * {@link PendingHandshakes} until it is closed. Layout, big-endian:
  *
  * <pre>
  *   0  4  length n, 1 to 65,536
@@ -56,7 +56,7 @@ final class NoteReader extends ByteToMessageDecoder {
     return (int) crc.getValue();
   }
 
-  /** Closes a note's connection after the time for a handshake, unless it is closed before. */
+  /** Closes a gossip connection that is still open after the handshake timeout. */
   static void limitTime(LocalNode node, Channel channel) {
     long nanos = node.settings().timing().handshake().toNanos();
     Runnable close = channel::close;

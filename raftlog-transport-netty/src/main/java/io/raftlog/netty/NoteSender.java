@@ -23,17 +23,23 @@ import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Sends each note over a connection of its own: a greeting of kind {@code NOTE}, then the bytes
- * that {@link NoteReader} reads. The receiver closes the connection. Failures are logged at DEBUG,
- * because the receiver may be gone for good. Any thread may call it.
+ * Sends each gossip message (a note) over a separate connection: a greeting of kind {@code NOTE},
+ * then the bytes that {@link NoteReader} reads. The receiver closes the connection. Failures are
+ * logged at DEBUG, because the receiver may be gone for good. Any thread may call it.
  */
 // Netty's futures may be ignored: a failure closes the connection, and that is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class NoteSender {
-  /** 128 notes in flight, of 8 MiB at most. Further notes are dropped. */
+  /**
+   * The maximum number of gossip messages in flight, which hold at most 8 MiB. Further messages are
+   * dropped.
+   */
   static final int MAX_IN_FLIGHT = 128;
 
-  /** 4 notes in flight to one node, so that a silent node leaves places for the others. */
+  /**
+   * The maximum number of gossip messages in flight to one node, so that an unresponsive node
+   * cannot use up the total limit.
+   */
   static final int MAX_IN_FLIGHT_PER_NODE = 4;
 
   private final LocalNode node;
@@ -42,7 +48,7 @@ final class NoteSender {
   private final Bootstrap bootstrap;
   private final ChannelGroup channels;
 
-  /** The receiver of each note in flight. Owned by the event loop. */
+  /** The receiver of each gossip message in flight. Owned by the event loop. */
   private final List<NodeId> inFlight = new ArrayList<>();
 
   NoteSender(
@@ -58,7 +64,7 @@ final class NoteSender {
     this.channels = channels;
   }
 
-  /** Sends the note or drops it; neither blocks nor throws. */
+  /** Sends the gossip message or drops it; neither blocks nor throws. */
   void send(NodeId to, String address, ByteBuffer note) {
     if (!NoteReader.isValidLength(note.remaining())) {
       dropped(to, "it has " + note.remaining() + " bytes");
@@ -75,7 +81,7 @@ final class NoteSender {
     node.log().debug(() -> "dropping a note to " + to + ": " + why);
   }
 
-  /** One note on its way. Owned by the event loop. */
+  /** One gossip message in flight. Owned by the event loop. */
   private final class Attempt extends ChannelInitializer<Channel> {
     private final NodeId to;
     private final Address address;

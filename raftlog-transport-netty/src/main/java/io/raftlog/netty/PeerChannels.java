@@ -73,12 +73,12 @@ final class PeerChannels {
    * <p>Returns false when another process of the same incarnation is connected: it runs with a
    * copied data directory, or two hosts share one directory. But that process may have died without
    * closing its connection, and its successor must not be locked out. So it gets a ping. If its
-   * host is back without the process, the host answers with a reset, which frees the place at once.
-   * If the host is gone, there is no answer, which frees the place after the silence limit.
+   * host is back without the process, the host answers with a reset, which closes the old
+   * connection immediately. If the host is gone, the ping times out and closes the old connection.
    *
-   * <p>A process that reconnects has the session of its older connection, and replaces that at
-   * once. So does a process of another incarnation: that is another node, and the cluster decides
-   * on its rights, not the transport.
+   * <p>A process that reconnects has the same session id as its older connection, and replaces that
+   * connection immediately. So does a process of another incarnation: it counts as a different
+   * node, and the cluster, not the transport, decides whether it may vote.
    */
   boolean tryClaim(Inbound newer) {
     Inbound older;
@@ -99,7 +99,7 @@ final class PeerChannels {
       warnIfOther(older, newer);
       older.channel().close();
     }
-    if (removed) { // during the handshake
+    if (removed) { // the member was removed during the handshake
       newer.channel().eventLoop().execute(newer.channel()::close);
     }
     dialedIn.accept(newer.channel().remoteAddress());
@@ -140,7 +140,10 @@ final class PeerChannels {
     }
   }
 
-  /** Closes the inbound connection of a node that is no longer a member, and reports no loss. */
+  /**
+   * Closes the inbound connection of a node that is no longer a member, without reporting a
+   * disconnect.
+   */
   void close() {
     Inbound last;
     lock.lock();
@@ -155,7 +158,7 @@ final class PeerChannels {
     }
   }
 
-  /** Counts an introduced connection until it is closed. */
+  /** Counts a connection from the end of its handshake until it is closed. */
   void opened(Channel channel) {
     if (open.getAndIncrement() == 0) {
       log.peerChange(peer, "connected");

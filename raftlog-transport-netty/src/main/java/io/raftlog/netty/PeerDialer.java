@@ -30,21 +30,21 @@ import org.jspecify.annotations.Nullable;
  * {@link #stop} and {@link #hangUp}; all else is owned by the member's event loop, which also
  * serves the connection.
  *
- * <p>The dialer resolves the member's name, connects, shakes hands, and waits until the connection
- * ends. After a pause it begins again. After a failed attempt, the next address of the name is
- * tried.
+ * <p>The dialer resolves the member's name, connects, performs the handshake, and waits until the
+ * connection ends. After a backoff it begins again. After a failed attempt, the next address of the
+ * name is tried.
  *
  * <p>A member that was moved to another IP address may dial this node before its name resolves to
  * that address, because the JDK caches the old one for 30 s. So the dialer also tries the IP
  * address from which the member has dialed, with the configured port. The process at that address
- * must pass the same handshake, and with TLS show a certificate for the configured host.
+ * must pass the same handshake, and with TLS present a certificate for the configured host.
  */
 // Netty's futures may be ignored: a failure closes the connection, and that is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class PeerDialer {
   /**
-   * How long the configured address is tried before the one from which the member has dialed: 200
-   * ms, in which an address that works is reached. The other one may be that of a gateway.
+   * How long the configured address is tried before the address from which the member has dialed,
+   * which may be only a gateway. A working address responds within this time.
    */
   private static final long HEAD_START_MILLIS = 200;
 
@@ -94,7 +94,8 @@ final class PeerDialer {
   private volatile @Nullable ScheduledFuture<?> retrying;
 
   /**
-   * The IP address from which the member dialed last, unless it is configured by its IP address.
+   * The IP address from which the member last dialed this node. Not set if the member is configured
+   * with an IP address.
    */
   private @Nullable InetAddress seenAt;
 
@@ -102,8 +103,8 @@ final class PeerDialer {
   private @Nullable InetAddress reachedAt;
 
   /**
-   * Creates a dialer. The bootstrap lacks only its loop and its handler; sockets are added to the
-   * group.
+   * Creates a dialer. It adds its event loop and handler to {@code bootstrap}, and its sockets to
+   * {@code channels}.
    */
   PeerDialer(
       LocalNode node,
@@ -237,7 +238,7 @@ final class PeerDialer {
     return onAnotherHost;
   }
 
-  /** Whether the member has been out of reach for long enough to warn of it. */
+  /** Whether the member has been unreachable for long enough to log a warning. */
   boolean isOverdue() {
     return System.nanoTime() - apartSinceNanos >= node.settings().timing().patience().toNanos();
   }
@@ -245,8 +246,9 @@ final class PeerDialer {
   /**
    * Called when the peer has dialed this node, and so is running. If the last attempt to connect
    * has failed, the next one is made now. Otherwise a member that comes back after a long time
-   * would receive nothing for up to the longest backoff. A connection that was lost is not dialed
-   * earlier: two members would make each other do so without end. Any thread may call this.
+   * would receive nothing for up to the longest backoff. The backoff after a lost connection is not
+   * shortened, because two members would then trigger each other's reconnects endlessly. Any thread
+   * may call this.
    */
   void peerIsThere(SocketAddress from) {
     loop.execute(
@@ -262,7 +264,7 @@ final class PeerDialer {
         });
   }
 
-  /** Ends the pause before the next attempt, or returns false when there is none. */
+  /** Cancels the backoff before the next attempt, or returns false if there is none. */
   private boolean stopPausing() {
     ScheduledFuture<?> waiting = retrying;
     retrying = null;
@@ -390,10 +392,7 @@ final class PeerDialer {
     retry();
   }
 
-  /**
-   * Called when a handshake has failed: the process at the member's address has refused this node,
-   * or was refused.
-   */
+  /** Called when the handshake has failed because one side rejected the other. */
   void refused(String why) {
     problem = why;
   }
@@ -431,8 +430,8 @@ final class PeerDialer {
     } else {
       apartSinceNanos = System.nanoTime();
       if (apartSinceNanos - introducedNanos >= node.settings().timing().maxBackoff().toNanos()) {
-        // Not after a short connection: one that is lost right after each welcome would be dialed
-        // again at once, without end.
+        // Reset the backoff only after a long-lived connection. Otherwise a connection that breaks
+        // after every handshake would be redialed in a tight loop.
         backoff.reset();
       }
     }

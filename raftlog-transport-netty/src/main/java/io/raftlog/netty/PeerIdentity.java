@@ -11,8 +11,8 @@ import java.util.UUID;
  * @param clusterId the cluster's name, at most {@link #MAX_CLUSTER_BYTES} in UTF-8
  * @param node this node's id
  * @param incarnation a random id, made when the node's storage was formatted
- * @param session a random id, made when the transport started; tells a process that reconnects from
- *     another process that claims the same node
+ * @param session a random id, created when the transport started; distinguishes a process that
+ *     reconnects from another process that claims the same node id
  */
 record PeerIdentity(String clusterId, NodeId node, UUID incarnation, UUID session) {
   /** The longest cluster id that fits a greeting: 512 bytes. */

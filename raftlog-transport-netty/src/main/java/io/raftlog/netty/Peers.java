@@ -14,7 +14,8 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a link and a dialer for each other member while the members change. Any thread may call it.
+ * Keeps a {@link PeerChannels} and a {@link PeerDialer} for each other member, across membership
+ * changes. Thread-safe.
  */
 final class Peers {
   private final LocalNode node;

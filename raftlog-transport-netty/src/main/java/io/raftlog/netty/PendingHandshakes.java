@@ -11,15 +11,16 @@ import org.jspecify.annotations.Nullable;
  * Limits the number of accepted connections whose handshake is not over. Any thread may call it.
  *
  * <p>At the limit, the connection that has waited longest is closed, not the new one. A member
- * finishes its handshake within a round trip, so a connection that waits long is no member's, and
- * cannot keep members out.
+ * finishes its handshake within a round trip, so slow connections from others cannot lock members
+ * out.
  */
 // Netty's futures may be ignored: a failure closes the connection, and that is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class PendingHandshakes {
   /**
-   * 64: far more than the members that reconnect at once, and at most 64 buffers of a greeting or a
-   * note. With TLS each connection also has a TLS engine, and up to 64 KiB of an incomplete record.
+   * The limit is far above the number of members that reconnect together. Each connection buffers
+   * at most one greeting or gossip message. With TLS it also has a TLS engine, and up to 64 KiB of
+   * an incomplete record.
    */
   static final int CAPACITY = 64;
 

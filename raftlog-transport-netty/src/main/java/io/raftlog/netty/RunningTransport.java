@@ -75,7 +75,7 @@ final class RunningTransport {
 
   private static final int MIN_READ_BYTES = 1 << 10;
 
-  /** The longest read: 256 KiB. Reads grow to it while they are filled. */
+  /** The maximum read size. Reads grow towards it as long as they fill their buffer. */
   private static final int MAX_READ_BYTES = 256 << 10;
 
   /**
@@ -84,14 +84,12 @@ final class RunningTransport {
    */
   private static final int MAX_TLS_READ_BYTES = 64 << 10;
 
-  /**
-   * Connections that wait to be accepted by this transport: all members that reconnect, and more.
-   */
+  /** The TCP accept backlog, which is more than enough for all members to reconnect together. */
   private static final int BACKLOG = 128;
 
   /**
-   * How long after the start the members that are still missing are logged: 1 s, in which members
-   * that are started together find each other.
+   * The delay before unconnected members are logged. Members that start together connect within
+   * this time.
    */
   private static final long NEWS_MILLIS = 1_000;
 
@@ -100,7 +98,7 @@ final class RunningTransport {
 
   /**
    * Direct memory is taken in chunks of 8 KiB << 8 = 2 MiB. Each event loop takes its first chunk
-   * at the start and keeps it. That is enough for the buffers of some peers, so that they are
+   * at the start and keeps it. That is enough for the buffers of several peers, so that they are
    * served whatever the rest of the process does with its direct memory.
    */
   private static final int CHUNK_ORDER = 8;
@@ -111,7 +109,10 @@ final class RunningTransport {
    */
   private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(4);
 
-  /** Lookups of host names at a time: one for each of 128 members, and for each note. */
+  /**
+   * The maximum number of concurrent DNS lookups: one for each of 128 members, and one for each
+   * gossip message in flight.
+   */
   private static final int MAX_LOOKUPS = 128 + NoteSender.MAX_IN_FLIGHT;
 
   private final TransportSettings settings;
@@ -134,7 +135,7 @@ final class RunningTransport {
   private final NoteSender notes;
   private final AtomicBoolean closing = new AtomicBoolean();
 
-  /** Whether the node listens on loopback without a {@code bindAddress} or a warning about it. */
+  /** Whether the node listens on loopback by default, and has not warned about it at startup. */
   private volatile boolean loopbackOnly;
 
   private volatile boolean isOnLoopback;
@@ -390,7 +391,7 @@ final class RunningTransport {
     return peers.connections();
   }
 
-  @SuppressWarnings("deprecation") // Netty 4.1 has it under this name only.
+  @SuppressWarnings("deprecation") // Netty 4.1 has this option only under the deprecated name.
   private static ChannelOption<RecvByteBufAllocator> readsOption() {
     return ChannelOption.RCVBUF_ALLOCATOR;
   }

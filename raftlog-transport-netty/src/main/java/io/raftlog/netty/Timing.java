@@ -6,11 +6,11 @@ import java.time.Duration;
  * The durations that an application has no reason to change; tests shorten them.
  *
  * @param handshake how long the handshake of a connection may take
- * @param pingInterval how long no byte may arrive before a ping is sent
+ * @param pingInterval the time without received bytes after which a ping is sent
  * @param silenceLimit how long a ping may stay without an answer before the connection is closed
  * @param minBackoff the delay after the first failed attempt to connect
  * @param maxBackoff the longest delay between two attempts to connect
- * @param patience how long a member may be away before a warning is logged
+ * @param patience how long a member may be unreachable before a warning is logged
  */
 record Timing(
     Duration handshake,
@@ -19,10 +19,13 @@ record Timing(
     Duration minBackoff,
     Duration maxBackoff,
     Duration patience) {
-  /** 5 s: a handshake is one round trip; more means a stalled peer or a foreign client. */
+  /**
+   * A handshake takes one round trip, so exceeding this timeout indicates a stalled peer or a
+   * client of another protocol.
+   */
   static final Duration DEFAULT_HANDSHAKE = Duration.ofSeconds(5);
 
-  /** 1 s: costs an idle connection two packets of 28 bytes a second. */
+  /** At this ping interval, an idle connection carries two packets of 28 bytes per second. */
   static final Duration DEFAULT_PING_INTERVAL = Duration.ofSeconds(1);
 
   /**
@@ -32,7 +35,9 @@ record Timing(
    */
   static final Duration DEFAULT_SILENCE_LIMIT = Duration.ofSeconds(4);
 
-  /** 50 ms: a peer that restarts is back soon after it listens. */
+  /**
+   * The initial backoff is short, so that a restarted peer is reconnected soon after it listens.
+   */
   static final Duration DEFAULT_MIN_BACKOFF = Duration.ofMillis(50);
 
   /**

@@ -25,10 +25,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Adds TLS to the connections of a transport, and puts its failures into words. Any thread may call
- * it.
- */
+/** Adds TLS to the connections of a transport, and describes TLS failures. Thread-safe. */
 final class Tls {
   /** The length of a TLS record's header: type, version and length. */
   private static final int RECORD_HEADER_BYTES = 5;
@@ -62,11 +59,11 @@ final class Tls {
 
     /**
      * Builds contexts with empty session caches. A resumed session skips the check of the
-     * certificate, so an old cache would still admit the peers of an authority that was removed.
+     * certificate, so an old cache would still admit the peers of a CA that was removed.
      */
     static Contexts of(TlsKeys keys, Consumer<SslContextBuilder> options) {
       if (keys.trusted() == null) {
-        // Otherwise every holder of a public authority's certificate could be a member.
+        // Otherwise anyone with a certificate from a public CA could be a member.
         throw new IllegalArgumentException(
             "TLS requires CA certificates to verify the other members; configure a trust store");
       }
@@ -94,7 +91,10 @@ final class Tls {
     contexts = Contexts.of(certificates.keys(), options);
   }
 
-  /** Takes renewed certificates until the result is closed; null when there will be none. */
+  /**
+   * Applies renewed certificates until the returned registration is closed. Returns null if the
+   * application provides the contexts.
+   */
   Certificates.@Nullable Use followRenewals(Address own) {
     return certificates == null
         ? null
@@ -105,7 +105,7 @@ final class Tls {
     return certificates == null ? List.of() : certificates.status();
   }
 
-  /** The faults of the two contexts; empty when there are none. */
+  /** Returns the configuration errors of the two contexts, if any. */
   List<String> faults() {
     List<String> faults = new ArrayList<>();
     if (!contexts.forDialing().isClient()) {
@@ -143,8 +143,8 @@ final class Tls {
   }
 
   /**
-   * Looks for the field with the default, which Netty 4.2 has and 4.1 lacks. Without the field,
-   * hosts are checked whatever the context says, so missing it is no danger.
+   * Detects Netty 4.2 by a field that 4.1 lacks. A false negative is safe, because host names are
+   * then always verified.
    */
   private static boolean nettyChecksHosts() {
     return Stream.of(SslContext.class.getDeclaredFields())
@@ -169,11 +169,11 @@ final class Tls {
   /**
    * Closes a connection at once, on request or when TLS on it has ended.
    *
-   * <p>By itself, TLS first waits, for seconds, until the operating system has taken all written
+   * <p>By itself, TLS first waits, for seconds, until the operating system has accepted all written
    * bytes and the {@code close_notify} after them. That never happens when the peer does not read.
    * This handler sends {@code close_notify} if there is space for it, and does not wait. No peer
-   * relies on it: frames have a length, so a frame that was cut off is never taken for a complete
-   * one.
+   * relies on it: frames have a length, so a frame that was cut off is never mistaken for a
+   * complete one.
    *
    * <p>When the other end has sent {@code close_notify}, or OpenSSL has found a corrupted record,
    * no more bytes can be exchanged, but TLS leaves the socket open. This handler closes it.
@@ -229,7 +229,7 @@ final class Tls {
         reason.append(reason.length() == 0 ? "" : ": ").append(message);
       }
     }
-    // It may quote the other end's certificate.
+    // Sanitize the reason, because it may quote the other end's certificate.
     return NodeLogger.printable(reason.toString(), MAX_REASON_CHARS);
   }
 

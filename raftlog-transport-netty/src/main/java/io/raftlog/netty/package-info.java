@@ -16,8 +16,8 @@
  * <p>With TLS ({@code Tls}) a connection begins with the TLS handshake. Then each end sends one
  * greeting ({@code HandshakeMessage}). After that the connection carries packets ({@code
  * PacketHeader}). A small frame is one packet, a large frame several, and packets of a control
- * frame may go between those of a bulk frame. A note has a short connection of its own ({@code
- * NoteSender}).
+ * frame may go between those of a bulk frame. A gossip message uses a separate, short-lived
+ * connection ({@code NoteSender}).
  */
 @NullMarked
 package io.raftlog.netty;

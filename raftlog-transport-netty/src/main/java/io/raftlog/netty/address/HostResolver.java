@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Resolves host names on threads of its own. Any thread may call it.
  *
  * <p>Netty's default resolver calls the JDK on the event loop. A name service that takes seconds to
- * answer for one dead peer would then hold up the traffic with all others. There is one thread for
+ * answer for one dead peer would then block the traffic with all others. There is one thread for
  * each lookup in progress, and none when addresses are IP literals.
  */
 public final class HostResolver implements AutoCloseable {

@@ -11,8 +11,8 @@ import java.util.List;
  */
 public final class FrameCursor {
   /**
-   * What a queued frame counts for in addition to its bytes: 160, about the size of its objects. So
-   * the queue's limit also bounds frames without bytes.
+   * The approximate heap overhead of a queued frame. It counts against the queue's limit, so that
+   * empty frames are bounded too.
    */
   public static final int OVERHEAD_BYTES = 160;
 
@@ -48,7 +48,7 @@ public final class FrameCursor {
     return bodyBytes;
   }
 
-  /** The bytes that the frame counts for in its queue. */
+  /** The bytes that the frame counts against its queue's limit. */
   int costBytes() {
     return headerBytes + bodyBytes + OVERHEAD_BYTES;
   }

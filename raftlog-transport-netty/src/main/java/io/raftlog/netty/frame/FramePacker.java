@@ -55,8 +55,8 @@ public final class FramePacker {
       return null;
     }
     // No larger than the queued bytes: otherwise each small write to a slow peer would occupy a
-    // whole buffer. A queued frame counts for more than its packet's header, so this is never too
-    // small for one.
+    // whole buffer. A frame's queue overhead exceeds the packet header, so the buffer always fits
+    // one packet.
     long wanted = Math.min(PacketHeader.MAX_PACKET_BYTES, queue.bytes());
     ByteBuf out = allocate((int) wanted);
     try {
@@ -79,7 +79,10 @@ public final class FramePacker {
     }
   }
 
-  /** The next frame to pack: control first, and in each lane the one that was begun first. */
+  /**
+   * Returns the next frame to pack. Control frames come first, and a partly packed frame precedes
+   * others of its priority.
+   */
   private @Nullable FrameCursor next() {
     if (control == null) {
       control = queue.poll(Priority.CONTROL);

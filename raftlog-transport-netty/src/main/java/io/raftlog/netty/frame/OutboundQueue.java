@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the frames that wait for one connection, in a lane for each priority, bounded in bytes. Any
- * thread may offer frames; only the connection's event loop polls.
+ * Holds the frames that wait for one connection, in a separate queue (a lane) for each priority,
+ * bounded in bytes. Any thread may offer frames; only the connection's event loop polls.
  */
 public final class OutboundQueue {
   /**

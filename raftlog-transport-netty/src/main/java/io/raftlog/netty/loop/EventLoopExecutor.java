@@ -6,14 +6,15 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs a node's tasks on an event loop, and makes the loop read from its connections in between.
- * While there is always another task, an event loop would not do so for up to a second. But it runs
- * a scheduled task only after it has looked at its connections. So after some tasks in a row, the
- * next one is scheduled. Any thread may submit tasks; the rest is owned by the event loop.
+ * Runs a node's tasks on an event loop without starving its I/O. While tasks keep arriving, Netty
+ * may not poll its connections for up to a second, but it does poll them before it runs a scheduled
+ * task. So after tasks have run for a while, the next task is submitted as a scheduled task. Any
+ * thread may submit tasks; the rest is owned by the event loop.
  */
 public final class EventLoopExecutor implements Executor {
   /**
-   * How long tasks may run in a row: 0.2 ms, enough for several tasks of a node that is not busy.
+   * How long tasks may run before the loop must poll its connections: 0.2 ms, enough for several
+   * tasks of a node that is not busy.
    */
   private static final long NANOS_IN_A_ROW = 200_000;
 
@@ -45,7 +46,8 @@ public final class EventLoopExecutor implements Executor {
     task.run();
     boolean isFirst = nanosInARow == 0;
     nanosInARow += System.nanoTime() - begin;
-    // A loop that runs out of tasks looks at its connections anyway, and that ends the row.
+    // A loop that runs out of tasks polls its connections anyway, so reset the time after each
+    // iteration.
     if (isFirst && loop instanceof SingleThreadEventLoop single && !loop.isShuttingDown()) {
       single.executeAfterEventLoopIteration(() -> nanosInARow = 0);
     }
