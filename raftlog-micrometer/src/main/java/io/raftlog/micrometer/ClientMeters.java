@@ -9,7 +9,10 @@ import java.util.stream.Collectors;
 
 /** The gauges for each principal's connections to a member. Any thread. */
 final class ClientMeters {
-  /** Every log asks for a refresh, but one refresh per round is enough. */
+  /**
+   * The minimum time between refreshes. Every log triggers a refresh each second, but one is
+   * enough.
+   */
   private static final long REFRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final ReentrantLock lock = new ReentrantLock();

@@ -24,7 +24,10 @@ final class GroupMeters {
   private final KeyedGauges<String> lagTimes;
   private final KeyedGauges<Tags> deadLetters;
 
-  /** The next refresh collects the result, so that a slow disk delays no other gauge. */
+  /**
+   * The backlog measurement in progress. The next refresh collects its result, so that a slow disk
+   * delays no other gauge.
+   */
   private @Nullable CompletableFuture<Backlog> measurement;
 
   GroupMeters(RaftLogs node, RaftLog log, MeterGroup meters) {
@@ -55,7 +58,8 @@ final class GroupMeters {
     showGroups(isCurrent ? log.groups() : List.of());
     if (node instanceof RaftLogNode member && (measurement == null || measurement.isDone())) {
       if (measurement == null || measurement.isCompletedExceptionally()) {
-        lagTimes.show(Map.of()); // A failed read must not end an alert for dead letters.
+        // Keep the dead-letter gauges, so that a failed read does not clear an alert.
+        lagTimes.show(Map.of());
       } else {
         showBacklog(member, measurement.join());
       }

@@ -27,7 +27,10 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
-/** Turns the events and the state of one log into meters. Threads as in {@link LogObserver}. */
+/**
+ * Turns the events and the state of one log into meters. {@link LogObserver} describes the calling
+ * threads.
+ */
 final class LogMeters implements LogObserver {
   private final RaftLog log;
   private final MeterGroup meters;
@@ -157,7 +160,7 @@ final class LogMeters implements LogObserver {
     return isCurrent(status) ? (double) value.applyAsLong(status) : Double.NaN;
   }
 
-  /** A client that no member serves has zeros, or values of any age. */
+  /** Whether the status is up to date. A disconnected client reports zeros or stale values. */
   private boolean isCurrent(LogStatus status) {
     return node.isMember || status.caughtUp();
   }
@@ -242,8 +245,8 @@ final class LogMeters implements LogObserver {
   @Override
   public void refresh() {
     LogStatus status = log.status();
-    statusChanged(status); // for a leader from before the first event
-    if (status.isAlive()) { // a stopped replica keeps its last measurement
+    statusChanged(status); // catches a leader that was elected before this observer was added
+    if (status.isAlive()) { // skip a stopped replica, whose disk measurement is stale
       status.disk().ifPresent(node::diskMeasured);
     }
     List<SubscriptionStatus> subscriptions =
@@ -285,7 +288,9 @@ final class LogMeters implements LogObserver {
         flags(subscriptions, consumers, each -> each.problemKind().equals(ProblemKind.DELAYED)));
   }
 
-  /** Returns 1 for each group in which a consumer passes a test, and 0 for the other groups. */
+  /**
+   * Returns 1 for each group in which a consumer matches a predicate, and 0 for the other groups.
+   */
   private Map<String, Long> flags(
       List<SubscriptionStatus> subscriptions,
       List<ConsumerStatus> consumers,

@@ -19,7 +19,10 @@ import java.util.stream.DoubleStream;
 
 /** Registers meters with common tags, and removes them together. One thread at a time. */
 final class MeterGroup {
-  /** Micrometer's own histogram has about 70 buckets: too many series for 1,000 logs. */
+  /**
+   * The bucket boundaries of all timers. Micrometer's default histogram has about 70 buckets, which
+   * is too many series for 1,000 logs.
+   */
   private static final Duration[] BUCKETS =
       DoubleStream.of(0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1000, 2500, 10_000)
           .mapToObj(millis -> Duration.ofNanos((long) (millis * 1e6)))
@@ -49,7 +52,10 @@ final class MeterGroup {
     return new MeterGroup(registry, tags.and(more));
   }
 
-  /** This group if the condition holds; otherwise one whose meters reach no registry. */
+  /**
+   * Returns this group if the condition holds, and otherwise a group whose meters are not
+   * published.
+   */
   MeterGroup onlyIf(boolean condition) {
     return condition ? this : new MeterGroup(new CompositeMeterRegistry(), tags);
   }
