@@ -57,7 +57,9 @@ public final class TestCluster implements AutoCloseable {
 
   private static final ClientRights ALL_RIGHTS = ClientRights.of("test").allowAll("*");
 
-  /** The latest start of a node. */
+  /**
+   * The most recently started instance of a node, with its transport, storage and client endpoint.
+   */
   private record Host(
       RaftLogNode node, Transport transport, MemoryStorage disk, ClientEndpoint endpoint) {
     boolean isRunning() {
@@ -84,7 +86,7 @@ public final class TestCluster implements AutoCloseable {
             ? Map.of(DEFAULT_LOG, quickOptions().build())
             : new LinkedHashMap<>(builder.logs);
     firstLog = logs.keySet().iterator().next();
-    // The first start in a JVM loads classes, so a short timeout counts only after it.
+    // Allow extra time for class loading during startup. The configured timeout applies afterwards.
     timeout = builder.timeout.plusSeconds(DEFAULT_TIMEOUT_SECONDS);
     customizer = builder.customizer;
   }
