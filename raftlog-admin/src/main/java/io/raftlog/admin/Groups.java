@@ -63,7 +63,10 @@ final class Groups {
     }
   }
 
-  /** Leaves out the dead letters of deleted logs, which cannot be replayed. */
+  /**
+   * Lists the pending dead-letter records of a log. Omits those of deleted source logs, which
+   * cannot be replayed.
+   */
   private static List<GroupsView.DeadLetters> deadLetters(
       RaftLogNode node, RaftLog letters, Backlog backlog) {
     List<GroupsView.DeadLetters> all = new ArrayList<>();

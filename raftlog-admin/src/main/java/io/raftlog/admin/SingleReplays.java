@@ -28,7 +28,10 @@ import java.util.stream.Collectors;
  * </ol>
  */
 final class SingleReplays {
-  /** Leaves most of the log's 1,000 subscriptions to the consumers that write dead letters. */
+  /**
+   * The maximum number of individually replayed records. It leaves most of the log's 1,000
+   * subscriptions to the consumers that write dead-letter records.
+   */
   private static final int MAX_MARKS = 200;
 
   private static final String RESERVED = "replay-end/@";

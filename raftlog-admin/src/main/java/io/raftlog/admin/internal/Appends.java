@@ -32,7 +32,7 @@ public record Appends(
     headers = headers == null ? null : List.copyOf(headers);
   }
 
-  /** The payload at an index, with the key and the headers. */
+  /** Builds the message for the payload at an index, with the shared key and headers. */
   public Message message(int index) {
     Message message = Message.of(payloads.get(index).decode());
     if (headers != null) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record GroupsView(
     List<Group> groups, List<DeadLetters> deadLetters, List<String> unmeasured) {
-  /** A consumer group. Its lag as a time is null if the log is unmeasured. */
+  /** A consumer group. {@code lagMillis} is null if its log's backlog could not be read. */
   public record Group(
       String log, String name, boolean paused, @Nullable Long lagMillis, List<Slice> slices) {}
 

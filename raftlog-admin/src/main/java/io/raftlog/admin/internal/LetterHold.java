@@ -10,7 +10,10 @@ import java.util.regex.Pattern;
  * next consumer removes it.
  */
 public record LetterHold(String log, String subscription) {
-  /** Logs store these names, so they never change. The core does not export them. */
+  /**
+   * Matches the names of holds. Logs store these names, so they never change. The pattern is
+   * repeated here because raftlog-core does not export it.
+   */
   private static final Pattern NAME = Pattern.compile("(?s)dead-letters(?:-[0-9]+)?/([^/]+)/(.+)");
 
   /** Parses the name of a hold. Returns empty for any other subscription name. */

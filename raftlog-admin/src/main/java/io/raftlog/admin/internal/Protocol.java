@@ -16,7 +16,10 @@ public final class Protocol {
   /** A header in every response, which distinguishes the endpoint from another web server. */
   public static final String VERSION_HEADER = "Raftlog-Admin-Version";
 
-  /** Fits a payload of the default limit, 1 MiB, in any encoding. */
+  /**
+   * The maximum size of a request body. It fits a payload of the default limit, 1 MiB, in any
+   * encoding.
+   */
   public static final int MAX_BODY_BYTES = 4 << 20;
 
   /** The maximum number of records in one append or read. */
