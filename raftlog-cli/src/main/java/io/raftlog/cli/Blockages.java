@@ -18,7 +18,10 @@ import java.util.stream.Stream;
  * Describes blocked consumers and abandoned retention holds, each with the command that fixes it.
  */
 final class Blockages {
-  /** Unless they block a consumer, these problems end by themselves or with a dead letter. */
+  /**
+   * Problems that are ordinary waits unless they block a consumer. They end by themselves, or when
+   * the record goes to the dead-letter log.
+   */
   private static final Set<ProblemKind> WAITS = Set.of(ProblemKind.DELAYED, ProblemKind.RECORD);
 
   private Blockages() {}

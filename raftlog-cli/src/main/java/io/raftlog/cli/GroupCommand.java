@@ -20,7 +20,7 @@ abstract class GroupCommand extends Subcommand {
     return "subscription \"%s\" on log \"%s\"".formatted(name, log);
   }
 
-  /** Fails if the log has no subscription of this name. */
+  /** Returns the subscription's status, or fails if the log has no subscription of this name. */
   final SubscriptionStatus subscription(NodeView.Log view) {
     return view.subscriptions().stream()
         .filter(each -> each.name().equals(name))

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Describes the consumer groups' backlog. Its warnings never change an exit code. */
 final class GroupReport {
-  /** Five times Connect's default interval for storing offsets. */
+  /**
+   * The lag above which a Kafka connector gets a warning: five times Connect's default offset flush
+   * interval.
+   */
   private static final Duration CONNECTOR_LAG = Duration.ofMinutes(5);
 
   private final GroupsView view;
@@ -55,7 +58,7 @@ final class GroupReport {
     return group(log, name).map(GroupsView.Group::lagMillis).map(Values::age).orElse(null);
   }
 
-  /** Returns null if the count is unknown. */
+  /** Returns a group's number of pending dead-letter records, or null if it is unknown. */
   @Nullable Long deadLetters(String log, String name) {
     return !gaps.isEmpty() || !view.unmeasured().isEmpty()
         ? null

@@ -42,7 +42,7 @@ final class InputLines {
   private long number;
 
   /**
-   * Waits for the first byte.
+   * Creates the reader, and blocks until the first byte arrives.
    *
    * @param isRaw whether to preserve all bytes except the line feeds
    * @param maxBytes the maximum payload size. A longer line is truncated, but still exceeds this

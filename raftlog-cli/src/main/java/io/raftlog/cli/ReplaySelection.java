@@ -22,8 +22,9 @@ final class ReplaySelection {
     this.pending = pending;
     for (List<ReplayPlan.Pending> failures :
         pending.stream().collect(Collectors.groupingBy(ReplayPlan.Pending::origin)).values()) {
-      // A clock that is behind can make the last failure look older than the seek that caused it.
-      // So there must also be more deliveries, counting the first one, than failures.
+      // A lagging clock can make the last failure look older than the seek that caused it. A record
+      // therefore counts as handled only if it also has more deliveries, including the first, than
+      // failures.
       boolean isSettled =
           failures.get(failures.size() - 1).redeliveries() > 0
               && failures.get(0).redeliveries() >= failures.size();

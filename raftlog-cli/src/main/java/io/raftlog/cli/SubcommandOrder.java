@@ -6,7 +6,7 @@ import java.util.List;
 import picocli.CommandLine;
 
 /**
- * Moves a subcommand directly behind its command, where picocli expects it. This lets options
+ * Moves a subcommand directly after its command, where picocli expects it. This lets options
  * precede the subcommand, as in {@code logs --keep-for 7d create orders}. If the arguments name no
  * subcommand, the command's first one is the default.
  */

@@ -68,14 +68,14 @@ final class Terminal {
     return out;
   }
 
-  /** Prints a line for people; nothing with {@code --json}. */
+  /** Prints a human-readable line, unless {@code --json} is set. */
   void text(String line) {
     if (!json) {
       raw(escape(line).getBytes(UTF_8));
     }
   }
 
-  /** Prints a line for scripts; nothing without {@code --json}. */
+  /** Prints a value as one line of JSON, if {@code --json} is set. */
   void data(Object value) {
     if (json) {
       raw(escape(Protocol.JSON.toJson(value)).getBytes(UTF_8));
@@ -161,7 +161,10 @@ final class Terminal {
     return failure.exit.code;
   }
 
-  /** Uses the escapes of JSON, so a line of JSON keeps its meaning. */
+  /**
+   * Escapes control characters. Uses JSON's escape sequences, so that a line of JSON keeps its
+   * meaning.
+   */
   private static String escape(String text) {
     StringBuilder safe = new StringBuilder(text.length());
     for (int i = 0; i < text.length(); i++) {

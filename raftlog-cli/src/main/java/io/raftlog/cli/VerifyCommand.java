@@ -28,7 +28,10 @@ final class VerifyCommand extends Action {
 
   private @Nullable String checksum;
 
-  /** The checksum is the one that {@code backup} or {@code export} printed for the file. */
+  /**
+   * The result of a verification. The checksum equals the one that {@code backup} or {@code export}
+   * printed for the file.
+   */
   record Report(
       boolean intact,
       List<String> problems,
