@@ -18,13 +18,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings a slice's row up to the start of a batch, or blocks if the database has missed a record.
- * Thread-safe.
+ * Advances a slice's offset row in the database to the start of a batch, or blocks the slice if the
+ * database has missed a record. Thread-safe.
  *
- * <p>This is for groups without confirmed offsets; {@link Confirmations} handles the others. The
- * log then stores only committed offsets, so some restores leave the same state as a skip or as a
- * plain consumer does. If this instance remembers the difference, the slice blocks. Otherwise it
- * continues with a warning in its status.
+ * <p>This class serves groups without confirmed offsets; {@link Confirmations} handles the others.
+ * The log then stores only committed offsets, so some database restores look the same as a skip or
+ * as a non-transactional consumer. If this instance has seen enough to tell them apart, the slice
+ * blocks. Otherwise it continues with a warning in its status.
  */
 final class Alignment {
   private static final Logger LOG = LoggerFactory.getLogger(Alignment.class);
@@ -45,7 +45,10 @@ final class Alignment {
     this.expectedStart = expectedStart(group, start);
   }
 
-  /** Returns the offset up to which the start option is known to explain a committed offset. */
+  /**
+   * Returns the offset at which the start option would begin the group. A higher committed offset
+   * means that the group has consumed records before.
+   */
   private static long expectedStart(Group group, StartAt start) {
     if (start.kind() == StartAt.Kind.OFFSET) {
       return start.offset();
@@ -62,7 +65,10 @@ final class Alignment {
     lastBySlice.put(batch.slice(), new Attempt(record.offset(), isApplied));
   }
 
-  /** Takes one step; the caller then checks the row again. Reads the log outside transactions. */
+  /**
+   * Performs one alignment step; the caller then checks the row again. Reads the log outside
+   * transactions.
+   */
   void align(Batch batch) throws SQLException, InterruptedException {
     Positions seen =
         connections
@@ -86,7 +92,7 @@ final class Alignment {
 
   private void activate(Batch batch) throws SQLException, InterruptedException {
     List<Long> committed = group.committedOffsets();
-    // If rows that this instance has seen are gone, they begin again where the group began.
+    // If rows that this instance has seen are gone, recreate them at the group's first offset.
     long first = table.firstOffset();
     boolean hadRows = first != Long.MAX_VALUE;
     long lowest = Math.min(first, Collections.min(committed));
@@ -152,7 +158,10 @@ final class Alignment {
     }
   }
 
-  /** Retention often passes the row of an idle slice, but not the rows of all slices. */
+  /**
+   * Whether any slice's row has reached an offset. Retention often trims past the row of an idle
+   * slice, but past all rows only after a restore.
+   */
   private boolean hasAnySliceReached(long offset) throws SQLException {
     return connections.autoCommit(table::currentRows).stream()
         .anyMatch(row -> Math.max(row.next(), row.failed() + 1) >= offset);
@@ -173,7 +182,10 @@ final class Alignment {
         .formatted(from, end - 1);
   }
 
-  /** Does not advise moveTo for a failed record, because other slices would then repeat records. */
+  /**
+   * Creates the exception for a record that the database has missed. It does not suggest moveTo for
+   * a failed record, because other slices would then apply records twice.
+   */
   private RetryLaterException missed(LogRecord record, long startOffset, boolean hasFailed)
       throws SQLException {
     long lowest = Math.max(startOffset, connections.autoCommit(table::lowestNext));

@@ -14,7 +14,8 @@ final class BacklogProbe {
   private static final Duration MAX_WAIT = Duration.ofSeconds(1);
 
   /**
-   * The result of a slower count is reused, so that counting takes about 5% of the time at most.
+   * A count that takes longer than this is cached, so that counting uses at most about 5% of the
+   * time.
    */
   private static final long CHEAP_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 

@@ -11,9 +11,9 @@ import java.util.UUID;
 
 /**
  * Compares a group's rows with what the log knows the database to have confirmed. A row that is
- * behind means that the database has lost commits. The records are not applied again automatically,
- * because emptied tables look the same, and a replayed dead letter would be applied twice.
- * Thread-safe.
+ * behind its confirmed offset means that the database has lost commits. The records are not applied
+ * again automatically, because truncated tables look the same, and a replayed dead letter would be
+ * applied twice. Thread-safe.
  */
 final class Confirmations {
   private static final long NOTHING_LOST = Long.MAX_VALUE;
@@ -26,7 +26,10 @@ final class Confirmations {
   /** The confirmed offsets of all slice counts at the last check. */
   private volatile List<List<Long>> lastConfirmed = List.of();
 
-  /** The lowest committed offset at the first check. Rows that began later could hide a loss. */
+  /**
+   * The lowest committed offset at the first check. New rows must not start after it, because that
+   * could hide lost commits.
+   */
   private volatile long firstCommitted = Long.MAX_VALUE;
 
   Confirmations(Connections connections, Group group, PositionTable table, StartAt start) {
@@ -36,7 +39,10 @@ final class Confirmations {
     this.startsLate = start.kind() != StartAt.Kind.EARLIEST;
   }
 
-  /** Returns the database's id, or blocks. */
+  /**
+   * Returns the database's id, or throws to block the consumer if it is the wrong database or has
+   * lost commits.
+   */
   UUID check(ExternalStore.Expected expected) throws SQLException, InterruptedException {
     UUID id = connections.tables.refresh(connections);
     UUID stored = expected.storeId().orElse(id);
@@ -57,7 +63,8 @@ final class Confirmations {
   }
 
   /**
-   * Called if a batch finds no row, or a row behind its confirmed offset. Creates rows or blocks.
+   * Creates the missing rows, or blocks the slice if commits were lost. Called if a batch finds no
+   * row, or a row behind its confirmed offset.
    */
   void align(Batch batch, long confirmed) throws SQLException, InterruptedException {
     List<Positions.Row> rows = connections.autoCommit(table::checkedRows);
@@ -73,7 +80,10 @@ final class Confirmations {
                 connection, Collections.nCopies(batch.slices(), initial), Positions.NO_FAILURE));
   }
 
-  /** Returns the lowest row that is behind its confirmed offset. */
+  /**
+   * Returns the lowest offset of any row that is behind its confirmed offset, or {@link
+   * #NOTHING_LOST}.
+   */
   private long firstLost(List<Positions.Row> rows) {
     long first = NOTHING_LOST;
     for (List<Long> confirmed : lastConfirmed) {
@@ -87,7 +97,7 @@ final class Confirmations {
     return first;
   }
 
-  /** A slice without a row would begin at the lowest active row. */
+  /** Returns a slice's next offset. A slice without a row would begin at the lowest active row. */
   private static long next(List<Positions.Row> rows, int slices, int slice) {
     return rows.stream()
         .filter(row -> row.slices() == slices && row.slice() == slice)

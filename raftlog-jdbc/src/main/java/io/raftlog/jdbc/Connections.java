@@ -232,7 +232,8 @@ final class Connections {
   }
 
   /**
-   * Closes the connection on failure: restoring auto-commit after a failed rollback would commit.
+   * Runs a cleanup step, and aborts the connection if it fails, because restoring auto-commit after
+   * a failed rollback would commit.
    */
   private static void cleanUp(Connection connection, Cleanup cleanup) {
     try {

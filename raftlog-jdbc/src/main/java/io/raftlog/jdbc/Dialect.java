@@ -8,14 +8,19 @@ enum Dialect {
   POSTGRESQL,
   H2;
 
-  /** An SQL expression for a database of one running server. It needs no table or privilege. */
+  /**
+   * Returns an SQL expression that identifies the database and its running server. It needs no
+   * table or privilege.
+   */
   String server() {
     return this == POSTGRESQL
         ? "current_database() || '@' || extract(epoch FROM pg_postmaster_start_time())::text"
         : "DATABASE() || '@' || COALESCE(DATABASE_PATH(), '')";
   }
 
-  /** Both drivers answer this without a query. */
+  /**
+   * Detects the dialect from the connection's metadata, which needs no query with either driver.
+   */
   static Dialect of(Connection connection) throws SQLException {
     String product = connection.getMetaData().getDatabaseProductName();
     return switch (product) {

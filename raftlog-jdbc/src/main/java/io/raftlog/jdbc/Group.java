@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The consumer group of a consumer or an outbox, and its row in {@code raftlog_mark}.
  *
- * @param suffix follows the name in the database, but not in the log
+ * @param suffix is appended to the name in the database, but not in the log
  */
 record Group(RaftLog log, String name, String suffix) {
   static final String OUTBOX_PREFIX = "outbox/";
@@ -70,7 +70,10 @@ record Group(RaftLog log, String name, String suffix) {
     return log.groups().stream().filter(group -> group.name().equals(name)).findFirst();
   }
 
-  /** Asks the log's leader first, because the local status may be stale. */
+  /**
+   * Returns each slice's committed offset. Catches up with the log's leader first, because the
+   * local status may be stale.
+   */
   List<Long> committedOffsets() throws InterruptedException {
     Threads.await(log.endOffset(Consistency.LINEARIZABLE));
     return status()
@@ -88,7 +91,10 @@ record Group(RaftLog log, String name, String suffix) {
                         .formatted(logId())));
   }
 
-  /** Blocks the caller if the stored offsets belong to an earlier log of the same name. */
+  /**
+   * Throws, to block the slice or relay, if the stored offsets belong to an earlier log of the same
+   * name.
+   */
   void checkFormation(UUID stored) {
     UUID current = formation();
     if (!stored.equals(current)) {

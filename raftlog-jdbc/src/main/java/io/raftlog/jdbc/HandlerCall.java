@@ -67,7 +67,10 @@ final class HandlerCall {
     }
   }
 
-  /** A handler may have replaced the driver's exception, whose SQL state decides what follows. */
+  /**
+   * Returns an exception that shows why the connection was closed. The SQL state decides how the
+   * failure is handled, but the handler may have replaced the driver's exception.
+   */
   private static Exception withReasonForClosing(Exception thrown, @Nullable SQLException fatal) {
     List<SQLException> causes = Problems.find(thrown, SQLException.class).toList();
     if (fatal == null ? !causes.isEmpty() : causes.contains(fatal)) {
@@ -110,8 +113,8 @@ final class HandlerCall {
   }
 
   /**
-   * Frees the transaction's locks even if the handler never returns. Returns whether it was
-   * running.
+   * Ends the transaction, which frees its locks even if the handler never returns. Returns whether
+   * the handler was running.
    */
   synchronized boolean abandon() {
     boolean wasAbandoned = isAbandoned;

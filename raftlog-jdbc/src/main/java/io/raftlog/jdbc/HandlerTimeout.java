@@ -14,8 +14,9 @@ import java.util.concurrent.RejectedExecutionException;
 
 /**
  * Ends a call shortly before the log's handler timeout would. The log counts every timeout as a
- * failed attempt, so waiting for a connection, a lock or a commit would otherwise create dead
- * letters. The transaction runs on another thread, because JDBC calls cannot be interrupted.
+ * failed attempt, so waiting for a connection, a lock or a commit would otherwise send good records
+ * to the dead-letter log. The transaction runs on another thread, because JDBC calls cannot be
+ * interrupted.
  */
 final class HandlerTimeout {
   private static final int MAX_WAITING_CALLS = 16;

@@ -28,7 +28,10 @@ final class LockDeadline {
     this.lockTimeoutNanos = limitNanos / 2;
   }
 
-  /** To be called before each statement of the handler. */
+  /**
+   * Shortens the lock timeout if the deadline is near. Must be called before each statement of the
+   * handler.
+   */
   void maybeShorten(Connection connection) {
     long remainingNanos = deadlineNanos - System.nanoTime();
     if (lockTimeoutNanos <= remainingNanos / 4 * 3) {

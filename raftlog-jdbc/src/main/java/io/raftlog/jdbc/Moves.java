@@ -15,7 +15,10 @@ import java.util.List;
 final class Moves {
   private Moves() {}
 
-  /** The database moves first. Until the log follows, a consumer skips or blocks, which is safe. */
+  /**
+   * Moves the offset in the database, and then in the log. In between, a consumer skips or blocks,
+   * which is safe.
+   */
   static void move(Connections connections, RaftLog log, String name, String suffix, long offset)
       throws SQLException, InterruptedException {
     long end = Threads.await(log.endOffset(Consistency.LINEARIZABLE));
@@ -51,7 +54,7 @@ final class Moves {
   }
 
   /**
-   * Returns whether the move passes a record that has not been applied. Slices that are already
+   * Returns whether the move skips a record that has not been applied. Slices that are already
    * beyond the offset must then stay there. Offsets alone cannot tell, because an idle slice lags.
    */
   private static boolean skipsRecords(Connections connections, Group group, long offset)

@@ -16,7 +16,7 @@ import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** The statements on one outbox's rows and its mark. */
+/** The SQL statements for one outbox's rows and its mark, which {@link Relay} defines. */
 final class OutboxTable {
   static final long NO_MARK = -1;
 
@@ -106,7 +106,7 @@ final class OutboxTable {
     }
   }
 
-  /** The only query of an idle relay. */
+  /** Reads the mark, and whether any row is due. This is the only query of an idle relay. */
   Poll poll(Connection connection) throws SQLException {
     List<Poll> found =
         tables.query(
@@ -139,7 +139,10 @@ final class OutboxTable {
     return row.getLong(2);
   }
 
-  /** The statistics usually describe an empty table, so PostgreSQL would scan a whole backlog. */
+  /**
+   * Forces index scans. The table statistics usually describe an empty table, so PostgreSQL would
+   * otherwise scan a whole backlog.
+   */
   void preferIndexes(Connection connection) throws SQLException {
     if (Dialect.of(connection) == Dialect.POSTGRESQL) {
       Sql.update(

@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The statements on one consumer group's rows in {@code raftlog_position}. */
 final class PositionTable {
-  /** A slice whose previous owner is paused must not occupy a thread that other slices need. */
+  /**
+   * The timeout for a slice's row lock. If a paused previous owner holds the lock, waiting must not
+   * occupy a thread that other slices need.
+   */
   private static final int LOCK_WAIT_SECONDS = 2;
 
   private static final Set<String> LOCK_WAIT_STATES = Set.of("57014", "55P03", "HYT00");
@@ -96,8 +99,9 @@ final class PositionTable {
   }
 
   /**
-   * Must be a transaction's last statement. After a handler has swallowed an SQL error, PostgreSQL
-   * turns a commit into a silent rollback, but rejects this statement.
+   * Updates a locked row's offsets. This must be the transaction's last statement: after a handler
+   * has swallowed an SQL error, PostgreSQL turns a commit into a silent rollback, but rejects this
+   * statement.
    */
   void advance(Connection connection, Lock lock, long next, long failed) throws SQLException {
     Positions.Row row = lock.positions.own();
@@ -161,7 +165,7 @@ final class PositionTable {
     return rows.isEmpty();
   }
 
-  /** Moves the rows to an offset. The caller has locked the group's mark. */
+  /** Moves the rows to an offset. The caller has locked the group's row in {@code raftlog_mark}. */
   void reset(Connection connection, long offset, boolean onlyForwards) throws SQLException {
     if (lockAll(connection).isEmpty()) {
       insert(connection, 1, 0, offset, Positions.NO_FAILURE);
@@ -191,7 +195,10 @@ final class PositionTable {
         group.formation());
   }
 
-  /** Returns all rows without locking them, or blocks if they refer to another log. */
+  /**
+   * Returns all rows without locking them, or throws to block the slice if they refer to another
+   * log.
+   */
   List<Positions.Row> checkedRows(Connection connection) throws SQLException {
     return tables.query(
         connection,
@@ -209,7 +216,8 @@ final class PositionTable {
   }
 
   /**
-   * Tells a later {@link Database#moveTo} that the rows before the log's start are not just idle.
+   * Marks the rows before the log's start as having lost commits, so that {@link Database#moveTo}
+   * does not mistake them for idle slices.
    */
   int markLost(Connection connection, long startOffset) throws SQLException {
     return tables.update(

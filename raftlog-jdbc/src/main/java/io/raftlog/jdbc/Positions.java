@@ -16,15 +16,23 @@ import java.util.stream.Stream;
 record Positions(Row own, Map<Integer, List<Row>> earlier) {
   static final long NO_FAILURE = -1;
 
-  /** In place of a failed offset: a plain consumer may own the slice, as in a rolling update. */
+  /**
+   * A special value of {@code failed}: a non-transactional consumer may own the slice, as in a
+   * rolling update.
+   */
   static final long NOT_TAKEN_OVER = -2;
 
-  /** In place of a failed offset: the database has lost commits whose records were trimmed. */
+  /**
+   * A special value of {@code failed}: the database has lost commits whose records were trimmed.
+   */
   static final long LOST = -3;
 
   /** A row of {@code raftlog_position}. */
   record Row(int slices, int slice, long next, long failed, boolean isActive) {
-    /** A failed record is settled once the group has committed past it. */
+    /**
+     * Whether this row shows that a record is done: it was applied, or it failed and the group has
+     * committed past it.
+     */
     boolean isSettled(LogRecord record, long committed) {
       return (next > record.offset() || (failed == record.offset() && failed < committed))
           && Batch.sliceOf(record, slices) == slice;

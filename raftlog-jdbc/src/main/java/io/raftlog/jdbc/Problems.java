@@ -39,7 +39,8 @@ final class Problems {
     if (failure instanceof RetryLaterException) {
       return String.valueOf(failure.getMessage());
     }
-    // The innermost exception: the message of a failed JDBC batch contains the statement's values.
+    // Use the innermost exception, because the message of a failed JDBC batch contains the
+    // statement's values.
     return find(failure, SQLException.class)
         .reduce((outer, inner) -> inner)
         .map(e -> describeSql(SqlFailure.of(failure), e))
@@ -62,7 +63,10 @@ final class Problems {
         .formatted(summary, Objects.requireNonNullElse(e.getSQLState(), "unknown"), firstLine(e));
   }
 
-  /** Later lines of a driver's message may contain the statement and its values. */
+  /**
+   * Returns the first line of a driver's message. Later lines may contain the statement and its
+   * values.
+   */
   static String firstLine(SQLException e) {
     return String.valueOf(e.getMessage()).lines().findFirst().orElse("");
   }

@@ -13,7 +13,10 @@ final class Reachability {
   /** After this time without a connection, another instance should take over. */
   static final Duration LIMIT = Duration.ofSeconds(10);
 
-  /** Slices return to an unfit instance now and then, and should not wait for the limit again. */
+  /**
+   * The shorter wait that applies once the database counts as unreachable. Slices occasionally
+   * return to an unfit instance, and should not wait for the full limit again.
+   */
   private static final Duration RETRY_WAIT = Duration.ofSeconds(1);
 
   private final LongSupplier clockNanos;
@@ -37,7 +40,10 @@ final class Reachability {
     isFailing = !succeeded;
   }
 
-  /** A pool that this instance's own handlers have exhausted does not count as unreachable. */
+  /**
+   * Whether this instance has had no connection for {@link #LIMIT}. A pool that its own handlers
+   * have exhausted does not count.
+   */
   synchronized boolean isLost() {
     return isFailing
         && connectionsInUse == 0

@@ -34,8 +34,9 @@ final class Relay {
   private static final Logger LOG = LoggerFactory.getLogger(Relay.class);
 
   /**
-   * One query lists the rows of many batches, because it must first pass the index entries of all
-   * rows deleted since the last vacuum. Resuming after the last row would miss late commits.
+   * The number of due rows that one query lists. It covers many batches, because each query must
+   * first skip the index entries of all rows deleted since the last vacuum. Resuming after the last
+   * row instead would miss late commits.
    */
   private static final int LISTED_ROWS = 20_000;
 
@@ -97,7 +98,7 @@ final class Relay {
   }
 
   /**
-   * Returns how long to wait before the next poll. A poll is slow if it must pass many rows that
+   * Returns how long to wait before the next poll. A poll is slow if it must skip many rows that
    * vacuum has not removed yet, and should still take no more than 5% of the time.
    */
   static Duration pollDelay(Duration interval, Duration lastPoll) {
@@ -178,7 +179,10 @@ final class Relay {
     }
   }
 
-  /** Retention often passes an idle outbox's mark, but newer rows cannot have been trimmed. */
+  /**
+   * Whether any due row is old enough to have been relayed before an offset. Retention often trims
+   * past an idle outbox's mark, which is harmless if all rows are newer.
+   */
   private boolean hasRowOlderThan(long offset) throws SQLException, InterruptedException {
     OutboxTable.Backlog backlog = connections.autoCommit(table::backlog);
     long dueMillis = System.currentTimeMillis() - backlog.oldestAge().plus(CLOCK_SKEW).toMillis();
@@ -254,7 +258,10 @@ final class Relay {
     return Threads.await(operation);
   }
 
-  /** An expected event, such as a handover, has made the relay's knowledge unreliable. */
+  /**
+   * Makes the relay start over with a new takeover, after an expected event such as a handover has
+   * made its state unreliable.
+   */
   static final class TakeOverAgain extends RuntimeException {
     private static final long serialVersionUID = 1;
 

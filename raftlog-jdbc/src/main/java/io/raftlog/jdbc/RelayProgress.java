@@ -40,7 +40,8 @@ final class RelayProgress {
   }
 
   /**
-   * Ends a step with a failure, or an empty string. Returns whether the last step ended otherwise.
+   * Records the result of a step: a failure, or an empty string for success. Returns whether that
+   * differs from the last step's result.
    */
   synchronized boolean finish(String newFailure) {
     boolean hasChanged = !failure.equals(newFailure);

@@ -21,7 +21,7 @@ final class Schema {
   private static final List<String> TABLES =
       List.of("raftlog_outbox", "raftlog_mark", "raftlog_position");
 
-  /** An insufficient privilege in PostgreSQL and in H2. */
+  /** The SQL states for an insufficient privilege in PostgreSQL and in H2. */
   private static final Set<String> DENIED_STATES = Set.of("42501", "90096");
 
   private Schema() {}

@@ -14,9 +14,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps database outages and migrations from turning good records into dead letters. The consumers
- * of {@link Database} do this by themselves; use {@link #around} for a handler that runs its own
- * transactions. Thread-safe.
+ * Keeps database outages and migrations from sending good records to the dead-letter log. The
+ * consumers of {@link Database} do this by themselves; use {@link #around} for a handler that runs
+ * its own transactions. Thread-safe.
  */
 public final class SqlRetries {
   /** A slice's first and latest schema error since its last success. */
@@ -49,7 +49,9 @@ public final class SqlRetries {
     return records -> retries.run(handler, Batch.of(records));
   }
 
-  /** Runs a handler that borrows its own connection, which only its exception can reveal. */
+  /**
+   * Runs a handler that borrows its own connection, so only its exception shows whether it got one.
+   */
   void run(ConsumeHandler<List<LogRecord>> handler, Batch batch) throws Exception {
     long startNanos = clockNanos.getAsLong();
     try {
@@ -69,7 +71,10 @@ public final class SqlRetries {
     idleOffsetBySlice.remove(batch.slice());
   }
 
-  /** Throws if the slice must wait. Otherwise the caller rethrows the failure. */
+  /**
+   * Throws if the slice must wait without counting an attempt. Otherwise the caller rethrows the
+   * failure.
+   */
   void throwIfNoAttempt(Batch batch, Phase phase, Throwable failure) {
     SqlFailure kind = SqlFailure.of(failure);
     SqlFailure.Situation situation =

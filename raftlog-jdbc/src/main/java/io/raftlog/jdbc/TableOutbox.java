@@ -132,7 +132,10 @@ final class TableOutbox implements Outbox {
         due);
   }
 
-  /** Keeps the group behind every record that may still have a row, so that a takeover finds it. */
+  /**
+   * The handler of the outbox's consumer group. It does not commit past a record whose row may
+   * still exist, so that retention keeps the record for a takeover.
+   */
   private void holdBackRetention(List<LogRecord> records) throws InterruptedException {
     for (LogRecord record : records) {
       if (record.producerId().equals(group.name()) && !progress.awaitMarkBeyond(record.offset())) {
@@ -169,7 +172,8 @@ final class TableOutbox implements Outbox {
   /** Returns how long to wait before trying again. */
   private Duration relayWhileOwner() throws InterruptedException {
     try {
-      // A standby does this too: add needs the location, and an unfit instance must recover.
+      // A standby looks up the tables too, because add() needs their location, and an unfit
+      // instance must be able to recover.
       if (!hasFoundTables) {
         connections.tables.refresh(connections);
         hasFoundTables = true;
@@ -201,7 +205,10 @@ final class TableOutbox implements Outbox {
     }
   }
 
-  /** Shows a problem or its end, here and in the cluster's status. Returns whether it is new. */
+  /**
+   * Reports or clears a problem, in this outbox's status and the cluster's. Returns whether the
+   * status changed.
+   */
   private boolean report(@Nullable RetryLaterException problem) {
     boolean hasChanged = progress.finish(problem == null ? "" : Problems.describe(problem));
     if (hasChanged || problem != null) {

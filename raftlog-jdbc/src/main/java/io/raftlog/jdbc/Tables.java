@@ -31,8 +31,8 @@ final class Tables {
           + ")";
 
   /**
-   * Where the tables are. Each identifier covers the gap of the other: a restart or a failover
-   * changes the server, and truncating the tables removes the id.
+   * Where the tables are. The database has two identifiers because each can change: a restart or a
+   * failover changes the server, and truncating the tables removes the id.
    *
    * @param schema the quoted schema
    * @param server the value of {@link Dialect#server}

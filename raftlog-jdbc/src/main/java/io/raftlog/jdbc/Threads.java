@@ -25,7 +25,7 @@ final class Threads {
         0, maxThreads, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> daemon(name, task));
   }
 
-  /** Waits for an operation of the log, and throws its own exception. */
+  /** Waits for an operation of the log, and throws its exception unwrapped. */
   static <T> T await(Future<T> future) throws InterruptedException {
     try {
       return future.get();

@@ -29,7 +29,10 @@ import org.slf4j.LoggerFactory;
 final class TransactionalConsumer implements ConsumeHandler<List<LogRecord>>, ExternalStore {
   private static final Logger LOG = LoggerFactory.getLogger(TransactionalConsumer.class);
 
-  /** Two steps suffice, unless an owner with another slice count interferes. */
+  /**
+   * The limit on attempts to align a slice's row. Two suffice, unless an owner with another slice
+   * count interferes.
+   */
   private static final int MAX_ALIGNMENT_STEPS = 5;
 
   private enum Outcome {
@@ -91,7 +94,8 @@ final class TransactionalConsumer implements ConsumeHandler<List<LogRecord>>, Ex
   }
 
   /**
-   * Not done in the constructor, because a client knows the retention only once it has connected.
+   * Warns if the log keeps no consumed records. The constructor cannot do this, because a client
+   * knows the retention only once it has connected.
    */
   private void checkRetentionOnce() {
     if (!hasCheckedRetention.getAndSet(true)) {
@@ -226,8 +230,8 @@ final class TransactionalConsumer implements ConsumeHandler<List<LogRecord>>, Ex
   }
 
   /**
-   * Allows a dead letter or a skip to pass a batch's first record. Until that is stored, no attempt
-   * is counted.
+   * Marks a batch's first record as failed, so that it may later be dead-lettered or skipped. No
+   * attempt is counted until the mark is stored.
    */
   private Outcome markFailed(Batch batch) {
     LogRecord record = batch.get(0);
