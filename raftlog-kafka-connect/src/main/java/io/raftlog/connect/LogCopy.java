@@ -36,10 +36,12 @@ import org.jspecify.annotations.Nullable;
  * Connect fences earlier tasks, so it needs no consumer group. Owned by the task's thread.
  */
 final class LogCopy {
-  /** A read is also limited to 4 MiB. */
+  /** The maximum number of records per read. A read is also limited to 4 MiB. */
   private static final int MAX_RECORDS = 10_000;
 
-  /** A read's wait bounds how long an unreachable cluster goes unreported. */
+  /**
+   * The maximum long-poll timeout, which bounds how long an unreachable cluster goes unreported.
+   */
   private static final long MAX_WAIT_MILLIS = 10_000;
 
   private static final long MIN_WAIT_MILLIS = 1_000;

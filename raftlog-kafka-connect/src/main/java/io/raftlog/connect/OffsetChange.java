@@ -21,7 +21,7 @@ import org.apache.kafka.connect.errors.ConnectException;
  * Applying a change twice is harmless. Used by one thread.
  */
 final class OffsetChange {
-  /** Connect's REST requests time out after 90 s. */
+  /** The timeout for moving the subscriptions, well below the 90 s of Connect's REST requests. */
   private static final long TIMEOUT_SECONDS = 30;
 
   private final SourceConfig config;
@@ -101,7 +101,10 @@ final class OffsetChange {
     }
   }
 
-  /** The claim creates the subscription if it is missing, so that the new offset is retained. */
+  /**
+   * Moves a log's subscription. Claims it first, which creates it if it is missing, so that the
+   * records from the new offset on are retained.
+   */
   private CompletableFuture<?> move(RaftLog log, Optional<SourceOffset> target) {
     StartAt to = target.map(offset -> StartAt.offset(offset.next())).orElse(StartAt.earliest());
     return log.subscription(config.subscription())

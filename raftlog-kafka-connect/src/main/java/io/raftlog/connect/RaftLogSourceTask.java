@@ -90,8 +90,9 @@ public final class RaftLogSourceTask extends SourceTask {
   }
 
   /**
-   * Learns what became of a record. Connect passes no metadata for a record that a transform has
-   * dropped, but with {@code errors.tolerance=all} also for a record that has failed.
+   * Records whether Kafka acknowledged a record or a transform dropped it. Connect passes no
+   * metadata for a dropped record, but with {@code errors.tolerance=all} also none for a record
+   * that has failed.
    */
   @Override
   public void commitRecord(SourceRecord record, @Nullable RecordMetadata metadata) {
@@ -105,8 +106,8 @@ public final class RaftLogSourceTask extends SourceTask {
   }
 
   /**
-   * Learns that a transaction has ended. If a transform has dropped all of its records, this is the
-   * only signal, because Connect then does not call {@link #commitRecord}.
+   * Records that a transaction has ended. If a transform has dropped all of its records, this is
+   * the only signal, because Connect then does not call {@link #commitRecord}.
    *
    * <p>Without exactly-once, records may still be in flight at this call. Such a worker calls it on
    * another thread, or after the last poll, so it has no effect even if the worker ignores the

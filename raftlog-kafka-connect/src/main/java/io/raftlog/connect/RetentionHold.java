@@ -19,10 +19,10 @@ import org.slf4j.LoggerFactory;
  * Keeps a subscription at the offset that Connect has stored, which holds back retention and shows
  * the lag. Thread-safe.
  *
- * <p>It does not move to the records that Kafka acknowledges, because without transactions an
- * acknowledgement comes before the offset is stored. It moves beyond the stored offset only across
- * an unbroken range of {@link SkippedOffsets}, because an earlier record may still be in flight
- * when Connect drops a later record.
+ * <p>The subscription does not move to the records that Kafka acknowledges, because without
+ * transactions an acknowledgement comes before the offset is stored. It moves beyond the stored
+ * offset only across an unbroken range of {@link SkippedOffsets}, because an earlier record may
+ * still be in flight when Connect drops a later record.
  */
 final class RetentionHold {
   private static final Logger LOG = LoggerFactory.getLogger(RetentionHold.class);
@@ -33,7 +33,7 @@ final class RetentionHold {
   private final Supplier<Optional<SourceOffset>> storedOffset;
   private final SkippedOffsets skipped = new SkippedOffsets();
 
-  /** Replaces the stored offset until Connect has stored one. */
+  /** Used in place of the stored offset until Connect has stored one. */
   private volatile long initialOffset;
 
   /** The offset after the last record that Kafka has acknowledged, or else the initial offset. */

@@ -81,7 +81,7 @@ final class SourceConfig extends AbstractConfig {
             "The text before the log's name in the name of its topic.");
   }
 
-  /** A log that is listed twice is copied once. */
+  /** Returns the logs to copy, without duplicates. */
   List<String> logs() {
     return getList(LOGS).stream().filter(log -> !log.isEmpty()).distinct().toList();
   }
