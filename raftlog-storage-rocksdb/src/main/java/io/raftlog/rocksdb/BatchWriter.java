@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes the changes of all logs on the storage's writer thread: everything queued since the last
  * sync becomes one batch with one sync (group commit). Then each log gets the result. The writer
- * thread owns all fields except those guarded by {@code handOver}.
+ * thread owns all fields except those guarded by {@code submitLock}.
  *
  * <p>The next batch grows while a sync is in progress, so a busier node needs fewer syncs per
  * write. No write waits for a batch to fill.
@@ -82,7 +82,7 @@ final class BatchWriter implements Runnable {
 
   private final Committer committer;
   private final Batch batch = new Batch();
-  private final Runnable afterwards;
+  private final Runnable onExit;
   private final BlockingQueue<Task> queue = new LinkedBlockingQueue<>();
   private final Task end = new End();
 
@@ -90,7 +90,7 @@ final class BatchWriter implements Runnable {
   private final List<Task> tasks = new ArrayList<>();
 
   /** Guards {@code ending}, so that no task is queued after {@code end}. */
-  private final ReentrantLock handOver = new ReentrantLock();
+  private final ReentrantLock submitLock = new ReentrantLock();
 
   private boolean ending;
 
@@ -109,9 +109,9 @@ final class BatchWriter implements Runnable {
    * @param node the node's id, for log lines
    * @param directory the data directory, for messages
    * @param committer writes and syncs the batches
-   * @param afterwards run by the writer thread at its end, when every task is durable or has failed
+   * @param onExit run by the writer thread at its end, when every task is durable or has failed
    */
-  BatchWriter(String node, Path directory, Committer committer, Runnable afterwards) {
+  BatchWriter(String node, Path directory, Committer committer, Runnable onExit) {
     this.node = node;
     this.directory = directory;
     this.abandoned =
@@ -120,7 +120,7 @@ final class BatchWriter implements Runnable {
                 .formatted(directory),
             null);
     this.committer = committer;
-    this.afterwards = afterwards;
+    this.onExit = onExit;
   }
 
   /**
@@ -145,25 +145,25 @@ final class BatchWriter implements Runnable {
    * @throws IllegalStateException when the writer thread is ending; the task is not queued
    */
   void submit(Task task) {
-    handOver.lock();
+    submitLock.lock();
     try {
       if (ending) {
         throw new IllegalStateException("the storage of node " + node + " is closed", failure);
       }
       queue.add(task);
     } finally {
-      handOver.unlock();
+      submitLock.unlock();
     }
   }
 
   /** Ends the thread after all tasks queued so far. Any thread may call this at any time. */
   void end() {
-    handOver.lock();
+    submitLock.lock();
     try {
       ending = true;
       queue.add(end);
     } finally {
-      handOver.unlock();
+      submitLock.unlock();
     }
   }
 
@@ -180,7 +180,7 @@ final class BatchWriter implements Runnable {
     } catch (Throwable e) {
       abandon(e);
     } finally {
-      afterwards.run();
+      onExit.run();
     }
   }
 
@@ -190,11 +190,11 @@ final class BatchWriter implements Runnable {
    */
   private void abandon(Throwable cause) {
     fatal = cause;
-    handOver.lock();
+    submitLock.lock();
     try {
       ending = true;
     } finally {
-      handOver.unlock();
+      submitLock.unlock();
     }
     try {
       fail(cause);

@@ -30,22 +30,22 @@ final class EntryMove implements Task {
   private final Database database;
   private final int log;
   private final long fromIndex;
-  private final List<EntryLocation> places;
+  private final List<EntryLocation> locations;
   private final List<ByteBuffer> entries;
   private final long bytes;
   private final CompletableFuture<Void> done = new CompletableFuture<>();
 
-  /** Creates a move. {@code places} starts with the current locations of {@code entries}. */
+  /** Creates a move. {@code locations} starts with the current locations of {@code entries}. */
   EntryMove(
       Database database,
       int log,
       long fromIndex,
-      List<EntryLocation> places,
+      List<EntryLocation> locations,
       List<ByteBuffer> entries) {
     this.database = database;
     this.log = log;
     this.fromIndex = fromIndex;
-    this.places = places.subList(0, entries.size());
+    this.locations = locations.subList(0, entries.size());
     this.entries = entries;
     this.bytes = entries.stream().mapToLong(ByteBuffer::remaining).sum();
   }
@@ -88,7 +88,7 @@ final class EntryMove implements Task {
   public void addTo(Batch batch) throws RocksDBException {
     NavigableSet<Long> runStarts;
     try (UsedFiles used = new UsedFiles(database, log)) {
-      if (!used.places(fromIndex, toIndex(), Long.MAX_VALUE).equals(places)) {
+      if (!used.locations(fromIndex, toIndex(), Long.MAX_VALUE).equals(locations)) {
         return;
       }
       runStarts = used.laterRunStarts();

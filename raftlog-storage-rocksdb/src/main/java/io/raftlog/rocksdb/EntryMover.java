@@ -79,7 +79,7 @@ final class EntryMover {
   Step step(FileUsage usage, boolean isDiskShort) {
     FileUsage.Choice choice =
         isDiskShort
-            ? usage.chooseForRoom(fileBytes, freeBytes.getAsLong() - SPARE_BYTES)
+            ? usage.chooseForLowDisk(fileBytes, freeBytes.getAsLong() - SPARE_BYTES)
             : usage.choose(fileBytes);
     if (choice == null || freeBytes.getAsLong() < SPARE_BYTES) {
       return Step.NOTHING;
@@ -89,17 +89,17 @@ final class EntryMover {
     }
     Span first = choice.first();
     long to = Math.min(choice.toIndex(), first.fromIndex + EntryMove.MAX_ENTRIES);
-    long room = freeBytes.getAsLong() - SPARE_BYTES;
-    long maxBytes = Math.min(EntryMove.MAX_BYTES, room);
-    List<EntryLocation> places =
-        UsedFiles.read(database, first.log, used -> used.places(first.fromIndex, to, maxBytes));
-    if (places.isEmpty() || places.get(0).length() > room) {
+    long availableBytes = freeBytes.getAsLong() - SPARE_BYTES;
+    long maxBytes = Math.min(EntryMove.MAX_BYTES, availableBytes);
+    List<EntryLocation> locations =
+        UsedFiles.read(database, first.log, used -> used.locations(first.fromIndex, to, maxBytes));
+    if (locations.isEmpty() || locations.get(0).length() > availableBytes) {
       // no locations: the entries were trimmed or truncated, which wakes the reclaimer again
       return Step.NOTHING;
     }
     EntryMove move;
     try (EntryReader reader = new EntryReader("log number " + first.log, files)) {
-      move = new EntryMove(database, first.log, first.fromIndex, places, reader.read(places));
+      move = new EntryMove(database, first.log, first.fromIndex, locations, reader.read(locations));
     } catch (StorageException e) {
       if (!e.isCorruption()) {
         throw e;

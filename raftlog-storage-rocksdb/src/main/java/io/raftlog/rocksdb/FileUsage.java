@@ -73,13 +73,13 @@ final class FileUsage {
     /**
      * Whether entries were removed since the file was finished. Assumed for files found at startup.
      */
-    boolean hasLost;
+    boolean hasRemovedEntries;
 
     /** Whether the file must be compacted regardless of the cost, to erase trimmed entries. */
     boolean isToErase;
 
-    Usage(long fileBytes, boolean hasLost) {
-      this.hasLost = hasLost;
+    Usage(long fileBytes, boolean hasRemovedEntries) {
+      this.hasRemovedEntries = hasRemovedEntries;
       this.fileBytes = fileBytes;
     }
 
@@ -88,7 +88,7 @@ final class FileUsage {
     }
 
     boolean isSparse() {
-      return neededShare() < (hasLost ? SPARSE_AFTER_LOSS : SPARSE);
+      return neededShare() < (hasRemovedEntries ? SPARSE_AFTER_LOSS : SPARSE);
     }
   }
 
@@ -147,7 +147,7 @@ final class FileUsage {
           if (usage.spans.stream().anyMatch(span -> span.overlaps(log, fromIndex, toIndex))) {
             usage.spans.removeIf(span -> span.log == log);
             usage.neededBytes = UNKNOWN;
-            usage.hasLost = true;
+            usage.hasRemovedEntries = true;
             addSpans(log, number, number + 1);
           }
         });
@@ -214,10 +214,11 @@ final class FileUsage {
    * Chooses entries to move when disk space is low, regardless of the cost. Files are emptied one
    * at a time, because a move uses extra space until the old file is deleted.
    *
-   * @param roomBytes the maximum bytes that moves may write
+   * @param availableBytes the maximum bytes that moves may write
    */
-  @Nullable Choice chooseForRoom(long acceptedBytes, long roomBytes) {
-    List<Usage> chosen = movable(usage -> usage.hasLost && usage.neededShare() < SPARSE_WHEN_SHORT);
+  @Nullable Choice chooseForLowDisk(long acceptedBytes, long availableBytes) {
+    List<Usage> chosen =
+        movable(usage -> usage.hasRemovedEntries && usage.neededShare() < SPARSE_WHEN_SHORT);
     if (waste(chosen) <= acceptedBytes) {
       chosen = movable(usage -> usage.isToErase);
     }
@@ -225,7 +226,7 @@ final class FileUsage {
       return choose(acceptedBytes);
     }
     return chosen.stream()
-        .filter(usage -> usage.neededBytes <= roomBytes)
+        .filter(usage -> usage.neededBytes <= availableBytes)
         .min(SPARSEST_FIRST)
         .map(usage -> new Choice(usage.spans.get(0), usage.spans.get(0).toIndex))
         .orElse(null);

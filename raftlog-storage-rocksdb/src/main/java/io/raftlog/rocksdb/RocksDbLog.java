@@ -108,11 +108,11 @@ final class RocksDbLog implements LogStorage {
       return List.of();
     }
     String what = "log " + logId + " from index " + fromIndex;
-    return whenThereIsADescriptor(what, () -> read(what, fromIndex, maxBytes));
+    return retryOnDescriptorShortage(what, () -> read(what, fromIndex, maxBytes));
   }
 
   /** Retries a read for as long as it fails because no file descriptor is available. */
-  private <T> T whenThereIsADescriptor(String what, Supplier<T> read) {
+  private <T> T retryOnDescriptorShortage(String what, Supplier<T> read) {
     while (true) {
       try {
         return read.get();
@@ -130,37 +130,37 @@ final class RocksDbLog implements LogStorage {
    * again, and the read is retried if they have changed.
    */
   private List<ByteBuffer> read(String what, long fromIndex, int maxBytes) {
-    List<EntryLocation> places = places(what, fromIndex, maxBytes);
+    List<EntryLocation> locations = locations(what, fromIndex, maxBytes);
     while (true) {
       try (EntryReader reader = new EntryReader(what, files)) {
-        List<ByteBuffer> entries = reader.read(places);
+        List<ByteBuffer> entries = reader.read(locations);
         int count = entries.size();
-        if (count == places.size()
-            || places(what, fromIndex + count, 0).contains(places.get(count))) {
+        if (count == locations.size()
+            || locations(what, fromIndex + count, 0).contains(locations.get(count))) {
           return entries;
         }
-        places = places(what, fromIndex, maxBytes);
+        locations = locations(what, fromIndex, maxBytes);
       } catch (StorageException e) {
-        List<EntryLocation> now = places(what, fromIndex, maxBytes);
-        if (!now.isEmpty() && now.get(0).equals(places.get(0))) {
+        List<EntryLocation> now = locations(what, fromIndex, maxBytes);
+        if (!now.isEmpty() && now.get(0).equals(locations.get(0))) {
           throw e;
         }
-        places = now;
+        locations = now;
       }
     }
   }
 
-  private List<EntryLocation> places(String what, long fromIndex, int maxBytes) {
-    return database.read(what, db -> places(db, fromIndex, maxBytes));
+  private List<EntryLocation> locations(String what, long fromIndex, int maxBytes) {
+    return database.read(what, db -> locations(db, fromIndex, maxBytes));
   }
 
   /**
    * Looks up the locations of entries. If RocksDB finds corruption, the list ends there; only a
    * read that starts at the corrupt key throws.
    */
-  private List<EntryLocation> places(Database db, long fromIndex, int maxBytes)
+  private List<EntryLocation> locations(Database db, long fromIndex, int maxBytes)
       throws RocksDBException {
-    List<EntryLocation> places = new ArrayList<>();
+    List<EntryLocation> locations = new ArrayList<>();
     long bytes = 0;
     try (RocksIterator iterator = db.iterator(db.entries())) {
       iterator.seek(Layout.key(number, fromIndex));
@@ -173,18 +173,18 @@ final class RocksDbLog implements LogStorage {
           checkGap(fromIndex, index, Layout.numberOf(key));
           break;
         }
-        EntryLocation place = EntryLocation.decode(iterator.value());
-        bytes += place.length();
-        if (bytes > maxBytes && !places.isEmpty()) {
-          return places;
+        EntryLocation location = EntryLocation.decode(iterator.value());
+        bytes += location.length();
+        if (bytes > maxBytes && !locations.isEmpty()) {
+          return locations;
         }
-        places.add(place);
+        locations.add(location);
       }
-      if (places.isEmpty()) {
+      if (locations.isEmpty()) {
         iterator.status();
       }
     }
-    return places;
+    return locations;
   }
 
   /**
@@ -205,7 +205,7 @@ final class RocksDbLog implements LogStorage {
       return 0;
     }
     String what = "log " + logId + " at offset " + offset;
-    return whenThereIsADescriptor(what, () -> database.read(what, db -> findIndex(db, offset)));
+    return retryOnDescriptorShortage(what, () -> database.read(what, db -> findIndex(db, offset)));
   }
 
   private long findIndex(Database db, long offset) throws RocksDBException {
@@ -236,6 +236,6 @@ final class RocksDbLog implements LogStorage {
     String what = "log " + logId + " from index " + fromIndex;
     int bytes = entries.stream().mapToInt(ByteBuffer::remaining).sum();
     EntryRewriter.rewrite(
-        what, files, places(what, fromIndex, bytes), entries, () -> FileEnd.await(writer));
+        what, files, locations(what, fromIndex, bytes), entries, () -> FileEnd.await(writer));
   }
 }

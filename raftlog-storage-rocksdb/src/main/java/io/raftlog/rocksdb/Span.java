@@ -41,9 +41,9 @@ final class Span {
   long bytes(Database database) {
     if (bytes < 0) {
       long to = Math.min(toIndex, fromIndex + EntryMove.MAX_ENTRIES);
-      List<EntryLocation> places =
-          UsedFiles.read(database, log, used -> used.places(fromIndex, to, Long.MAX_VALUE));
-      long sum = places.stream().mapToLong(place -> OVERHEAD_BYTES + place.length()).sum();
+      List<EntryLocation> locations =
+          UsedFiles.read(database, log, used -> used.locations(fromIndex, to, Long.MAX_VALUE));
+      long sum = locations.stream().mapToLong(location -> OVERHEAD_BYTES + location.length()).sum();
       bytes = sum * (toIndex - fromIndex) / (to - fromIndex);
     }
     return bytes;

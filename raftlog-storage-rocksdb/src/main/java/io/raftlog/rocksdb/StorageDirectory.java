@@ -91,7 +91,7 @@ final class StorageDirectory {
     return path.resolve("identity.new");
   }
 
-  private Path consent() {
+  private Path acceptCopyFile() {
     return path.resolve("accept-copy");
   }
 
@@ -135,7 +135,7 @@ final class StorageDirectory {
     check("node", Reason.WRONG_NODE, identity.nodeId(), nodeId.value());
     checkCopied(identity);
     Files.deleteIfExists(newIdentity());
-    removeConsent();
+    removeAcceptCopyFile();
     return identity.incarnation();
   }
 
@@ -143,8 +143,8 @@ final class StorageDirectory {
    * Deletes the {@code accept-copy} file. It is valid for one startup only, so that later copies of
    * this directory do not contain it.
    */
-  private void removeConsent() throws IOException {
-    if (Files.deleteIfExists(consent())) {
+  private void removeAcceptCopyFile() throws IOException {
+    if (Files.deleteIfExists(acceptCopyFile())) {
       DurableFiles.syncDirectory(path);
     }
   }
@@ -207,7 +207,7 @@ final class StorageDirectory {
       return;
     }
     String difference = String.join("; ", differences);
-    if (!settings.acceptCopiedDirectory() && !DurableFiles.exists(consent())) {
+    if (!settings.acceptCopiedDirectory() && !DurableFiles.exists(acceptCopyFile())) {
       throw new NodeStartException(
           Reason.COPIED_DIRECTORY,
           path
@@ -216,7 +216,7 @@ final class StorageDirectory {
               + "\", or a copy was restored over it ("
               + difference
               + "): two nodes with one identity, or a node that has lost its votes, could lose acknowledged records. If the original will never be started again, and nothing was written to it since this copy was made, then run `touch "
-              + consent().toAbsolutePath()
+              + acceptCopyFile().toAbsolutePath()
               + "` and start the node again (or start it once with acceptCopiedDirectory(true)); otherwise let it start with an empty directory",
           null);
     }
@@ -241,7 +241,7 @@ final class StorageDirectory {
       throws IOException, RocksDBException {
     DurableFiles.deleteRecursively(rocks());
     DurableFiles.deleteRecursively(wal());
-    removeConsent();
+    removeAcceptCopyFile();
     DurableMark.format(durableMark());
     UUID incarnation = UUID.randomUUID();
     writeNewIdentity(clusterId, nodeId.value(), incarnation);

@@ -26,9 +26,9 @@ final class TableFlushes {
   private long seenNanos;
 
   /** An unflushed record, and when it was first seen. */
-  private long lackedRecord;
+  private long unflushedRecord;
 
-  private long lackedNanos;
+  private long unflushedSinceNanos;
 
   /** Before this time no flush is due. */
   private long allowedNanos;
@@ -48,13 +48,14 @@ final class TableFlushes {
       seenRecord = applied;
       seenNanos = nowNanos;
     }
-    if (persisted >= lackedRecord) {
-      lackedRecord = applied;
-      lackedNanos = nowNanos;
+    if (persisted >= unflushedRecord) {
+      unflushedRecord = applied;
+      unflushedSinceNanos = nowNanos;
     }
     return applied > persisted
         && nowNanos - allowedNanos >= 0
-        && (nowNanos - seenNanos >= QUIET_NANOS || nowNanos - lackedNanos >= INTERVAL_NANOS);
+        && (nowNanos - seenNanos >= QUIET_NANOS
+            || nowNanos - unflushedSinceNanos >= INTERVAL_NANOS);
   }
 
   /** Records that a flush has started, for the rate limit. */

@@ -33,13 +33,13 @@ final class UsedFiles implements AutoCloseable {
   private final Database database;
   private final int logNumber;
   private final long firstIndex;
-  private final RocksIterator places;
+  private final RocksIterator locations;
 
   UsedFiles(Database database, int logNumber) throws RocksDBException {
     this.database = database;
     this.logNumber = logNumber;
     this.firstIndex = RecoveredLog.firstIndex(database, logNumber);
-    this.places = database.iterator(database.entries());
+    this.locations = database.iterator(database.entries());
   }
 
   /** Runs a query within {@link Database#read}. */
@@ -68,12 +68,12 @@ final class UsedFiles implements AutoCloseable {
     runEnds.add(Long.MAX_VALUE);
     long runStart = firstIndex;
     for (long runEnd : runEnds) {
-      places.seekForPrev(Layout.key(logNumber, runEnd - 1));
-      if (isOfLog() && index() >= runStart && place().file() >= fromFile) {
+      locations.seekForPrev(Layout.key(logNumber, runEnd - 1));
+      if (isOfLog() && index() >= runStart && location().file() >= fromFile) {
         long end = index() + 1;
         seek(fromFile, runStart, end);
-        while (isOfLog() && index() < end && place().file() < toFile) {
-          long file = place().file();
+        while (isOfLog() && index() < end && location().file() < toFile) {
+          long file = location().file();
           long from = index();
           spans.add(new Span(logNumber, file, from, seek(file + 1, from + 1, end)));
         }
@@ -89,18 +89,19 @@ final class UsedFiles implements AutoCloseable {
    * @param toIndex exclusive
    * @param maxBytes the maximum total size of the entries; the first entry is returned regardless
    */
-  List<EntryLocation> places(long fromIndex, long toIndex, long maxBytes) throws RocksDBException {
+  List<EntryLocation> locations(long fromIndex, long toIndex, long maxBytes)
+      throws RocksDBException {
     List<EntryLocation> found = new ArrayList<>();
     long bytes = 0;
-    places.seek(Layout.key(logNumber, Math.max(fromIndex, firstIndex)));
+    locations.seek(Layout.key(logNumber, Math.max(fromIndex, firstIndex)));
     for (long index = fromIndex; index < toIndex && isOfLog() && index() == index; index++) {
-      EntryLocation place = place();
-      bytes += place.length();
+      EntryLocation location = location();
+      bytes += location.length();
       if (bytes > maxBytes && !found.isEmpty()) {
         break;
       }
-      found.add(place);
-      places.next();
+      found.add(location);
+      locations.next();
     }
     return found;
   }
@@ -112,9 +113,9 @@ final class UsedFiles implements AutoCloseable {
    */
   void check(WalDirectory directory) throws RocksDBException {
     for (Span span : spans(0, Long.MAX_VALUE)) {
-      places.seekForPrev(Layout.key(logNumber, span.toIndex - 1));
+      locations.seekForPrev(Layout.key(logNumber, span.toIndex - 1));
       if (isOfLog()) {
-        check(directory.file(span.file), place());
+        check(directory.file(span.file), location());
       }
     }
   }
@@ -142,32 +143,32 @@ final class UsedFiles implements AutoCloseable {
     long high = toIndex;
     while (low < high) {
       long middle = low + (high - low) / 2;
-      places.seek(Layout.key(logNumber, middle));
-      if (isOfLog() && index() < toIndex && place().file() < file) {
+      locations.seek(Layout.key(logNumber, middle));
+      if (isOfLog() && index() < toIndex && location().file() < file) {
         low = index() + 1;
       } else {
         high = middle;
       }
     }
-    places.seek(Layout.key(logNumber, low));
+    locations.seek(Layout.key(logNumber, low));
     return low;
   }
 
   private boolean isOfLog() throws RocksDBException {
-    places.status();
-    return places.isValid() && Layout.logNumberOf(places.key()) == logNumber;
+    locations.status();
+    return locations.isValid() && Layout.logNumberOf(locations.key()) == logNumber;
   }
 
   private long index() {
-    return Layout.numberOf(places.key());
+    return Layout.numberOf(locations.key());
   }
 
-  private EntryLocation place() {
-    return EntryLocation.decode(places.value());
+  private EntryLocation location() {
+    return EntryLocation.decode(locations.value());
   }
 
   @Override
   public void close() {
-    places.close();
+    locations.close();
   }
 }

@@ -55,9 +55,9 @@ final class WalReplay implements WalRecovery.Replay, WalRecord.Operations, AutoC
 
   @Override
   public void entry(byte family, ByteBuffer key, ByteBuffer value, int at) throws RocksDBException {
-    ByteBuffer place = ByteBuffer.allocate(EntryLocation.BYTES);
-    EntryLocation.of(file, start + at, value).encode(place);
-    batch.put(database.family(family).handle(), array(key), place.array());
+    ByteBuffer location = ByteBuffer.allocate(EntryLocation.BYTES);
+    EntryLocation.of(file, start + at, value).encode(location);
+    batch.put(database.family(family).handle(), array(key), location.array());
   }
 
   @Override

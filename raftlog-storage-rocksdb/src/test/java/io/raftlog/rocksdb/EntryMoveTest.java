@@ -54,8 +54,9 @@ class EntryMoveTest {
   }
 
   private EntryMove move(long from, long to) {
-    var places = UsedFiles.read(database, LOG, used -> used.places(from, to, Long.MAX_VALUE));
-    return new EntryMove(database, LOG, from, places, Collections.nCopies(places.size(), entry));
+    var locations = UsedFiles.read(database, LOG, used -> used.locations(from, to, Long.MAX_VALUE));
+    return new EntryMove(
+        database, LOG, from, locations, Collections.nCopies(locations.size(), entry));
   }
 
   private List<String> spans(long fromFile, long toFile) {

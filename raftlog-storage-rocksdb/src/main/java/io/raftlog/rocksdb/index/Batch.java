@@ -22,7 +22,7 @@ public final class Batch implements AutoCloseable {
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
   private final ByteBuffer key = ByteBuffer.allocateDirect(Layout.KEY_BYTES);
-  private final ByteBuffer place = ByteBuffer.allocateDirect(EntryLocation.BYTES);
+  private final ByteBuffer location = ByteBuffer.allocateDirect(EntryLocation.BYTES);
   private final ByteBuffer extent = ByteBuffer.allocateDirect(Layout.EXTENT_BYTES);
   private final WalRecord record = new WalRecord();
   private long file;
@@ -60,9 +60,9 @@ public final class Batch implements AutoCloseable {
     key.clear();
     key.putInt(logNumber).putLong(index).flip();
     int at = record.add(WalRecord.ENTRY, entries.code(), key, bytes);
-    place.clear();
-    EntryLocation.of(file, payload + at, bytes).encode(place);
-    batch.put(entries.handle(), key, place.flip());
+    location.clear();
+    EntryLocation.of(file, payload + at, bytes).encode(location);
+    batch.put(entries.handle(), key, location.flip());
   }
 
   /** Adds the key that maps an entry's first offset to its index and record count. */

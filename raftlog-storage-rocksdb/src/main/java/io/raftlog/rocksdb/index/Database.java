@@ -61,7 +61,8 @@ public final class Database implements AutoCloseable {
   private final ReadOptions readOptions = new ReadOptions();
   private final ReadOptions readTables = new ReadOptions().setReadTier(ReadTier.PERSISTED_TIER);
   private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
-  private final WriteOptions atOnce = new WriteOptions().setDisableWAL(true).setNoSlowdown(true);
+  private final WriteOptions noSlowdown =
+      new WriteOptions().setDisableWAL(true).setNoSlowdown(true);
   private final FlushOptions flush =
       new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true);
 
@@ -223,7 +224,7 @@ public final class Database implements AutoCloseable {
    *     for ever when the disk is full
    */
   public void apply(WriteBatch batch) throws IOException, RocksDBException {
-    while (!wroteAtOnce(batch)) {
+    while (!tryWriteWithoutSlowdown(batch)) {
       checkBackgroundErrors();
       if (rocks.getLongProperty("rocksdb.is-write-stopped") == 0) {
         rocks.write(unlogged, batch); // writes are only throttled, so let RocksDB apply the delay
@@ -233,9 +234,9 @@ public final class Database implements AutoCloseable {
     }
   }
 
-  private boolean wroteAtOnce(WriteBatch batch) throws RocksDBException {
+  private boolean tryWriteWithoutSlowdown(WriteBatch batch) throws RocksDBException {
     try {
-      rocks.write(atOnce, batch);
+      rocks.write(noSlowdown, batch);
       return true;
     } catch (RocksDBException e) {
       if (e.getStatus() == null || e.getStatus().getCode() != Status.Code.Incomplete) {
@@ -339,7 +340,7 @@ public final class Database implements AutoCloseable {
    */
   private @Nullable RocksDBException backgroundError() {
     try (WriteBatch nothing = new WriteBatch()) {
-      wroteAtOnce(nothing);
+      tryWriteWithoutSlowdown(nothing);
       return null;
     } catch (RocksDBException e) {
       return e;
@@ -405,7 +406,7 @@ public final class Database implements AutoCloseable {
     readOptions.close();
     readTables.close();
     unlogged.close();
-    atOnce.close();
+    noSlowdown.close();
     flush.close();
     options.close();
   }

@@ -30,7 +30,7 @@ public final class NativeLibrary {
    * The environment variable that tells RocksDB where to put the unpacked library. If it is set,
    * RocksDB unpacks and loads the library itself.
    */
-  private static final String PLACE = "ROCKSDB_SHAREDLIB_DIR";
+  private static final String LIBRARY_DIR_VARIABLE = "ROCKSDB_SHAREDLIB_DIR";
 
   private static final String PREFIX = "raftlog-rocksdb";
 
@@ -52,7 +52,7 @@ public final class NativeLibrary {
     LOADING.lock();
     try {
       if (!loaded) {
-        if (System.getenv(PLACE) == null) {
+        if (System.getenv(LIBRARY_DIR_VARIABLE) == null) {
           unpackAndLoad();
         }
         RocksDB.loadLibrary();

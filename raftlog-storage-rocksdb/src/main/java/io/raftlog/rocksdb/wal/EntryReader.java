@@ -48,11 +48,11 @@ public final class EntryReader implements AutoCloseable {
    *
    * @throws StorageException when not even the first entry can be read
    */
-  public List<ByteBuffer> read(List<EntryLocation> places) {
-    List<ByteBuffer> entries = new ArrayList<>(places.size());
-    for (int i = 0; i < places.size(); i++) {
+  public List<ByteBuffer> read(List<EntryLocation> locations) {
+    List<ByteBuffer> entries = new ArrayList<>(locations.size());
+    for (int i = 0; i < locations.size(); i++) {
       try {
-        entries.add(readFirst(places.subList(i, places.size())));
+        entries.add(readFirst(locations.subList(i, locations.size())));
       } catch (StorageException e) {
         if (entries.isEmpty()) {
           throw e;
@@ -64,26 +64,27 @@ public final class EntryReader implements AutoCloseable {
   }
 
   /** Reads the first entry; if it is small, also the bytes of the next ones, into the window. */
-  private ByteBuffer readFirst(List<EntryLocation> places) {
-    EntryLocation place = places.get(0);
+  private ByteBuffer readFirst(List<EntryLocation> locations) {
+    EntryLocation location = locations.get(0);
     try {
-      ByteBuffer entry = ByteBuffer.wrap(bytes(places));
-      if (EntryLocation.crcOf(entry) == place.crc()) {
+      ByteBuffer entry = ByteBuffer.wrap(bytes(locations));
+      if (EntryLocation.crcOf(entry) == location.crc()) {
         return entry;
       }
-      throw damaged(path(place) + " is damaged at byte " + place.position(), null);
+      throw damaged(path(location) + " is damaged at byte " + location.position(), null);
     } catch (EOFException e) {
-      throw damaged(path(place) + " ends before byte " + (place.position() + place.length()), e);
+      throw damaged(
+          path(location) + " ends before byte " + (location.position() + location.length()), e);
     } catch (IOException e) {
-      throw isMissing(path(place))
-          ? damaged(path(place) + " is missing", e)
+      throw isMissing(path(location))
+          ? damaged(path(location) + " is missing", e)
           : new StorageException(
               "cannot read " + what + ": " + directory.readable(e.toString()), e);
     }
   }
 
-  private Path path(EntryLocation place) {
-    return directory.file(place.file());
+  private Path path(EntryLocation location) {
+    return directory.file(location.file());
   }
 
   private StorageException damaged(String how, @Nullable Exception cause) {
@@ -99,18 +100,18 @@ public final class EntryReader implements AutoCloseable {
     }
   }
 
-  private byte[] bytes(List<EntryLocation> places) throws IOException {
-    EntryLocation place = places.get(0);
-    RandomAccessFile file = file(place.file());
-    byte[] entry = new byte[place.length()];
+  private byte[] bytes(List<EntryLocation> locations) throws IOException {
+    EntryLocation location = locations.get(0);
+    RandomAccessFile file = file(location.file());
+    byte[] entry = new byte[location.length()];
     if (entry.length > WINDOW_BYTES / 2) {
-      file.seek(place.position());
+      file.seek(location.position());
       file.readFully(entry);
       return entry;
     }
-    long at = place.position() - windowStart;
+    long at = location.position() - windowStart;
     if (at < 0 || at + entry.length > windowLength) {
-      load(file, place.position(), bytesTogether(places));
+      load(file, location.position(), bytesTogether(locations));
       at = 0;
     }
     if (entry.length > windowLength) {
@@ -133,13 +134,13 @@ public final class EntryReader implements AutoCloseable {
    * How many bytes to read at once from the first place on: those of all entries that are close
    * together and fit into the window.
    */
-  private static int bytesTogether(List<EntryLocation> places) {
-    EntryLocation first = places.get(0);
+  private static int bytesTogether(List<EntryLocation> locations) {
+    EntryLocation first = locations.get(0);
     long end = first.position();
-    for (EntryLocation place : places) {
-      long next = place.position() + place.length();
-      boolean isNear = place.position() >= end && place.position() - end <= GAP_BYTES;
-      if (place.file() != first.file() || !isNear || next - first.position() > WINDOW_BYTES) {
+    for (EntryLocation location : locations) {
+      long next = location.position() + location.length();
+      boolean isNear = location.position() >= end && location.position() - end <= GAP_BYTES;
+      if (location.file() != first.file() || !isNear || next - first.position() > WINDOW_BYTES) {
         break;
       }
       end = next;

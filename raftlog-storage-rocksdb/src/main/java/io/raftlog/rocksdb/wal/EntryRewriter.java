@@ -25,17 +25,17 @@ public final class EntryRewriter {
   public static void rewrite(
       String what,
       WalDirectory directory,
-      List<EntryLocation> places,
+      List<EntryLocation> locations,
       List<ByteBuffer> entries,
       Runnable endFile) {
     try {
-      int count = Math.min(places.size(), entries.size());
+      int count = Math.min(locations.size(), entries.size());
       for (int next = 0; next < count; ) {
-        long number = places.get(next).file();
+        long number = locations.get(next).file();
         keepWriterOut(directory, number, endFile);
         try (RandomAccessFile file = new RandomAccessFile(directory.file(number).toFile(), "rw")) {
-          for (; next < count && places.get(next).file() == number; next++) {
-            write(file, places.get(next), entries.get(next));
+          for (; next < count && locations.get(next).file() == number; next++) {
+            write(file, locations.get(next), entries.get(next));
           }
           file.getFD().sync();
         }
@@ -63,14 +63,14 @@ public final class EntryRewriter {
     }
   }
 
-  private static void write(RandomAccessFile file, EntryLocation place, ByteBuffer entry)
+  private static void write(RandomAccessFile file, EntryLocation location, ByteBuffer entry)
       throws IOException {
-    if (!place.equals(EntryLocation.of(place.file(), place.position(), entry))) {
-      throw new IOException("another entry was stored at " + place);
+    if (!location.equals(EntryLocation.of(location.file(), location.position(), entry))) {
+      throw new IOException("another entry was stored at " + location);
     }
     byte[] bytes = new byte[entry.remaining()];
     entry.duplicate().get(bytes);
-    file.seek(place.position());
+    file.seek(location.position());
     file.write(bytes);
   }
 }

@@ -55,7 +55,7 @@ public final class WalFile implements AutoCloseable {
    * The length of what a record's header checksum covers: incarnation, file number, position and
    * header.
    */
-  private static final int SEALED_BYTES = 16 + 8 + 8 + 16;
+  private static final int CHECKSUM_INPUT_BYTES = 16 + 8 + 8 + 16;
 
   /**
    * The maximum size of one read, in bytes. Java reads into direct memory first, which may be
@@ -72,7 +72,7 @@ public final class WalFile implements AutoCloseable {
   private int recentLength;
 
   private final CRC32C crc = new CRC32C();
-  private final ByteBuffer sealed = ByteBuffer.allocate(SEALED_BYTES);
+  private final ByteBuffer checksumInput = ByteBuffer.allocate(CHECKSUM_INPUT_BYTES);
   private final ByteBuffer recordHeader = ByteBuffer.allocate(RECORD_HEADER_BYTES);
 
   private WalFile(Path path, FileChannel channel, WalHeader header, long bytes) {
@@ -161,7 +161,7 @@ public final class WalFile implements AutoCloseable {
     final long position = out.position();
     recordHeader.clear();
     recordHeader.putLong(number).putInt(length).putInt(payloadCrc);
-    recordHeader.putInt(seal(position, number, length, payloadCrc)).putInt(0).flip();
+    recordHeader.putInt(headerChecksum(position, number, length, payloadCrc)).putInt(0).flip();
 
     out.put(recordHeader);
     for (ByteBuffer piece : payload) {
@@ -206,19 +206,19 @@ public final class WalFile implements AutoCloseable {
   }
 
   /** Returns the next aligned position at which a record may begin. */
-  static long nextPlace(long position) {
+  static long nextAlignedPosition(long position) {
     return position + ALIGNMENT;
   }
 
   /** The checksum of a record's header. */
-  int seal(long position, long number, int length, int payloadCrc) {
-    sealed.clear();
-    sealed.putLong(header.incarnation().getMostSignificantBits());
-    sealed.putLong(header.incarnation().getLeastSignificantBits());
-    sealed.putLong(header.fileNumber()).putLong(position);
-    sealed.putLong(number).putInt(length).putInt(payloadCrc);
+  int headerChecksum(long position, long number, int length, int payloadCrc) {
+    checksumInput.clear();
+    checksumInput.putLong(header.incarnation().getMostSignificantBits());
+    checksumInput.putLong(header.incarnation().getLeastSignificantBits());
+    checksumInput.putLong(header.fileNumber()).putLong(position);
+    checksumInput.putLong(number).putInt(length).putInt(payloadCrc);
     crc.reset();
-    crc.update(sealed.array());
+    crc.update(checksumInput.array());
     return (int) crc.getValue();
   }
 

@@ -66,7 +66,7 @@ final class WalReader {
    * @return the position of the header, or -1 when there is none
    */
   long findLater(long from, long number) throws IOException {
-    for (long at = from; at < file.bytes(); at = WalFile.nextPlace(at)) {
+    for (long at = from; at < file.bytes(); at = WalFile.nextAlignedPosition(at)) {
       long fitting = (at - from) / WalFile.RECORD_HEADER_BYTES;
       if (isHeader(at, number + 1, number + fitting)) {
         return at;
@@ -108,7 +108,8 @@ final class WalReader {
         && number <= to
         && length > 0
         && length <= file.bytes() - position - WalFile.RECORD_HEADER_BYTES
-        && file.seal(position, number, length, window.getInt(at + 12)) == window.getInt(at + 16);
+        && file.headerChecksum(position, number, length, window.getInt(at + 12))
+            == window.getInt(at + 16);
   }
 
   /** The payload length of the record that was found at this position. */

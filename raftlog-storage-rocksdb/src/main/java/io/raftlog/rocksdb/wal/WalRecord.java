@@ -71,7 +71,7 @@ public final class WalRecord {
     int head = OPERATION_BYTES + key.remaining();
     length = Math.addExact(length, Math.addExact(head, value.remaining()));
     boolean isLarge = value.remaining() >= LARGE_BYTES;
-    ByteBuffer chunk = room(isLarge ? head : head + value.remaining());
+    ByteBuffer chunk = chunkWithSpace(isLarge ? head : head + value.remaining());
     chunk.put(kind).put(family).putShort((short) key.remaining()).putInt(value.remaining());
     copy(key, chunk);
     if (isLarge) {
@@ -89,7 +89,7 @@ public final class WalRecord {
   }
 
   /** The current chunk, or the next one when the current one has fewer bytes left than this. */
-  private ByteBuffer room(int bytes) {
+  private ByteBuffer chunkWithSpace(int bytes) {
     if (chunks.get(current).remaining() < bytes) {
       endPiece();
       start = 0;

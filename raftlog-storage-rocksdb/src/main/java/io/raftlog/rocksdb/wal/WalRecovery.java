@@ -225,7 +225,7 @@ public final class WalRecovery {
         next++;
         continue;
       }
-      long after = passOver(reader, position, next, applied);
+      long after = skipCorruptRecords(reader, position, next, applied);
       if (after < 0) {
         return;
       }
@@ -249,7 +249,7 @@ public final class WalRecovery {
    *
    * @return where that record begins, or -1 if the damage may have reached a needed record
    */
-  private static long passOver(WalReader reader, long at, long number, long applied)
+  private static long skipCorruptRecords(WalReader reader, long at, long number, long applied)
       throws IOException {
     long after = number <= applied ? reader.findAfter(at, number) : -1;
     return after >= 0 && reader.number(after) <= applied + 1 ? after : -1;
@@ -269,7 +269,7 @@ public final class WalRecovery {
     long number = file.header().firstRecord();
     while (number < until) {
       if (reader.find(at, number) != WalReader.Found.RECORD) {
-        at = passOver(reader, at, number, applied);
+        at = skipCorruptRecords(reader, at, number, applied);
         if (at < 0) {
           throw new IOException(file.path() + " has changed while it was read");
         }

@@ -491,7 +491,7 @@ class WalRecoveryTest {
           .putLong(impossible)
           .putInt(length)
           .putInt(payloadCrc)
-          .putInt(file.seal(position, impossible, length, payloadCrc));
+          .putInt(file.headerChecksum(position, impossible, length, payloadCrc));
     }
     Files.write(file(1), bytes);
 
