@@ -223,7 +223,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     }
     if (frame == null) {
       if (length < 0 || length > maxFrameBytes) {
-        fail(misfit());
+        fail(describeBadLength());
         return false;
       }
       if (length > CHUNK_BYTES && !largeFrames.tryHold(this, length)) {
@@ -254,7 +254,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
    * Explains an invalid frame length. It may be the start of a TLS record: a type from 20 to 23,
    * then version 3.
    */
-  private String misfit() {
+  private String describeBadLength() {
     int type = length >>> 24;
     return type >= 20 && type <= 23 && (length >>> 16 & 0xff) == 3
         ? "the other end speaks TLS, and this end does not"

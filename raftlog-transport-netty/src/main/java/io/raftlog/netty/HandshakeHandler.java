@@ -125,7 +125,7 @@ abstract class HandshakeHandler extends ByteToMessageDecoder {
     if (cause instanceof ClosedChannelException) {
       closedEarly(ctx);
     } else {
-      logRefusal(ctx, "TLS", Tls.reason(cause));
+      logRejection(ctx, "TLS", Tls.reason(cause));
     }
     over();
   }
@@ -155,11 +155,11 @@ abstract class HandshakeHandler extends ByteToMessageDecoder {
   /** Closes the connection without an answer. */
   final void reject(ChannelHandlerContext ctx, String why) {
     over();
-    logRefusal(ctx, "rejected", why);
+    logRejection(ctx, "rejected", why);
     ctx.close();
   }
 
-  final void logRefusal(ChannelHandlerContext ctx, String kind, String why) {
+  final void logRejection(ChannelHandlerContext ctx, String kind, String why) {
     failed(why);
     node.log()
         .limitedWarn(

@@ -16,32 +16,32 @@ import org.jspecify.annotations.Nullable;
 // Netty's futures may be ignored: a failure closes the connection, and that is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class InboundHandshake extends HandshakeHandler {
-  private final PendingHandshakes lobby;
+  private final PendingHandshakes pendingHandshakes;
 
-  InboundHandshake(LocalNode node, PendingHandshakes lobby) {
+  InboundHandshake(LocalNode node, PendingHandshakes pendingHandshakes) {
     super(node);
-    this.lobby = lobby;
+    this.pendingHandshakes = pendingHandshakes;
   }
 
   /** Why a hello is refused. */
-  private record Refusal(Kind kind, String detail) {}
+  private record Rejection(Kind kind, String detail) {}
 
   @Override
   void greeted(ChannelHandlerContext ctx, HandshakeMessage hello) {
     if (hello.kind() != Kind.HELLO && hello.kind() != Kind.NOTE) {
       throw new CorruptedFrameException("began with an answer");
     }
-    Refusal refusal = judge(ctx, hello);
-    if (refusal != null) {
-      refuse(ctx, hello.from(), refusal);
+    Rejection rejection = judge(ctx, hello);
+    if (rejection != null) {
+      sendRejection(ctx, hello.from(), rejection);
     }
   }
 
   /** Accepts the dialing node and returns null, or returns the reason to reject it. */
-  private @Nullable Refusal judge(ChannelHandlerContext ctx, HandshakeMessage hello) {
+  private @Nullable Rejection judge(ChannelHandlerContext ctx, HandshakeMessage hello) {
     PeerIdentity self = node().identity();
     if (!hello.clusterId().equals(self.clusterId())) {
-      return new Refusal(
+      return new Rejection(
           Kind.WRONG_CLUSTER,
           "cluster "
               + NodeLogger.quoted(hello.clusterId())
@@ -49,11 +49,11 @@ final class InboundHandshake extends HandshakeHandler {
               + NodeLogger.quoted(self.clusterId()));
     }
     if (!hello.to().equals(self.node())) {
-      return new Refusal(
+      return new Rejection(
           Kind.WRONG_TARGET, "node " + hello.to() + " was dialed, this is " + self.node());
     }
     if (hello.from().equals(self.node())) {
-      return new Refusal(Kind.UNKNOWN_NODE, "the dialing node claims to be this one");
+      return new Rejection(Kind.UNKNOWN_NODE, "the dialing node claims to be this one");
     }
     if (hello.kind() == Kind.NOTE) {
       ctx.pipeline().addLast("note", new NoteReader(node(), hello.from())).remove(this);
@@ -61,7 +61,7 @@ final class InboundHandshake extends HandshakeHandler {
     }
     PeerChannels link = node().links().get(hello.from());
     if (link == null) {
-      refuseStranger(ctx, hello.from());
+      rejectNonMember(ctx, hello.from());
       return null;
     }
     return claim(ctx, hello, link);
@@ -71,7 +71,7 @@ final class InboundHandshake extends HandshakeHandler {
    * Rejects a node that is not a member. Logs no warning, because this happens to every new node
    * until it is added.
    */
-  private void refuseStranger(ChannelHandlerContext ctx, NodeId stranger) {
+  private void rejectNonMember(ChannelHandlerContext ctx, NodeId stranger) {
     String detail = "node " + stranger + " is not a member here";
     node()
         .log()
@@ -79,22 +79,22 @@ final class InboundHandshake extends HandshakeHandler {
             "stranger|" + remoteName(ctx),
             () -> "handshake failed " + remoteName(ctx) + " reason=UNKNOWN_NODE: " + detail);
     node().delivery().stranger(stranger, ByteBuffer.allocate(0));
-    answer(ctx, stranger, new Refusal(Kind.UNKNOWN_NODE, detail));
+    answer(ctx, stranger, new Rejection(Kind.UNKNOWN_NODE, detail));
   }
 
-  private @Nullable Refusal claim(
+  private @Nullable Rejection claim(
       ChannelHandlerContext ctx, HandshakeMessage hello, PeerChannels link) {
     Liveness liveness = new Liveness(node().log(), hello.from(), node().settings().timing());
     if (!link.tryClaim(
         new PeerChannels.Inbound(hello.incarnation(), hello.session(), ctx.channel(), liveness))) {
-      return new Refusal(
+      return new Rejection(
           Kind.NODE_ID_IN_USE,
           "another process is connected as node "
               + hello.from()
               + " with the same incarnation; two copies of one data directory, unless that process"
               + " is dead and not yet noticed");
     }
-    lobby.leave(ctx.channel());
+    pendingHandshakes.leave(ctx.channel());
     HandshakeMessage welcome =
         HandshakeMessage.of(Kind.WELCOME, node().identity(), hello.from(), "");
     ctx.writeAndFlush(Unpooled.wrappedBuffer(welcome.encode()));
@@ -108,18 +108,19 @@ final class InboundHandshake extends HandshakeHandler {
       ChannelHandlerContext ctx, HandshakeMessage.UnsupportedVersionException version) {
     // The dialing node's id is in the content, which this version cannot read. This node's id
     // replaces it.
-    Refusal refusal = new Refusal(Kind.UNSUPPORTED_VERSION, String.valueOf(version.getMessage()));
-    refuse(ctx, node().identity().node(), refusal);
+    Rejection rejection =
+        new Rejection(Kind.UNSUPPORTED_VERSION, String.valueOf(version.getMessage()));
+    sendRejection(ctx, node().identity().node(), rejection);
   }
 
-  private void refuse(ChannelHandlerContext ctx, NodeId dialer, Refusal refusal) {
-    logRefusal(ctx, refusal.kind().name(), refusal.detail());
-    answer(ctx, dialer, refusal);
+  private void sendRejection(ChannelHandlerContext ctx, NodeId dialer, Rejection rejection) {
+    logRejection(ctx, rejection.kind().name(), rejection.detail());
+    answer(ctx, dialer, rejection);
   }
 
-  private void answer(ChannelHandlerContext ctx, NodeId dialer, Refusal refusal) {
+  private void answer(ChannelHandlerContext ctx, NodeId dialer, Rejection rejection) {
     HandshakeMessage answer =
-        HandshakeMessage.of(refusal.kind(), node().identity(), dialer, refusal.detail());
+        HandshakeMessage.of(rejection.kind(), node().identity(), dialer, rejection.detail());
     ctx.writeAndFlush(Unpooled.wrappedBuffer(answer.encode()))
         .addListener(ChannelFutureListener.CLOSE);
   }

@@ -150,7 +150,7 @@ final class NoteSender {
           .addLast(
               new SimpleChannelInboundHandler<ByteBuf>() {
                 @Override
-                protected void channelRead0(ChannelHandlerContext ctx, ByteBuf refusal) {
+                protected void channelRead0(ChannelHandlerContext ctx, ByteBuf rejection) {
                   dropped(to, "it was refused");
                   ctx.close();
                 }

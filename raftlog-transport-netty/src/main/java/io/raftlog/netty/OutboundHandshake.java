@@ -45,22 +45,22 @@ final class OutboundHandshake extends HandshakeHandler {
                   + answer.to());
           return;
         }
-        dialer.introduced(ctx);
+        dialer.established(ctx);
         proceed(ctx, peer);
       }
       case WRONG_CLUSTER, UNKNOWN_NODE, WRONG_TARGET, UNSUPPORTED_VERSION, NODE_ID_IN_USE -> {
         // A new node is refused until it is added.
         if (answer.kind() != Kind.UNKNOWN_NODE || dialer.isOverdue()) {
-          logRefusal(ctx, answer.kind().name(), "refused, " + NodeLogger.quoted(answer.detail()));
+          logRejection(ctx, answer.kind().name(), "refused, " + NodeLogger.quoted(answer.detail()));
         }
-        dialer.refused(inWords(answer));
+        dialer.rejected(describeRejection(answer));
         ctx.close();
       }
     }
   }
 
   /** The reason why this node was refused, for the connection's status. */
-  private String inWords(HandshakeMessage answer) {
+  private String describeRejection(HandshakeMessage answer) {
     return switch (answer.kind()) {
       case WRONG_CLUSTER ->
           "it belongs to cluster "
@@ -76,20 +76,20 @@ final class OutboundHandshake extends HandshakeHandler {
 
   @Override
   void failed(String why) {
-    dialer.refused(why);
+    dialer.rejected(why);
   }
 
   @Override
   void greetedInOtherVersion(
       ChannelHandlerContext ctx, HandshakeMessage.UnsupportedVersionException version) {
-    logRefusal(ctx, Kind.UNSUPPORTED_VERSION.name(), "answered with " + version.getMessage());
+    logRejection(ctx, Kind.UNSUPPORTED_VERSION.name(), "answered with " + version.getMessage());
     ctx.close();
   }
 
   @Override
   void closedEarly(ChannelHandlerContext ctx) {
     if (!node().delivery().isStopped() && !dialer.isStopped()) {
-      logRefusal(ctx, "closed", "the connection was closed without an answer" + guess(ctx));
+      logRejection(ctx, "closed", "the connection was closed without an answer" + guess(ctx));
     }
   }
 

@@ -89,8 +89,8 @@ final class PeerDialer {
 
   private volatile boolean onAnotherHost;
   private int failures;
-  private long apartSinceNanos;
-  private long introducedNanos;
+  private long disconnectedSinceNanos;
+  private long establishedNanos;
   private volatile @Nullable ScheduledFuture<?> retrying;
 
   /**
@@ -143,7 +143,7 @@ final class PeerDialer {
   }
 
   void start() {
-    apartSinceNanos = System.nanoTime();
+    disconnectedSinceNanos = System.nanoTime();
     loop.execute(this::dial);
   }
 
@@ -240,7 +240,8 @@ final class PeerDialer {
 
   /** Whether the member has been unreachable for long enough to log a warning. */
   boolean isOverdue() {
-    return System.nanoTime() - apartSinceNanos >= node.settings().timing().patience().toNanos();
+    return System.nanoTime() - disconnectedSinceNanos
+        >= node.settings().timing().unreachableWarning().toNanos();
   }
 
   /**
@@ -250,7 +251,7 @@ final class PeerDialer {
    * shortened, because two members would then trigger each other's reconnects endlessly. Any thread
    * may call this.
    */
-  void peerIsThere(SocketAddress from) {
+  void onPeerDialedIn(SocketAddress from) {
     loop.execute(
         () -> {
           if (!address.isLiteral() && from instanceof InetSocketAddress inet) {
@@ -393,19 +394,19 @@ final class PeerDialer {
   }
 
   /** Called when the handshake has failed because one side rejected the other. */
-  void refused(String why) {
+  void rejected(String why) {
     problem = why;
   }
 
   /** Called on the event loop when the handshake has succeeded; from here on frames can be sent. */
-  void introduced(ChannelHandlerContext ctx) {
+  void established(ChannelHandlerContext ctx) {
     Channel channel = ctx.channel();
     Liveness liveness = new Liveness(node.log(), peer, node.settings().timing());
     long maxBytes = node.settings().maxOutboundBytesPerPeer();
     FrameSender made = new FrameSender(channel, liveness, maxBytes, node.delivery(), node.log());
     ctx.pipeline().addLast("liveness", liveness).addLast("sender", made);
     link.opened(channel);
-    introducedNanos = System.nanoTime();
+    establishedNanos = System.nanoTime();
     failures = 0;
     if (channel.remoteAddress() instanceof InetSocketAddress remote) {
       reachedAt = remote.getAddress();
@@ -418,9 +419,9 @@ final class PeerDialer {
   }
 
   private void ended() {
-    boolean introduced = sender != null;
+    boolean established = sender != null;
     sender = null;
-    if (!introduced) {
+    if (!established) {
       failures++;
       if (dialedInAttempt == attempt) {
         // The member may have added this node just after it sent its refusal.
@@ -428,8 +429,9 @@ final class PeerDialer {
         return;
       }
     } else {
-      apartSinceNanos = System.nanoTime();
-      if (apartSinceNanos - introducedNanos >= node.settings().timing().maxBackoff().toNanos()) {
+      disconnectedSinceNanos = System.nanoTime();
+      if (disconnectedSinceNanos - establishedNanos
+          >= node.settings().timing().maxBackoff().toNanos()) {
         // Reset the backoff only after a long-lived connection. Otherwise a connection that breaks
         // after every handshake would be redialed in a tight loop.
         backoff.reset();

@@ -82,7 +82,7 @@ final class Peers {
     PeerDialer dialer = newDialer.apply(link, address);
     dialers.put(peer, dialer);
     badAddresses.remove(peer);
-    link.whenDialedIn(dialer::peerIsThere);
+    link.whenDialedIn(dialer::onPeerDialedIn);
     dialer.start();
   }
 
@@ -106,7 +106,7 @@ final class Peers {
   /**
    * Logs one line with all members that are not connected yet, as when this node is started first.
    */
-  void sayWhoIsMissing() {
+  void logMissingMembers() {
     List<String> missing = new ArrayList<>();
     new TreeMap<>(connections())
         .forEach(

@@ -91,7 +91,7 @@ final class RunningTransport {
    * The delay before unconnected members are logged. Members that start together connect within
    * this time.
    */
-  private static final long NEWS_MILLIS = 1_000;
+  private static final long REPORT_DELAY_MILLIS = 1_000;
 
   /** The allocator's page size, in bytes; Netty's own default. */
   private static final int PAGE_BYTES = 8 << 10;
@@ -300,7 +300,7 @@ final class RunningTransport {
 
   /** Binds the listening socket, and returns the address that it really has. */
   private InetSocketAddress bind(Address wanted, InetSocketAddress local) {
-    PendingHandshakes lobby = new PendingHandshakes(node.log());
+    PendingHandshakes pendingHandshakes = new PendingHandshakes(node.log());
     ServerBootstrap server =
         new ServerBootstrap()
             .group(loops)
@@ -317,12 +317,14 @@ final class RunningTransport {
                   @Override
                   protected void initChannel(Channel channel) {
                     channels.add(channel);
-                    lobby.enter(channel);
+                    pendingHandshakes.enter(channel);
                     Tls tls = settings.tls();
                     if (tls != null) {
                       tls.accept(channel);
                     }
-                    channel.pipeline().addLast("handshake", new InboundHandshake(node, lobby));
+                    channel
+                        .pipeline()
+                        .addLast("handshake", new InboundHandshake(node, pendingHandshakes));
                   }
                 });
     ChannelFuture bound = server.bind(local).awaitUninterruptibly();
@@ -335,17 +337,17 @@ final class RunningTransport {
 
   private NodeStartException cannotBind(Address bind, Throwable cause) {
     // Both backends pass on the operating system's message, and neither has a type for each error.
-    String said = String.valueOf(cause.getMessage());
-    if (said.contains("ermission denied")) {
+    String message = String.valueOf(cause.getMessage());
+    if (message.contains("ermission denied")) {
       return new NodeStartException(
           Reason.OTHER,
-          "not allowed to listen on " + bind + ": " + said + "; use a port above 1023",
+          "not allowed to listen on " + bind + ": " + message + "; use a port above 1023",
           cause);
     }
-    String what = "node " + node.identity().node() + " cannot listen on " + bind + ": " + said;
+    String what = "node " + node.identity().node() + " cannot listen on " + bind + ": " + message;
     if (!(cause instanceof BindException)
-        && !said.contains("ddress already in use")
-        && !said.contains("assign requested address")) {
+        && !message.contains("ddress already in use")
+        && !message.contains("assign requested address")) {
       return new NodeStartException(Reason.OTHER, what, cause);
     }
     return new NodeStartException(
@@ -369,14 +371,14 @@ final class RunningTransport {
 
   private void dial(Map<NodeId, String> addresses) {
     peers.set(addresses);
-    loops.next().schedule(peers::sayWhoIsMissing, NEWS_MILLIS, TimeUnit.MILLISECONDS);
+    loops.next().schedule(peers::logMissingMembers, REPORT_DELAY_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   void setMembers(Map<NodeId, String> addresses) {
     peers.set(addresses);
     if (loopbackOnly) {
       try {
-        loops.next().schedule(peers::warnOfOtherHosts, NEWS_MILLIS, TimeUnit.MILLISECONDS);
+        loops.next().schedule(peers::warnOfOtherHosts, REPORT_DELAY_MILLIS, TimeUnit.MILLISECONDS);
       } catch (RejectedExecutionException closed) {
         // A closed transport needs no warning.
       }

@@ -10,7 +10,7 @@ import java.time.Duration;
  * @param silenceLimit how long a ping may stay without an answer before the connection is closed
  * @param minBackoff the delay after the first failed attempt to connect
  * @param maxBackoff the longest delay between two attempts to connect
- * @param patience how long a member may be unreachable before a warning is logged
+ * @param unreachableWarning how long a member may be unreachable before a warning is logged
  */
 record Timing(
     Duration handshake,
@@ -18,7 +18,7 @@ record Timing(
     Duration silenceLimit,
     Duration minBackoff,
     Duration maxBackoff,
-    Duration patience) {
+    Duration unreachableWarning) {
   /**
    * A handshake takes one round trip, so exceeding this timeout indicates a stalled peer or a
    * client of another protocol.
@@ -47,7 +47,7 @@ record Timing(
   static final Duration DEFAULT_MAX_BACKOFF = Duration.ofSeconds(2);
 
   /** 10 s: members that are started or restarted together find each other within this time. */
-  static final Duration DEFAULT_PATIENCE = Duration.ofSeconds(10);
+  static final Duration DEFAULT_UNREACHABLE_WARNING = Duration.ofSeconds(10);
 
   static final Timing DEFAULT =
       new Timing(
@@ -56,5 +56,5 @@ record Timing(
           DEFAULT_SILENCE_LIMIT,
           DEFAULT_MIN_BACKOFF,
           DEFAULT_MAX_BACKOFF,
-          DEFAULT_PATIENCE);
+          DEFAULT_UNREACHABLE_WARNING);
 }

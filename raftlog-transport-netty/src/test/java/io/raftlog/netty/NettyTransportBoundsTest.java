@@ -175,7 +175,7 @@ class NettyTransportBoundsTest {
             silenceLimit,
             TestCluster.CALM.minBackoff(),
             TestCluster.CALM.maxBackoff(),
-            TestCluster.CALM.patience());
+            TestCluster.CALM.unreachableWarning());
     try (TestCluster cluster = alone(timing, (2 * BACKLOG_MEBIBYTES) << 20);
         RawPeer peer = connectedPeer(cluster)) {
       TestCluster.Member node = cluster.node("n1");

@@ -56,7 +56,7 @@ final class TestCluster implements AutoCloseable {
           CALM.silenceLimit(),
           Duration.ofMinutes(10),
           Duration.ofMinutes(10),
-          CALM.patience());
+          CALM.unreachableWarning());
 
   /** Like {@link #CALM}, but a peer that does not answer pings is given up. */
   static final Timing SILENCE_ENDS =
@@ -66,7 +66,7 @@ final class TestCluster implements AutoCloseable {
           FAST.silenceLimit(),
           CALM.minBackoff(),
           CALM.maxBackoff(),
-          CALM.patience());
+          CALM.unreachableWarning());
 
   /**
    * A host that does not resolve, whatever the machine's name service is: no name has a label of

@@ -96,8 +96,8 @@ public final class FramePacker {
     return bulk;
   }
 
-  private static boolean fits(FrameCursor frame, int room) {
-    return room >= PacketHeader.BYTES + Math.min(frame.remaining(), MIN_PIECE_BYTES);
+  private static boolean fits(FrameCursor frame, int freeBytes) {
+    return freeBytes >= PacketHeader.BYTES + Math.min(frame.remaining(), MIN_PIECE_BYTES);
   }
 
   private void packInto(ByteBuf out, FrameCursor frame) {
