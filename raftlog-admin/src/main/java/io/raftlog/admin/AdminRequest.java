@@ -188,11 +188,11 @@ final class AdminRequest {
     return new InterruptedIOException("the request was interrupted");
   }
 
-  void answer(Object body) throws IOException {
+  void respond(Object body) throws IOException {
     send(exchange, 200, body);
   }
 
-  boolean isAnswered() {
+  boolean hasResponded() {
     return exchange.getResponseCode() > 0;
   }
 
@@ -210,7 +210,7 @@ final class AdminRequest {
       @Override
       public void write(byte[] bytes, int from, int length) throws IOException {
         workers.allow(TRANSMISSION);
-        if (!isAnswered()) {
+        if (!hasResponded()) {
           sendHeaders(exchange, 200, "application/octet-stream");
         }
         exchange.getResponseBody().write(bytes, from, length);

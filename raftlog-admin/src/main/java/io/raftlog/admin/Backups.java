@@ -27,7 +27,7 @@ final class Backups {
     try {
       ClusterBackup.exportTo(node, request.stream());
     } catch (IOException e) {
-      if (request.isAnswered()) {
+      if (request.hasResponded()) {
         LOG.warn("node={} admin backup was aborted: {}", node.id(), e.toString());
         throw e;
       }

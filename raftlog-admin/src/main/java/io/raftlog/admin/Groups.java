@@ -68,9 +68,9 @@ final class Groups {
    * cannot be replayed.
    */
   private static List<GroupsView.DeadLetters> deadLetters(
-      RaftLogNode node, RaftLog letters, Backlog backlog) {
+      RaftLogNode node, RaftLog deadLetterLog, Backlog backlog) {
     List<GroupsView.DeadLetters> all = new ArrayList<>();
-    long end = letters.status().endOffset();
+    long end = deadLetterLog.status().endOffset();
     backlog
         .deadLetters()
         .forEach(
@@ -78,7 +78,8 @@ final class Groups {
                 groups.forEach(
                     (name, count) ->
                         all.add(
-                            new GroupsView.DeadLetters(source, name, letters.id(), count, end))));
+                            new GroupsView.DeadLetters(
+                                source, name, deadLetterLog.id(), count, end))));
     all.removeIf(each -> each.count() == 0 || node.findLog(each.log()).isEmpty());
     return all;
   }

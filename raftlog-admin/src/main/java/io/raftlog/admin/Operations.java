@@ -54,40 +54,41 @@ final class Operations {
 
   void run(AdminRequest request) throws IOException {
     switch (request.route()) {
-      case "GET /v1/status" -> request.answer(status(request));
-      case "GET /v1/records" -> request.answer(read(request));
+      case "GET /v1/status" -> request.respond(status(request));
+      case "GET /v1/records" -> request.respond(read(request));
       case "POST /v1/records" -> append(request);
-      case "POST /v1/transfer" -> request.answer(transfer(request));
+      case "POST /v1/transfer" -> request.respond(transfer(request));
       case "GET /v1/export" -> export(request);
       case "GET /v1/backup" -> Backups.send(node, request);
-      case "POST /v1/logs/create" -> request.answer(create(request));
-      case "POST /v1/logs/delete" -> request.answer(delete(request));
+      case "POST /v1/logs/create" -> request.respond(create(request));
+      case "POST /v1/logs/delete" -> request.respond(delete(request));
       case "GET /v1/members" ->
-          request.answer(MembersView.of(request.await(node.members().status())));
-      case "POST /v1/members" -> request.answer(changes.start(request));
+          request.respond(MembersView.of(request.await(node.members().status())));
+      case "POST /v1/members" -> request.respond(changes.start(request));
       case "GET /v1/members/change" ->
-          request.answer(changes.poll(request.required("ticket"), request));
-      case "GET /v1/clients" -> request.answer(ClientsView.of(node));
-      case "GET /v1/log" -> request.answer(current(request));
-      case "POST /v1/trim" -> request.answer(Repairs.trim(log(request), request));
+          request.respond(changes.poll(request.required("ticket"), request));
+      case "GET /v1/clients" -> request.respond(ClientsView.of(node));
+      case "GET /v1/log" -> request.respond(current(request));
+      case "POST /v1/trim" -> request.respond(Repairs.trim(log(request), request));
       case "GET /v1/retention", "POST /v1/retention" ->
-          request.answer(Repairs.retention(log(request), request));
+          request.respond(Repairs.retention(log(request), request));
       case "POST /v1/subscriptions" ->
-          request.answer(Repairs.subscription(node, log(request), request));
-      case "GET /v1/groups" -> request.answer(Groups.view(node, request));
+          request.respond(Repairs.subscription(node, log(request), request));
+      case "GET /v1/groups" -> request.respond(Groups.view(node, request));
       // A separate route, because an older node reports an unknown route as a version problem, but
       // an unknown action as a bad request.
-      case "POST /v1/groups" -> request.answer(Repairs.pauseOrResume(log(request), request));
-      case "GET /v1/replay" -> request.answer(replay(ALL_GROUPS, request).plan(null).counts());
-      case "POST /v1/replay" -> request.answer(replay(ALL_GROUPS, request).step(false));
-      case "POST /v1/replay/skip" -> request.answer(replay(ALL_GROUPS, request).step(true));
+      case "POST /v1/groups" -> request.respond(Repairs.pauseOrResume(log(request), request));
+      case "GET /v1/replay" -> request.respond(replay(ALL_GROUPS, request).plan(null).counts());
+      case "POST /v1/replay" -> request.respond(replay(ALL_GROUPS, request).step(false));
+      case "POST /v1/replay/skip" -> request.respond(replay(ALL_GROUPS, request).step(true));
       // Separate routes, because an older node would ignore a parameter and replay to all groups.
       case "GET /v1/replay/group" ->
-          request.answer(replay(FAILED_GROUP, request).plan(redeliveries(request)));
-      case "POST /v1/replay/group" -> request.answer(replay(FAILED_GROUP, request).step(false));
-      case "POST /v1/replay/group/skip" -> request.answer(replay(FAILED_GROUP, request).step(true));
-      case "POST /v1/replay/group/one" -> request.answer(replay(FAILED_GROUP, request).one());
-      case "POST /v1/machine" -> request.answer(Repairs.machine(node, log(request), request));
+          request.respond(replay(FAILED_GROUP, request).plan(redeliveries(request)));
+      case "POST /v1/replay/group" -> request.respond(replay(FAILED_GROUP, request).step(false));
+      case "POST /v1/replay/group/skip" ->
+          request.respond(replay(FAILED_GROUP, request).step(true));
+      case "POST /v1/replay/group/one" -> request.respond(replay(FAILED_GROUP, request).one());
+      case "POST /v1/machine" -> request.respond(Repairs.machine(node, log(request), request));
       default -> throw new ProblemException(Problem.ofUnknownOperation(request.route()));
     }
   }
@@ -207,7 +208,7 @@ final class Operations {
 
   private void append(AdminRequest request) throws IOException {
     Appends appends = request.body(Appends.class);
-    request.answer(appender.append(log(request), appends, request));
+    request.respond(appender.append(log(request), appends, request));
   }
 
   private NodeView.Leader transfer(AdminRequest request) throws IOException {
@@ -225,7 +226,7 @@ final class Operations {
     try {
       LogBackup.exportTo(node, log.id(), request.stream());
     } catch (IOException e) {
-      if (request.isAnswered()) {
+      if (request.hasResponded()) {
         LOG.warn("node={} log={} admin export was aborted: {}", node.id(), log.id(), e.toString());
         throw e;
       }

@@ -117,11 +117,11 @@ final class Repairs {
         node.logs().stream()
             .flatMap(name -> node.findLog(name).stream())
             .flatMap(
-                letters ->
-                    letters.subscriptions().stream()
+                deadLetterLog ->
+                    deadLetterLog.subscriptions().stream()
                         .map(SubscriptionStatus::name)
                         .filter(name -> LetterHold.parse(name).filter(isGone).isPresent())
-                        .map(letters::removeSubscription))
+                        .map(deadLetterLog::removeSubscription))
             .toArray(CompletableFuture<?>[]::new));
   }
 

@@ -78,7 +78,7 @@ final class Replay {
       List.of(DeadLetter.REPLAY_OFFSET, DeadLetter.REPLAY_LOG, DeadLetter.REPLAY_SUBSCRIPTION);
 
   private final Audience audience;
-  private final RaftLog letters;
+  private final RaftLog deadLetterLog;
   private final RaftLog log;
   private final AdminRequest request;
   private final Source source;
@@ -108,21 +108,21 @@ final class Replay {
    */
   private record Letter(LogRecord content, LogRecord description) {}
 
-  Replay(RaftLog letters, RaftLog log, Audience audience, AdminRequest request) {
-    if (letters.id().equals(log.id())) {
+  Replay(RaftLog deadLetterLog, RaftLog log, Audience audience, AdminRequest request) {
+    if (deadLetterLog.id().equals(log.id())) {
       throw new IllegalArgumentException(
           "log %s cannot be its own dead-letter log; specify the log that holds the dead letters"
               .formatted(log.id()));
     }
     this.audience = audience;
-    this.letters = letters;
+    this.deadLetterLog = deadLetterLog;
     this.log = log;
     this.request = request;
     source = new Source(log.id(), request.required("name"));
     cursorName = Protocol.replayCursor(source.log(), source.subscription());
     endName = "replay-end/" + source.log() + "/" + source.subscription();
     until = request.offset("until");
-    singles = new SingleReplays(letters, source.log(), source.subscription(), request);
+    singles = new SingleReplays(deadLetterLog, source.log(), source.subscription(), request);
   }
 
   /** Lists one page of the pending dead letters, and changes nothing. */
@@ -210,12 +210,14 @@ final class Replay {
     }
     StartAt wanted = StartAt.offset(isSkip ? until : Math.min(until, position + WINDOW));
     try (Subscription end =
-            request.await(letters.subscription(endName, wanted, SubscribeOptions.DEFAULT));
-        Subscription cursor = request.await(letters.subscription(cursorName))) {
+            request.await(deadLetterLog.subscription(endName, wanted, SubscribeOptions.DEFAULT));
+        Subscription cursor = request.await(deadLetterLog.subscription(cursorName))) {
       NodeView.Replayed done =
           isSkip && end.position() <= until
               ? new NodeView.Replayed(0, 0, Math.max(position, end.position()))
-              : append(Math.max(cursor.position(), letters.status().startOffset()), end.position());
+              : append(
+                  Math.max(cursor.position(), deadLetterLog.status().startOffset()),
+                  end.position());
       request.awaitChange(cursor.commit(end.position()));
       singles.removeBefore(end.position());
       request.awaitChange(end.remove());
@@ -234,7 +236,7 @@ final class Replay {
     }
     try (Subscription reservation = singles.begin(offset)) {
       if (reservation.position() == offset) {
-        request.await(letters.endOffset(Consistency.LINEARIZABLE));
+        request.await(deadLetterLog.endOffset(Consistency.LINEARIZABLE));
         if (positionOf(endName).isPresent() || position() > offset) {
           request.awaitChange(reservation.remove());
           throw new IllegalStateException(
@@ -257,14 +259,14 @@ final class Replay {
   }
 
   private long position() throws IOException {
-    if (until > request.await(letters.endOffset(Consistency.LINEARIZABLE))) {
-      throw new IllegalArgumentException("until is beyond the end of log " + letters.id());
+    if (until > request.await(deadLetterLog.endOffset(Consistency.LINEARIZABLE))) {
+      throw new IllegalArgumentException("until is beyond the end of log " + deadLetterLog.id());
     }
-    return Math.max(positionOf(cursorName).orElse(0L), letters.status().startOffset());
+    return Math.max(positionOf(cursorName).orElse(0L), deadLetterLog.status().startOffset());
   }
 
   private Optional<Long> positionOf(String name) {
-    return letters.subscriptions().stream()
+    return deadLetterLog.subscriptions().stream()
         .filter(status -> status.name().equals(name))
         .map(SubscriptionStatus::position)
         .findAny();
@@ -273,9 +275,9 @@ final class Replay {
   private String producer(String from, Audience receivers) {
     // The formation id distinguishes the dead-letter log from a deleted log of the same name.
     String window =
-        letters.status().formationId().orElseThrow()
+        deadLetterLog.status().formationId().orElseThrow()
             + "/"
-            + letters.id()
+            + deadLetterLog.id()
             + "/"
             + from
             + "/"
@@ -289,9 +291,9 @@ final class Replay {
   }
 
   private NodeView.Replayed append(long from, long to) throws IOException {
-    request.await(letters.endOffset(Consistency.LINEARIZABLE));
+    request.await(deadLetterLog.endOffset(Consistency.LINEARIZABLE));
     Set<Long> reserved = singles.fence(from, to);
-    request.await(letters.endOffset(Consistency.LINEARIZABLE));
+    request.await(deadLetterLog.endOffset(Consistency.LINEARIZABLE));
     Reader reader = new Reader(from, to, singles.done());
     if (positionOf(cursorName).orElse(0L) > from) {
       throw takenOver(null); // The other replay may have removed marks of this window.
@@ -378,8 +380,10 @@ final class Replay {
 
     /** Looks one record beyond the range, which may have the headers of the last dead letter. */
     private @Nullable LogRecord peek() throws IOException {
-      while (page.isEmpty() && nextOffset <= to && nextOffset < letters.status().endOffset()) {
-        var result = request.await(letters.read(nextOffset, WINDOW));
+      while (page.isEmpty()
+          && nextOffset <= to
+          && nextOffset < deadLetterLog.status().endOffset()) {
+        var result = request.await(deadLetterLog.read(nextOffset, WINDOW));
         page.addAll(result.records());
         nextOffset = result.nextOffset();
       }

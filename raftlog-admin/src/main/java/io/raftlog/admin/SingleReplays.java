@@ -37,12 +37,12 @@ final class SingleReplays {
   private static final String RESERVED = "replay-end/@";
   private static final String DONE = "replay/@";
 
-  private final RaftLog letters;
+  private final RaftLog deadLetterLog;
   private final String suffix;
   private final AdminRequest request;
 
-  SingleReplays(RaftLog letters, String log, String group, AdminRequest request) {
-    this.letters = letters;
+  SingleReplays(RaftLog deadLetterLog, String log, String group, AdminRequest request) {
+    this.deadLetterLog = deadLetterLog;
     this.suffix = "/" + log + "/" + group;
     this.request = request;
   }
@@ -54,11 +54,11 @@ final class SingleReplays {
 
   /** Begins the replay of one record by claiming its reservation (step 1). */
   Subscription begin(long offset) throws IOException {
-    if (letters.subscriptions().stream().filter(each -> each.name().startsWith(DONE)).count()
+    if (deadLetterLog.subscriptions().stream().filter(each -> each.name().startsWith(DONE)).count()
         >= MAX_MARKS) {
       throw new IllegalStateException(
           "log %s has reached the limit of %s individually replayed dead letters; replay or skip the remaining ones without --offset"
-              .formatted(letters.id(), MAX_MARKS));
+              .formatted(deadLetterLog.id(), MAX_MARKS));
     }
     return claim(RESERVED, offset);
   }
@@ -99,13 +99,13 @@ final class SingleReplays {
 
   private Subscription claim(String kind, long offset) throws IOException {
     return request.awaitChange(
-        letters.subscription(
+        deadLetterLog.subscription(
             kind + offset + suffix, StartAt.offset(offset), SubscribeOptions.DEFAULT));
   }
 
   private Set<Long> offsets(String kind) {
     Pattern name = Pattern.compile(kind + "([0-9]{1,18})" + Pattern.quote(suffix));
-    return letters.subscriptions().stream()
+    return deadLetterLog.subscriptions().stream()
         .map(each -> name.matcher(each.name()))
         .filter(Matcher::matches)
         .map(parts -> Long.valueOf(parts.group(1)))

@@ -127,7 +127,7 @@ final class TlsRelay implements AutoCloseable {
       callers.put(seen, caller);
       try {
         threads.execute(() -> passRequests(tls, plain));
-        passAnswers(plain, tls, tcp);
+        passResponses(plain, tls, tcp);
       } finally {
         callers.remove(seen, caller);
       }
@@ -152,11 +152,11 @@ final class TlsRelay implements AutoCloseable {
     }
   }
 
-  private void passAnswers(Socket plain, SSLSocket tls, Socket tcp) {
+  private void passResponses(Socket plain, SSLSocket tls, Socket tcp) {
     byte[] buffer = new byte[BUFFER_BYTES];
     try {
-      InputStream answers = plain.getInputStream();
-      for (int read = answers.read(buffer); read >= 0; read = answers.read(buffer)) {
+      InputStream responses = plain.getInputStream();
+      for (int read = responses.read(buffer); read >= 0; read = responses.read(buffer)) {
         int length = read;
         within(WRITE_TIMEOUT, tcp, () -> tls.getOutputStream().write(buffer, 0, length));
       }
