@@ -78,7 +78,7 @@ final class Endpoint {
 
   InputStream download(Query query) {
     try {
-      return answer(connect(query, false));
+      return responseBody(connect(query, false));
     } catch (IOException e) {
       throw unreachable(e);
     }
@@ -99,7 +99,7 @@ final class Endpoint {
     HttpURLConnection http = connect(query, true);
     try {
       http.getOutputStream().write(bytes);
-      return parse(answer(http), type);
+      return parse(responseBody(http), type);
     } catch (IOException e) {
       throw new Failure(
           Exit.OUTCOME_UNKNOWN,
@@ -130,7 +130,7 @@ final class Endpoint {
     }
   }
 
-  private InputStream answer(HttpURLConnection http) throws IOException {
+  private InputStream responseBody(HttpURLConnection http) throws IOException {
     int status = http.getResponseCode();
     if (http.getHeaderField(Protocol.VERSION_HEADER) == null) {
       http.disconnect();

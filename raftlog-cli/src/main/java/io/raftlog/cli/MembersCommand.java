@@ -38,7 +38,7 @@ final class MembersCommand {
   static final class Show extends Subcommand {
     /** Has no effect, but scripts may pass it to every subcommand. */
     @Option(names = "--wait", hidden = true)
-    @Nullable Duration patience;
+    @Nullable Duration maxWait;
 
     @Override
     Exit run(Terminal terminal) throws IOException {
@@ -142,7 +142,7 @@ final class MembersCommand {
         names = "--wait",
         paramLabel = "TIME",
         description = "Stop waiting for a change after this long. Default: no limit.")
-    @Nullable Duration patience;
+    @Nullable Duration maxWait;
 
     abstract Endpoint.Query request();
 
@@ -167,7 +167,7 @@ final class MembersCommand {
       long startNanos = System.nanoTime();
       MembersView.Progress progress = first;
       while (!progress.done()) {
-        if (patience != null && System.nanoTime() - startNanos >= patience.toNanos()) {
+        if (maxWait != null && System.nanoTime() - startNanos >= maxWait.toNanos()) {
           throw unfinished(state(node));
         }
         terminal.progress(state(node));

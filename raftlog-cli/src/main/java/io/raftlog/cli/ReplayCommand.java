@@ -32,14 +32,14 @@ final class ReplayCommand extends GroupCommand {
       names = "--from",
       paramLabel = "OFFSET",
       description = "Permanently skip the records before this offset of the dead-letter log.")
-  @Nullable Long firstLetter;
+  @Nullable Long fromOffset;
 
   @Option(
       names = "--offset",
       paramLabel = "OFFSET",
       description =
           "Replay only the record at this offset of the dead-letter log. The others stay pending.")
-  @Nullable Long onlyLetter;
+  @Nullable Long onlyOffset;
 
   @Option(
       names = "--include-redelivered",
@@ -54,27 +54,27 @@ final class ReplayCommand extends GroupCommand {
 
   @Override
   Exit run(Terminal terminal) throws IOException {
-    if (onlyLetter != null && (firstLetter != null || allGroups)) {
+    if (onlyOffset != null && (fromOffset != null || allGroups)) {
       throw new Failure(Exit.USAGE, "--offset cannot be combined with --from or --all-groups");
     }
-    long first = Objects.requireNonNullElse(firstLetter, 0L);
+    long first = Objects.requireNonNullElse(fromOffset, 0L);
     Cluster cluster = connection.open(terminal);
     NodeView.Log source = Place.current(cluster, log);
-    NodeView.Log ofLetters = Place.find(cluster, letters, Long.toString(first)).log();
-    long until = ofLetters.endOffset();
+    NodeView.Log deadLetterLog = Place.find(cluster, letters, Long.toString(first)).log();
+    long until = deadLetterLog.endOffset();
     ReplayPlan plan = plan(cluster, first, until, terminal);
-    if (onlyLetter != null) {
-      return replayOne(cluster, onlyLetter, plan, source, terminal);
+    if (onlyOffset != null) {
+      return replayOne(cluster, onlyOffset, plan, source, terminal);
     }
     NodeView.Replayed waiting = plan.counts();
-    if (waiting.strays() > 0 && firstLetter == null) {
+    if (waiting.strays() > 0 && fromOffset == null) {
       throw strays(waiting, plan(cluster, waiting.straysEnd(), until, terminal).counts());
     }
     ReplaySelection selection =
         new ReplaySelection(includeRedelivered ? List.of() : plan.pending());
     // Without dead letters, a replay still moves its bookmark, and finishes an interrupted replay.
     boolean hasBookmark =
-        ofLetters.subscriptions().stream()
+        deadLetterLog.subscriptions().stream()
             .anyMatch(
                 each ->
                     DeadLetter.isReplayBookmark(each.name())
@@ -191,8 +191,8 @@ final class ReplayCommand extends GroupCommand {
           "Warning: for %s, the log cannot tell whether a seek has redelivered the record. If one has, the group handles that record twice"
               .formatted(Values.count(uncertain, "dead letter")));
     }
-    if (firstLetter != null && firstLetter > 0) {
-      text.add("It permanently skips the dead letters before offset %s".formatted(firstLetter));
+    if (fromOffset != null && fromOffset > 0) {
+      text.add("It permanently skips the dead letters before offset %s".formatted(fromOffset));
     }
     return text.toString();
   }

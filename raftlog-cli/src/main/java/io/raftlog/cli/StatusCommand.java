@@ -45,7 +45,7 @@ final class StatusCommand extends Action {
       names = "--wait",
       paramLabel = "TIME",
       description = "Wait up to this long for the cluster to become healthy.")
-  Duration patience = Duration.ZERO;
+  Duration maxWait = Duration.ZERO;
 
   record Report(
       boolean healthy, List<String> problems, List<String> warnings, List<NodeView> nodes) {}
@@ -87,7 +87,7 @@ final class StatusCommand extends Action {
   private Health awaitHealth(Cluster cluster, Terminal terminal) throws InterruptedException {
     long startNanos = System.nanoTime();
     while (true) {
-      boolean isLast = System.nanoTime() - startNanos >= patience.toNanos();
+      boolean isLast = System.nanoTime() - startNanos >= maxWait.toNanos();
       try {
         Cluster.Survey survey = cluster.survey(onlyLog);
         List<String> problems = diagnose(survey);
@@ -103,7 +103,7 @@ final class StatusCommand extends Action {
           }
           // --wait ignores the problems that a rolling update may fix, because that update calls it
           // after each node and must be able to continue.
-          boolean healthy = (patience.isZero() ? all : problems).isEmpty();
+          boolean healthy = (maxWait.isZero() ? all : problems).isEmpty();
           return new Health(healthy, all, survey.nodes());
         }
         terminal.progress("waiting: " + problems.get(0));
@@ -169,7 +169,7 @@ final class StatusCommand extends Action {
         problems.add(node.node() + " was removed from the cluster; stop it");
         continue;
       }
-      problems.addAll(refusedRenewals(node));
+      problems.addAll(rejectedRenewals(node));
       if (onlyLog == null
           && !node.ready()
           && node.logs().stream().allMatch(log -> isReady(node, log))) {
@@ -330,7 +330,7 @@ final class StatusCommand extends Action {
    * Describes the rejected certificate renewals. A rolling update must wait until they are fixed,
    * because a restarted node would have only the rejected files.
    */
-  private static List<String> refusedRenewals(NodeView node) {
+  private static List<String> rejectedRenewals(NodeView node) {
     return certificates(node).stream()
         .map(NodeView.Certificate::refusal)
         .filter(Objects::nonNull)
