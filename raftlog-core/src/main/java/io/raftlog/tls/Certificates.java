@@ -212,8 +212,8 @@ public final class Certificates {
       if (status.isDue(now)) {
         LOG.warn("certificates={} \"{}\" expires at {}; renew it", name, status.subject(), end);
       }
-      Instant news = status.isDue(now) ? end : status.dueAt();
-      remindAt = news.isBefore(remindAt) ? news : remindAt;
+      Instant nextEvent = status.isDue(now) ? end : status.dueAt();
+      remindAt = nextEvent.isBefore(remindAt) ? nextEvent : remindAt;
     }
   }
 
@@ -251,12 +251,12 @@ public final class Certificates {
             });
     var unused =
         started.scheduleWithFixedDelay(
-            this::checkAndGoOn, 0, CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+            this::checkAndLogErrors, 0, CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     return started;
   }
 
   /** Runs a check and logs any Error, because a periodic task that throws is silently cancelled. */
-  private void checkAndGoOn() {
+  private void checkAndLogErrors() {
     try {
       var unused = check();
     } catch (Error e) {
