@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * write. No write waits for a batch to fill.
  *
  * <p>The queue has no bound of its own. Each log's replica bounds its writes in flight, in bytes,
- * and a queued write must not be refused.
+ * and a queued write must not be rejected.
  *
  * <p>At most one batch is being written at a time, so a record in the write-ahead log proves that
  * the record before it was synced. {@link WalRecovery} relies on that.

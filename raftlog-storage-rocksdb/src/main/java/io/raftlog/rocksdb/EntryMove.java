@@ -14,8 +14,8 @@ import org.rocksdb.RocksDBException;
  * Copies consecutive entries of a log to the end of the write-ahead log, so that their old files
  * can be deleted. Queued for the writer thread; the reclaimer waits for it. Immutable.
  *
- * <p>A move is one write-ahead log record, so a crash leaves all entries in their old places or all
- * in the new ones. It writes nothing if one of them was truncated or trimmed since it was read:
+ * <p>A move is one write-ahead log record, so a crash leaves all entries in their old locations or
+ * all in the new ones. It writes nothing if one of them was truncated or trimmed since it was read:
  * that entry would reappear, or overwrite the entry that replaced it.
  */
 final class EntryMove implements Task {

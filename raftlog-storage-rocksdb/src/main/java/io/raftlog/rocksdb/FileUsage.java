@@ -31,7 +31,7 @@ final class FileUsage {
    * Entries to move.
    *
    * @param first the entries to begin with
-   * @param toIndex the move may go on up to this index, exclusive
+   * @param toIndex the move may continue up to this index, exclusive
    */
   record Choice(Span first, long toIndex) {}
 

@@ -125,8 +125,8 @@ final class RocksDbLog implements LogStorage {
   }
 
   /**
-   * Reads entries from their places in the write-ahead log. During the read they may be moved,
-   * truncated or trimmed, and their file deleted. So after a failure the places are looked up
+   * Reads entries from their locations in the write-ahead log. During the read they may be moved,
+   * truncated or trimmed, and their file deleted. So after a failure the locations are looked up
    * again, and the read is retried if they have changed.
    */
   private List<ByteBuffer> read(String what, long fromIndex, int maxBytes) {
@@ -189,8 +189,8 @@ final class RocksDbLog implements LogStorage {
 
   /**
    * Throws when an entry other than the first one is missing. The first one may have been trimmed
-   * meanwhile. A read that begins at a gap cannot tell damage from a trim, so the read that reaches
-   * the gap from before gets the exception.
+   * meanwhile. A read that begins at a gap cannot distinguish corruption from a trim, so the read
+   * that reaches the gap from before gets the exception.
    */
   private void checkGap(long fromIndex, long missing, long found) {
     if (missing > fromIndex) {

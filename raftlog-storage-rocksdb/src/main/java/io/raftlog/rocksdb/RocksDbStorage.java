@@ -242,9 +242,9 @@ public final class RocksDbStorage implements NodeStorage {
 
     /**
      * Sets whether a start that finds corruption moves all files into the folder {@code damaged} of
-     * the directory, and fetches the logs from the other members. Default false: the start is
-     * refused, because this recovery needs disk space for a second copy of the logs. Has no effect
-     * with fewer than three members, or while that folder exists.
+     * the directory, and fetches the logs from the other members. Default false: startup fails,
+     * because this recovery needs disk space for a second copy of the logs. Has no effect with
+     * fewer than three members, or while that folder exists.
      *
      * @param replace whether to set corrupt files aside and start with empty storage
      * @return this

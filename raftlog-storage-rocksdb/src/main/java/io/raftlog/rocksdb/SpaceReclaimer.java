@@ -39,7 +39,9 @@ import org.slf4j.LoggerFactory;
  * delay the writer.
  */
 final class SpaceReclaimer implements Runnable {
-  /** RocksDB's tables are compacted when the places of trimmed entries take up this many bytes. */
+  /**
+   * RocksDB's tables are compacted when the locations of trimmed entries take up this many bytes.
+   */
   private static final long COMPACT_FROM_BYTES = 16L << 20;
 
   /**
@@ -225,7 +227,7 @@ final class SpaceReclaimer implements Runnable {
       try {
         LOG.warn("node={} could not {}, and will try again", node, what, cause);
       } catch (OutOfMemoryError e) {
-        nextReportNanos = now; // the thread must go on, or the disk fills
+        nextReportNanos = now; // the thread must continue, or the disk fills
       }
     }
   }

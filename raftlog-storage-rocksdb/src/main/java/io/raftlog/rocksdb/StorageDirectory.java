@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * identity.new     the same, while the directory is being formatted or a copy is being accepted
  * durable          the number of the last record that was synced: DurableMark
  * accept-copy      created by an operator: this copy is to become the original, once
- * damaged/         the files of the previous incarnation, which were damaged: DamagedFiles
+ * damaged/         the files of the previous incarnation, which were corrupt: DamagedFiles
  * lock, lock-in-process
  * held             exists for a moment of each start: HeldDirectory
  * wal/             the write-ahead log: WalFile
@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
  * a crash in between leaves no log and no database, or leaves them with {@code identity.new} and
  * with a durable mark that is 0 or missing. No entry was ever written then, and the directory is
  * formatted again. A log or database without {@code identity} in any other state was not left by a
- * crash, and is refused.
+ * crash, and is rejected.
  *
  * <p>Two files show whether the directory is a copy. {@code identity} never changes, so a tool that
  * restores a backup over the directory may skip it while it rolls back everything else. {@code
@@ -109,7 +109,7 @@ final class StorageDirectory {
    *
    * @param held the same directory, reached through the {@link HeldDirectory}
    * @return the incarnation
-   * @throws NodeStartException when the directory belongs to another node, is a copy, or is damaged
+   * @throws NodeStartException when the directory belongs to another node, is a copy, or is corrupt
    */
   UUID identify(String clusterId, NodeId nodeId, Path held) throws IOException, RocksDBException {
     DamagedFiles.finish(path);

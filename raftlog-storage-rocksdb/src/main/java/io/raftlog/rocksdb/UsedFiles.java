@@ -84,7 +84,7 @@ final class UsedFiles implements AutoCloseable {
   }
 
   /**
-   * The places of consecutive entries; none if there is no entry {@code fromIndex}.
+   * The locations of consecutive entries; none if there is no entry {@code fromIndex}.
    *
    * @param toIndex exclusive
    * @param maxBytes the maximum total size of the entries; the first entry is returned regardless

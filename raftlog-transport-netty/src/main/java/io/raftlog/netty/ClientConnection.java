@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * length. Any thread may send and close; the event loop owns the rest. Frames that are sent while
  * the loop is busy share one write.
  */
-// Netty's futures may be ignored: a failure closes the connection, and that is handled.
+// Netty's futures can be ignored: a failure closes the connection, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class ClientConnection extends ChannelInboundHandlerAdapter implements ClientChannel {
   /**

@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * mark, because control frames cannot overtake the bytes in it. A drain task moves frames from the
  * queue to Netty, and flushes many packets together. At most one drain is scheduled at a time.
  */
-// Netty's futures may be ignored: a failure closes the connection, and that is handled.
+// Netty's futures can be ignored: a failure closes the connection, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class FrameSender extends ChannelInboundHandlerAdapter {
   /**

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * its failures are logged here. Owned by the connection's event loop; removed from the connection
  * when the handshake has succeeded.
  */
-// Netty's futures may be ignored: a failure closes the connection, and that is handled.
+// Netty's futures can be ignored: a failure closes the connection, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
 abstract class HandshakeHandler extends ByteToMessageDecoder {
   private enum State {
@@ -152,7 +152,7 @@ abstract class HandshakeHandler extends ByteToMessageDecoder {
   /** Called when the handshake has failed, with the reason that is logged. */
   void failed(String why) {}
 
-  /** Closes the connection without an answer. */
+  /** Closes the connection without a response. */
   final void reject(ChannelHandlerContext ctx, String why) {
     over();
     logRejection(ctx, "rejected", why);

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The greeting that each end sends first on a new connection: the dialing node a {@link
- * Kind#HELLO}, the accepting node its answer. Layout, big-endian:
+ * Kind#HELLO}, the accepting node its response. Layout, big-endian:
  *
  * <pre>
  *   0  4  magic "RFLG"
@@ -30,13 +30,13 @@ import org.jspecify.annotations.Nullable;
  * nodes of two versions can at least tell each other that they do not match. The content has the
  * layout of this version.
  *
- * @param kind a hello or an answer
+ * @param kind a hello or a response
  * @param clusterId the sender's cluster
  * @param from the sender
  * @param to the node that the sender expects at the other end
  * @param incarnation the sender's incarnation
  * @param session the sender's session
- * @param detail the reason of a refusal, in words; otherwise empty
+ * @param detail the reason of a rejection, in words; otherwise empty
  */
 record HandshakeMessage(
     Kind kind,
@@ -46,7 +46,7 @@ record HandshakeMessage(
     UUID incarnation,
     UUID session,
     String detail) {
-  /** The version of the protocol. A greeting of another version is refused. */
+  /** The version of the protocol. A greeting of another version is rejected. */
   static final short VERSION = 1;
 
   static final int MAGIC = 0x52464C47;

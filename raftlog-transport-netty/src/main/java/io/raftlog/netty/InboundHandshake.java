@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Does the accepting end's part of a handshake: checks the hello, and answers with a welcome or a
- * refusal. Bytes that are not a greeting get no answer.
+ * rejection. Bytes that are not a greeting get no response.
  */
-// Netty's futures may be ignored: a failure closes the connection, and that is handled.
+// Netty's futures can be ignored: a failure closes the connection, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class InboundHandshake extends HandshakeHandler {
   private final PendingHandshakes pendingHandshakes;
@@ -23,7 +23,7 @@ final class InboundHandshake extends HandshakeHandler {
     this.pendingHandshakes = pendingHandshakes;
   }
 
-  /** Why a hello is refused. */
+  /** Why a hello is rejected. */
   private record Rejection(Kind kind, String detail) {}
 
   @Override

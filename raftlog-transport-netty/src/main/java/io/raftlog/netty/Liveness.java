@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
  * firewall forgot the connection, or the process hangs. Owned by the connection's event loop.
  *
  * <p>After an interval without a received byte, a ping is sent, which the other end answers.
- * Without an answer within the limit, the connection is closed. But a slow network or a slow peer
+ * Without a response within the limit, the connection is closed. But a slow network or a slow peer
  * is not a dead one, and megabytes of frames may be sent before the ping. The timeout therefore
  * restarts whenever a full socket buffer accepts bytes again, which shows that the peer has
  * received earlier ones. Other successful writes prove nothing, because the operating system
  * buffers megabytes for a dead peer too.
  */
-// Netty's futures may be ignored: a failure closes the connection, and that is handled.
+// Netty's futures can be ignored: a failure closes the connection, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Liveness extends ChannelInboundHandlerAdapter {
   /**
@@ -110,7 +110,8 @@ final class Liveness extends ChannelInboundHandlerAdapter {
   private void tick(ChannelHandlerContext ctx) {
     long now = System.nanoTime();
     if (now - lastTickNanos > 2 * intervalNanos) {
-      // This process was stalled, not the peer: the answer may have arrived, but was not read yet.
+      // This process was stalled, not the peer: the response may have arrived, but was not read
+      // yet.
       waitingSinceNanos = now;
     }
     lastTickNanos = now;

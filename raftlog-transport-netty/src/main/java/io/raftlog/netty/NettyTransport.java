@@ -40,14 +40,14 @@ import org.jspecify.annotations.Nullable;
  * configured port.
  *
  * <p>In the handshake, both ends of a connection exchange protocol version, cluster, node ids and
- * incarnation. A peer that does not match is refused, and the reason is logged once a minute. Of
- * two running processes with the same node id and incarnation, the second one is refused for as
+ * incarnation. A peer that does not match is rejected, and the reason is logged once a minute. Of
+ * two running processes with the same node id and incarnation, the second one is rejected for as
  * long as the first one lives. Every frame carries checksums, and a connection on which one does
  * not match is closed.
  *
  * <p>Without {@link Builder#tls} the bytes are not encrypted and peers are not authenticated: use
  * it on a network that only trusted hosts can reach. With it every connection uses mutual TLS, and
- * a peer without a certificate that the other end trusts is refused before the greeting.
+ * a peer without a certificate that the other end trusts is rejected before the greeting.
  *
  * <p>Control frames overtake bulk frames, even in the middle of a large one. Frames of one priority
  * from one node to another arrive in the order of their {@link #send} calls; when a connection

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses a version of Netty that this transport cannot work with. The application decides which
+ * Rejects a version of Netty that this transport cannot work with. The application decides which
  * version is on the class path, and its framework often pins 4.1.
  */
 final class NettyVersion {

@@ -25,7 +25,7 @@ import java.util.zip.CRC32C;
  *   8  n  note
  * </pre>
  */
-// Netty's futures may be ignored: a failure closes the connection, and that is handled.
+// Netty's futures can be ignored: a failure closes the connection, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class NoteReader extends ByteToMessageDecoder {
   private static final int PREFIX_BYTES = 8;

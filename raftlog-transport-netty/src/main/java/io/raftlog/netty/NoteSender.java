@@ -25,9 +25,9 @@ import java.util.concurrent.RejectedExecutionException;
 /**
  * Sends each gossip message (a note) over a separate connection: a greeting of kind {@code NOTE},
  * then the bytes that {@link NoteReader} reads. The receiver closes the connection. Failures are
- * logged at DEBUG, because the receiver may be gone for good. Any thread may call it.
+ * logged at DEBUG, because the receiver may be gone permanently. Any thread may call it.
  */
-// Netty's futures may be ignored: a failure closes the connection, and that is handled.
+// Netty's futures can be ignored: a failure closes the connection, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class NoteSender {
   /**

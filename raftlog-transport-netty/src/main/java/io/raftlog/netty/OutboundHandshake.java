@@ -6,8 +6,8 @@ import io.netty.handler.codec.CorruptedFrameException;
 import io.raftlog.NodeId;
 import io.raftlog.netty.HandshakeMessage.Kind;
 
-/** Does the dialing end's part of a handshake: sends a hello and waits for the answer. */
-// Netty's futures may be ignored: a failure closes the connection, and that is handled.
+/** Does the dialing end's part of a handshake: sends a hello and waits for the response. */
+// Netty's futures can be ignored: a failure closes the connection, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class OutboundHandshake extends HandshakeHandler {
   private final PeerDialer dialer;
@@ -49,7 +49,7 @@ final class OutboundHandshake extends HandshakeHandler {
         proceed(ctx, peer);
       }
       case WRONG_CLUSTER, UNKNOWN_NODE, WRONG_TARGET, UNSUPPORTED_VERSION, NODE_ID_IN_USE -> {
-        // A new node is refused until it is added.
+        // A new node is rejected until it is added.
         if (answer.kind() != Kind.UNKNOWN_NODE || dialer.isOverdue()) {
           logRejection(ctx, answer.kind().name(), "refused, " + NodeLogger.quoted(answer.detail()));
         }
@@ -59,7 +59,7 @@ final class OutboundHandshake extends HandshakeHandler {
     }
   }
 
-  /** The reason why this node was refused, for the connection's status. */
+  /** The reason why this node was rejected, for the connection's status. */
   private String describeRejection(HandshakeMessage answer) {
     return switch (answer.kind()) {
       case WRONG_CLUSTER ->

@@ -10,14 +10,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the connections with one other member whose handshakes are over: the one that the member
- * dialed, and the one that this node dialed. Any thread may call it.
+ * Tracks the connections with one other member whose handshakes are complete: the one that the
+ * member dialed, and the one that this node dialed. Any thread may call it.
  *
  * <p>The member counts as disconnected when both connections are closed. A process that dies closes
  * both, so it is reported once. A single connection that breaks is not reported, because it is
  * dialed again.
  */
-// Netty's futures may be ignored: a failure closes the connection, and that is handled.
+// Netty's futures can be ignored: a failure closes the connection, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class PeerChannels {
   private final NodeId peer;

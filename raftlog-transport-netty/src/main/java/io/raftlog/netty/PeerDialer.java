@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * address from which the member has dialed, with the configured port. The process at that address
  * must pass the same handshake, and with TLS present a certificate for the configured host.
  */
-// Netty's futures may be ignored: a failure closes the connection, and that is handled.
+// Netty's futures can be ignored: a failure closes the connection, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class PeerDialer {
   /**
@@ -424,7 +424,7 @@ final class PeerDialer {
     if (!established) {
       failures++;
       if (dialedInAttempt == attempt) {
-        // The member may have added this node just after it sent its refusal.
+        // The member may have added this node just after it sent its rejection.
         dial();
         return;
       }

@@ -137,7 +137,7 @@ final class Peers {
         });
   }
 
-  /** Stops all dialers for good. The caller closes the sockets. */
+  /** Stops all dialers permanently. The caller closes the sockets. */
   void stop() {
     lock.lock();
     try {

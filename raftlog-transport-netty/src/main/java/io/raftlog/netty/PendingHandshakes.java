@@ -8,13 +8,13 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the number of accepted connections whose handshake is not over. Any thread may call it.
+ * Limits the number of accepted connections whose handshake is incomplete. Any thread may call it.
  *
  * <p>At the limit, the connection that has waited longest is closed, not the new one. A member
  * finishes its handshake within a round trip, so slow connections from others cannot lock members
  * out.
  */
-// Netty's futures may be ignored: a failure closes the connection, and that is handled.
+// Netty's futures can be ignored: a failure closes the connection, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class PendingHandshakes {
   /**

@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  * Owns the threads, sockets and memory of a transport from its start to its close. Any thread may
  * call it.
  */
-// Netty's futures may be ignored: a failure closes the connection, and that is handled.
+// Netty's futures can be ignored: a failure closes the connection, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class RunningTransport {
   /**
@@ -452,7 +452,7 @@ final class RunningTransport {
       node.log().info("closing");
       release();
     } else {
-      // Closing a socket again, after its event loop has ended, would wait for ever.
+      // Closing a socket again, after its event loop has ended, would wait forever.
       awaitEnd(System.nanoTime() + CLOSE_NANOS);
     }
   }
@@ -468,7 +468,7 @@ final class RunningTransport {
     }
     // The sockets are closed before the event loops end. Otherwise: 1. An event loop is told to end
     // while it runs tasks. 2. It ends after them, without closing its sockets, which it does only
-    // when it notices the end between waiting and running tasks. 3. The sockets stay open for ever,
+    // when it notices the end between waiting and running tasks. 3. The sockets stay open forever,
     // and the port stays taken. The group also closes sockets that are added later.
     ChannelGroupFuture closed = channels.close();
     if (!threads.isCurrent()) {

@@ -7,7 +7,7 @@ import java.time.Duration;
  *
  * @param handshake how long the handshake of a connection may take
  * @param pingInterval the time without received bytes after which a ping is sent
- * @param silenceLimit how long a ping may stay without an answer before the connection is closed
+ * @param silenceLimit how long a ping may stay without a response before the connection is closed
  * @param minBackoff the delay after the first failed attempt to connect
  * @param maxBackoff the longest delay between two attempts to connect
  * @param unreachableWarning how long a member may be unreachable before a warning is logged

@@ -233,7 +233,7 @@ final class Tls {
     return NodeLogger.printable(reason.toString(), MAX_REASON_CHARS);
   }
 
-  /** Whether a connection has TLS whose handshake is not over. */
+  /** Whether a connection has TLS whose handshake is incomplete. */
   static boolean isShakingHands(ChannelHandlerContext ctx) {
     SslHandler handler = ctx.pipeline().get(SslHandler.class);
     return handler != null && !handler.handshakeFuture().isSuccess();

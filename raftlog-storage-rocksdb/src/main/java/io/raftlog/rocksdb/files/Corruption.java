@@ -10,10 +10,10 @@ public final class Corruption {
   private Corruption() {}
 
   /**
-   * The exception that names the damage and says what to do.
+   * The exception that describes the corruption and says what to do.
    *
    * @param where the file or directory
-   * @param what the damage, in words
+   * @param what the corruption, in words
    */
   public static NodeStartException of(Path where, String what) {
     return of(where, what, null);

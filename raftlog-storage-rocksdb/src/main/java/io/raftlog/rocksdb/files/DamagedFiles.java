@@ -5,8 +5,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Sets the files of a damaged data directory aside, in its folder {@code damaged}, so that it is
- * formatted anew. They are collected in {@code damaged.new} first: a start after a crash finishes
+ * Sets the files of a corrupt data directory aside, in its folder {@code damaged}, so that it is
+ * formatted again. They are collected in {@code damaged.new} first: a start after a crash finishes
  * the move. Stateless.
  */
 public final class DamagedFiles {

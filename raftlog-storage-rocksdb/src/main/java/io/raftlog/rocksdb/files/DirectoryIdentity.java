@@ -11,10 +11,10 @@ import java.util.zip.CRC32C;
  * Identifies the owner of a data directory: cluster, node and incarnation. Stored in the file
  * {@code identity}.
  *
- * <p>The file, big-endian: magic u64, format version u32, incarnation 2 × u64, inode u64 and time
- * of birth u64 of this file, the same for the file {@code durable}, length u16 and bytes (UTF-8) of
- * the cluster id, the same for the node id, CRC32C u32 of all before it. Only magic, version and
- * the CRC at the end stay the same in all future versions.
+ * <p>The file, big-endian: magic u64, format version u32, incarnation 2 × u64, inode u64 and
+ * creation time u64 of this file, the same for the file {@code durable}, length u16 and bytes
+ * (UTF-8) of the cluster id, the same for the node id, CRC32C u32 of all before it. Only magic,
+ * version and the CRC at the end stay the same in all future versions.
  *
  * @param clusterId the cluster's id
  * @param nodeId the node's id

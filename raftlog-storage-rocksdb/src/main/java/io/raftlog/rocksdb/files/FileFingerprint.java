@@ -9,7 +9,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 
 /**
- * Distinguishes a file from its copies by inode number and time of birth. The file system assigns
+ * Distinguishes a file from its copies by inode number and creation time. The file system assigns
  * both to a new file, keeps them when the file is renamed, and does not let a program choose them.
  *
  * <p>The device number would tell file systems apart, but is left out, because it may change from
@@ -52,7 +52,7 @@ public record FileFingerprint(long inode, long birthMillis) {
   }
 
   /**
-   * The fingerprint of a file that will be renamed. Windows gives a renamed file the time of birth
+   * The fingerprint of a file that will be renamed. Windows gives a renamed file the creation time
    * of a file that had the new name up to 15 seconds before ("tunneling"). So the fingerprint is
    * unknown there, and matches every file.
    */

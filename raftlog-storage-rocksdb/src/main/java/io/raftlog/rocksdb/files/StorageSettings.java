@@ -11,7 +11,7 @@ import java.util.OptionalLong;
  * @param directory the data directory
  * @param acceptCopiedDirectory whether a copied directory becomes the original
  * @param logFileBytes the size at which a file of the write-ahead log is full
- * @param blockCacheBytes how much memory caches the places of entries
+ * @param blockCacheBytes how much memory caches the locations of entries
  * @param maxOpenFiles how many files RocksDB keeps open
  * @param diskReserveBytes the free space below which the disk is full; empty for the default
  * @param diskWarningBytes the free space below which the storage warns; empty for the default

@@ -12,8 +12,8 @@ import org.rocksdb.WriteBatch;
  * write-ahead log. The batch is filled, committed, cleared and used again. Owned by the writer
  * thread.
  *
- * <p>An entry's bytes go into the record only; RocksDB gets their place ({@link EntryLocation}).
- * Keys and places are passed to RocksDB in direct memory, so that it copies them only once.
+ * <p>An entry's bytes go into the record only; RocksDB gets their location ({@link EntryLocation}).
+ * Keys and locations are passed to RocksDB in direct memory, so that it copies them only once.
  */
 public final class Batch implements AutoCloseable {
   /** Above this size, in bytes, RocksDB's batch is freed after use instead of reused. */
@@ -54,7 +54,7 @@ public final class Batch implements AutoCloseable {
     return record.length() == 0;
   }
 
-  /** Adds an entry: its bytes to the record, and their place to RocksDB's batch. */
+  /** Adds an entry: its bytes to the record, and their location to RocksDB's batch. */
   public void putEntry(Family entries, int logNumber, long index, ByteBuffer bytes)
       throws RocksDBException {
     key.clear();

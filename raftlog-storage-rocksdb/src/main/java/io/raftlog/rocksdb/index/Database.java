@@ -221,7 +221,7 @@ public final class Database implements AutoCloseable {
    * while RocksDB stalls writes to flush its memtables.
    *
    * @throws IOException when RocksDB cannot write its memory to the disk. RocksDB itself would wait
-   *     for ever when the disk is full
+   *     forever when the disk is full
    */
   public void apply(WriteBatch batch) throws IOException, RocksDBException {
     while (!tryWriteWithoutSlowdown(batch)) {
@@ -262,8 +262,8 @@ public final class Database implements AutoCloseable {
 
   /**
    * Calls {@link #maybeFlush} when the flushed tables may be tiny. RocksDB never merges tables that
-   * do not overlap, so each flush would leave two more files for ever. The deletion of a key that
-   * is lower than all others, and never exists, makes the tables overlap. Called by the reclaimer.
+   * do not overlap, so each flush would leave two more files forever. The deletion of a key that is
+   * lower than all others, and never exists, makes the tables overlap. Called by the reclaimer.
    */
   public boolean maybeFlushSmall() throws RocksDBException {
     byte[] lowest = Layout.key(Layout.NODE, 0);
@@ -359,7 +359,7 @@ public final class Database implements AutoCloseable {
   }
 
   /**
-   * About how many bytes the places of trimmed entries still take up, in tables and in memory.
+   * About how many bytes the locations of trimmed entries still take up, in tables and in memory.
    * Called by the reclaimer.
    */
   public long trimmedBytes(Trim trim) {

@@ -17,7 +17,7 @@ import org.rocksdb.LRUCache;
 import org.rocksdb.RocksObject;
 
 /**
- * Sets RocksDB's options for places of entries, offsets and metadata. Places and offsets have
+ * Sets RocksDB's options for locations of entries, offsets and metadata. Locations and offsets have
  * ascending keys, which are written once, read in order, and deleted from the front. Owned by the
  * thread that opens the storage; closed after the database.
  *

@@ -14,7 +14,7 @@ import java.util.TreeSet;
  *
  * <pre>{@code
  * column family  key                                          value
- * entries        log number u32, index u64                    the entry's place: EntryLocation
+ * entries        log number u32, index u64                    the entry's location: EntryLocation
  * offsets        log number u32, first offset u64             index u64, record count u32
  * default        0 u32, VERSION u8                            layout version u32
  * default        0 u32, INCARNATION u8                        the node's incarnation, 16 bytes

@@ -11,8 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Refuses a damaged manifest before RocksDB reads it: a flipped bit in a record's type makes
- * RocksDB 11.8.1 loop for ever. Stateless.
+ * Rejects a corrupt manifest before RocksDB reads it: a flipped bit in a record's type makes
+ * RocksDB 11.8.1 loop forever. Stateless.
  *
  * <p>What a crash may leave is accepted here, and RocksDB deals with it:
  *
@@ -24,9 +24,9 @@ import java.nio.file.Path;
  * </ul>
  *
  * <p>RocksDB interprets a header of zeros as the end of its block, and drops that record and the
- * following ones. If the zeros were damage, tables are missing or superfluous then, and RocksDB or
- * {@link WalRecovery} refuses the start. In an earlier block, RocksDB would skip the rest of the
- * block and go on with the next one, so zeros there are refused.
+ * following ones. If the zeros are due to corruption, tables are missing or superfluous then, and
+ * RocksDB or {@link WalRecovery} fails startup. In an earlier block, RocksDB would skip the rest of
+ * the block and continue with the next one, so zeros there are rejected.
  */
 public final class ManifestCheck {
   /** The longest file {@code CURRENT}, in bytes; it holds a file name and a line feed. */
@@ -37,7 +37,7 @@ public final class ManifestCheck {
   /**
    * Checks the current manifest.
    *
-   * @throws NodeStartException when it is missing or damaged; nothing was changed
+   * @throws NodeStartException when it is missing or corrupt; nothing was changed
    */
   public static void run(Path rocksDirectory) throws IOException {
     Path current = rocksDirectory.resolve("CURRENT");
@@ -73,7 +73,7 @@ public final class ManifestCheck {
 
   /**
    * Whether a crash has cut off a record at the end of the file. Then no intact record follows, and
-   * the record's type is known, or cut off too. With a damaged length, intact records follow.
+   * the record's type is known, or cut off too. With a corrupt length, intact records follow.
    */
   private static boolean isCutOffByCrash(RecordFile file, long position) throws IOException {
     file.load(position - position % RecordFile.BLOCK_BYTES);

@@ -34,7 +34,7 @@ public final class RecordFile implements AutoCloseable {
    *
    * @param what the defect, in words
    * @param position where the defective record begins, in bytes
-   * @param isCutOff whether the file ends within the record, after a crash or by a damaged length
+   * @param isCutOff whether the file ends within the record, after a crash or by a corrupt length
    */
   record Flaw(String what, long position, boolean isCutOff) {
     @Override

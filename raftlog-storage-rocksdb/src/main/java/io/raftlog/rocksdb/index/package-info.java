@@ -1,5 +1,5 @@
 /**
- * Stores the places of entries and the metadata in RocksDB. Start with {@link
+ * Stores the locations of entries and the metadata in RocksDB. Start with {@link
  * io.raftlog.rocksdb.index.Database}; {@link io.raftlog.rocksdb.index.Layout} documents the keys.
  * Not exported; depends on wal and files.
  */

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * durable}. Owned by the writer thread, and before that by the thread that opens the storage.
  *
  * <p>The mark distinguishes a torn last record, which was never reported as durable, from a last
- * record that was reported as durable and has been damaged since. The mark is written after each
+ * record that was reported as durable and has since been corrupted. The mark is written after each
  * sync of the write-ahead log, but is not synced itself, so it costs a system call per batch and no
  * disk access:
  *
@@ -101,7 +101,7 @@ public final class DurableMark implements AutoCloseable {
     return null;
   }
 
-  /** Opens the mark only to read its {@link #record}; null when it is missing or damaged. */
+  /** Opens the mark only to read its {@link #record}; null when it is missing or corrupt. */
   public static @Nullable DurableMark openReadOnly(Path path) throws IOException {
     return open(path, StandardOpenOption.READ);
   }

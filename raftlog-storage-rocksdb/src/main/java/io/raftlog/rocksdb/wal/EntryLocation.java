@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * The place of an entry's bytes in the write-ahead log, which has the only copy of them. Stored in
- * RocksDB as the value of a key of {@code entries}, see {@link Layout}.
+ * The location of an entry's bytes in the write-ahead log, which has the only copy of them. Stored
+ * in RocksDB as the value of a key of {@code entries}, see {@link Layout}.
  *
  * @param file the file's number
  * @param position the position of the first byte in the file
@@ -14,10 +14,10 @@ import java.util.zip.CRC32C;
  * @param crc the CRC32C of the bytes
  */
 public record EntryLocation(long file, long position, int length, int crc) {
-  /** The length of the encoded place, in bytes. */
+  /** The length of the encoded location, in bytes. */
   public static final int BYTES = 20;
 
-  /** The place of an entry whose bytes begin at a position in a file. */
+  /** The location of an entry whose bytes begin at a position in a file. */
   public static EntryLocation of(long file, long position, ByteBuffer bytes) {
     return new EntryLocation(file, position, bytes.remaining(), crcOf(bytes));
   }

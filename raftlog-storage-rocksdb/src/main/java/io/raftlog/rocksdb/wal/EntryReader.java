@@ -44,7 +44,7 @@ public final class EntryReader implements AutoCloseable {
   }
 
   /**
-   * Reads the entries in these places, up to the first one that cannot be read.
+   * Reads the entries in these locations, up to the first one that cannot be read.
    *
    * @throws StorageException when not even the first entry can be read
    */
@@ -131,7 +131,7 @@ public final class EntryReader implements AutoCloseable {
   }
 
   /**
-   * How many bytes to read at once from the first place on: those of all entries that are close
+   * How many bytes to read at once from the first location on: those of all entries that are close
    * together and fit into the window.
    */
   private static int bytesTogether(List<EntryLocation> locations) {

@@ -15,7 +15,7 @@ public final class EntryRewriter {
   private EntryRewriter() {}
 
   /**
-   * Writes and syncs an entry for each place.
+   * Writes and syncs an entry for each location.
    *
    * @param what describes the entries, for messages
    * @param endFile makes the writer roll over to a new file, and waits until it has

@@ -101,7 +101,7 @@ public final class WalFile implements AutoCloseable {
   /**
    * Opens a file.
    *
-   * @throws NodeStartException when its header is damaged
+   * @throws NodeStartException when its header is corrupt
    */
   public static WalFile open(Path path) throws IOException {
     return open(path, openChannel(path));
@@ -248,7 +248,7 @@ public final class WalFile implements AutoCloseable {
     }
   }
 
-  /** Closes all files, also when closing one of them fails. */
+  /** Closes all files, even when closing one of them fails. */
   static void closeAll(Iterable<WalFile> files) throws IOException {
     IOException failure = null;
     for (WalFile file : files) {

@@ -28,7 +28,7 @@ final class WalReader {
   enum Found {
     /** An intact record. */
     RECORD,
-    /** An intact header, but its payload is damaged or torn. */
+    /** An intact header, but its payload is corrupt or torn. */
     HEADER,
     /** No intact record header. */
     NOTHING
@@ -76,7 +76,7 @@ final class WalReader {
   }
 
   /**
-   * Finds the header that follows a damaged record. If the record's own header is intact, its
+   * Finds the header that follows a corrupt record. If the record's own header is intact, its
    * payload is not searched.
    *
    * @return the position of the header, or -1 when there is none

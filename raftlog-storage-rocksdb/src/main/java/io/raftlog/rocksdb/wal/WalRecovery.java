@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  *   <li>the {@link DurableMark} does not say that the missing record was synced;
  *   <li>no header of a record with a higher number follows. Such a record is written only when the
  *       missing one has been synced. Any bytes of a torn record may follow, but a record's header
- *       from another place never has the right checksum there.
+ *       from another location never has the right checksum there.
  * </ul>
  *
  * <p>One risk remains: after a power failure the mark may be stale. If the same failure corrupted
@@ -87,7 +87,7 @@ public final class WalRecovery {
    * @param durable the number up to which everything was synced, according to the mark
    * @param replay receives every record after {@code applied}, in order
    * @return the log, ready to append after its last record; everything in it is durable
-   * @throws io.raftlog.NodeStartException when a synced record is missing or damaged; nothing was
+   * @throws io.raftlog.NodeStartException when a synced record is missing or corrupt; nothing was
    *     changed
    */
   public static WriteAheadLog run(
@@ -247,7 +247,7 @@ public final class WalRecovery {
    * header must show where the corruption ends, because otherwise it could hide the log's last
    * records.
    *
-   * @return where that record begins, or -1 if the damage may have reached a needed record
+   * @return where that record begins, or -1 if the corruption may have reached a needed record
    */
   private static long skipCorruptRecords(WalReader reader, long at, long number, long applied)
       throws IOException {

@@ -33,7 +33,7 @@ public final class WriteAheadLog implements AutoCloseable {
   private long lastRecord;
 
   /**
-   * Creates a log that goes on after the last record.
+   * Creates a log that continues after the last record.
    *
    * @param fileBytes the size at which a file is full
    * @param current the last file

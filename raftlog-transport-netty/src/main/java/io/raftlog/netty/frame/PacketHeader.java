@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * The header of each packet on a connection whose handshake is over. Layout, big-endian:
+ * The header of each packet on a connection whose handshake is complete. Layout, big-endian:
  *
  * <pre>
  *  0  1  type: 1 frame, 2 ping, 3 pong
