@@ -186,6 +186,7 @@
                   <includes>
                     <include>net/jpountz/lz4/*.class</include>
                     <include>net/jpountz/util/*Utils.class</include>
+                    <include>net/jpountz/util/*ByteArrays.class</include>
                     <!-- Never called, but the factory names it, and jdeps looks for it. -->
                     <include>net/jpountz/util/Native*.class</include>
                   </includes>
