@@ -69,7 +69,8 @@ class AccessFileTest {
           token <the-token-of-billing> | unresolved placeholder
           request-ids private | request-ids scoped
           """)
-  void shouldNameTheLineOfAMistakeButNoToken(String line, String message) throws IOException {
+  void shouldReportTheLineOfAnErrorWithoutRevealingTheToken(String line, String message)
+      throws IOException {
     Path file = file(RULES + line);
 
     assertThatThrownBy(() -> ClientAccess.ofFile(file))
@@ -154,7 +155,7 @@ class AccessFileTest {
   }
 
   @Test
-  void shouldTakeAChangeButNoMistake() throws IOException {
+  void shouldReloadAChangedFileUnlessItIsInvalid() throws IOException {
     ClientAccess access = ClientAccess.ofFile(file(RULES));
 
     file("principal billing\nnonsense");

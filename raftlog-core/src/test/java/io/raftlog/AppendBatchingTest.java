@@ -76,7 +76,7 @@ class AppendBatchingTest {
   }
 
   @Test
-  void shouldSendALargeBatchWhileTheOneBeforeIsUnderWay() {
+  void shouldSendALargeBatchWhileThePreviousOneIsInFlight() {
     // given: an entry waits for all disks
     cluster.members().forEach(id -> cluster.stored(id).hang());
     ChaosLog follower = cluster.stored(cluster.other(leader));

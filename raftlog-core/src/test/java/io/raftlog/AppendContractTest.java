@@ -117,7 +117,7 @@ class AppendContractTest {
   }
 
   @Test
-  void shouldTellOneOfTwoEqualCallsOnOneNodeThatItAppended() {
+  void shouldReportOnlyOneOfTwoIdenticalCallsOnANodeAsAppended() {
     for (String id : cluster.members()) {
       String producer = p + id;
       for (int sequence = 0; sequence < 50; sequence++) {
@@ -134,7 +134,7 @@ class AppendContractTest {
   }
 
   @Test
-  void shouldStoreOnceWhatAllNodesAppendAtTheSameTime() {
+  void shouldDeduplicateConcurrentAppendsFromAllNodes() {
     for (int sequence = 0; sequence < 50; sequence++) {
       // when
       List<CompletableFuture<AppendResult>> calls = new ArrayList<>();
@@ -153,7 +153,7 @@ class AppendContractTest {
 
   /** Regression: it was encoded in another way, so it was not the same record. */
   @Test
-  void shouldTakeAMessageWithoutKeyAndHeadersForItsPayload() {
+  void shouldTreatAMessageWithoutKeyAndHeadersAsAPlainPayload() {
     // given
     RaftLog log = cluster.log("n1");
     Message bare = Message.of(bytes("0"));
@@ -175,7 +175,7 @@ class AppendContractTest {
   }
 
   @Test
-  void shouldRefuseOtherBytesUnderACommittedSequenceOnAnyNode() {
+  void shouldRejectADifferentPayloadForACommittedSequenceOnAnyNode() {
     // given
     AppendResult original = get(log("n1").append(p, 0, bytes("this")));
     for (String id : cluster.members()) {
@@ -191,7 +191,7 @@ class AppendContractTest {
   }
 
   @Test
-  void shouldRefuseAListOfWhichOneRecordHasOtherBytes() {
+  void shouldRejectAListInWhichOneRecordHasADifferentPayload() {
     // given
     AppendResult original =
         get(log("n1").append(p, 0, List.of(bytes("a"), bytes("b"), bytes("c"))));
@@ -207,7 +207,7 @@ class AppendContractTest {
   }
 
   @Test
-  void shouldRefuseAGapAndTakeTheResendOnAnyNode() {
+  void shouldRejectASequenceGapAndAcceptTheResendOnAnyNode() {
     // given
     get(log("n1").append(p, 0, bytes("0")));
     for (String id : cluster.members()) {
@@ -340,7 +340,7 @@ class AppendContractTest {
   }
 
   @Test
-  void shouldNotSeeWhatTheCallerDoesToThePayloadAfterTheCall() {
+  void shouldIgnoreChangesToThePayloadAfterTheCall() {
     // given
     byte[] payload = bytes("original");
     // when
@@ -386,7 +386,7 @@ class AppendContractTest {
   }
 
   @Test
-  void shouldTakeIdsOfOneTo255Bytes() {
+  void shouldAcceptIdsOfOneTo255Bytes() {
     for (String id : List.of("x", "y".repeat(255), "é".repeat(127), "日本語", " ", "\0")) {
       String producer = id;
       AppendResult result = get(log("n2").append(producer, 0, bytes("payload")));
@@ -462,7 +462,7 @@ class AppendContractTest {
   }
 
   @Test
-  void shouldRefuseHeadersThatCannotBe() {
+  void shouldRejectInvalidHeaders() {
     Message message = Message.of(bytes("x"));
     assertThatThrownBy(() -> message.withHeader("", bytes("")))
         .isInstanceOf(IllegalArgumentException.class);

@@ -47,7 +47,7 @@ class AppendLimitsTest {
   }
 
   @Test
-  void shouldTakePayloadsFromNothingToTheLimitAndRefuseMore() {
+  void shouldAcceptPayloadsUpToTheLimitAndRejectLargerOnes() {
     assertThat(get(log().append("p", 0, new byte[0])).outcome()).isEqualTo(Outcome.APPENDED);
     assertThat(get(log().append("p", 1, new byte[MAX_PAYLOAD])).outcome())
         .isEqualTo(Outcome.APPENDED);
@@ -69,7 +69,7 @@ class AppendLimitsTest {
   }
 
   @Test
-  void shouldSayWhichSequencesThereAre() {
+  void shouldStateTheValidSequenceRangeInTheError() {
     assertThatThrownBy(() -> log().append("p", Long.MAX_VALUE, bytes("x")))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("sequence must be from 0 to 2^63 - 2, but was " + Long.MAX_VALUE);
@@ -84,7 +84,7 @@ class AppendLimitsTest {
   }
 
   @Test
-  void shouldTakeListsUpToTheBatchLimitAndRefuseMore() {
+  void shouldAcceptListsUpToTheBatchLimitAndRejectLargerOnes() {
     // given: a list that fills a batch to the last byte
     int rest = MAX_BATCH - ENTRY_HEADER - RUN_HEADER - "p".length() - 4 * RECORD_HEADER - 3000;
     List<byte[]> fitting = List.of(new byte[1000], new byte[1000], new byte[1000], new byte[rest]);
@@ -150,7 +150,7 @@ class AppendLimitsTest {
   }
 
   @Test
-  void shouldCountWhatNoCallbackHasHeardOfAsInFlight() {
+  void shouldCountAnAppendAsInFlightUntilItsCallbackRuns() {
     // given: a callback that blocks, so that no other outcome can be told
     CountDownLatch gate = new CountDownLatch(1);
     cluster.stored("n1").hang();

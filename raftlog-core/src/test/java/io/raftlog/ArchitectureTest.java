@@ -182,7 +182,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void shouldDependOnlyOnRowsBelow() {
+  void shouldDependOnlyOnLowerLayers() {
     List<String> forbidden = new ArrayList<>();
     for (JavaClass c : OURS) {
       for (Dependency dependency : c.getDirectDependenciesFromSelf()) {
@@ -197,7 +197,7 @@ class ArchitectureTest {
 
   /** The compiler leaves no trace of a constant of another package, but its import is there. */
   @Test
-  void shouldImportOnlyFromRowsBelow() throws IOException {
+  void shouldImportOnlyFromLowerLayers() throws IOException {
     Pattern imported = Pattern.compile("(?m)^import (?:static )?(io\\.raftlog[a-z.]*\\.[A-Z]\\w*)");
     Pattern own = Pattern.compile("(?m)^package ([a-z.]+);");
     List<String> forbidden = new ArrayList<>();

@@ -143,7 +143,7 @@ class BackupContractTest {
   }
 
   @Test
-  void shouldReadmitAnEmptiedNodeAndOneThatImportsAgain() throws IOException {
+  void shouldReadmitAnWipedNodeAndOneThatImportsAgain() throws IOException {
     try (TestCluster old = TestCluster.started(3)) {
       get(old.log("n1").append("p", 0, bytes("x")));
       old.stop("n3");
@@ -170,7 +170,7 @@ class BackupContractTest {
   }
 
   @Test
-  void shouldFormOnlyWhenAllHaveImportedTheSameFile() throws IOException {
+  void shouldBootstrapOnlyWhenAllNodesHaveImportedTheSameFile() throws IOException {
     try (TestCluster cluster = TestCluster.of(2, IMPATIENT)) {
       importInto(cluster, "n1", exported("a", "x"));
       importInto(cluster, "n2", exported("b", "y"));
@@ -206,7 +206,7 @@ class BackupContractTest {
   }
 
   @Test
-  void shouldRefuseEveryCutAndEveryDamagedByte() throws IOException {
+  void shouldRejectEveryTruncationAndEveryCorruptedByte() throws IOException {
     byte[] whole = Files.readAllBytes(exported("a", "x"));
     try (TestCluster cluster = TestCluster.of(1, FAST)) {
       for (int i = 0; i < whole.length; i++) {

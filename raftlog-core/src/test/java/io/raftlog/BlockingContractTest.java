@@ -117,7 +117,7 @@ class BlockingContractTest {
   }
 
   @Test
-  void shouldThrowWhatTheFutureFailsWithAndShowTheCaller() throws Exception {
+  void shouldRethrowTheFuturesFailureWithTheCallersStack() throws Exception {
     // given
     cluster = TestCluster.started(1);
     log("n1").append("p", 0, bytes("0"));
@@ -150,7 +150,7 @@ class BlockingContractTest {
   }
 
   @Test
-  void shouldGoOnWithAProducersAppendThatIsInterrupted() throws Exception {
+  void shouldContinueAProducersAppendThatIsInterrupted() throws Exception {
     // given
     cluster = TestCluster.started(3);
     String leader = cluster.awaitLeader();
@@ -167,7 +167,7 @@ class BlockingContractTest {
 
   /** Regression: nothing was appended, and the promise that it goes on was broken. */
   @Test
-  void shouldGoOnWithAProducersAppendThoughItsThreadWasInterruptedBefore() throws Exception {
+  void shouldContinueAProducersAppendIfTheThreadWasAlreadyInterrupted() throws Exception {
     // given
     cluster = TestCluster.started(1);
     BlockingProducer producer = log("n1").producer("p");
@@ -209,7 +209,7 @@ class BlockingContractTest {
   }
 
   @Test
-  void shouldRefuseToWaitWhereFuturesComplete() {
+  void shouldRejectBlockingCallsOnTheCallbackThread() {
     // given
     cluster = TestCluster.started(1);
     RaftLog log = cluster.log("n1");

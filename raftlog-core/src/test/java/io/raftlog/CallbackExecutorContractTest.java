@@ -45,7 +45,7 @@ class CallbackExecutorContractTest {
    * itself.
    */
   @Test
-  void shouldTellOfAnAppendThatAnotherOnesCallbackWaitsFor() {
+  void shouldCompleteAnAppendThatAnotherCallbackWaitsFor() {
     // given: both get their outcome at the same time
     RaftLog log = logWith(Executors.newCachedThreadPool());
     cluster.stored("n1").hang();
@@ -59,7 +59,7 @@ class CallbackExecutorContractTest {
   }
 
   @Test
-  void shouldTellOfAReadThatAnotherOnesCallbackWaitsFor() {
+  void shouldCompleteAReadThatAnotherCallbackWaitsFor() {
     // given: both wait for the same record
     RaftLog log = logWith(Executors.newCachedThreadPool());
     CompletableFuture<ReadResult> first = log.read(0, PATIENT);
@@ -77,7 +77,7 @@ class CallbackExecutorContractTest {
    * Regression: the next commit was sent only when the callbacks of the one before it were done.
    */
   @Test
-  void shouldTellOfACommitThatAnotherOnesCallbackWaitsFor() {
+  void shouldCompleteACommitThatAnotherCallbackWaitsFor() {
     // given
     RaftLog log = logWith(Executors.newCachedThreadPool());
     get(log.append("p", 0, List.of(bytes("0"), bytes("1"), bytes("2"))));
@@ -98,7 +98,7 @@ class CallbackExecutorContractTest {
 
   /** Regression: two reads that waited for the same went behind one that waited for more. */
   @Test
-  void shouldTellReadsInTheOrderOfWhatTheyWaitFor() {
+  void shouldCompleteReadsInTheOrderOfWhatTheyWaitFor() {
     // given
     RaftLog log = logWith(Executors.newSingleThreadExecutor());
     List<String> told = Collections.synchronizedList(new ArrayList<>());

@@ -56,7 +56,7 @@ class CeilingContractTest {
   }
 
   @Test
-  void shouldKeepAStoredCeilingThroughRestartsAndSnapshots() {
+  void shouldKeepAStoredMaximumSizeThroughRestartsAndSnapshots() {
     try (TrimmedCluster cluster = new TrimmedCluster(3, Retention.FOREVER)) {
       cluster.append(cluster.leader(), 1);
       cluster.nodes.awaitLevel();
@@ -91,7 +91,7 @@ class CeilingContractTest {
   }
 
   @Test
-  void shouldStoreTheFirstCeilingOnlyWhenTheVersionsOfAllMembersAreKnown() {
+  void shouldStoreTheFirstMaximumSizeOnlyWhenTheVersionsOfAllMembersAreKnown() {
     LogOptions capped = TestCluster.fast().retention(CAPPED).build();
     LogOptions impatient = TestCluster.fast().appendTimeout(Duration.ofSeconds(2)).build();
     try (ElasticCluster cluster = new ElasticCluster()) {

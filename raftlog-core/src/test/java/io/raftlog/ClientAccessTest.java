@@ -96,7 +96,7 @@ class ClientAccessTest {
   }
 
   @Test
-  void shouldTakeAnAppendOnAMachinesLogForACommand() {
+  void shouldTreatAnAppendToAStateMachinesLogAsACommand() {
     ServedCluster.MEMBERS.forEach(
         id -> cluster.node(id).replicated(LOG, () -> new Ledger(line -> {})));
     get(cluster.node("n1").commands(LOG).submit(bytes("first")));

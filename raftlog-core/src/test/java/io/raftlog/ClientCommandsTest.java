@@ -26,7 +26,7 @@ class ClientCommandsTest {
   private static final StateOptions SMALL = StateOptions.DEFAULT.withMaxRequestBytes(16_000);
 
   @Test
-  void shouldLeaveOtherPrincipalsRoomWhenLargeAnswersAreUnderWay() {
+  void shouldLeaveCapacityForOtherPrincipalsWhileLargeResultsAreInFlight() {
     try (ServedCluster cluster = started(SMALL)) {
       Commands flooding = commands(cluster, "flooding", "n1");
 
@@ -128,7 +128,7 @@ class ClientCommandsTest {
   }
 
   @Test
-  void shouldNotAskToRepeatACommandForARemovedMachine() {
+  void shouldNotAdviseRetryingACommandForARemovedStateMachine() {
     try (ServedCluster cluster = started(StateOptions.DEFAULT)) {
       RaftLogNode member = cluster.node("n1");
       Commands ofClient = commands(cluster, "late", "n1");

@@ -87,7 +87,7 @@ class ClientMovesTest {
   }
 
   @Test
-  void shouldNotSayNotAppendedOfARecordThatIsInTheLog() {
+  void shouldNotReportAStoredRecordAsNotAppended() {
     Producer producer = get(log.producer("p"));
     cluster.stopServing("n2");
     cluster.stopServing("n3");
@@ -105,7 +105,7 @@ class ClientMovesTest {
   }
 
   @Test
-  void shouldNotSayFencedOfResultsThatAreInTheLog() {
+  void shouldNotReportStoredResultsAsFenced() {
     get(log.append("p", 0, bytes("input")));
     Subscription subscription = get(log.subscription("s"));
     cluster.stopServing("n2");
@@ -185,7 +185,7 @@ class ClientMovesTest {
   }
 
   @Test
-  void shouldRepeatOnlyACommandWithARequestId() {
+  void shouldRetryOnlyACommandWithARequestId() {
     ServedCluster.MEMBERS.forEach(id -> cluster.node(id).replicated(LOG, Counter::new));
     Commands commands = client.commands(LOG);
     get(commands.submit(bytes("first")));
@@ -204,7 +204,7 @@ class ClientMovesTest {
 
   @Test
   @Tag("long")
-  void shouldLeaveAMemberWhoseMachineHangs() {
+  void shouldFailOverFromAMemberWhoseStateMachineHangs() {
     CompletableFuture<Void> released = new CompletableFuture<>();
     cluster.node("n1").replicated(LOG, () -> new Ledger(line -> released.join()));
     List.of("n2", "n3")
@@ -222,7 +222,7 @@ class ClientMovesTest {
   }
 
   @Test
-  void shouldLeaveTheMembersRoomForRequestIds() {
+  void shouldReserveRequestIdCapacityForMembers() {
     StateOptions options = StateOptions.DEFAULT.withMaxRequests(4);
     ServedCluster.MEMBERS.forEach(id -> cluster.node(id).replicated(LOG, Counter::new, options));
     Commands commands = client.commands(LOG);
@@ -239,7 +239,7 @@ class ClientMovesTest {
   }
 
   @Test
-  void shouldGoOnWithASubscriptionWhenItsTokenIsKnownAgain() {
+  void shouldResumeASubscriptionWhenItsTokenIsValidAgain() {
     Queue<LogRecord> received = new ConcurrentLinkedQueue<>();
     Feed feed = log.subscribe(StartAt.earliest(), received::add);
     get(log.append("p", 0, bytes("before")));
@@ -274,7 +274,7 @@ class ClientMovesTest {
   }
 
   @Test
-  void shouldSayAtOnceThatThereIsNoSuchLog() {
+  void shouldReportAMissingLogImmediately() {
     assertThat(thrownBy(client.log("ordres").append("p", 0, bytes("lost"))))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("has no log \"ordres\"")

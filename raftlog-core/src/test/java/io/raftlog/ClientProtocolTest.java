@@ -71,7 +71,7 @@ class ClientProtocolTest {
   }
 
   @Test
-  void shouldServeANewerClientAsFarAsItKnowsHow() {
+  void shouldServeTheKnownRequestsOfANewerClient() {
     UnknownFieldSet newer =
         UnknownFieldSet.newBuilder()
             .addField(99, UnknownFieldSet.Field.newBuilder().addVarint(1).build())
@@ -86,7 +86,7 @@ class ClientProtocolTest {
   }
 
   @Test
-  void shouldKeepTheDoubtOfAFaultThatOnlyANewerMemberKnows() {
+  void shouldKeepTheOutcomeUnknownForAnUnrecognizedFaultKind() {
     Fault newer =
         Fault.newBuilder().setKindValue(99).setMessage("new").setMayHaveEffect(true).build();
 
@@ -95,7 +95,7 @@ class ClientProtocolTest {
   }
 
   @Test
-  void shouldDropAppendsBehindOneThatItHasPutOffUntilTheClientResumes() {
+  void shouldDropAppendsAfterAThrottledOneUntilTheClientResumes() {
     try (RawClient client = new RawClient(cluster, TOKEN)) {
       long first = client.send(append("p", 0)); // the member has yet to count the producers
       long second = client.send(append("p", 1));
@@ -109,7 +109,7 @@ class ClientProtocolTest {
   }
 
   @Test
-  void shouldLeaveRoomForTheHostAndOtherClientsBesideAFloodOfReads() {
+  void shouldLeaveCapacityForTheHostAndOtherClientsDuringAFloodOfReads() {
     try (RawClient flood = new RawClient(cluster, TOKEN)) {
       IntStream.range(0, 500).forEach(i -> flood.send(longPoll(0)));
       assertThat(flood.call(longPoll(0)).hasLater()).isTrue();

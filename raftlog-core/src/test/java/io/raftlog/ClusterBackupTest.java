@@ -74,7 +74,7 @@ class ClusterBackupTest {
   }
 
   @Test
-  void shouldGiveRestoredLogsToAnEmptiedNodeAndToANewOne() throws IOException {
+  void shouldReplicateRestoredLogsToAWipedNodeAndANewNode() throws IOException {
     ClusterBackup.export(old.node("n1"), file);
     startRestored(IDS);
     fresh.awaitReady();
@@ -195,7 +195,7 @@ class ClusterBackupTest {
   }
 
   @Test
-  void shouldRefuseAFileThatIsCutOffOrDamaged() throws IOException {
+  void shouldRejectATruncatedOrCorruptedFile() throws IOException {
     ClusterBackup backup = ClusterBackup.export(old.node("n1"), file);
     assertThat(ClusterBackup.verify(file)).usingRecursiveComparison().isEqualTo(backup);
     byte[] whole = Files.readAllBytes(file);
@@ -220,7 +220,7 @@ class ClusterBackupTest {
   }
 
   @Test
-  void shouldHaveTheLetterOfEachRecordThatAPositionHasPassed() throws IOException {
+  void shouldIncludeTheDeadLetterOfEachRecordBeforeTheCommittedOffset() throws IOException {
     RaftLog orders = old.log("n1");
     old.create("n1", "failed");
     // These are cut after the letters and before the orders.

@@ -211,7 +211,7 @@ class ColdReadTest {
    */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void shouldTellReadsThatWaitForADiskThatHangs(boolean fails) {
+  void shouldFailReadsThatWaitForAHungDisk(boolean fails) {
     // given
     cluster = TestCluster.started(1, NO_CACHE);
     RaftLog log = cluster.log("n1");
@@ -243,14 +243,14 @@ class ColdReadTest {
   }
 
   @Test
-  void shouldTellThatTheDiskFailed() {
+  void shouldReportADiskFailure() {
     StorageException failed = new StorageException("Input/output error", null);
     assertTold(failed, LogFailedException.class);
     await().atMost(SOON).until(() -> cluster.log("n2").status().failure().isPresent());
   }
 
   @Test
-  void shouldTellThatTheStorageFoundCorruptedBytes() {
+  void shouldReportCorruptionFoundByTheStorage() {
     StorageException failed = StorageException.corrupted("block checksum mismatch", null);
     assertTold(failed, CorruptedLogException.class);
     get(cluster.log("n2").append("p", 3, bytes("x")));

@@ -98,7 +98,7 @@ class CommitResultsContractTest {
   }
 
   @Test
-  void shouldRepeatResultsBeyondTheAppendTimeout() {
+  void shouldRetryResultsBeyondTheAppendTimeout() {
     cluster.others(home).forEach(other -> cluster.network.cut(other, home));
     var first = owner.commit(1, result(1));
     var second = owner.commit(2, result(2));
@@ -114,7 +114,7 @@ class CommitResultsContractTest {
   }
 
   @Test
-  void shouldDoubleNothingAfterAnUnknownOutcome() {
+  void shouldDuplicateNothingAfterAnUnknownOutcome() {
     cluster.network.rule(
         (from, to, frame) ->
             to.value().equals(home) && frame.bodyBytes() > 0
@@ -191,7 +191,7 @@ class CommitResultsContractTest {
 
   @Test
   @OnClients.MembersOnly("a client learns of the refusal from its member, and repeats the call")
-  void shouldWaitForAnUnheardMemberOnlyBeforeTheFirstResults() throws InterruptedException {
+  void shouldWaitForAMemberOfUnknownVersionOnlyBeforeTheFirstResults() throws InterruptedException {
     Subscription early = restartWithoutN3();
     assertThat(failure(early.commit(1, result(1)), BackpressureException.class))
         .hasMessageContainingAll("waits for members", "n3");

@@ -98,7 +98,7 @@ class CompressionContractTest {
   }
 
   @Test
-  void shouldGoOnCompressingAnImportThatIsCompressed() throws IOException {
+  void shouldContinueCompressingAnImportThatIsCompressed() throws IOException {
     Path file = exported(Compression.AUTO);
     try (TestCluster cluster = TestCluster.of(1, UNCACHED)) {
       assertThat(LogBackup.verify(file).endOffset()).isEqualTo(1);
@@ -130,7 +130,7 @@ class CompressionContractTest {
   }
 
   @Test
-  void shouldRepairDamagedCompressedBytes() {
+  void shouldRepairCorruptedCompressedBytes() {
     try (TestCluster cluster = TestCluster.started(3, UNCACHED)) {
       awaitVersions(cluster);
       append(cluster.log("n1"), 0, 3);
@@ -148,7 +148,7 @@ class CompressionContractTest {
   }
 
   @Test
-  void shouldFailOnlyTheReadsOfAnEntryThatNoMemberCanInflate() {
+  void shouldFailOnlyTheReadsOfAnEntryThatNoMemberCanDecompress() {
     try (TestCluster cluster = TestCluster.started(2, UNCACHED)) {
       append(cluster.log("n1"), 0, 3);
       cluster.awaitLevel();
@@ -189,7 +189,7 @@ class CompressionContractTest {
   }
 
   @Test
-  void shouldReadAheadByInflatedBytes() {
+  void shouldReadAheadByDecompressedBytes() {
     try (TestCluster cluster = TestCluster.started(1, UNCACHED)) {
       for (int i = 0; i < 60; i++) {
         get(cluster.log("n1").append("p", i, new byte[400_000]));

@@ -113,7 +113,7 @@ class ConsumeContractTest {
   }
 
   @Test
-  void shouldEvenOutSlicesWhileRecordsFlow() {
+  void shouldRebalanceSlicesWhileRecordsFlow() {
     cluster.form("a", "b", "c");
     List<ConsumerFeed> feeds = new ArrayList<>();
     for (String node : NODES) {
@@ -155,7 +155,7 @@ class ConsumeContractTest {
   }
 
   @Test
-  void shouldGoOnElsewhereWhenTheOwnerIsCutOff() {
+  void shouldFailOverWhenTheOwnerIsPartitioned() {
     cluster.form("a", "b", "c");
     ConsumeOptions options = QUICK.withLease(Duration.ofSeconds(1));
     append("a", 5);
@@ -213,7 +213,7 @@ class ConsumeContractTest {
   }
 
   @Test
-  void shouldKeepThePositionWhenTheSlicesChangeAndAcrossARestart() {
+  void shouldKeepTheCommittedOffsetAcrossASliceCountChangeAndARestart() {
     cluster.form("a");
     for (int slices : new int[] {1, 8, 3, 1}) {
       append("a", 100);
@@ -227,7 +227,7 @@ class ConsumeContractTest {
   }
 
   @Test
-  void shouldRepeatNoRecordAndNoDeadLetterWhenTheSlicesChange() {
+  void shouldDuplicateNoRecordOrDeadLetterWhenTheSliceCountChanges() {
     cluster.form("a");
     RaftLog dead = cluster.create("a", "dead");
     append("a", 200);

@@ -90,7 +90,7 @@ class CreatedLogsTest {
   }
 
   @Test
-  void shouldHaveItsLogsAtTheStartAndGetThemBackAfterLosingItsStorage() {
+  void shouldReopenCreatedLogsAtStartupAndRecoverThemAfterADiskWipe() {
     cluster.logs = List.of();
     cluster.form("a", "b", "c");
     String longest = "x".repeat(64);
@@ -107,7 +107,7 @@ class CreatedLogsTest {
   }
 
   @Test
-  void shouldRefuseWrongNamesAndFailWaitingCallsAtTheClose() {
+  void shouldRejectInvalidNamesAndFailWaitingCallsOnClose() {
     RaftLogNode node = cluster.startEmpty("a", "b");
     assertThatThrownBy(() -> node.createLog("a/b")).hasMessageContaining("1 to 64");
     assertThatThrownBy(() -> node.createLog("_raftlog.catalog")).hasMessageContaining("reserved");

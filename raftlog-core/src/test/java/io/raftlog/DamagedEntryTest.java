@@ -116,7 +116,7 @@ class DamagedEntryTest {
   }
 
   @Test
-  void shouldFailOnlyTheExportThatMeetsDamage() {
+  void shouldFailOnlyTheExportThatReadsACorruptedEntry() {
     cluster.append(cluster.leader(), 10);
     cluster.restartAll();
     until(() -> nodes.log("n1").status().endOffset() == 10);

@@ -29,7 +29,7 @@ class DifferingNodesTest {
    * no node led; its next start said MEMBERS_DIFFER.
    */
   @Test
-  void shouldStopAnEmptiedNodeThatIsConfiguredWithOtherMembers() {
+  void shouldStopAnWipedNodeThatIsConfiguredWithOtherMembers() {
     // given
     cluster.startAll();
     cluster.awaitLeader();
@@ -71,7 +71,7 @@ class DifferingNodesTest {
    * Regression: it was sent again until its time was over, and kept all others of its node waiting.
    */
   @Test
-  void shouldRefuseWhatIsLargerThanAllThatTheLeaderMayHaveInFlight() {
+  void shouldReportSequenceErrorsForAppendsAboveTheLeadersInFlightLimit() {
     // given: each leader but n3 has room for less than one such append
     LogOptions small =
         TestCluster.calm()

@@ -45,7 +45,7 @@ class DiskFailureContractTest {
    * logs.
    */
   @Test
-  void shouldStopThoughTheFailureCannotSayWhy() {
+  void shouldStopEvenIfTheFailureCannotBeDescribed() {
     // given
     String failed = cluster.awaitLeader();
     cluster
@@ -110,7 +110,7 @@ class DiskFailureContractTest {
   }
 
   @Test
-  void shouldComeBackWhenTheDiskIsMended() {
+  void shouldRecoverWhenTheDiskIsRepaired() {
     // given
     String failed = cluster.other(cluster.awaitLeader());
     cluster.stored(failed).failWrites(() -> new StorageException("broken", null));
@@ -249,7 +249,7 @@ class DiskFailureContractTest {
   }
 
   @Test
-  void shouldNotFormAnEmptyLogFromAMajorityOfReplacedDisks() {
+  void shouldNotBootstrapAnEmptyLogFromAMajorityOfReplacedDisks() {
     // given: what n3 has must not be forgotten because two others have nothing
     get(cluster.log("n1").append("p", 0, bytes("0")));
     cluster.awaitLevel();
@@ -272,7 +272,7 @@ class DiskFailureContractTest {
   }
 
   @Test
-  void shouldTellADiskThatCannotBeReadFromOneThatIsCorrupted() {
+  void shouldDistinguishAnUnreadableDiskFromACorruptedOne() {
     // given: entries that a start must read. After an orderly stop, a checkpoint may cover all
     get(cluster.log("n1").append("p", 0, bytes("0")));
     await().atMost(SOON).until(() -> !cluster.stored("n2").entries().isEmpty());

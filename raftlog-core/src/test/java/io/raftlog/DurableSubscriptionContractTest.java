@@ -82,7 +82,7 @@ class DurableSubscriptionContractTest {
   }
 
   @Test
-  void shouldBeginWhereItIsToldOnlyWhenItIsNew() {
+  void shouldUseTheRequestedStartOnlyForANewSubscription() {
     // given
     append(10);
     // when
@@ -112,7 +112,7 @@ class DurableSubscriptionContractTest {
   }
 
   @Test
-  void shouldRefuseAStartBeyondTheEndAndNamesThatCannotBe() {
+  void shouldRejectAStartBeyondTheEndAndInvalidNames() {
     append(1);
     RaftLog log = cluster.log("n1");
     failure(
@@ -126,7 +126,7 @@ class DurableSubscriptionContractTest {
   }
 
   @Test
-  void shouldGoOnAtTheCommittedPositionAfterItsNodeWasKilled() {
+  void shouldResumeAtTheCommittedOffsetAfterItsNodeWasKilled() {
     // given
     append(10);
     String home = cluster.awaitLeader();
@@ -170,7 +170,7 @@ class DurableSubscriptionContractTest {
   }
 
   @Test
-  void shouldFenceTheOneThatClaimedItBefore() {
+  void shouldFenceThePreviousOwner() {
     // given
     append(10);
     Subscription zombie = subscription("n1", "billing");
@@ -203,7 +203,7 @@ class DurableSubscriptionContractTest {
   }
 
   @Test
-  void shouldLetOneOfManyThatClaimAtTheSameTimeBeTheOwner() {
+  void shouldChooseOneOwnerAmongConcurrentClaims() {
     // given
     append(5);
     List<CompletableFuture<Subscription>> claims = new ArrayList<>();
@@ -237,7 +237,7 @@ class DurableSubscriptionContractTest {
   }
 
   @Test
-  void shouldTakePositionsThatALaggingNodeDoesNotKnowYet() {
+  void shouldAcceptOffsetsThatALaggingNodeHasNotSeenYet() {
     // given: a node that has heard nothing of the last nine records
     append(1);
     String leader = cluster.awaitLeader();
@@ -260,7 +260,7 @@ class DurableSubscriptionContractTest {
   }
 
   @Test
-  void shouldBeginWhereItIsToldThoughANodeHasNotHeardOfARemoval() {
+  void shouldUseTheRequestedStartEvenIfANodeHasMissedARemoval() {
     // given
     append(10);
     String leader = cluster.awaitLeader();
@@ -308,7 +308,7 @@ class DurableSubscriptionContractTest {
 
   @Test
   @OnClients.MembersOnly("a client learns of the refusal from its member, and repeats the call")
-  void shouldTellOfACommitThatIsRefusedAtOnceOnTheCallbackExecutorToo() {
+  void shouldReportAnImmediatelyRejectedCommitOnTheCallbackExecutor() {
     // given: one append has all the room there is
     AtomicBoolean held = new AtomicBoolean();
     Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
@@ -349,7 +349,7 @@ class DurableSubscriptionContractTest {
   }
 
   @Test
-  void shouldSendAsOneWhatIsCommittedWhileACommitIsUnderWay() {
+  void shouldCoalesceCommitsWhileACommitIsInFlight() {
     // given
     append(200);
     String home = cluster.awaitLeader();
@@ -383,7 +383,7 @@ class DurableSubscriptionContractTest {
   }
 
   @Test
-  void shouldCommitThroughLostLeaders() {
+  void shouldCommitAcrossLeaderFailures() {
     // given
     append(100);
     String home = cluster.other(cluster.awaitLeader());
@@ -406,7 +406,7 @@ class DurableSubscriptionContractTest {
   }
 
   @Test
-  void shouldTellOfACommitWithoutAnOutcomeAndTakeALaterOne() {
+  void shouldReportAnUnknownCommitOutcomeAndAcceptALaterCommit() {
     // given
     restart(TestCluster.calm().appendTimeout(Duration.ofMillis(400)).build());
     for (int i = 0; i < 10; i++) {
@@ -445,7 +445,7 @@ class DurableSubscriptionContractTest {
   }
 
   @Test
-  void shouldShowOnEveryNodeHowFarEachHasCome() {
+  void shouldShowEachSubscriptionsProgressOnEveryNode() {
     append(10);
     get(subscription("n1", "b").commit(4));
     get(subscription("n2", "a").commit(9));
@@ -462,7 +462,7 @@ class DurableSubscriptionContractTest {
   }
 
   @Test
-  void shouldBoundHowManyThereAre() {
+  void shouldLimitTheNumberOfSubscriptions() {
     // given
     List<CompletableFuture<Subscription>> claims = new ArrayList<>();
     for (int i = 0; i < PositionTable.MAX_SUBSCRIPTIONS; i++) {
@@ -494,7 +494,7 @@ class DurableSubscriptionContractTest {
    */
   @Test
   @Timeout(60)
-  void shouldTellThatThereAreTooManyWhenAllAreClaimedAtOnce() {
+  void shouldEnforceTheSubscriptionLimitForConcurrentClaims() {
     // given
     int more = 7;
     // when
@@ -596,7 +596,7 @@ class DurableSubscriptionContractTest {
   }
 
   @Test
-  void shouldTellSubscribersWithoutDemandThatItIsOver() {
+  void shouldSignalTerminationToSubscribersWithoutDemand() {
     // given
     append(5);
     Subscription closed = subscription("n1", "closed");

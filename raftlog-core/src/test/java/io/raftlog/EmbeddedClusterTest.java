@@ -53,7 +53,7 @@ class EmbeddedClusterTest {
   }
 
   @Test
-  void shouldGoOnWhenTheLeaderIsClosed() throws Exception {
+  void shouldContinueWhenTheLeaderIsClosed() throws Exception {
     // given
     start("n1", "n2", "n3");
     log("n1").append("p", 0, bytes("zero")).get(20, TimeUnit.SECONDS);

@@ -40,7 +40,7 @@ class ExpiryContractTest {
   }
 
   @Test
-  void shouldForgetIdleProducersOnAllNodesAlikeUnlessTheyAreOpen() {
+  void shouldExpireIdleProducersOnAllNodesUnlessTheyAreOpen() {
     // given: an expiry that passes while others append
     Producer idle = repeated(() -> cluster.log("n1").producer("idle"));
     get(idle.append(bytes("0")));
@@ -69,7 +69,7 @@ class ExpiryContractTest {
 
   @Test
   @Tag("slow")
-  void shouldRegisterAnewWhatWasForgottenWhileNobodyAppended() {
+  void shouldReregisterAProducerThatExpiredWhileTheLogWasIdle() {
     // given: a registration that has expired by the clock, and no entry since that says so
     String leader = cluster.awaitLeader();
     for (String id : cluster.members()) {

@@ -59,7 +59,7 @@ class FailureContractTest {
   }
 
   @Test
-  void shouldResolveWhatALostLeaderHadInFlightItself() {
+  void shouldResolveAppendsInFlightOnALostLeader() {
     // given: the leader's own appends go out, and it is cut off among them
     String old = cluster.awaitLeader();
     List<CompletableFuture<AppendResult>> appends = appendMany(old, COUNT / 2);
@@ -79,7 +79,7 @@ class FailureContractTest {
   }
 
   @Test
-  void shouldGoOnThroughManyLeaders() {
+  void shouldContinueAcrossManyLeaderChanges() {
     // given
     List<CompletableFuture<AppendResult>> appends = new ArrayList<>();
     int sequence = 0;
@@ -103,7 +103,7 @@ class FailureContractTest {
   }
 
   @Test
-  void shouldTellThatNothingWasAppendedWhenNoLeaderWasReached() {
+  void shouldReportThatNothingWasAppendedWhenNoLeaderWasReached() {
     // given: two of three are gone, and the third knows it
     restart(TestCluster.fast().appendTimeout(Duration.ofMillis(700)).build());
     String survivor = cluster.awaitLeader();
@@ -129,7 +129,7 @@ class FailureContractTest {
   }
 
   @Test
-  void shouldTellThatTheOutcomeIsUnknownAndResolveItByARetry() {
+  void shouldReportThatTheOutcomeIsUnknownAndResolveItByARetry() {
     // given: a leader that takes appends in and cannot commit them
     restart(TestCluster.calm().appendTimeout(Duration.ofMillis(500)).build());
     String old = cluster.awaitLeader();
@@ -156,7 +156,7 @@ class FailureContractTest {
   }
 
   @Test
-  void shouldAppendOnceWhatWasUnknownAndHadBeenLost() {
+  void shouldAppendOnceWhenRetryingALostAppendWithAnUnknownOutcome() {
     // given: an isolated leader's append is replaced by the others
     restart(TestCluster.calm().appendTimeout(Duration.ofMillis(500)).build());
     String old = cluster.awaitLeader();
@@ -192,7 +192,7 @@ class FailureContractTest {
   }
 
   @Test
-  void shouldGoOnWhenTwoNodesHearEachOtherOnlyThroughTheThird() {
+  void shouldContinueWhenTwoNodesAreConnectedOnlyThroughTheThird() {
     // given: the leader and a follower are cut apart
     String leader = cluster.awaitLeader();
     String cutOff = cluster.other(leader);
@@ -209,7 +209,7 @@ class FailureContractTest {
   }
 
   @Test
-  void shouldGoOnWhenALeaderCanSendButNotHear() {
+  void shouldContinueWhenALeaderCanSendButNotReceive() {
     // given
     String deaf = cluster.awaitLeader();
     cluster.others(deaf).forEach(id -> cluster.network.cut(id, deaf));
@@ -248,7 +248,7 @@ class FailureContractTest {
   }
 
   @Test
-  void shouldNotFloodALeaderThatHasNoRoom() {
+  void shouldNotFloodALeaderThatHasNoCapacity() {
     // given: the leader may have little uncommitted, and commits nothing
     LogOptions small =
         TestCluster.calm()
@@ -278,7 +278,7 @@ class FailureContractTest {
   }
 
   @Test
-  void shouldNotLoseOrDoubleAnythingInAnUnreliableNetworkWithChangingLeaders() {
+  void shouldNotLoseOrDuplicateAnythingInAnUnreliableNetworkWithChangingLeaders() {
     // given
     cluster.network.unreliable(11, 0.03, 0.05, Duration.ofMillis(4));
     List<List<CompletableFuture<AppendResult>>> all = new ArrayList<>();

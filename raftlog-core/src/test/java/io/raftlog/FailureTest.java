@@ -61,7 +61,7 @@ class FailureTest {
 
   @ParameterizedTest
   @MethodSource("cases")
-  void shouldTellEffectAndRetryHoweverTheExceptionIsWrapped(Case expected) {
+  void shouldReportEffectAndRetryHoweverTheExceptionIsWrapped(Case expected) {
     Throwable bare = expected.thrown();
     Throwable joined = new CompletionException(bare);
 
@@ -73,7 +73,7 @@ class FailureTest {
   }
 
   @Test
-  void shouldNotTakeALaterStagesExceptionForARefusal() {
+  void shouldNotMistakeALaterStagesExceptionForARejection() {
     Throwable refusal = new IllegalArgumentException();
 
     assertThat(Failure.of(refusal).effect()).isEqualTo(NONE);

@@ -50,7 +50,7 @@ class FeedContractTest {
   }
 
   @Test
-  void shouldTellOfANewLeaderAndOfTheClose() {
+  void shouldNotifyOfANewLeaderAndOfTheClose() {
     String leader = cluster.awaitLeader();
     String follower = cluster.other(leader);
     RaftLog watched = cluster.log(follower);

@@ -51,7 +51,7 @@ class ForgottenProducerContractTest {
   }
 
   @Test
-  void shouldStoreOnceWhatIsSentAgainAfterItsProducerWasForgotten() throws Exception {
+  void shouldDeduplicateAResendAfterItsProducerWasEvicted() throws Exception {
     // given: the others store what the follower has sent, and the follower hears nothing of it
     cluster.network.cut(leader, follower);
     CompletableFuture<AppendResult> append = log(follower).append("p", 0, bytes("x"));
@@ -65,7 +65,7 @@ class ForgottenProducerContractTest {
   }
 
   @Test
-  void shouldStoreOnceWhatIsSentAgainAfterItsProducerHasBegunAgain() {
+  void shouldDeduplicateAResendAfterItsProducerHasStartedOver() {
     // given: p has had two lives since
     get(log(leader).append("p", 0, bytes("0")));
     cluster.awaitLevel();
@@ -84,7 +84,7 @@ class ForgottenProducerContractTest {
   }
 
   @Test
-  void shouldStoreOnceWhatIsSentAgainAfterItsProducerWasRegisteredAnew() {
+  void shouldDeduplicateAResendAfterItsProducerWasReregistered() {
     // given
     cluster.network.cut(leader, follower);
     CompletableFuture<AppendResult> append = log(follower).append("p", 0, bytes("x"));
@@ -101,7 +101,7 @@ class ForgottenProducerContractTest {
   }
 
   @Test
-  void shouldStoreOnceWhatIsSentAgainToALeaderThatWasStartedSince() {
+  void shouldDeduplicateAResendToARestartedLeader() {
     // given: the leader is made of what it had stored
     storeUnheardOf();
     cluster.stop(leader);
@@ -116,7 +116,7 @@ class ForgottenProducerContractTest {
   }
 
   @Test
-  void shouldStoreOnceWhatIsSentAgainToAnotherLeader() {
+  void shouldDeduplicateAResendToAnotherLeader() {
     // given
     storeUnheardOf();
     cluster.stop(leader);
@@ -138,7 +138,7 @@ class ForgottenProducerContractTest {
   }
 
   @Test
-  void shouldStoreOnceWhatIsRepeatedOnANodeThatHasNotHeardOfTheRecord() {
+  void shouldDeduplicateARetryOnANodeThatHasNotSeenTheRecord() {
     // given
     Rule holding = holdingEntriesTo(follower);
     cluster.network.rule(holding);
@@ -165,7 +165,7 @@ class ForgottenProducerContractTest {
   }
 
   @Test
-  void shouldRegisterOnceWhatIsSentAgainAfterItsProducerWasForgotten() {
+  void shouldDeduplicateAResentRegistrationAfterItsProducerWasEvicted() {
     // given: as with records
     CompletableFuture<Producer> producer = registerUnheardOf();
     forgetRegisteredP();
@@ -176,7 +176,7 @@ class ForgottenProducerContractTest {
   }
 
   @Test
-  void shouldRegisterOnceWhatIsSentAgainAfterItsProducerHasBegunAgain() {
+  void shouldDeduplicateAResentRegistrationAfterItsProducerHasStartedOver() {
     // given
     CompletableFuture<Producer> producer = registerUnheardOf();
     forgetRegisteredP();

@@ -84,7 +84,7 @@ class FrameThreadContractTest {
   }
 
   @Test
-  void shouldDoItsWorkThere() {
+  void shouldRunTasksOnTheFrameThread() {
     AtomicInteger tasks = new AtomicInteger();
     for (String id : cluster.members()) {
       ExecutorService thread = thread(1);
@@ -100,19 +100,19 @@ class FrameThreadContractTest {
   }
 
   @Test
-  void shouldGoOnWithSeveralThreads() {
+  void shouldWorkWithSeveralThreads() {
     cluster.members().forEach(id -> start(id, thread(3)));
     assertGoesOn();
   }
 
   @Test
-  void shouldGoOnWhenItIsTheCallersThread() {
+  void shouldWorkWhenTasksRunOnTheCallersThread() {
     cluster.members().forEach(id -> start(id, Runnable::run));
     assertGoesOn();
   }
 
   @Test
-  void shouldGoOnWhenTasksAreRefused() {
+  void shouldContinueWhenTasksAreRejected() {
     for (String id : cluster.members()) {
       start(
           id,
@@ -124,7 +124,7 @@ class FrameThreadContractTest {
   }
 
   @Test
-  void shouldGoOnWhenTasksAreForgotten() {
+  void shouldContinueWhenTasksAreDropped() {
     cluster.members().forEach(id -> start(id, task -> {}));
     assertGoesOn();
   }

@@ -64,7 +64,7 @@ class FullDiskContractTest {
   }
 
   @Test
-  void shouldFindLogsButCreateNoneUntilThereIsRoom() {
+  void shouldFindLogsButCreateNoneUntilThereIsDiskSpace() {
     RaftLogNode node = nodes.node(cluster.follower());
     RaftLog earlier = get(node.createLog("earlier"));
     fill(nodes.running(), Level.FULL);
@@ -79,7 +79,7 @@ class FullDiskContractTest {
   }
 
   @Test
-  void shouldRefuseRecordsOnAllNodesUntilThereIsRoom() {
+  void shouldRejectRecordsOnAllNodesUntilThereIsDiskSpace() {
     Producer producer = get(nodes.log(cluster.follower()).producer("handle"));
     fill(nodes.running(), Level.FULL);
     awaitFullDisks(nodes.running());
@@ -134,7 +134,7 @@ class FullDiskContractTest {
   }
 
   @Test
-  void shouldGoOnWithoutAnExhaustedFollowerUntilItHasRoom() {
+  void shouldContinueWithoutAnExhaustedFollowerUntilItHasDiskSpace() {
     String follower = leaveFollowerBehind();
     RaftLog log = nodes.log(follower);
 

@@ -170,7 +170,7 @@ class FullDiskMachineTest {
   }
 
   @Test
-  void shouldRefuseASnapshotOnANodeWithRoomWhenTheOthersAreExhausted() {
+  void shouldRejectASnapshotOnANodeWithDiskSpaceWhenTheOthersAreExhausted() {
     String writer = nodes.other(submitLines());
     fill(nodes.others(writer), Level.EXHAUSTED);
     awaitRefusal(true);

@@ -47,7 +47,7 @@ class HungMachineTest {
   }
 
   @Test
-  void shouldEndQueriesAndWaitsWhoseTimeIsUp() {
+  void shouldTimeOutQueriesAndWaits() {
     cluster.submit("n1", "a");
     var earlier = machine.await(ledger -> Optional.empty(), Duration.ofMillis(300));
     cluster.assertLines("a");
@@ -63,7 +63,7 @@ class HungMachineTest {
   }
 
   @Test
-  void shouldLetGoOfCancelledCalls() {
+  void shouldReleaseCancelledCalls() {
     var unused = hang();
 
     WeakReference<?> cancelled =

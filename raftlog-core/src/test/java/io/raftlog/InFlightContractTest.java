@@ -91,7 +91,7 @@ class InFlightContractTest {
   }
 
   @Test
-  void shouldRefuseOtherBytesUnderASequenceInFlightOnAnotherNode() {
+  void shouldRejectADifferentPayloadForASequenceInFlightOnAnotherNode() {
     // given
     cluster.stored(follower).hang();
     cluster.stored(third).hang();
@@ -189,7 +189,7 @@ class InFlightContractTest {
   }
 
   @Test
-  void shouldTellOfAGapAlthoughTheFirstAnswersAreLost() throws Exception {
+  void shouldReportAGapEvenIfTheFirstResponsesAreLost() throws Exception {
     // given: the leader's answers do not arrive until it has made up its mind
     get(log(follower).append(p, 0, bytes("0")));
     AtomicBoolean asked = new AtomicBoolean();
@@ -214,7 +214,7 @@ class InFlightContractTest {
 
   /** More verdicts than fit into one message, and each message of the answer comes twice. */
   @Test
-  void shouldTellOneOfTwoEqualCallsThatItAppendedWhenTheAnswerComesInPartsAndTwice() {
+  void shouldReportOneOfTwoIdenticalCallsAsAppendedDespiteSplitAndDuplicateResponses() {
     // given: a first request stays out, so that the next ones become one batch
     AtomicBoolean first = new AtomicBoolean(true);
     cluster.network.rule(

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class MemberListTest {
   @Test
-  void shouldTakeMembersFromOneSettingAndNameEachBadEntry() {
+  void shouldParseMembersFromOneSettingAndReportEachInvalidEntry() {
     assertThatThrownBy(RaftLogNode.builder("n9").members("n1=a:1, n2 = a:1 ,n3,n4=,")::start)
         .hasMessageContainingAll(
             "members [n1, n2]",

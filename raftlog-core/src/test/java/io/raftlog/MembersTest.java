@@ -154,7 +154,7 @@ class MembersTest {
   }
 
   @Test
-  void shouldTellANodeThatWasRemovedWhileItWasDownAndTakeItsIdAgain() {
+  void shouldNotifyANodeThatWasRemovedWhileDownAndAllowReusingItsId() {
     cluster.form("a", "b", "c");
     cluster.stop("c");
     get(cluster.members("a").remove("c"));
@@ -168,7 +168,7 @@ class MembersTest {
   }
 
   @Test
-  void shouldNotDenyAChangeThatGoesOnAfterTheClose() {
+  void shouldReportAnUnknownOutcomeForAMembershipChangePendingAtClose() {
     cluster.form("a");
     var adding = cluster.members("a").add("b", "nowhere");
     cluster.awaitWaitingFor("a", "node b does not respond at nowhere");

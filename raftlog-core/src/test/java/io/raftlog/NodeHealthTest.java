@@ -70,7 +70,7 @@ class NodeHealthTest {
   }
 
   @Test
-  void shouldNotBeAliveWhenOneOfItsLogsHasStoppedForGood() {
+  void shouldNotBeAliveWhenOneOfItsLogsHasStoppedPermanently() {
     // given
     cluster.members().forEach(id -> startWith(id, "other"));
     awaitReady(TestCluster.LOG);
@@ -112,7 +112,7 @@ class NodeHealthTest {
   }
 
   @Test
-  void shouldNotBeReadyWhileItLacksWhatItHasHeardIsCommitted() {
+  void shouldNotBeReadyWhileItLagsBehindTheKnownCommitIndex() {
     // given: a follower gets heartbeats, but no entries
     cluster.startAll();
     String leader = cluster.awaitLeader();

@@ -49,7 +49,7 @@ class NodeLifecycleTest {
   }
 
   @Test
-  void shouldNameEveryFaultOfADescriptionAtOnceWithBothValuesOfAClash() {
+  void shouldReportAllConfigurationErrorsTogetherWithBothConflictingValues() {
     RaftLogNode.Builder builder =
         RaftLogNode.builder("n9")
             .member("n1", "host:1")
@@ -72,7 +72,7 @@ class NodeLifecycleTest {
   }
 
   @Test
-  void shouldTellWhatALogThatIsNotFormedWaitsFor() {
+  void shouldReportWhatBootstrapIsWaitingFor() {
     LogOptions impatient = TestCluster.fast().appendTimeout(Duration.ofSeconds(1)).build();
     try (TestCluster cluster = TestCluster.of(3, impatient)) {
       // given: one of three was not started yet
@@ -100,7 +100,7 @@ class NodeLifecycleTest {
   }
 
   @Test
-  void shouldRefuseOptionsThatDoNotFitTogetherHoweverLargeTheyAre() {
+  void shouldRejectInconsistentOptionsHoweverLargeTheyAre() {
     LogOptions.Builder builder =
         LogOptions.builder()
             .maxPayloadBytes(Integer.MAX_VALUE)
@@ -117,7 +117,7 @@ class NodeLifecycleTest {
 
   /** Regression: from 2^61 on four times as much was negative, and no append was taken. */
   @Test
-  void shouldWorkWithTheMostBytesInFlightAndRefuseMore() {
+  void shouldAcceptTheMaximumInFlightBytesAndRejectMore() {
     long most = 1L << 40;
     LogOptions.Builder builder = TestCluster.fast().maxInFlightBytes(most);
     try (TestCluster single = TestCluster.started(1, builder.build())) {
@@ -175,7 +175,7 @@ class NodeLifecycleTest {
   }
 
   @Test
-  void shouldGoOnWhenTheFirstLeaderIsKilledAsSoonAsItIsKnown() {
+  void shouldContinueWhenTheFirstLeaderIsKilledAsSoonAsItIsKnown() {
     for (int round = 0; round < 10; round++) {
       try (TestCluster fresh = TestCluster.of(3, TestCluster.FAST)) {
         // given
@@ -233,7 +233,7 @@ class NodeLifecycleTest {
 
   /** Regression: close returned while they waited for the one before them to be told. */
   @Test
-  void shouldHaveToldEverybodyWhenItIsClosedThoughACallbackIsSlow() {
+  void shouldCompleteAllFuturesBeforeCloseReturnsDespiteASlowCallback() {
     // given: no majority can commit an append, and a callback that takes its time
     cluster.startAll();
     String leader = cluster.awaitLeader();
@@ -354,7 +354,7 @@ class NodeLifecycleTest {
   }
 
   @Test
-  void shouldGoOnWhenCallbacksThrow() {
+  void shouldContinueWhenCallbacksThrow() {
     // given
     cluster.startAll();
     RaftLog log = cluster.log("n1");

@@ -29,13 +29,13 @@ class OlderMemberTest {
   private volatile String older = "";
 
   @Test
-  void shouldSayThatAMemberCannotTakeCompressedEntries() {
+  void shouldReportThatAMemberDoesNotSupportCompressedEntries() {
     assertProblem(
         log -> get(log.append("p", 0, new byte[10_000])), "compressed entries (feature level 8)");
   }
 
   @Test
-  void shouldSayThatAMemberCannotTakeASeek() {
+  void shouldReportThatAMemberDoesNotSupportSeeks() {
     assertProblem(log -> get(log.seek("mails", StartAt.latest())), "entries (feature level 7)");
   }
 

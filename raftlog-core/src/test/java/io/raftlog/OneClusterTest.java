@@ -45,7 +45,7 @@ class OneClusterTest {
   }
 
   @Test
-  void shouldNotFormALogAgainThatALearnerStillHas() {
+  void shouldNotBootstrapALogAgainThatALearnerStillHas() {
     cluster.form("a");
     get(cluster.log("a").append("p", 0, bytes("x")));
     cluster.startEmpty("far", "a");
@@ -76,7 +76,7 @@ class OneClusterTest {
   }
 
   @Test
-  void shouldFormItsLogAfterListeningInVain() {
+  void shouldBootstrapItsLogWhenNoExistingClusterIsFound() {
     cluster.isNetwork = true;
 
     cluster.form("a");
@@ -85,7 +85,7 @@ class OneClusterTest {
   }
 
   @Test
-  void shouldEndASecondClusterForGoodWhenTheFirstCalls() {
+  void shouldStopASecondClusterPermanentlyWhenTheFirstConnects() {
     growFromOneToThree();
     List.of("a", "b", "c").forEach(cluster::stop);
     cluster.startEmpty("a");
@@ -101,7 +101,7 @@ class OneClusterTest {
   }
 
   @Test
-  void shouldEndASecondClusterOfTwoEmptiedNodesWhenTheFirstCalls() {
+  void shouldStopASecondClusterOfTwoWipedNodesWhenTheFirstConnects() {
     cluster.form("a", "b");
     cluster.add("c", "a");
     List.of("a", "b", "c").forEach(cluster::stop);
@@ -148,7 +148,7 @@ class OneClusterTest {
   }
 
   @Test
-  void shouldRefuseToCreateALogThatOtherBuildersName() {
+  void shouldRejectCreatingALogThatOtherNodesConfigureStatically() {
     cluster.logs = WITH_TOPIC;
     cluster.form("a", "b", "c");
     cluster.logs = List.of(TestCluster.LOG);
@@ -245,7 +245,7 @@ class OneClusterTest {
   }
 
   @Test
-  void shouldFoundTheCatalogAlthoughTheBuildersFirstLogCannotBeFormed() {
+  void shouldBootstrapTheCatalogEvenIfTheFirstConfiguredLogCannotBootstrap() {
     cluster.form("a", "b", "c");
     cluster.stop("c");
     cluster.logs = List.of("audit", TestCluster.LOG);

@@ -53,13 +53,13 @@ class OverloadContractTest {
 
   /** Regression: with busy callers on the leader's node, others' appends had 3 % of theirs. */
   @Test
-  void shouldLeaveRoomOnALeaderForWhatOthersForward() {
+  void shouldReserveLeaderCapacityForForwardedAppends() {
     String leader = cluster.awaitLeader();
     shouldTakeAnAppendOf(cluster.other(leader), leader, leader);
   }
 
   @Test
-  void shouldLeaveRoomOnALeaderForItsOwnCallers() {
+  void shouldReserveLeaderCapacityForLocalAppends() {
     String leader = cluster.awaitLeader();
     shouldTakeAnAppendOf(leader, leader, cluster.other(leader));
   }

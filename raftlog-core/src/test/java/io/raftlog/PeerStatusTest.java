@@ -25,7 +25,7 @@ class PeerStatusTest {
 
   @ParameterizedTest
   @ValueSource(longs = {0, 1 << 20})
-  void shouldTellOnTheLeaderHowFarAMemberIsBehind(long cacheBytes) {
+  void shouldReportAMembersLagOnTheLeader(long cacheBytes) {
     LogOptions options = TestCluster.calm().cacheBytes(cacheBytes).build();
     try (TestCluster cluster = TestCluster.started(3, options)) {
       // given
@@ -64,7 +64,7 @@ class PeerStatusTest {
   }
 
   @Test
-  void shouldTellWhoIsConnected() {
+  void shouldReportWhichMembersAreConnected() {
     MemoryNetwork network = new MemoryNetwork();
     try (RaftLogNode first = start(network, "n1")) {
       assertThat(peer(first.log("orders"), "n2").connected()).isFalse();

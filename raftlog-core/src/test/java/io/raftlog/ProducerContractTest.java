@@ -33,7 +33,7 @@ class ProducerContractTest {
   }
 
   @Test
-  void shouldNumberItsAppendsAndTellWhereItStopped() {
+  void shouldAssignSequencesAndReportWhereItStopped() {
     // given
     Producer producer = get(cluster.log("n1").producer("orders-eu-1"));
     assertThat(producer.id()).isEqualTo("orders-eu-1");
@@ -121,7 +121,7 @@ class ProducerContractTest {
   }
 
   @Test
-  void shouldFenceTheOneThatRegisteredBefore() {
+  void shouldFenceThePreviouslyRegisteredProducer() {
     // given
     Producer old = get(cluster.log("n1").producer("p"));
     get(old.append(bytes("0")));
@@ -170,7 +170,7 @@ class ProducerContractTest {
   }
 
   @Test
-  void shouldLetOneOfManyThatRegisterAtTheSameTimeWin() {
+  void shouldLetOneOfManyConcurrentRegistrationsWin() {
     // when
     List<CompletableFuture<Producer>> registering = new ArrayList<>();
     for (int i = 0; i < 10; i++) {
@@ -218,7 +218,7 @@ class ProducerContractTest {
   }
 
   @Test
-  void shouldRepeatByItselfWhatHasNoOutcomeInTime() {
+  void shouldRetryTimedOutAppendsAutomatically() {
     // given: appends time out again and again
     restart(TestCluster.fast().appendTimeout(Duration.ofMillis(400)).build());
     String home = cluster.awaitLeader();
@@ -242,7 +242,7 @@ class ProducerContractTest {
   }
 
   @Test
-  void shouldBoundItsWindowAndUseNoSequenceForWhatItRefuses() {
+  void shouldBoundItsWindowAndUseNoSequenceForRejectedAppends() {
     // given: nothing is committed
     String home = cluster.awaitLeader();
     Producer producer = get(cluster.log(home).producer("p"));
@@ -290,7 +290,7 @@ class ProducerContractTest {
   }
 
   @Test
-  void shouldNotClaimThatADoubtfulAppendIsNotInTheLogWhenItIsFenced() {
+  void shouldNotReportAnUnknownOutcomeAsNotAppendedWhenFenced() {
     // given: an append that its leader took, and of which nothing was heard for too long
     restart(TestCluster.calm().appendTimeout(Duration.ofMillis(400)).build());
     String home = cluster.awaitLeader();
@@ -315,7 +315,7 @@ class ProducerContractTest {
   }
 
   @Test
-  void shouldBoundTheBytesThatWaitToBeRepeated() {
+  void shouldBoundTheBytesThatWaitToBeRetried() {
     // given: nothing is committed, and others take all the room in the log
     int limit = 1 << 20;
     byte[] payload = new byte[limit / 10];
@@ -384,7 +384,7 @@ class ProducerContractTest {
   }
 
   @Test
-  void shouldTellWhenNoLeaderCanBeReachedToRegister() {
+  void shouldFailRegistrationWhenNoLeaderIsReachable() {
     restart(TestCluster.fast().appendTimeout(Duration.ofMillis(700)).build());
     String lonely = cluster.awaitLeader();
     cluster.others(lonely).forEach(cluster::stop);

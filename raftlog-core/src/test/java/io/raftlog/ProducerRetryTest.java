@@ -93,7 +93,7 @@ class ProducerRetryTest {
 
   /** Regression: they failed on the thread that closed the producer. */
   @Test
-  void shouldEndWhatWaitsWhereFuturesComplete() {
+  void shouldFailPendingAppendsOnTheCallbackThread() {
     // given
     cluster.startAll();
     String home = cluster.awaitLeader();
@@ -113,7 +113,7 @@ class ProducerRetryTest {
 
   /** Regression: they failed up to 50 ms after close had returned. */
   @Test
-  void shouldHaveEndedWhatWaitsWhenTheNodeIsClosed() {
+  void shouldFailPendingAppendsBeforeTheNodeIsClosed() {
     // given
     cluster.startAll();
     String home = cluster.awaitLeader();
@@ -132,7 +132,7 @@ class ProducerRetryTest {
    * in the log, although it was.
    */
   @Test
-  void shouldNotTellADoubtfulAppendThatAnothersSequenceWasReused() throws Exception {
+  void shouldNotReportAnotherAppendsSequenceReuseForAnUnknownOutcome() throws Exception {
     // given: a callback that blocks, so that both are called before either has an outcome
     cluster.startAll();
     String home = cluster.awaitLeader();
@@ -159,7 +159,7 @@ class ProducerRetryTest {
 
   /** Regression: it was told what the one before it was told, which may be in the log. */
   @Test
-  void shouldTellThatWhatWasNeverSentIsNotInTheLog() {
+  void shouldReportUnsentAppendsAsNotAppended() {
     // given
     cluster.startAll();
     String home = cluster.awaitLeader();
@@ -183,7 +183,7 @@ class ProducerRetryTest {
   }
 
   @Test
-  void shouldSendAgainTheBytesOfTheCallThoughTheCallerReusesItsArray() {
+  void shouldResendTheOriginalBytesEvenIfTheCallerReusesItsArray() {
     cluster.startAll();
     String home = cluster.awaitLeader();
     RaftLog log = cluster.log(home);

@@ -124,7 +124,7 @@ class ReadContractTest {
 
   @Test
   @OnClients.MembersOnly("a client always asks its member")
-  void shouldAnswerAtOnceWithNothingAtTheEnd() {
+  void shouldReturnAnEmptyResultImmediatelyAtTheEnd() {
     appendAll(1);
     for (String id : cluster.members()) {
       CompletableFuture<ReadResult> read = log(id).read(end + 1);
@@ -236,7 +236,7 @@ class ReadContractTest {
   }
 
   @Test
-  void shouldNotReadStaleOnAnyCutOffNodeWhenLinearizable() {
+  void shouldNotReadStaleOnAnyPartitionedNodeWhenLinearizable() {
     // given: two nodes cannot hear the third, be it leader or follower
     appendAll(1);
     for (boolean cutLeader : new boolean[] {true, false}) {
@@ -328,7 +328,7 @@ class ReadContractTest {
   }
 
   @Test
-  void shouldGiveReadersViewsThatTheyCannotSpoil() {
+  void shouldGiveReadersViewsThatCannotCorruptTheLog() {
     appendAll(1);
     LogRecord record = get(log("n1").read(end)).records().get(0);
     record.payload().get();

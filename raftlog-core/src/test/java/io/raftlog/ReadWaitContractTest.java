@@ -65,7 +65,7 @@ class ReadWaitContractTest {
   }
 
   @Test
-  void shouldAnswerWithNothingWhenTheTimeIsUp() {
+  void shouldReturnAnEmptyResultOnTimeout() {
     // given
     cluster = TestCluster.started(1);
     get(log("n1").append("p", 0, bytes("x")));
@@ -105,7 +105,7 @@ class ReadWaitContractTest {
   }
 
   @Test
-  void shouldWaitForAsLongAsADurationCanBe() {
+  void shouldAcceptTheMaximumWaitDuration() {
     cluster = TestCluster.started(1);
     Duration ever = Duration.ofSeconds(Long.MAX_VALUE);
     CompletableFuture<ReadResult> read =
@@ -203,7 +203,7 @@ class ReadWaitContractTest {
 
   @Test
   @OnClients.MembersOnly("a client learns of the refusal from its member, and repeats the call")
-  void shouldRefuseToWaitAtOnceWhenTooManyDo() {
+  void shouldRejectAWaitImmediatelyWhenTooManyReadsAreWaiting() {
     // given
     cluster = TestCluster.started(1, TestCluster.fast().maxWaitingReads(100).build());
     List<CompletableFuture<ReadResult>> reads = new ArrayList<>();
@@ -228,7 +228,7 @@ class ReadWaitContractTest {
    * Regression: a poll gave its place back only after its callbacks, and the next one was refused.
    */
   @Test
-  void shouldHaveRoomForAReadThatGoesOnInItsOwnCallback() {
+  void shouldHaveCapacityForAReadIssuedFromItsOwnCallback() {
     // given
     cluster = TestCluster.started(1, TestCluster.fast().maxWaitingReads(1).build());
     RaftLog log = log("n1");
@@ -305,7 +305,7 @@ class ReadWaitContractTest {
 
   @Test
   @OnClients.MembersOnly("a client always asks its member")
-  void shouldAskNobodyAsLongAsItIsFreshEnough() {
+  void shouldReadLocallyWhileFreshEnough() {
     // given
     cluster = TestCluster.started(3, RARE_HEARTBEATS);
     String follower = cluster.other(cluster.awaitLeader());

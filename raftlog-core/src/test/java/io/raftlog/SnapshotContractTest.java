@@ -36,7 +36,7 @@ class SnapshotContractTest {
   }
 
   @Test
-  void shouldNotCallAnAppendMissingThatMayBeInSkippedEntries() {
+  void shouldNotReportAnAppendAsMissingIfItMayBeInSkippedEntries() {
     try (TrimmedCluster cluster = new TrimmedCluster(3, Retention.FOREVER)) {
       String cut = cluster.follower();
       List<String> others = cluster.nodes.others(cut);

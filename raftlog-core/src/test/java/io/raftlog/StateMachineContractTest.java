@@ -43,7 +43,7 @@ class StateMachineContractTest {
   }
 
   @Test
-  void shouldAnswerARepeatedRequestAsBeforeAndRefuseAnotherCommandOrOneTooMany() {
+  void shouldDeduplicateARequestAndRejectAConflictingOrExcessOne() {
     try (MachineCluster cluster = new MachineCluster(StateOptions.DEFAULT.withMaxRequests(2))) {
       Answer first = get(cluster.on("n1").submit("r1", bytes("a")));
       get(cluster.on("n1").submit("r2", bytes("b")));
@@ -61,7 +61,7 @@ class StateMachineContractTest {
   }
 
   @Test
-  void shouldHaveRoomAgainOnlyWhenARequestHasExpired() {
+  void shouldFreeCapacityOnlyWhenARequestIdExpires() {
     try (MachineCluster cluster =
         new MachineCluster(
             1,
@@ -101,7 +101,7 @@ class StateMachineContractTest {
   }
 
   @Test
-  void shouldAnswerOnlyLocalQueriesOnANodeThatIsCutOff() {
+  void shouldAnswerOnlyLocalQueriesOnAPartitionedNode() {
     try (MachineCluster cluster = new MachineCluster(StateOptions.DEFAULT)) {
       cluster.submit("n1", "a");
       cluster.nodes.network.isolate("n1");
@@ -173,7 +173,7 @@ class StateMachineContractTest {
   }
 
   @Test
-  void shouldSurviveAQuestionThatThrowsOrIsNeverAnswered() {
+  void shouldSurviveAQueryThatThrowsOrIsNeverAnswered() {
     try (MachineCluster cluster = new MachineCluster(1, TestCluster.fast(), StateOptions.DEFAULT)) {
       assertThat(thrown(cluster.on("n1").query(Consistency.LOCAL, ledger -> ledger.lines.get(0))))
           .isInstanceOf(IndexOutOfBoundsException.class);

@@ -22,7 +22,7 @@ class StateMachineFailureTest {
   }
 
   @Test
-  void shouldStopVisiblyAndGoOnWithCorrectedCode() {
+  void shouldStopVisiblyAndResumeWithCorrectedCode() {
     try (MachineCluster cluster = new MachineCluster(1, TestCluster.fast(), StateOptions.DEFAULT)) {
       cluster.throwAt("pill", "n1");
       var waiting = cluster.on("n1").await(ledger -> Optional.empty(), Duration.ofHours(1));

@@ -58,7 +58,7 @@ class StateSnapshotTest {
   }
 
   @Test
-  void shouldLetAFollowerWriteWhileTheOthersGoOn() {
+  void shouldLetAFollowerWriteWhileTheOthersContinue() {
     try (MachineCluster cluster =
         new MachineCluster(3, TestCluster.calm(), StateOptions.DEFAULT.withSnapshotBytes(1))) {
       CompletableFuture<Boolean> release = new CompletableFuture<>();

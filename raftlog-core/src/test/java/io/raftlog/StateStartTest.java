@@ -48,7 +48,7 @@ class StateStartTest {
   }
 
   @Test
-  void shouldAnswerNothingAfterACrashUntilItHasWhatItHadAnswered() {
+  void shouldAnswerNothingAfterACrashUntilItHasRegainedItsEarlierState() {
     try (MachineCluster cluster =
         new MachineCluster(
             3, TestCluster.fast().appendTimeout(Duration.ofSeconds(2)), StateOptions.DEFAULT)) {
@@ -108,7 +108,7 @@ class StateStartTest {
   }
 
   @Test
-  void shouldStopRatherThanApplyCommandsTwiceToAnInstanceThatTheFactoryRepeats() {
+  void shouldStopRatherThanApplyCommandsTwiceWhenTheFactoryReusesAnInstance() {
     try (TestCluster cluster = TestCluster.started(1)) {
       Ledger bean = new Ledger(event -> {});
       try (Replicated<Ledger> first = cluster.node("n1").replicated(LOG, () -> bean)) {

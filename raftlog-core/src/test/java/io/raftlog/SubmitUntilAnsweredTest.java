@@ -71,7 +71,7 @@ class SubmitUntilAnsweredTest {
   }
 
   @Test
-  void shouldKeepTheDoubtWhenItIsClosed() {
+  void shouldReportAnUnknownOutcomeWhenClosed() {
     try (MachineCluster cluster = new MachineCluster(3, impatient(), StateOptions.DEFAULT)) {
       get(cluster.on("n1").submitUntilAnswered(bytes("a")));
       cluster.nodes.network.isolate("n1");

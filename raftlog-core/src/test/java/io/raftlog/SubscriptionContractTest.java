@@ -55,7 +55,7 @@ class SubscriptionContractTest {
   }
 
   @Test
-  void shouldBeginWhereItIsToldAndFollowTheTail() {
+  void shouldStartAtTheRequestedOffsetAndFollowTheTail() {
     // given
     cluster = TestCluster.started(1);
     append(0, 20);
@@ -80,7 +80,7 @@ class SubscriptionContractTest {
   }
 
   @Test
-  void shouldRefuseAStartOrOptionsThatCannotBe() {
+  void shouldRejectAnInvalidStartOrInvalidOptions() {
     cluster = TestCluster.started(1);
     assertThatThrownBy(() -> StartAt.offset(-1))
         .isInstanceOf(IllegalArgumentException.class)
@@ -208,7 +208,7 @@ class SubscriptionContractTest {
 
   @Test
   @OnClients.MembersOnly("a client learns of the refusal from its member, and repeats the call")
-  void shouldGiveTheWaitingReadBackWhenCancelled() {
+  void shouldReleaseTheWaitingReadWhenCancelled() {
     // given
     cluster = TestCluster.started(1, TestCluster.fast().maxWaitingReads(1).build());
     ReadOptions patient = ReadOptions.DEFAULT.withWaitFor(SOON);
@@ -240,7 +240,7 @@ class SubscriptionContractTest {
   }
 
   @Test
-  void shouldWaitWhenTooManyReadsWaitAndThenGoOn() {
+  void shouldWaitWhenTooManyReadsWaitAndThenContinue() {
     // given
     cluster = TestCluster.started(1, TestCluster.fast().maxWaitingReads(1).build());
     CompletableFuture<ReadResult> first =

@@ -53,7 +53,7 @@ class TypedMachineTest {
   }
 
   @Test
-  void shouldTakeObjectsAndBytesAsTheSameCommands() {
+  void shouldTreatObjectsAndBytesAsTheSameCommands() {
     try (TestCluster cluster = TestCluster.started(1)) {
       var sum = start(cluster, "n1", NUMBERS, NUMBERS);
 
@@ -91,7 +91,7 @@ class TypedMachineTest {
   }
 
   @Test
-  void shouldRefuseWhateverWayTheCodecFails() {
+  void shouldRejectACommandHoweverTheCodecFails() {
     try (TestCluster cluster = TestCluster.started(1)) {
       Codec<Long> broken =
           Codec.of(
@@ -162,7 +162,7 @@ class TypedMachineTest {
   }
 
   @Test
-  void shouldCarryTextExactlyOrNotAtAll() throws IOException {
+  void shouldEncodeTextLosslesslyOrFail() throws IOException {
     for (String text : List.of("", "a", "İyi çay 🍵")) {
       assertThat(Codec.TEXT.encode(text)).isEqualTo(bytes(text));
       assertThat(Codec.TEXT.decode(bytes(text))).isEqualTo(text);

@@ -49,7 +49,7 @@ class WaitForRoomTest {
   }
 
   @Test
-  void shouldAppendWhenThereIsRoom() throws Exception {
+  void shouldAppendWhenThereIsCapacity() throws Exception {
     // given
     fill();
     failure(log.append("p", 10, bytes("10")), BackpressureException.class);

@@ -16,7 +16,7 @@ class CatchUpSizeTest {
   private long now;
 
   @Test
-  void shouldGrowWhileAnswersAreQuickAndBeginAgainAfterALoss() {
+  void shouldGrowWhileResponsesAreFastAndResetAfterALoss() {
     long slow = config.electionTimeoutNanos() / 2;
     assertThat(
             List.of(

@@ -92,7 +92,7 @@ final class FiveNodesTest {
 
   @Test
   @DisplayName("§5.2: elections of five, each a candidate at the same time, end")
-  void shouldElectWhenAllStandAtOnce() {
+  void shouldElectALeaderWhenAllCampaignSimultaneously() {
     for (int seed = 1; seed <= 20; seed++) {
       CoreCluster cluster = CoreCluster.withLogs(seed, "1", "1", "1", "1", "1").start();
       cluster.running().forEach(Server::expireTimer);

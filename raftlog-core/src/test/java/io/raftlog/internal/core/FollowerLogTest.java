@@ -215,7 +215,7 @@ final class FollowerLogTest {
 
   @Test
   @DisplayName("shipped elsewhere: completion of an overwritten append counted (ABA)")
-  void shouldNotVouchForEntriesThatWereReplacedWhileBeingWritten() {
+  void shouldNotAcknowledgeEntriesThatWereReplacedWhileBeingWritten() {
     LoneCore lone = LoneCore.voter(3, 2, "1");
     lone.disk().stall();
     // Entries 2 to 4 of term 2 are being written when the leader of term 3 replaces 3 and 4.
@@ -235,7 +235,7 @@ final class FollowerLogTest {
 
   @Test
   @DisplayName("ABA within one term: a write of the old term says nothing of its successors")
-  void shouldNotVouchForReplacementsWhenTheTermIsDurableAlready() {
+  void shouldNotAcknowledgeReplacementsWhenTheTermIsDurableAlready() {
     LoneCore lone = LoneCore.voter(3, 2, "1");
     lone.disk().stall();
     lone.receive("n2", lone.append(2, 1, 1, 1, 0, "2 2"));
@@ -272,7 +272,7 @@ final class FollowerLogTest {
 
   @Test
   @DisplayName("a leader learns with the answer that a call waits for commits here")
-  void shouldSayThatSomebodyWaitsWhenItAnswers() {
+  void shouldReportWaitingCallersInItsResponse() {
     LoneCore lone = LoneCore.voter(3, 2, "1");
     lone.server().tell(c -> c.wantCommit(true));
 
@@ -284,7 +284,7 @@ final class FollowerLogTest {
 
   @Test
   @DisplayName("who waits from now on does not wait for a heartbeat: the leader is told once more")
-  void shouldAcknowledgeOnceMoreWhenSomebodyBeginsToWaitForWhatIsNotCommitted() {
+  void shouldAcknowledgeAgainWhenACallerStartsWaitingForACommit() {
     LoneCore lone = LoneCore.voter(3, 2, "1");
     lone.receive("n2", lone.append(2, 1, 1, 1, 0, "2"));
     lone.advance(1);

@@ -116,7 +116,7 @@ final class FollowerProgressTest {
 
   @Test
   @DisplayName("on a slow link a probe is not followed by ever more copies of itself")
-  void shouldBeMorePatientAndSendLessEachTimeToAFollowerThatIsHeardOf() {
+  void shouldBackOffAndShrinkProbesForAResponsiveFollower() {
     assertThat(probe(0)).isEqualTo(MAX_BYTES);
     progress.lastContactNanos = 100;
     assertThat(probe(500)).isEqualTo(MAX_BYTES / 4);
@@ -144,7 +144,7 @@ final class FollowerProgressTest {
   }
 
   @Test
-  void shouldNotBeMorePatientWithAFollowerThatIsNotHeardOf() {
+  void shouldNotBackOffForASilentFollower() {
     probe(0);
     assertThat(probe(500)).isEqualTo(MAX_BYTES);
 
@@ -211,7 +211,7 @@ final class FollowerProgressTest {
   }
 
   @Test
-  void shouldNotGoBackWhenOldAcknowledgementsArriveLate() {
+  void shouldNotRegressWhenOldAcknowledgementsArriveLate() {
     progress.matched(200, PROBE, TAIL);
     progress.sent(205, 10, 0);
     progress.matched(205, PROBE, TAIL);

@@ -31,7 +31,7 @@ final class ForgottenEntriesTest {
   }
 
   @Test
-  void shouldStopWhenThereAreOthersInThePlaceOfAcknowledgedEntries() {
+  void shouldStopWhenAcknowledgedEntriesWereReplaced() {
     assertStops(LoneCore.voter(3, 2, "1 1 1 1"), heartbeat(2, 3, 2, 3));
   }
 
@@ -48,7 +48,7 @@ final class ForgottenEntriesTest {
   }
 
   @Test
-  void shouldGoOnWhenAllThatWasAcknowledgedIsThere() {
+  void shouldContinueWhenAllAcknowledgedEntriesArePresent() {
     LoneCore lone = LoneCore.voter(3, 2, "1 2 2");
 
     lone.receive("n2", heartbeat(2, 3, 2, 3));
@@ -94,7 +94,7 @@ final class ForgottenEntriesTest {
    * All volumes were restored, from snapshots of different moments; the newest one is among them.
    */
   @Test
-  void shouldGoOnWhenAllNodesWereRestoredFromDifferentMoments() {
+  void shouldContinueWhenAllNodesWereRestoredFromDifferentMoments() {
     CoreCluster cluster = CoreCluster.of(3);
     cluster.preset("n1", 5, "1 1 4");
     cluster.preset("n2", 7, "1 1 4 4 7 7");

@@ -41,7 +41,7 @@ final class FormationTest {
 
   @Test
   @DisplayName("the formation leader's heartbeats get through, its write and its entries do not")
-  void shouldFormWhenFormationLeaderCrashesBeforeItsWriteIsDurable() {
+  void shouldBootstrapWhenTheFirstLeaderCrashesBeforeItsWriteIsDurable() {
     CoreCluster cluster = elected();
     cluster.network().clear();
     cluster.network().drop(FormationTest::hasEntries);
@@ -57,7 +57,7 @@ final class FormationTest {
 
   @Test
   @DisplayName("no follower hears of a formation that its leader might still forget")
-  void shouldSendNothingWhenFormationIsNotDurable() {
+  void shouldSendNothingWhenBootstrapIsNotDurable() {
     CoreCluster cluster = elected();
     int sent = cluster.network().sent();
 
@@ -70,7 +70,7 @@ final class FormationTest {
 
   @Test
   @DisplayName("§6.2: a formation leader whose disk hangs gives up like any other")
-  void shouldStepDownWhenFormationDoesNotBecomeDurable() {
+  void shouldStepDownWhenBootstrapDoesNotBecomeDurable() {
     CoreCluster cluster = elected();
 
     cluster.run(600);
@@ -141,7 +141,7 @@ final class FormationTest {
 
   @Test
   @DisplayName("all disks are emptied while messages of the lost log are still on their way")
-  void shouldFormAnewWhenMessagesOfLostLogArriveLate() {
+  void shouldBootstrapAgainWhenMessagesOfLostLogArriveLate() {
     CoreCluster lost = CoreCluster.of(3, 1).start();
     lost.appendAndSettle(3);
     lost.network().hold(e -> true);
@@ -163,7 +163,7 @@ final class FormationTest {
 
   @Test
   @DisplayName("the first election needs every configured member")
-  void shouldFormOnlyWhenEveryMemberIsThere() {
+  void shouldBootstrapOnlyWhenEveryMemberIsPresent() {
     CoreCluster cluster = CoreCluster.of(3);
     cluster.restart("n1");
     cluster.restart("n2");
@@ -181,7 +181,7 @@ final class FormationTest {
 
   @Test
   @DisplayName("afterwards a majority suffices")
-  void shouldElectWithAMajorityOnceFormed() {
+  void shouldElectWithAMajorityAfterBootstrap() {
     CoreCluster cluster = CoreCluster.of(3).start();
     cluster.settle();
 
@@ -196,7 +196,7 @@ final class FormationTest {
 
   @Test
   @DisplayName("whichever node is wiped, and however many are down, no second cluster is formed")
-  void shouldNotFormASecondClusterWhenNodesAreWiped() {
+  void shouldNotBootstrapASecondClusterWhenNodesAreWiped() {
     for (List<String> wiped :
         List.of(List.of("n3"), List.of("n2", "n3"), List.of("n1", "n2", "n4", "n5"))) {
       CoreCluster cluster = CoreCluster.of(5).start();
@@ -216,7 +216,7 @@ final class FormationTest {
   @Test
   @DisplayName(
       "a node that remembers the cluster keeps any number of wiped ones from forming another")
-  void shouldNotFormASecondClusterWhenOneNodeRemembers() {
+  void shouldNotBootstrapASecondClusterWhenOneNodeRemembers() {
     CoreCluster cluster = CoreCluster.of(3).start();
     cluster.appendAndSettle(3);
     cluster.wipe("n2");
@@ -233,7 +233,7 @@ final class FormationTest {
 
   @Test
   @DisplayName("the formation leader crashes when its write is durable, and no peer knows of it")
-  void shouldFormWhenFormationLeaderCrashesAfterItsWrite() {
+  void shouldBootstrapWhenTheFirstLeaderCrashesAfterItsWrite() {
     CoreCluster cluster = elected();
     cluster.network().drop(e -> true);
     cluster.server("n1").completeOneWrite();
@@ -340,7 +340,7 @@ final class FormationTest {
 
   @Test
   @DisplayName("a node without a formation can ask to form one, and nothing else")
-  void shouldIgnoreWhatUnformedNodesCannotSay() {
+  void shouldIgnoreMessagesThatNodesCannotSendBeforeBootstrap() {
     LoneCore lone = LoneCore.voter(3, 1, "1");
 
     lone.receiveUnformed("n2", new AppendRequest(99, 1, 0, 0, 0, false, List.of()));
@@ -354,7 +354,7 @@ final class FormationTest {
 
   @Test
   @DisplayName("who forms a cluster counts only those who belong to none")
-  void shouldNotCountFormedNodesWhenItForms() {
+  void shouldNotCountBootstrappedNodesDuringBootstrap() {
     LoneCore lone = LoneCore.unformed(3);
     lone.server().expireTimer();
 
@@ -372,7 +372,7 @@ final class FormationTest {
 
   @Test
   @DisplayName("in any order and at any pace of starts, one cluster is formed")
-  void shouldFormOnceWhateverTheOrderOfStarts() {
+  void shouldBootstrapOnceWhateverTheOrderOfStarts() {
     for (int seed = 1; seed <= 50; seed++) {
       CoreCluster cluster = CoreCluster.of(5, seed);
       for (NodeId id : cluster.ids()) {

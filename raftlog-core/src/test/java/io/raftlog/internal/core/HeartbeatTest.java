@@ -26,7 +26,7 @@ final class HeartbeatTest {
 
   @Test
   @DisplayName("a heartbeat is due at a fixed moment, whenever something else was sent")
-  void shouldKeepTheBeatWhenEntriesAreSentBetweenHeartbeats() {
+  void shouldKeepTheHeartbeatIntervalWhenEntriesAreSentBetweenHeartbeats() {
     CoreCluster cluster = CoreCluster.of(3).start();
     Server leader = cluster.awaitLeader();
     cluster.settle();

@@ -149,7 +149,7 @@ final class LeaderLogTest {
 
   @Test
   @DisplayName("limit: requests in flight to one follower")
-  void shouldStopWhenMostRequestsAreInFlight() {
+  void shouldStopAtTheMaximumOfInFlightRequests() {
     LoneCore lone = replicating();
 
     for (int i = 0; i < 70; i++) {
@@ -164,7 +164,7 @@ final class LeaderLogTest {
 
   @Test
   @DisplayName("limit: bytes in flight to one follower")
-  void shouldStopWhenMostBytesAreInFlight() {
+  void shouldStopAtTheMaximumOfInFlightBytes() {
     LoneCore lone = replicating();
 
     for (int i = 0; i < 30; i++) {
@@ -370,7 +370,7 @@ final class LeaderLogTest {
 
   @Test
   @DisplayName("a follower on which a call waits is told of the commit at once")
-  void shouldTellCommitAtOnceWhenFollowerWantsIt() {
+  void shouldSendTheCommitIndexImmediatelyWhenAFollowerRequestsIt() {
     CoreCluster cluster = CoreCluster.withLogs("1", "1", "1").holdTimers().start();
     assertThat(cluster.elect("n1")).isTrue();
     cluster.settle();

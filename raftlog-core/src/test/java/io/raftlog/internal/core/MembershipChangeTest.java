@@ -81,7 +81,7 @@ final class MembershipChangeTest {
   }
 
   @Test
-  void shouldStepDownAndStandNoMoreWhenHandoverIsLost() {
+  void shouldStepDownAndNotCampaignWhenHandoverIsLost() {
     beginWith("n1", "n2", "n3");
     cluster.network().drop(RaftMessage.Kind.TIMEOUT_NOW);
 

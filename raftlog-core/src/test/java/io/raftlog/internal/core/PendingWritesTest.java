@@ -42,7 +42,7 @@ final class PendingWritesTest {
   }
 
   @Test
-  void shouldTakeACompletionForAllBeforeIt() {
+  void shouldTreatACompletionAsCoveringAllEarlierWrites() {
     writes.add(5);
     writes.add(7);
     writes.add(8);
@@ -66,7 +66,7 @@ final class PendingWritesTest {
 
   @Test
   @DisplayName("entries 5 to 9 are being written when 7 to 9 are replaced (ABA)")
-  void shouldNotVouchForReplacedEntriesWhenTheirWriteCompletes() {
+  void shouldNotAcknowledgeReplacedEntriesWhenTheirWriteCompletes() {
     writes.add(9);
     writes.truncate(7);
     writes.add(10);

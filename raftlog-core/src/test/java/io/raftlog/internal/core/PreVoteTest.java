@@ -120,7 +120,7 @@ final class PreVoteTest {
 
   @Test
   @DisplayName("§9.6: it stands only when a majority would vote for it")
-  void shouldStandOnlyWhenMajorityWouldVote() {
+  void shouldCampaignOnlyWhenMajorityWouldVote() {
     LoneCore lone = LoneCore.voter(5, 1, "1");
     lone.server().expireTimer();
 
@@ -259,7 +259,7 @@ final class PreVoteTest {
 
   @Test
   @DisplayName("messages of nodes that are no members have no effect, whatever their term")
-  void shouldIgnoreStrangers() {
+  void shouldIgnoreNonMembers() {
     LoneCore lone = LoneCore.voter(3, 1, "1");
     List<RaftMessage> messages =
         List.of(

@@ -115,7 +115,7 @@ final class TransferTest {
 
   @Test
   @DisplayName("only the leader of the term can ask it to stand")
-  void shouldIgnoreRequestToStandWhenItIsNotTheLeaders() {
+  void shouldIgnoreARequestToCampaignFromANonLeader() {
     LoneCore lone = LoneCore.voter(3, 2, "1");
     lone.receive("n2", lone.append(2, 1, 1, 1, 0, ""));
 
@@ -129,7 +129,7 @@ final class TransferTest {
 
   @Test
   @DisplayName("a wiped node is not chosen, and does not stand")
-  void shouldNotStandWhenItDoesNotVote() {
+  void shouldNotCampaignWhenItDoesNotVote() {
     LoneCore lone = LoneCore.unformed(3);
     lone.receive("n2", lone.append(2, 1, 0, 0, 0, ""));
 
@@ -183,7 +183,7 @@ final class TransferTest {
 
   @Test
   @DisplayName("a disk that is slower than the others', and keeps up, does not end leadership")
-  void shouldLeadOnWhenItsOwnDiskIsSlowerAndKeepsUp() {
+  void shouldKeepLeadingWhenItsOwnDiskIsSlowerAndKeepsUp() {
     CoreCluster cluster = ledByN1();
     Server leader = cluster.server("n1");
 

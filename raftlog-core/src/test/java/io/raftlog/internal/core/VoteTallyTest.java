@@ -78,7 +78,7 @@ final class VoteTallyTest {
   }
 
   @Test
-  void shouldNotCountStrangers() {
+  void shouldNotCountNonMembers() {
     Membership three = members("n1", "n2", "n3");
     grant("n1");
     grant("n8");

@@ -344,7 +344,7 @@ final class VoteTest {
 
   @Test
   @DisplayName("shipped elsewhere: two candidates in lock-step for ever")
-  void shouldElectOneWhenTwoStandInLockStep() {
+  void shouldElectOneWhenTwoCampaignInLockStep() {
     for (int seed = 1; seed <= 50; seed++) {
       CoreCluster cluster = CoreCluster.withLogs(seed, "1", "1", "1");
       cluster.start().crash("n3");

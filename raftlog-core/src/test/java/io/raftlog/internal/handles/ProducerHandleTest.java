@@ -31,7 +31,7 @@ class ProducerHandleTest {
       ProducerHandle.register(log, ProducerId.of("p")).getNow(null);
 
   @Test
-  void shouldSendAgainInOrderWhatHasNoOutcome() {
+  void shouldResendAppendsWithUnknownOutcomesInOrder() {
     CompletableFuture<AppendResult> first = producer.append(PAYLOAD);
     CompletableFuture<AppendResult> second = producer.append(PAYLOAD);
 
@@ -46,7 +46,7 @@ class ProducerHandleTest {
   }
 
   @Test
-  void shouldNotReportItsOwnRepetitionAsADuplicate() {
+  void shouldNotReportItsOwnRetryAsADuplicate() {
     CompletableFuture<AppendResult> append = producer.append(PAYLOAD);
 
     log.failUnknown(0);
@@ -59,7 +59,7 @@ class ProducerHandleTest {
    * Regression: it was over, since a leader did not know yet that what came before was committed.
    */
   @Test
-  void shouldSendAgainWhatWasBehindAnotherThoughMuchLessWasExpected() {
+  void shouldResendAfterAGapErrorWhileAnEarlierAppendIsUnresolved() {
     CompletableFuture<AppendResult> proven = producer.append(PAYLOAD);
     log.succeed(0);
     CompletableFuture<AppendResult> missing = producer.append(PAYLOAD);
@@ -77,7 +77,7 @@ class ProducerHandleTest {
   }
 
   @Test
-  void shouldSendAgainWhatWasRefusedForWhatIsThereByNow() {
+  void shouldResendAfterAGapErrorIfTheGapHasSinceBeenFilled() {
     CompletableFuture<AppendResult> first = producer.append(PAYLOAD);
     CompletableFuture<AppendResult> refused = producer.append(PAYLOAD);
 
@@ -92,7 +92,7 @@ class ProducerHandleTest {
 
   /** Rather than for ever: what is in the log cannot be missing. */
   @Test
-  void shouldEndWhenWhatWasProvenBeforeIsDenied() {
+  void shouldFailWhenAGapErrorContradictsAnAcknowledgedAppend() {
     CompletableFuture<AppendResult> proven = producer.append(PAYLOAD);
     log.succeed(0);
     CompletableFuture<AppendResult> denied = producer.append(PAYLOAD);
@@ -111,7 +111,7 @@ class ProducerHandleTest {
 
   /** With many logs, what each producer could hold would add up to more than the heap. */
   @Test
-  void shouldHoldLittleWhileTheLogHasNoRoom() {
+  void shouldBufferLittleWhileTheLogHasNoCapacity() {
     // given
     CompletableFuture<AppendResult> first = producer.append(PAYLOAD);
     log.isFull = true;
@@ -201,7 +201,7 @@ class ProducerHandleTest {
   }
 
   @Test
-  void shouldEndWhenItWasForgottenBeforeItsRenewal() {
+  void shouldFailWhenItWasEvictedBeforeItsRenewal() {
     var unused = producer.append(PAYLOAD);
     log.succeed(0);
     beIdle();

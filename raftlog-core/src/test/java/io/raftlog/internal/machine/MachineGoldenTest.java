@@ -157,7 +157,7 @@ class MachineGoldenTest {
   }
 
   @Test
-  void shouldTakeAnUnknownSignalInATickForATick() {
+  void shouldTreatATickWithAnUnknownSignalAsAPlainTick() {
     Signal signal = Signal.decode(record(7, "01 0000000000000000 7f 0000000000000001"));
 
     assertThat(signal.kind()).isEqualTo(Signal.Kind.TICK);

@@ -11,7 +11,7 @@ class RequestHeapTest {
 
   @ParameterizedTest
   @CsvSource({"1, 10", "20, 10", "20, 20000", "300, 10"})
-  void shouldGiveEachMachineRoomAndAllAtMostAQuarter(int machines, int answerBytes) {
+  void shouldGiveEachStateMachineCapacityWithinAQuarterOfTheHeap(int machines, int answerBytes) {
     RequestHeap heap = new RequestHeap(HEAP_BYTES);
     heap.add(machines, 0);
     long each = RequestHeap.heapBytes(1, answerBytes);

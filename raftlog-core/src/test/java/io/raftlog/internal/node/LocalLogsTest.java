@@ -76,7 +76,7 @@ class LocalLogsTest {
   }
 
   @Test
-  void shouldFailWhatWaitsAndDeleteTheData() {
+  void shouldFailPendingCallsAndDeleteTheData() {
     Node node = start(storage);
     try {
       RaftLog log = openWithOneRecord(node);

@@ -29,7 +29,7 @@ class InboxTest {
   private final ArrayDeque<Received> handled = new ArrayDeque<>();
 
   @Test
-  void shouldDropMessagesBeyondItsBytesAndTakeThemAgainWhenThereIsRoom() {
+  void shouldDropMessagesAboveTheByteLimitUntilCapacityIsFree() {
     // given
     ByteBuffer large = draft(new byte[1 << 20]);
     long fitting = Inbox.MAX_BYTES / (large.remaining() + 256);
@@ -66,7 +66,7 @@ class InboxTest {
   }
 
   @Test
-  void shouldGiveBackTheRoomOfAMalformedMessage() {
+  void shouldReleaseTheCapacityOfAMalformedMessage() {
     ByteBuffer garbage = ByteBuffer.allocate(1 << 20);
     for (int i = 0; i < 1000; i++) {
       assertThatThrownBy(
@@ -114,7 +114,7 @@ class InboxTest {
   }
 
   @Test
-  void shouldJoinABodyThatComesInAnyPieces() {
+  void shouldReassembleABodyFromArbitraryFragments() {
     ByteBuffer whole = draft(new byte[] {1, 2, 3, 4, 5});
     ByteBuffer direct = ByteBuffer.allocateDirect(whole.remaining()).put(whole.duplicate()).flip();
     for (int at = 0; at <= whole.remaining(); at++) {
@@ -138,7 +138,7 @@ class InboxTest {
   }
 
   @Test
-  void shouldEndARoundAlthoughMoreIsThereAndAskForAnother() {
+  void shouldEndARoundWithMessagesLeftAndScheduleAnother() {
     // given
     AtomicInteger taken = new AtomicInteger();
     int count = Inbox.MAX_TASKS_OF_A_ROUND + 10;
@@ -172,7 +172,7 @@ class InboxTest {
    * forwarded.
    */
   @Test
-  void shouldLetWhatHasNoBodyOvertakeWhatHasOne() {
+  void shouldLetMessagesWithoutABodyOvertakeThoseWithABody() {
     // given
     ByteBuffer large = draft(new byte[1 << 20]);
     for (int i = 0; i < 20; i++) {
@@ -195,7 +195,7 @@ class InboxTest {
   }
 
   @Test
-  void shouldKeepTheOrderOfWhatLeadersSay() {
+  void shouldKeepMessagesFromLeadersInOrder() {
     // given
     receive(envelope(new ForwardRequest(1, 1, 1, 0)), List.of(draft(new byte[1])));
     receive(envelope(new AppendRequest(1, 1, 5, 1, 0, false, List.of())), List.of());

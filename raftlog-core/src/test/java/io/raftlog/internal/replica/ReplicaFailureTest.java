@@ -61,7 +61,7 @@ class ReplicaFailureTest {
    * again.
    */
   @Test
-  void shouldTellEverybodyThoughThereIsNoMemoryToClose() {
+  void shouldNotifyAllCallersEvenWithoutMemoryToClose() {
     // given
     replica.doWork(0);
     CompletableFuture<AppendResult> waiting = append(0);
@@ -87,7 +87,7 @@ class ReplicaFailureTest {
    * Regression: the second OutOfMemoryError ended the loop's thread, and no future was completed.
    */
   @Test
-  void shouldTellEverybodyThatItHasStoppedAsSoonAsThereIsMemory() {
+  void shouldNotifyAllCallersOfTheStopOnceMemoryIsAvailable() {
     // given: one append waits for a leader, one for the loop, and so do two reads
     replica.doWork(0);
     CompletableFuture<AppendResult> waiting = append(0);

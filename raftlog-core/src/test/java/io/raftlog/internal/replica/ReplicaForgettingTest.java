@@ -43,7 +43,7 @@ class ReplicaForgettingTest {
    * Regression: every plain append was asked to come again when an entry was there that never came.
    */
   @Test
-  void shouldGoOnWithAProducerThatIsKnown() {
+  void shouldContinueWithAKnownProducer() {
     assertThat(outcome(append("active", 1)).offset()).isEqualTo(MANY + 1);
   }
 
@@ -61,7 +61,7 @@ class ReplicaForgettingTest {
 
   /** Regression: when all nodes stood still for so long, every producer was forgotten. */
   @Test
-  void shouldNotCountHowLongTheLeaderStoodStill() {
+  void shouldNotCountALeaderPauseTowardsProducerExpiry() {
     now += 2 * EXPIRY_NANOS;
 
     assertThat(outcome(append("active", 1)).offset()).isEqualTo(MANY + 1);

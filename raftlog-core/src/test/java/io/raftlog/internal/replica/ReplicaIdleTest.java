@@ -11,7 +11,7 @@ class ReplicaIdleTest {
   private static final long BEATS = 100;
 
   @Test
-  void shouldComeRoundOncePerHeartbeatInterval() {
+  void shouldWakeOncePerHeartbeatInterval() {
     VirtualNodes nodes = VirtualNodes.elected(3);
     List<LogStatus> before = nodes.loops().stream().map(loop -> loop.status()).toList();
     nodes.loops().forEach(loop -> loop.rounds = 0);

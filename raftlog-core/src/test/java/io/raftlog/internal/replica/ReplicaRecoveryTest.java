@@ -58,7 +58,7 @@ class ReplicaRecoveryTest {
    * crash, since each log kept all that it had replayed until the last one was open.
    */
   @Test
-  void shouldKeepNoMoreOfWhatItReplaysThanTheCacheTakes() {
+  void shouldLimitReplayedEntriesInMemoryToTheCacheSize() {
     // given: a log that was not closed, so that no checkpoint is near its end
     ReplicaConfig config = Configs.of(1, 1, 10, 2 * RECORD_BYTES);
 
@@ -102,7 +102,7 @@ class ReplicaRecoveryTest {
   }
 
   @Test
-  void shouldCoverALogThatIsNeverQuietTwiceAMinute() {
+  void shouldCheckpointABusyLogTwiceAMinute() {
     Replica replica = openWatched(Configs.single());
     long now = 0;
 
@@ -114,7 +114,7 @@ class ReplicaRecoveryTest {
   }
 
   @Test
-  void shouldCoverATrickleByALargerCheckpointWithinAnHour() {
+  void shouldWriteALargeCheckpointWithinAnHourUnderLowTraffic() {
     // given: a checkpoint that is larger than an hour's entries
     int producers = 10_000;
     Replica replica = openWatched(Configs.of(1, 1, producers + 1, 0));
@@ -136,7 +136,7 @@ class ReplicaRecoveryTest {
   }
 
   @Test
-  void shouldReadEachEntryOnceAWeekAndGoOnAfterDamage() {
+  void shouldReadEachEntryOnceAWeekAndContinueAfterCorruption() {
     // given: entries so large that a read returns one
     Replica replica = openWatched(Configs.single());
     long now = 0;

@@ -13,7 +13,7 @@ class ReplicaVotingTest {
    * among them.
    */
   @Test
-  void shouldBeVotingOnlyWhenTheOthersCanLoseTheLeader() {
+  void shouldReportVotingOnlyOnceTheClusterCanSurviveLosingTheLeader() {
     // given
     VirtualNodes nodes = VirtualNodes.elected(3);
     Loop leader = nodes.leader();

@@ -83,7 +83,7 @@ class WrongClockTest {
 
   /** Regression: one start with a clock in the future, and all later records had that time. */
   @Test
-  void shouldStampWithTheRightTimeAgainWhenTheClockIsRightAgain() {
+  void shouldUseCorrectTimestampsOnceTheClockIsCorrected() {
     assertThat(appendAt(NOON + TEN_YEARS)).isEqualTo(NOON + TEN_YEARS);
     restart(true);
 
@@ -91,7 +91,7 @@ class WrongClockTest {
   }
 
   @Test
-  void shouldStampWithTheRightTimeAgainWhenARunningLeadersClockIsPutRight() {
+  void shouldUseCorrectTimestampsOnceARunningLeadersClockIsCorrected() {
     appendAt(NOON + TEN_YEARS);
 
     assertThat(appendAt(NOON + MINUTE)).isEqualTo(NOON + MINUTE);
@@ -114,7 +114,7 @@ class WrongClockTest {
   }
 
   @Test
-  void shouldFindRecordsByTimeThatWereAppendedAfterTheClockWasPutRight() {
+  void shouldFindRecordsByTimeThatWereAppendedAfterTheClockWasCorrected() {
     appendAt(NOON); // 0
     appendAt(NOON + TEN_YEARS); // 1
     appendAt(NOON + TEN_YEARS + MINUTE); // 2
@@ -158,7 +158,7 @@ class WrongClockTest {
 
   /** Producers grow old by log time, which no wall clock moves. */
   @Test
-  void shouldForgetNoProducerWhenTheClockJumps() {
+  void shouldExpireNoProducerWhenTheClockJumps() {
     appendAt(NOON);
     appendAt(NOON + TEN_YEARS);
     appendAt(NOON);

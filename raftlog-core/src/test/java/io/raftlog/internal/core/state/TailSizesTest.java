@@ -42,7 +42,7 @@ final class TailSizesTest {
   }
 
   @Test
-  void shouldForgetEverythingButNoMore() {
+  void shouldClampForgettingToTheKnownRange() {
     TailSizes sizes = tenFromFive();
 
     sizes.forgetBefore(1_000);
@@ -56,7 +56,7 @@ final class TailSizesTest {
   }
 
   @Test
-  void shouldGoBackWhenTruncatedBeforeWhatItKnows() {
+  void shouldResetWhenTruncatedBeforeTheKnownRange() {
     TailSizes sizes = tenFromFive();
     sizes.forgetBefore(10);
 
@@ -69,7 +69,7 @@ final class TailSizesTest {
   }
 
   @Test
-  void shouldAnswerAsAPlainMapDoesWhateverHappens() {
+  void shouldMatchAReferenceMapUnderRandomOperations() {
     SeededRandom random = new SeededRandom(3);
     TailSizes sizes = new TailSizes(1);
     TreeMap<Long, Integer> plain = new TreeMap<>();

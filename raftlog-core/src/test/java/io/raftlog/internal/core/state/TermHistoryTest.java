@@ -87,7 +87,7 @@ final class TermHistoryTest {
   }
 
   @Test
-  void shouldAnswerAsAPlainListDoesWhateverIsAppendedAndTruncated() {
+  void shouldMatchAReferenceListUnderAppendsAndTruncations() {
     SeededRandom random = new SeededRandom(5);
     TermHistory history = new TermHistory(0);
     List<Long> terms = new ArrayList<>();

@@ -37,7 +37,7 @@ class CompressedEntryTest {
   }
 
   @Test
-  void shouldInflateFromAnyKindOfBuffer() {
+  void shouldDecompressFromAnyKindOfBuffer() {
     ByteBuffer within = ByteBuffer.allocate(compressed.limit() + 9);
     within.put(4, compressed, 0, compressed.limit()).position(4);
     ByteBuffer direct = ByteBuffer.allocateDirect(compressed.limit());
@@ -85,7 +85,7 @@ class CompressedEntryTest {
   }
 
   @Test
-  void shouldInflateTheLongestEntryThatShrinksMost() {
+  void shouldDecompressTheLongestEntryThatShrinksMost() {
     int overhead = SampleEntries.single(new byte[0]).limit();
     ByteBuffer longest =
         SampleEntries.single(new byte[CompressedEntry.MAX_UNCOMPRESSED_BYTES - overhead]);
@@ -100,7 +100,7 @@ class CompressedEntryTest {
   }
 
   @Test
-  void shouldFindEveryFlippedBitWithoutInflating() {
+  void shouldFindEveryFlippedBitWithoutDecompressing() {
     for (int bit = 0; bit < 8 * compressed.limit(); bit++) {
       ByteBuffer damaged = copy();
       damaged.put(bit / 8, (byte) (damaged.get(bit / 8) ^ (1 << (bit % 8))));
@@ -111,7 +111,7 @@ class CompressedEntryTest {
 
   @ParameterizedTest
   @CsvSource({"56,-1", "56,0", "56,1000000", "56,2147483647", "60,-1", "60,2147483647"})
-  void shouldRefuseAnImpossibleLengthBeforeItTakesMemory(int at, int length) {
+  void shouldRejectAnImpossibleLengthBeforeAllocatingMemory(int at, int length) {
     ByteBuffer entry = resealed(copy().putInt(at, length));
 
     assertThatThrownBy(() -> LogEntry.parse(entry))
@@ -132,7 +132,7 @@ class CompressedEntryTest {
 
   /** Damage before the checksum was computed, as a faulty leader would make it. */
   @Test
-  void shouldNeverInflateToOtherBytesThoughTheChecksumMatches() {
+  void shouldNeverDecompressToDifferentBytesEvenIfTheChecksumMatches() {
     SplittableRandom random = new SplittableRandom(1);
     int refused = 0;
     for (int i = 0; i < 20_000; i++) {
@@ -151,7 +151,7 @@ class CompressedEntryTest {
   }
 
   @Test
-  void shouldCountTheInflatedBytesAndStoreTheOthers() {
+  void shouldCountDecompressedBytesAndStoreCompressedBytes() {
     LogEntry entry = LogEntry.parse(compressed);
 
     assertThat(entry.extent().bytes()).isEqualTo(plain.limit());

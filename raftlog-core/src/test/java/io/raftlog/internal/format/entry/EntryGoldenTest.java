@@ -109,7 +109,7 @@ class EntryGoldenTest {
 
   /** A new version of the codec may write another block. Then keep reading this file too. */
   @Test
-  void shouldWriteAndInflateTheGoldenBytesOfACompressedEntry() {
+  void shouldWriteAndDecompressTheGoldenBytesOfACompressedEntry() {
     ByteBuffer plain = SampleEntries.repetitiveRecords();
 
     GoldenBytes.assertGolden(

@@ -28,7 +28,7 @@ class Lz4DecompressorTest {
   }
 
   @Test
-  void shouldInflateWhatTheLibraryWrites() {
+  void shouldDecompressWhatTheLibraryWrites() {
     for (int i = 0; i < 1_000; i++) {
       byte[] plain = someBytes(i < 300 ? i : random.nextInt(1 << random.nextInt(8, 21)));
       byte[] block = COMPRESSOR.compress(plain);

@@ -170,7 +170,7 @@ class MembershipTest {
   }
 
   @Test
-  void shouldRefuseMoreThanTheMostVoters() {
+  void shouldRejectMoreThanTheMaximumNumberOfVoters() {
     assertThatThrownBy(() -> new Membership(members(32), List.of(), SETTINGS))
         .isInstanceOf(MalformedEntryException.class)
         .hasMessage("membership with 32 voters and 0 outgoing");

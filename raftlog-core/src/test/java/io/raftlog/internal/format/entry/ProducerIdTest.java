@@ -32,7 +32,7 @@ class ProducerIdTest {
   }
 
   @Test
-  void shouldWriteTheBytesItIsLongFor() {
+  void shouldWriteExactlyLengthBytesOfUtf8() {
     // given
     ProducerId id = ProducerId.of("漢字");
     ByteBuffer buffer = ByteBuffer.allocate(id.length());

@@ -27,7 +27,7 @@ class FailureRuleTest {
           ENVIRONMENT, 1,       0,             true,      WAIT,           false
           TIMEOUT,     1,       1,             true,      USE_ATTEMPT,    false
           """)
-  void shouldDecideAsTheTableSays(
+  void shouldFollowTheDecisionTable(
       FailureRule.Failure failure,
       int records,
       int usedAttempts,

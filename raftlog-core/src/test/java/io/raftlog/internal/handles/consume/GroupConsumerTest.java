@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class GroupConsumerTest {
   /** Reports name a log by its name, so the leader of a deleted log answers them too. */
   @Test
-  void shouldFollowItsLeaderAfterAGrantFromADeletedLogWithAHigherTerm() {
+  void shouldFollowItsLeaderAfterAnAssignmentFromADeletedLogWithAHigherTerm() {
     try (RaftLogNode node =
         RaftLogNode.builder("n1")
             .cluster("test")

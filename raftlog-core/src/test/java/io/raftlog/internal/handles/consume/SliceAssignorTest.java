@@ -28,7 +28,7 @@ class SliceAssignorTest {
   }
 
   @Test
-  void shouldMoveASliceOnlyAfterItWasConfirmedAndLetGo() {
+  void shouldMoveASliceOnlyAfterItWasConfirmedAndReleased() {
     assertThat(grants(true, consumer(1, 4))).isEqualTo("{0, 1, 2, 3}");
     assertThat(grants(true, consumer(1, 4), consumer(2, 4))).isEqualTo("{0, 1, 2, 3} {}");
     assertThat(grants(true, consumer(1, 4, 0, 1, 2, 3), consumer(2, 4))).isEqualTo("{0, 1} {}");

@@ -208,7 +208,7 @@ class LogSubscriptionTest {
   }
 
   @Test
-  void shouldEndWhatThrowsFromOnNext() {
+  void shouldCancelASubscriberThatThrowsFromOnNext() {
     // given
     FakeSource source = new FakeSource(0, 10);
     Recorder throwing =
@@ -230,7 +230,7 @@ class LogSubscriptionTest {
   }
 
   @Test
-  void shouldEndWhatThrowsFromOnSubscribe() {
+  void shouldCancelASubscriberThatThrowsFromOnSubscribe() {
     // given
     Recorder throwing =
         new Recorder() {
@@ -249,7 +249,7 @@ class LogSubscriptionTest {
   }
 
   @Test
-  void shouldTellOnceThatTheNodeIsClosed() {
+  void shouldSignalOnceThatTheNodeIsClosed() {
     // given: one that waits for records, one that waits for demand
     FakeSource source = new FakeSource(0, 0);
     subscribe(source);
@@ -277,7 +277,7 @@ class LogSubscriptionTest {
   }
 
   @Test
-  void shouldTellWhyNothingCanBeReadAnyMore() {
+  void shouldSignalTheCauseOfAPermanentReadFailure() {
     for (RaftLogException cause :
         List.of(
             new CorruptedLogException("test", null),
@@ -321,7 +321,7 @@ class LogSubscriptionTest {
   }
 
   @Test
-  void shouldWaitLongerEachTimeForWhatPasses() {
+  void shouldBackOffExponentiallyOnTransientFailures() {
     // given: the start, and then the reads, cannot be found for a while
     FakeSource source = new FakeSource(3, 5);
     source.failures.add(new BackpressureException("test"));
@@ -376,7 +376,7 @@ class LogSubscriptionTest {
   }
 
   @Test
-  void shouldGoOnWithTheFirstRetainedAndReportTheGap() {
+  void shouldContinueAtTheFirstRetainedRecordAndReportTheGap() {
     // given
     FakeSource source = new FakeSource(3, 20);
     List<String> gaps = new ArrayList<>();
@@ -391,7 +391,7 @@ class LogSubscriptionTest {
   }
 
   @Test
-  void shouldGoOnAtTheEndAndReportTheGap() {
+  void shouldContinueAtTheEndAndReportTheGap() {
     // given
     FakeSource source = new FakeSource(3, 20);
     source.retained = 7;
@@ -427,7 +427,7 @@ class LogSubscriptionTest {
   }
 
   @Test
-  void shouldLetOthersHaveTheThreadAfterEachBatchWhenThreadsAreShort() {
+  void shouldYieldTheThreadAfterEachBatchWhenThreadsAreScarce() {
     // given
     threads.shortOfThreads = true;
     publisher(new FakeSource(0, 30), SubscribeOptions.DEFAULT.withBufferRecords(10))

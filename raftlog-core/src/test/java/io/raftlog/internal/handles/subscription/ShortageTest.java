@@ -11,7 +11,7 @@ class ShortageTest {
   private int warnings;
 
   @Test
-  void shouldWarnOnlyOfWhatLastsAndOnceAMinute() {
+  void shouldWarnOnlyOfPersistentShortagesAndOnceAMinute() {
     waitAt(0, false);
     assertThat(warnings).isZero();
     waitAt(1, true);

@@ -299,7 +299,7 @@ class SchedulerTest {
   }
 
   @Test
-  void shouldLimitTheElectionsUnderWay() {
+  void shouldLimitConcurrentElections() {
     VirtualCluster large = new VirtualCluster(150, Retention.FOREVER, 1);
     large.isLost = (from, to) -> true;
     large.run(TIMEOUT - BEAT);

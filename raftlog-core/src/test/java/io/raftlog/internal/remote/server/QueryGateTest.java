@@ -14,7 +14,7 @@ class QueryGateTest {
   }
 
   @Test
-  void shouldTurnAwayOnlyTheConnectionWhoseLargeResultIsOnItsWay() {
+  void shouldRejectOnlyTheConnectionWithALargeResultInFlight() {
     QueryGate.Pass large = gate.newPass();
     assertThat(runs(large, 2 << 20)).isTrue();
 

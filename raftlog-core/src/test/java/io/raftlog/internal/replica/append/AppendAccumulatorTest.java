@@ -27,7 +27,7 @@ class AppendAccumulatorTest {
       new AppendAccumulator(Configs.single(), MemoryBudget.unlimited(), () -> {});
 
   @Test
-  void shouldLeaveEncodedBatchAsItIsWhenItsRoomIsUsedAgain() {
+  void shouldNotChangeAnEncodedBatchWhenItsBufferIsReused() {
     // given
     append(0, 700, 'a');
     AppendBatch first = takeOne();
@@ -43,7 +43,7 @@ class AppendAccumulatorTest {
   }
 
   @Test
-  void shouldBeginWithAnEmptyHeaderWhenRoomIsUsedAgain() {
+  void shouldStartWithAnEmptyHeaderWhenABufferIsReused() {
     // given
     append(0, 700, 'a');
     AppendBatch first = takeOne();
@@ -57,7 +57,7 @@ class AppendAccumulatorTest {
   }
 
   @Test
-  void shouldTellThatItIsClosedAlsoWhenThereIsNoRoom() {
+  void shouldReportClosedEvenWhenFull() {
     // given
     AppendAccumulator full =
         new AppendAccumulator(Configs.single(), MemoryBudget.unlimited(), () -> {});
@@ -81,7 +81,7 @@ class AppendAccumulatorTest {
   }
 
   @Test
-  void shouldNotUseTheRoomOfABatchThatIsNotEncodedYet() {
+  void shouldNotReuseTheBufferOfABatchThatIsNotEncodedYet() {
     // given
     append(0, 700, 'a');
     AppendBatch first = takeOne();
@@ -94,7 +94,7 @@ class AppendAccumulatorTest {
   }
 
   @Test
-  void shouldNotHoldOnToTheRoomOfALongBatch() {
+  void shouldNotRetainTheBufferOfALargeBatch() {
     // given
     List<byte[]> kept = new ArrayList<>();
     byte[] longestKept = new byte[AppendBatch.MAX_KEPT_BUFFER_BYTES];
@@ -119,7 +119,7 @@ class AppendAccumulatorTest {
   }
 
   @Test
-  void shouldHandOverALotInSeveralRounds() {
+  void shouldHandOverALargeBacklogInSeveralRounds() {
     // given
     long payload = Configs.MAX_BATCH_BYTES / 2;
     for (int i = 0; i < 10; i++) {
@@ -136,7 +136,7 @@ class AppendAccumulatorTest {
   }
 
   @Test
-  void shouldKeepWhatThereIsNoMemoryToHandOver() {
+  void shouldKeepAppendsWhenTheHandoverRunsOutOfMemory() {
     // given
     for (int i = 0; i < 4; i++) {
       append(i, Configs.MAX_BATCH_BYTES / 2, 'a');

@@ -29,7 +29,7 @@ class AppendFailuresTest {
   private final AppendFailures failures = new AppendFailures("orders", MEMBERS);
 
   @Test
-  void shouldTellInTheCallersWordsWhatTimedOut() {
+  void shouldDescribeATimeoutInTermsOfTheCallersOperation() {
     CALLS.forEach(
         (run, called) -> {
           // given
@@ -48,7 +48,7 @@ class AppendFailuresTest {
   }
 
   @Test
-  void shouldTellWhoeverWaitsForTheFirstStartThatAllMembersAreNeeded() {
+  void shouldExplainThatBootstrapNeedsAllMembers() {
     PendingAppend call = new PendingAppend.Control(new ControlRun.Removal(S, 7));
 
     assertThat(failures.expired(call, false))
@@ -57,7 +57,7 @@ class AppendFailuresTest {
   }
 
   @Test
-  void shouldSayWhatHasStoppedTheReplicaAlsoWhenThatHasNoMessage() {
+  void shouldReportWhyTheReplicaStoppedEvenIfTheCauseHasNoMessage() {
     Throwable cause = new IllegalStateException();
 
     assertThat(failures.failed(RaftLogException.Fate.NOT_APPENDED, cause))

@@ -50,7 +50,7 @@ class PendingAppendsTest {
   private long requestId;
 
   @Test
-  void shouldTellTheFirstOfEqualCallsOfOneRequestThatItAppended() {
+  void shouldReportTheFirstOfIdenticalCallsInARequestAsAppended() {
     // given: three equal calls travel together; the leader appends one and calls two duplicates
     CompletableFuture<AppendResult> one = append(P, 0, "x");
     CompletableFuture<AppendResult> two = append(P, 0, "x");
@@ -66,7 +66,7 @@ class PendingAppendsTest {
   }
 
   @Test
-  void shouldTellAllEqualCallsThatTheyAreDuplicatesWhenTheVerdictsComeInParts() {
+  void shouldReportAllIdenticalCallsAsDuplicatesWhenVerdictsArriveInParts() {
     CompletableFuture<AppendResult> one = append(P, 0, "x");
     CompletableFuture<AppendResult> two = append(P, 0, "x");
     List<PendingAppend> sent = send();
@@ -78,7 +78,7 @@ class PendingAppendsTest {
   }
 
   @Test
-  void shouldNotCallADuplicateWhatWasSentBefore() {
+  void shouldNotReportAResentAppendAsADuplicate() {
     // given: the first request was lost, or its answer was
     CompletableFuture<AppendResult> append = append(P, 0, "x");
     send();
@@ -126,7 +126,7 @@ class PendingAppendsTest {
   }
 
   @Test
-  void shouldAskToSendAgainWhatIsRefusedWhileAnEarlierOneIsPending() {
+  void shouldRequestAResendOfARejectedAppendWhileAnEarlierOneIsPending() {
     CompletableFuture<AppendResult> zero = append(P, 0, "zero");
     CompletableFuture<AppendResult> five = append(P, 5, "five");
     List<PendingAppend> sent = send();
@@ -146,7 +146,7 @@ class PendingAppendsTest {
   }
 
   @Test
-  void shouldTellReusedWhenAnotherPayloadWasCommitted() {
+  void shouldReportSequenceReuseWhenAnotherPayloadWasCommitted() {
     CompletableFuture<AppendResult> append = append(P, 0, "mine");
     pending.answered(send(), requestId);
     commit(Q, 0, "other");
@@ -225,7 +225,7 @@ class PendingAppendsTest {
   }
 
   @Test
-  void shouldTellThatAProducerIsUnknownWhenItIsForgottenHereToo() {
+  void shouldReportAnUnknownProducerWhenItIsAlsoEvictedLocally() {
     // given: the leader has committed up to 9 that it is forgotten
     CompletableFuture<AppendResult> one = append(P, 1, "one");
     CompletableFuture<AppendResult> two = append(P, 2, "two");
@@ -246,7 +246,7 @@ class PendingAppendsTest {
   }
 
   @Test
-  void shouldNotTellOfAGapWhatIsInTheLogOfAProducerThatBeganAgain() {
+  void shouldNotReportAGapForAStoredAppendOfAProducerThatStartedOver() {
     // given: entry 8 has the append, 9 forgets its producer; the next attempt meets the new life
     CompletableFuture<AppendResult> append = append(P, 1, "x");
     commit(P, 0, "");
@@ -282,7 +282,7 @@ class PendingAppendsTest {
   }
 
   @Test
-  void shouldForgetARefusalThatWasNotToldWhenAllIsSentAgain() {
+  void shouldDiscardAnUnreportedRejectionWhenEverythingIsResent() {
     // given
     CompletableFuture<AppendResult> append = append(P, 1, "one");
     send();
@@ -320,7 +320,7 @@ class PendingAppendsTest {
   }
 
   @Test
-  void shouldCallADuplicateWhatOthersCommittedBeforeItWasSent() {
+  void shouldReportADuplicateIfOthersCommittedItBeforeItWasSent() {
     CompletableFuture<AppendResult> append = append(P, 0, "x", 10);
     commit(P, 0, "x");
     pending.expire(10, true);
@@ -437,7 +437,7 @@ class PendingAppendsTest {
   }
 
   @Test
-  void shouldTellThatItIsFencedWhateverIsPendingBeforeIt() {
+  void shouldReportFencingRegardlessOfEarlierPendingAppends() {
     // given: another registration replaces the one that appends
     committed.register(P, 0, 1, 10);
     CompletableFuture<AppendResult> zero = append(P, 10, 0);

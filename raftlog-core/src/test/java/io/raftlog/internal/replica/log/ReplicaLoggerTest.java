@@ -52,7 +52,7 @@ class ReplicaLoggerTest {
   }
 
   @Test
-  void shouldTellOfALeaderThatIsLostAndFound() {
+  void shouldLogALeaderThatIsLostAndFound() {
     tell(FOLLOWER, FOLLOWER, ASKING, ASKING, FOLLOWER);
 
     assertThat(lines())
@@ -64,7 +64,7 @@ class ReplicaLoggerTest {
 
   /** Regression: two lines with every heartbeat, for ever. */
   @Test
-  void shouldTellMoreRarelyOfALeaderThatIsLostAndFoundAgainAndAgain() {
+  void shouldLogAFlappingLeaderLessOften() {
     for (int second = 0; second < 600; second++) {
       now += TimeUnit.SECONDS.toNanos(1);
       for (int i = 0; i < 10; i++) {
@@ -80,7 +80,7 @@ class ReplicaLoggerTest {
   }
 
   @Test
-  void shouldTellInTheEndWhatWasWithheld() {
+  void shouldEventuallyLogSuppressedEvents() {
     for (int i = 0; i < 100; i++) {
       tell(FOLLOWER, ASKING);
     }
@@ -99,7 +99,7 @@ class ReplicaLoggerTest {
 
   /** Regression: those of months were counted together, and the next one was not told. */
   @Test
-  void shouldTellOfEachThatIsLostNowAndThen() {
+  void shouldLogEveryInfrequentLeaderLoss() {
     for (int i = 0; i < 100; i++) {
       now += TimeUnit.MINUTES.toNanos(10);
       tell(FOLLOWER, ASKING);

@@ -48,7 +48,7 @@ class TailCacheTest {
   }
 
   @Test
-  void shouldShareTheRoomWithOtherLogs() {
+  void shouldShareTheCapacityWithOtherLogs() {
     // given
     CacheBudget budget = new CacheBudget(100L * EntryLayout.HEADER_BYTES, Long.MAX_VALUE);
     TailCache quiet = cache(1000, budget);
@@ -75,7 +75,7 @@ class TailCacheTest {
   }
 
   @Test
-  void shouldKeepWhatIsNotWrittenThoughOthersNeedTheRoom() {
+  void shouldKeepUnwrittenEntriesEvenIfOtherLogsNeedTheCapacity() {
     CacheBudget budget =
         new CacheBudget(10L * EntryLayout.HEADER_BYTES, 30L * EntryLayout.HEADER_BYTES);
     TailCache cache = cache(1000, budget);

@@ -40,7 +40,7 @@ class TimestampsTest {
   }
 
   @Test
-  void shouldSayAtOnceWhichLeadersClockIsAheadAndByHowMuch() {
+  void shouldLogImmediatelyWhichLeadersClockIsAheadAndByHowMuch() {
     Timestamps timestamps = new Timestamps(() -> NOW, log, NOW);
 
     timestamps.received(Configs.node(2), NOW + 10_000, 0);
@@ -53,7 +53,7 @@ class TimestampsTest {
   }
 
   @Test
-  void shouldSayAsALeaderThatTheLastEntryIsAhead() {
+  void shouldLogAsALeaderThatTheLastEntryIsAhead() {
     Timestamps timestamps = new Timestamps(() -> NOW, log, NOW + 2 * HOUR);
 
     assertThat(timestamps.next(0)).isEqualTo(NOW);
@@ -63,7 +63,7 @@ class TimestampsTest {
   }
 
   @Test
-  void shouldNotRepeatItWithEachEntry() {
+  void shouldRateLimitTheClockSkewWarning() {
     Timestamps timestamps = new Timestamps(() -> NOW, log, NOW);
 
     for (long second = 0; second < 3_600; second++) {

@@ -18,7 +18,7 @@ class InFlightShareTest {
   private final InFlightShare quiet = new InFlightShare(new AtomicLong(PIECE), lendable);
 
   @Test
-  void shouldLendOneLogAllThatIsShared() {
+  void shouldLendAllSharedCapacityToOneLog() {
     assertThat(busy.admits(4 * PIECE)).isTrue();
     assertThat(busy.admits(4 * PIECE + 1)).isFalse();
     // and: the other log has its own part
@@ -27,7 +27,7 @@ class InFlightShareTest {
   }
 
   @Test
-  void shouldGiveBackWhatIsNoLongerNeeded() {
+  void shouldReturnUnusedCapacity() {
     // given
     assertThat(busy.admits(4 * PIECE)).isTrue();
     // when
@@ -44,7 +44,7 @@ class InFlightShareTest {
 
   @Test
   @Timeout(60)
-  void shouldNeverHaveMoreInFlightThanThereIs() {
+  void shouldNeverExceedTheTotalInFlightCapacity() {
     // given: callers of two logs, and a loop that gives back all the time
     AtomicLong[] inFlight = {new AtomicLong(), new AtomicLong()};
     InFlightShare[] shares = {busy, quiet};

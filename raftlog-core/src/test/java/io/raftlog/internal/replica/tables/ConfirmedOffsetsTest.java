@@ -37,7 +37,7 @@ class ConfirmedOffsetsTest {
   }
 
   @Test
-  void shouldNotChangeThemWithAClaimAPlainCommitOrASkip() {
+  void shouldNotChangeConfirmedOffsetsWithAClaimAPlainCommitOrASkip() {
     apply(new ControlRun.Claim(FIRST, generation(FIRST), 9, 0));
     commit(FIRST, 30, ControlRun.UNTRACKED);
     seek(Mode.SKIP, 0, 30);

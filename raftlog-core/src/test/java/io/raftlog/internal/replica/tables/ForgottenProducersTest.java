@@ -12,7 +12,7 @@ class ForgottenProducersTest {
   private final ForgottenProducers forgotten = new ForgottenProducers(5);
 
   @Test
-  void shouldSayWithWhichEntryAProducerWasForgottenLast() {
+  void shouldReportTheEntryThatLastEvictedAProducer() {
     forgotten.add(P, 8);
     forgotten.add(P, 10);
 
@@ -23,7 +23,7 @@ class ForgottenProducersTest {
   }
 
   @Test
-  void shouldNotSayThatAProducerWasNotForgottenWhenItDoesNotKnowAnyMore() {
+  void shouldNotRuleOutAnEvictionOnceItsHistoryIsGone() {
     // given
     forgotten.add(P, 10);
     forgotten.add(Q, 11);

@@ -43,7 +43,7 @@ class PositionTableTest {
   }
 
   @Test
-  void shouldDivideAnewFromTheLowestPosition() {
+  void shouldResliceFromTheLowestCommittedOffset() {
     table.apply(new ControlRun.Seek(0, 1, GROUP, Mode.SLICE, 2, 50), 1);
     table.apply(new ControlRun.Position(SECOND, generation(SECOND), 90), 2);
     assertThat(table.check(new ControlRun.Claim(GROUP, 0, 2, 0))).isEqualTo(Answer.FENCED);

@@ -11,7 +11,7 @@ class RememberedRunsTest {
   private final RememberedRuns runs = new RememberedRuns();
 
   @Test
-  void shouldFindTheRunOfASequenceWhateverCameAndWent() {
+  void shouldFindTheRunOfASequenceAfterAnyAdditionsAndRemovals() {
     Deque<RememberedRun> expected = new ArrayDeque<>();
     Random random = new Random(1);
     long next = 0;
@@ -46,7 +46,7 @@ class RememberedRunsTest {
   }
 
   @Test
-  void shouldNotKeepTheRoomForManyWhenItHasFew() {
+  void shouldShrinkAfterMostRunsAreRemoved() {
     for (int i = 0; i < 10_000; i++) {
       runs.add(new RememberedRun(i, i, 0, new int[1]));
     }

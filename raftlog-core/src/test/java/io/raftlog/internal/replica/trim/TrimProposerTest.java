@@ -16,7 +16,7 @@ class TrimProposerTest {
   private static final int ENTRIES = 50_000;
 
   @Test
-  void shouldKeepWhatIsAskedAndAtMostASixteenthMore() {
+  void shouldRetainTheConfiguredAmountAndAtMostASixteenthMore() {
     // given: one record an entry, with bursts, pauses and very different sizes
     SplittableRandom random = new SplittableRandom(1);
     SparseIndex marks = new SparseIndex();

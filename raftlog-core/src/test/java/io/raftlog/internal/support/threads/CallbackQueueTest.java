@@ -126,7 +126,7 @@ class CallbackQueueTest {
   }
 
   @Test
-  void shouldLetManyWaitForOneThatIsToldLast() {
+  void shouldUnblockManyCallbacksThatWaitForTheLastOne() {
     // given
     int count = 50;
     AtomicInteger done = new AtomicInteger();
@@ -154,7 +154,7 @@ class CallbackQueueTest {
 
   /** It ends without them, and callbacks may rely on running one at a time. */
   @Test
-  void shouldNotPassACallbackThatComputes() {
+  void shouldNotOvertakeACallbackThatComputes() {
     // given
     AtomicBoolean computes = new AtomicBoolean(true);
     callbacks.executeAll(
@@ -181,7 +181,7 @@ class CallbackQueueTest {
   }
 
   @Test
-  void shouldPassNobodyWhenNobodyWaits() {
+  void shouldNotReorderCallbacksWhenNoneIsBlocked() {
     // given
     callbacks.execute(this::join);
     pass(100 * CallbackQueue.MAX_BLOCK_NANOS);
@@ -195,7 +195,7 @@ class CallbackQueueTest {
   }
 
   @Test
-  void shouldTellEverybodyWhenClosedThoughACallbackNeverEnds() {
+  void shouldRunAllCallbacksOnCloseEvenIfOneNeverReturns() {
     // given
     callbacks.executeAll(List.of(this::join, () -> ran.add(0), () -> joined.complete(null)));
     await().atMost(SOON).until(() -> blocking.getCount() == 0);

@@ -40,7 +40,7 @@ class NodeThreadsTest {
    * Regression: a leader stopped for good since no thread could be started to read for a follower.
    */
   @Test
-  void shouldRefuseWhatThereIsNoThreadFor() {
+  void shouldRejectATaskWhenNoThreadIsAvailable() {
     assertThatThrownBy(() -> NodeThreads.executeOrReject(pool, () -> {}))
         .isInstanceOf(RejectedExecutionException.class)
         .hasCauseInstanceOf(OutOfMemoryError.class);
@@ -48,7 +48,7 @@ class NodeThreadsTest {
 
   /** Regression: every read was refused as long as a second thread could not be started. */
   @Test
-  void shouldMakeDoWithTheThreadsThatThereAre() {
+  void shouldContinueWithTheExistingThreads() {
     // given
     threadsLeft.set(1);
     CountDownLatch done = new CountDownLatch(2);

@@ -54,7 +54,7 @@ class SharedCallbacksTest {
   }
 
   @Test
-  void shouldNotRecurWhenTheExecutorRunsThingsAtOnce() {
+  void shouldNotRecurseWithADirectExecutor() {
     SharedCallbacks callbacks = on(Runnable::run);
     callbacks.executeAll(tasks(0, 100_000));
     assertThat(ran).isEqualTo(numbers(100_000));
@@ -148,7 +148,7 @@ class SharedCallbacksTest {
   }
 
   @Test
-  void shouldLetOnlyItselfWait() {
+  void shouldNotDelayOtherCallbacksBehindABlockedOne() {
     // given
     ExecutorService threads = Executors.newCachedThreadPool();
     SharedCallbacks callbacks = on(threads);
