@@ -180,7 +180,7 @@ class BatchWriterTest {
   }
 
   @Test
-  void shouldCommitOnceWhatWasHandedOverMeanwhileAndTellEachLogOnce() throws Exception {
+  void shouldBatchQueuedWritesIntoOneCommitAndNotifyEachLogOnce() throws Exception {
     submitBehind(
         new FakeTask(a, "a1", 1, false),
         new FakeTask(b, "b1", 1, false),
@@ -193,7 +193,7 @@ class BatchWriterTest {
   }
 
   @Test
-  void shouldCommitWhatATaskReadsBeforeIt() throws Exception {
+  void shouldCommitEarlierWritesBeforeATaskThatReads() throws Exception {
     submitBehind(
         new FakeTask(a, "a1", 1, false),
         new FakeTask(a, "a2", 1, true),
@@ -235,7 +235,7 @@ class BatchWriterTest {
 
   /** Regression: the file alone was told, as that is all that the exception's message is. */
   @Test
-  void shouldSayWhatIsWrongWithAFile() throws Exception {
+  void shouldReportWhatIsWrongWithAFile() throws Exception {
     disk.failure = new NoSuchFileException("000003.wal.new");
     submitBehind();
     awaitReports(1);
@@ -244,7 +244,7 @@ class BatchWriterTest {
   }
 
   @Test
-  void shouldFailATaskWhenWhatIsCommittedBeforeItFails() throws Exception {
+  void shouldFailATaskWhenThePrecedingCommitFails() throws Exception {
     disk.failure = new IOException("input/output error");
     disk.commitsBeforeFailure = 1;
     submitBehind(new FakeTask(a, "a1", 1, false), new FakeTask(b, "b1", 1, true));
@@ -254,7 +254,7 @@ class BatchWriterTest {
   }
 
   @Test
-  void shouldSayWhenTheDiskIsFull() throws Exception {
+  void shouldReportAFullDisk() throws Exception {
     disk.failure =
         new RocksDBException(
             "No space left on device",
@@ -284,7 +284,7 @@ class BatchWriterTest {
   }
 
   @Test
-  void shouldFailWhatItHasWhenItsThreadCannotGoOn() throws Exception {
+  void shouldFailPendingTasksWhenTheWriterThreadDies() throws Exception {
     disk.failure =
         new IOException() {
           private static final long serialVersionUID = 1;
@@ -325,7 +325,7 @@ class BatchWriterTest {
   }
 
   @Test
-  void shouldDoWhatWasHandedOverBeforeTheEndAndRefuseTheRest() throws Exception {
+  void shouldFinishQueuedTasksOnCloseAndRejectLaterOnes() throws Exception {
     List<String> expected = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
       submit(new Object(), "t" + i);

@@ -172,7 +172,7 @@ class CrashRecoveryTest {
   }
 
   @Test
-  void shouldHoldEverythingThatWasDurableWhenTheProcessIsKilled() throws Exception {
+  void shouldRecoverEverythingThatWasDurableWhenTheProcessIsKilled() throws Exception {
     long durable = 0;
     for (int kill = 1; kill <= 2; kill++) {
       try (TestProcess appender = new TestProcess(Appender.class, live())) {
@@ -270,7 +270,7 @@ class CrashRecoveryTest {
   }
 
   @Test
-  void shouldReadUpToADamagedEntryAndFailThere() throws IOException {
+  void shouldReadUpToACorruptedEntryAndFailThere() throws IOException {
     int count = 300;
     try (RocksDbStorage node = openWithSmallFiles()) {
       final long old = Files.size(CrashImage.manifestOf(live()));
@@ -325,7 +325,7 @@ class CrashRecoveryTest {
   }
 
   @Test
-  void shouldRefuseDamageToTheOnlyWriteInANewFileOfTheLog() throws IOException {
+  void shouldRejectCorruptionOfTheOnlyWriteInANewLogFile() throws IOException {
     try (RocksDbStorage node = openWithSmallFiles()) {
       TestLog log = new TestLog(node, "orders");
       Path first = imageOfLive().lastWal().getFileName();
@@ -421,7 +421,7 @@ class CrashRecoveryTest {
    * failure before that may keep a later one and not an earlier one.
    */
   @Test
-  void shouldOpenWhenOfTheManifestsLastRecordsOnlyALaterOneWasKept() throws IOException {
+  void shouldOpenWhenOnlyALaterOneOfTheLastManifestRecordsSurvived() throws IOException {
     // given tables that were written once, so that the log still has all that is in them
     long last = 0;
     int old;

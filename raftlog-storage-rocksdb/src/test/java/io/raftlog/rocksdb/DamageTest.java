@@ -57,7 +57,7 @@ class DamageTest {
   }
 
   @Test
-  void shouldRepairFromTheOnlyIntactCopyAndFindTheRestByItself() throws IOException {
+  void shouldRepairFromTheOnlyIntactCopyAndDetectRemainingCorruption() throws IOException {
     restartAll();
     for (String id : List.of("n1", "n2")) {
       flip(id, 3);
@@ -127,7 +127,7 @@ class DamageTest {
   }
 
   @Test
-  void shouldRepairWhatAnExportMeets() throws IOException {
+  void shouldRepairCorruptionFoundByAnExport() throws IOException {
     restartAll();
     flip("n1", 3);
 
@@ -153,7 +153,7 @@ class DamageTest {
   }
 
   @Test
-  void shouldNotFormAnEmptyLogWhenAllDirectoriesWereSetAside() throws IOException {
+  void shouldNotBootstrapAnEmptyLogWhenAllDirectoriesWereSetAside() throws IOException {
     stopAll();
     for (String id : IDS) {
       Files.delete(directory.resolve(id).resolve("durable"));

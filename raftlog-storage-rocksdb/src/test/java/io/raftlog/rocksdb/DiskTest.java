@@ -74,7 +74,7 @@ public class DiskTest {
   }
 
   @Test
-  void shouldReturnTheSpaceOfATrimmedLog() throws IOException {
+  void shouldReclaimTheSpaceOfATrimmedLog() throws IOException {
     try (RocksDbStorage node = open(temp)) {
       TestLog log = new TestLog(node, "orders");
       for (long from = 1; from < 2000; from += 20) {
@@ -94,7 +94,7 @@ public class DiskTest {
   }
 
   @Test
-  void shouldReturnTheSpaceOfOtherFilesWhenOneCannotBeDeleted() throws Exception {
+  void shouldReclaimTheSpaceOfOtherFilesWhenOneCannotBeDeleted() throws Exception {
     try (RocksDbStorage node = open(temp)) {
       TestLog log = new TestLog(node, "orders");
       for (long from = 1; from < 1000; from += 20) {
@@ -116,7 +116,7 @@ public class DiskTest {
   }
 
   @Test
-  void shouldReturnTheSpaceOfOneOfTwoLogs() throws IOException {
+  void shouldReclaimTheSpaceOfOneOfTwoLogs() throws IOException {
     try (RocksDbStorage node = open(temp)) {
       TestLog trimmed = new TestLog(node, "a");
       TestLog kept = new TestLog(node, "b");
@@ -136,7 +136,7 @@ public class DiskTest {
   }
 
   @Test
-  void shouldReturnTheSpaceOfMetadata() throws IOException {
+  void shouldReclaimTheSpaceOfMetadata() throws IOException {
     try (RocksDbStorage node = open(temp)) {
       TestLog log = new TestLog(node, "orders");
       append(log, 1, 1);
@@ -156,7 +156,7 @@ public class DiskTest {
   }
 
   @Test
-  void shouldStopForGoodWhenTheDiskIsFullAndRecoverWhenThereIsRoom() throws Exception {
+  void shouldStopPermanentlyOnAFullDiskAndRecoverWhenSpaceIsFree() throws Exception {
     assumeThat(mount(temp, "16m")).as("a small tmpfs can be mounted (root only)").isTrue();
     try {
       final long durable;
@@ -194,7 +194,7 @@ public class DiskTest {
   }
 
   @Test
-  void shouldSayThatTheDiskIsFullWhenItCannotStart() throws Exception {
+  void shouldReportAFullDiskAtStartup() throws Exception {
     assumeThat(mount(temp, "64k")).as("a small tmpfs can be mounted (root only)").isTrue();
     try {
       NodeStartException refused =

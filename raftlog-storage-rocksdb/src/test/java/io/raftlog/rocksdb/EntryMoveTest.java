@@ -66,7 +66,7 @@ class EntryMoveTest {
   }
 
   @Test
-  void shouldLeaveEveryFileToBeFound() throws Exception {
+  void shouldKeepEveryUsedFileDiscoverableAfterMoves() throws Exception {
     move(2, 4).addTo(batch);
     commit();
     move(1, 2).addTo(batch);
@@ -78,7 +78,7 @@ class EntryMoveTest {
   }
 
   @Test
-  void shouldJoinTheRunOfTheMoveBefore() throws Exception {
+  void shouldMergeConsecutiveMovesIntoOneRun() throws Exception {
     for (int index = 1; index <= 3; index++) {
       move(index, index + 1).addTo(batch);
       commit();

@@ -75,7 +75,7 @@ class ReplacedDirectoryTest {
 
   /** The old storage writes a file of the log, tables and marks, and deletes what was trimmed. */
   @Test
-  void shouldTouchNothingInADirectoryThatWasMadeAgain() throws IOException {
+  void shouldTouchNothingInADirectoryThatWasRecreated() throws IOException {
     try (RocksDbStorage successor = replaceUnderAnOpenStorage()) {
       append(new TestLog(successor, "orders"), 30);
     }

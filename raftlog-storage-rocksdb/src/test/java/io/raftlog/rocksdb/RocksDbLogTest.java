@@ -31,7 +31,7 @@ class RocksDbLogTest {
   }
 
   @Test
-  void shouldSayThatAnEntryBetweenOthersIsMissing() throws Exception {
+  void shouldReportAMissingEntryInTheMiddleOfTheLog() throws Exception {
     // given
     StorageSettings settings = new StorageSettings(directory, false, 1 << 20, 1 << 20, 256);
     Path rocks = Files.createDirectory(directory.resolve("rocksdb"));

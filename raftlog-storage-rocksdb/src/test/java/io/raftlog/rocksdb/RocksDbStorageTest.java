@@ -143,7 +143,7 @@ class RocksDbStorageTest {
   }
 
   @Test
-  void shouldBeEmptyButKeepItsPlaceWhenAllIsTrimmed() {
+  void shouldBeEmptyButKeepItsIndexWhenFullyTrimmed() {
     log.appendAndWait(1, 10, 1);
 
     log.trimAndWait(11);
@@ -158,7 +158,7 @@ class RocksDbStorageTest {
   }
 
   @Test
-  void shouldContinueFurtherOnWhenTrimmedBeyondTheEnd() {
+  void shouldContinueAtTheTrimPointWhenTrimmedBeyondTheEnd() {
     log.appendAndWait(1, 10, 1);
 
     log.listener.awaitDurable(log.write(null, 1, List.of(), null, 1000));
@@ -285,7 +285,7 @@ class RocksDbStorageTest {
   }
 
   @Test
-  void shouldWriteWhatWasHandedOverBeforeClose() {
+  void shouldFlushSubmittedWritesBeforeClose() {
     for (int i = 1; i <= 100; i++) {
       log.append(entries(i, i, 1));
     }
@@ -304,7 +304,7 @@ class RocksDbStorageTest {
   }
 
   @Test
-  void shouldNotCallItCorruptionWhenADiskCannotBeReadForAMoment() throws IOException {
+  void shouldNotReportATransientReadFailureAsCorruption() throws IOException {
     // given
     log.appendAndWait(1, 1, 1);
     node.close();

@@ -109,7 +109,7 @@ class SpaceReclaimerTest {
   }
 
   @Test
-  void shouldGoOnWhereTruncationAndTrimMeet() {
+  void shouldContinueWhereTruncationAndTrimMeet() {
     try (RocksDbStorage node = open()) {
       TestLog log = new TestLog(node, "loud");
       for (int i = 0; i < 4; i++) {
@@ -200,7 +200,7 @@ class SpaceReclaimerTest {
   }
 
   @Test
-  void shouldMoveMoreEntriesThanOneMoveTakes() {
+  void shouldMoveMoreEntriesThanFitInOneMove() {
     try (RocksDbStorage node = open()) {
       TestLog quiet = new TestLog(node, "quiet");
       TestLog loud = new TestLog(node, "loud");
@@ -218,7 +218,7 @@ class SpaceReclaimerTest {
   }
 
   @Test
-  void shouldNotGiveADamagedEntryANewChecksum() throws IOException {
+  void shouldNotGiveACorruptedEntryANewChecksum() throws IOException {
     try (RocksDbStorage node = open()) {
       TestLog quiet = new TestLog(node, "quiet");
       TestLog loud = new TestLog(node, "loud");
@@ -322,7 +322,7 @@ class SpaceReclaimerTest {
   }
 
   @Test
-  void shouldEmptyFilesThatAreMoreThanHalfNeeded() {
+  void shouldCompactFilesThatAreMoreThanHalfLive() {
     try (RocksDbStorage node = open()) {
       TestLog ledger = new TestLog(node, "ledger");
       TestLog events = new TestLog(node, "events");

@@ -108,7 +108,7 @@ class StorageDirectoryTest {
   }
 
   @Test
-  void shouldAcceptACopyOnceWhenAnOperatorHasSaidSo() throws IOException {
+  void shouldAcceptACopyOnceAfterOperatorApproval() throws IOException {
     // given
     final UUID incarnation = open(directory(), "c", NODE);
     Path copy = CrashImage.of(directory(), temp.resolve("copy")).directory;
@@ -126,7 +126,7 @@ class StorageDirectoryTest {
   }
 
   @Test
-  void shouldNotKeepAConsentThatWasNotNeeded() throws IOException {
+  void shouldDiscardAnUnusedAcceptCopyMarker() throws IOException {
     open(directory(), "c", NODE);
     Files.createFile(directory().resolve("accept-copy"));
 
@@ -238,7 +238,7 @@ class StorageDirectoryTest {
   }
 
   @Test
-  void shouldCompareOnlyWhatIsKnownOfAFile() {
+  void shouldCompareOnlyTheKnownFieldsOfAFileFingerprint() {
     FileFingerprint original = new FileFingerprint(3, 4);
 
     assertThat(original.matches(new FileFingerprint(3, 4))).isTrue();
@@ -276,7 +276,7 @@ class StorageDirectoryTest {
   }
 
   @Test
-  void shouldNotFormatAgainWhatWasWrittenTo() throws IOException {
+  void shouldNotReformatADirectoryThatContainsData() throws IOException {
     open(directory(), "c", NODE);
     Files.move(directory().resolve("identity"), directory().resolve("identity.new"));
 
@@ -309,7 +309,7 @@ class StorageDirectoryTest {
 
   /** Such files were written before there was a release. */
   @Test
-  void shouldRefuseAnIdentityThatLacksTheWitnessOfTheMark() throws IOException {
+  void shouldRejectAnIdentityWithoutTheFingerprintOfTheDurableMark() throws IOException {
     open(directory(), "c", NODE);
     Path identity = directory().resolve("identity");
     for (int length : new int[] {0, 1, 5, 16, 17, 100, 1000, 50_000}) {
@@ -443,7 +443,7 @@ class StorageDirectoryTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"identity", "durable", "wal", "rocksdb/CURRENT"})
-  void shouldNotTakeAFileForMissingThatCannotBeLookedAt(String name) throws IOException {
+  void shouldNotTreatAnInaccessibleFileAsMissing(String name) throws IOException {
     final UUID incarnation = open(directory(), "c", NODE);
     Path file = directory().resolve(name);
     makeUnreadable(file);
@@ -456,7 +456,7 @@ class StorageDirectoryTest {
   }
 
   @Test
-  void shouldNotFormatADirectoryWhoseFilesCannotBeLookedAt() throws IOException {
+  void shouldNotFormatADirectoryWithInaccessibleFiles() throws IOException {
     final UUID incarnation = open(directory(), "c", NODE);
     for (String name : List.of("identity", "rocksdb", "wal")) {
       makeUnreadable(directory().resolve(name));

@@ -98,7 +98,7 @@ class UsedFilesTest {
 
   /** RocksDB may delete the table with a trim's tombstone, and keep an older one. */
   @Test
-  void shouldIgnoreAPlaceThatWasTrimmedAndIsBack() throws Exception {
+  void shouldIgnoreATrimmedEntryLocationThatReappears() throws Exception {
     // given
     try (RocksDbStorage node = RocksDbStorage.at(live())) {
       node.open("c", CrashImage.NODE);

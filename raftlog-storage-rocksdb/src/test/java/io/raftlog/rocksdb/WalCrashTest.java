@@ -48,13 +48,13 @@ class WalCrashTest {
   private final TreeMap<Long, ByteBuffer> replayed = new TreeMap<>();
 
   @Test
-  void shouldHoldWhatWasDurableWhicheverPagesOfTheNextStepAreWritten() throws Exception {
+  void shouldRecoverDurableDataWhicheverPagesOfTheNextStepAreWritten() throws Exception {
     runSeeds(0, GATE_SEEDS);
   }
 
   @Test
   @Tag("long")
-  void shouldHoldWhatWasDurableWithFurtherSeeds() throws Exception {
+  void shouldRecoverDurableDataWithFurtherSeeds() throws Exception {
     runSeeds(GATE_SEEDS, SEEDS);
   }
 

@@ -34,7 +34,7 @@ final class FrameDecoderTest {
 
   /** Closing waits for what the event loop is doing. */
   @Test
-  void shouldNotEvenLookAtWhatComesWhenTheTransportIsClosing() {
+  void shouldIgnoreInputWhileTheTransportIsClosing() {
     // given
     EmbeddedChannel channel = decoder();
 
@@ -65,7 +65,7 @@ final class FrameDecoderTest {
   }
 
   @Test
-  void shouldPutTogetherFramesThatOvertakeEachOther() {
+  void shouldReassembleInterleavedFrames() {
     // given: a bulk frame in two packets and a whole control frame in between
     EmbeddedChannel channel = decoder();
 
@@ -100,7 +100,7 @@ final class FrameDecoderTest {
   }
 
   @Test
-  void shouldCloseWhenAPacketContinuesNothing() {
+  void shouldCloseOnAContinuationPacketWithoutAFrame() {
     assertCloses(packet(Priority.BULK, 2, 6, 4, "dies"));
   }
 

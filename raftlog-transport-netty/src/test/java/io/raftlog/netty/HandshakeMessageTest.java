@@ -63,7 +63,7 @@ final class HandshakeMessageTest {
   }
 
   @Test
-  void shouldWaitForTheRestAndLeaveWhatFollows() throws Exception {
+  void shouldWaitForACompleteMessageAndLeaveTrailingBytes() throws Exception {
     // given
     byte[] bytes = HandshakeMessage.of(Kind.HELLO, N1, N2, "").encode();
     for (int length = 0; length < bytes.length; length++) {
@@ -98,7 +98,7 @@ final class HandshakeMessageTest {
   }
 
   @Test
-  void shouldRecogniseForeignBytesByTheFirstOne() {
+  void shouldDetectAnotherProtocolFromTheFirstByte() {
     assertThatThrownBy(() -> HandshakeMessage.tryDecode(Unpooled.wrappedBuffer(new byte[] {'G'})))
         .isInstanceOf(CorruptedFrameException.class);
   }

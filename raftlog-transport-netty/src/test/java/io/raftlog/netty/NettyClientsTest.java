@@ -107,7 +107,7 @@ class NettyClientsTest {
 
   @Test
   @Tag("slow")
-  void shouldCarryThemOverTls(@TempDir Path folder) throws Exception {
+  void shouldCarryRecordsOverTls(@TempDir Path folder) throws Exception {
     TestAuthority authority = TestAuthority.named("ours");
     String address = serve(loopback().tls(authority.forAccepting(authority.serverCertificate())));
     Path trusted = Files.writeString(folder.resolve("ca.crt"), authority.pem());
@@ -151,7 +151,7 @@ class NettyClientsTest {
   }
 
   @Test
-  void shouldCloseAConnectionWithWrongBytesWithOneLine() throws Exception {
+  void shouldCloseAConnectionOnInvalidBytesAndLogOneLine() throws Exception {
     String address = serve(loopback());
     RaftLog log = client(NettyClients.dial(address)).log("orders");
 
@@ -168,7 +168,7 @@ class NettyClientsTest {
   }
 
   @Test
-  void shouldComeBackWhenItsMemberServesAgain() throws Exception {
+  void shouldReconnectWhenItsMemberServesAgain() throws Exception {
     ClientEndpoint endpoint = node.serveClients(loopback(), ACCESS);
     RaftLogClient client = client(NettyClients.dial(endpoint.address()));
     Producer producer = client.log("orders").producer("p").get(30, SECONDS);

@@ -47,7 +47,7 @@ class NettyTransportBoundsTest {
   }
 
   @Test
-  void shouldBoundWhatWaitsForAPeerThatDoesNotRead() throws IOException {
+  void shouldBoundTheSendQueueForAPeerThatDoesNotRead() throws IOException {
     // given
     try (CapturedLog log = new CapturedLog();
         TestCluster cluster = alone(TestCluster.CALM);
@@ -78,7 +78,7 @@ class NettyTransportBoundsTest {
   }
 
   @Test
-  void shouldBoundManyFramesWithoutBytes() throws IOException {
+  void shouldBoundTheNumberOfQueuedEmptyFrames() throws IOException {
     // given
     try (TestCluster cluster = alone(TestCluster.CALM);
         RawPeer peer = connectedPeer(cluster)) {
@@ -133,7 +133,7 @@ class NettyTransportBoundsTest {
   }
 
   @Test
-  void shouldGiveUpAPeerThatReadsNothing() throws IOException {
+  void shouldDisconnectAPeerThatReadsNothing() throws IOException {
     // given
     try (CapturedLog log = new CapturedLog();
         TestCluster cluster = alone(TestCluster.SILENCE_ENDS);

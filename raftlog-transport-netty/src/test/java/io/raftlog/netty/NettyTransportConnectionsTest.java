@@ -17,7 +17,7 @@ final class NettyTransportConnectionsTest {
 
   @ParameterizedTest
   @MethodSource("io.raftlog.netty.TestCluster#backends")
-  void shouldSayWhyAMemberIsNotConnected(IoBackend backend) {
+  void shouldReportWhyAMemberIsNotConnected(IoBackend backend) {
     // given
     try (TestCluster cluster =
         TestCluster.alone(2, builder -> builder.timing(TestCluster.FAST).backend(backend))) {
@@ -47,7 +47,7 @@ final class NettyTransportConnectionsTest {
   }
 
   @Test
-  void shouldSayThatAMemberBelongsToAnotherCluster() {
+  void shouldReportThatAMemberBelongsToAnotherCluster() {
     // given
     try (TestCluster cluster = TestCluster.alone(2, builder -> builder.timing(TestCluster.CALM));
         NettyTransport other = NettyTransport.builder().build()) {
@@ -65,7 +65,7 @@ final class NettyTransportConnectionsTest {
   }
 
   @Test
-  void shouldSayOnceWhoIsMissingWithoutAWarningAtFirst() {
+  void shouldLogMissingMembersOnceAndInitiallyWithoutAWarning() {
     // given
     try (CapturedLog log = new CapturedLog();
         // when

@@ -29,7 +29,8 @@ final class NettyTransportDirectMemoryTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"plain", "tls"})
-  void shouldCarryLargeFramesWhenTheApplicationHasTakenMostOfIt(String wire) throws Exception {
+  void shouldCarryLargeFramesWhenTheApplicationHasUsedMostDirectMemory(String wire)
+      throws Exception {
     // given
     ProcessBuilder child =
         new ProcessBuilder(

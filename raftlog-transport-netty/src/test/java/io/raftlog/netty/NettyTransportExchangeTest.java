@@ -94,7 +94,7 @@ final class NettyTransportExchangeTest {
   }
 
   @Test
-  void shouldCarryBuffersOfAnyKindAndLeaveThemAlone() {
+  void shouldCarryBuffersOfAnyKindWithoutModifyingThem() {
     // given: an offset into an array, a read-only one, a direct one, an empty one
     ByteBuffer direct = ByteBuffer.allocateDirect(5).put(Frames.bytesOf("ghijk")).flip();
     ByteBuffer offset = Frames.bytesOf("..abc..").position(2).limit(5).slice();
@@ -231,7 +231,7 @@ final class NettyTransportExchangeTest {
   }
 
   @Test
-  void shouldDropFramesToStrangersAndToItself() {
+  void shouldDropFramesToNonMembersAndToItself() {
     // given
     try (TestCluster cluster = TestCluster.of(2)) {
       // when

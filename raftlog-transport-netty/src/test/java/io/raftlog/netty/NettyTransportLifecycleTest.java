@@ -237,7 +237,7 @@ final class NettyTransportLifecycleTest {
 
   @ParameterizedTest
   @MethodSource("io.raftlog.netty.TestCluster#backends")
-  void shouldSayThatThePortIsTaken(IoBackend backend) throws IOException {
+  void shouldReportThatThePortIsInUse(IoBackend backend) throws IOException {
     // given
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String address = "127.0.0.1:" + taken.getLocalPort();
@@ -255,7 +255,7 @@ final class NettyTransportLifecycleTest {
 
   @ParameterizedTest
   @MethodSource("io.raftlog.netty.TestCluster#backends")
-  void shouldSayThatTheAddressIsNotOfThisMachine(IoBackend backend) {
+  void shouldReportThatTheAddressIsNotLocal(IoBackend backend) {
     // given: an address of the documentation's network
     NettyTransport transport = NettyTransport.builder().backend(backend).build();
 
@@ -269,7 +269,7 @@ final class NettyTransportLifecycleTest {
   /** A link-local address says nothing without its interface. */
   @ParameterizedTest
   @MethodSource("io.raftlog.netty.TestCluster#backends")
-  void shouldNotCallAnAddressTakenThatCannotBeBoundForAnotherReason(IoBackend backend) {
+  void shouldNotReportOtherBindFailuresAsAddressInUse(IoBackend backend) {
     NettyTransport transport = NettyTransport.builder().backend(backend).build();
 
     assertThatThrownBy(
@@ -297,7 +297,7 @@ final class NettyTransportLifecycleTest {
 
   @ParameterizedTest
   @MethodSource("io.raftlog.netty.TestCluster#backends")
-  void shouldListenWhereOtherHostsCanConnectWhenItsNameLeadsToLoopback(IoBackend backend)
+  void shouldListenWhereOtherHostsCanConnectWhenItsNameResolvesToLoopback(IoBackend backend)
       throws IOException {
     // given: /etc/hosts as on Debian, and a member that is not up yet
     NodeId self = new NodeId("n1");
@@ -355,7 +355,7 @@ final class NettyTransportLifecycleTest {
   }
 
   @Test
-  void shouldSayThatItsOwnNameDoesNotResolve() {
+  void shouldReportThatItsOwnNameDoesNotResolve() {
     String address = TestCluster.UNRESOLVABLE + ":7400";
 
     assertThatThrownBy(
@@ -366,7 +366,7 @@ final class NettyTransportLifecycleTest {
   }
 
   @Test
-  void shouldRefuseAClusterIdThatDoesNotFitAGreeting() {
+  void shouldRejectAClusterIdThatDoesNotFitInTheHandshake() {
     TransportContext context =
         new TransportContext(
             "c".repeat(513),
@@ -381,7 +381,7 @@ final class NettyTransportLifecycleTest {
   }
 
   @Test
-  void shouldNameAllFaultsOfTheConfiguration() {
+  void shouldReportAllConfigurationErrors() {
     UnaryOperator<NettyTransport.Builder> wrong =
         builder ->
             builder

@@ -28,7 +28,7 @@ final class NettyTransportMembersTest {
   private static final ByteBuffer NOTE = ByteBuffer.allocate(5);
 
   @Test
-  void shouldConnectAnAddedStrangerWithoutBackoffOrWarning() {
+  void shouldConnectANewlyAddedMemberWithoutBackoffOrWarning() {
     try (CapturedLog log = new CapturedLog();
         TestCluster cluster = TestCluster.alone(2, b -> b.timing(TestCluster.PATIENT))) {
       // given
@@ -87,7 +87,7 @@ final class NettyTransportMembersTest {
   /** The byte makes the note too long, incomplete, or corrupt. */
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 9})
-  void shouldCloseOnADamagedNote(int changedByte) throws IOException {
+  void shouldCloseOnACorruptedGossipMessage(int changedByte) throws IOException {
     try (TestCluster cluster = TestCluster.alone(1, b -> b.timing(TestCluster.FAST));
         RawPeer peer = RawPeer.dial(cluster.portOf("n1"))) {
       // given
@@ -106,7 +106,7 @@ final class NettyTransportMembersTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 200})
-  void shouldBoundTheNotesInFlight(int receivers) throws IOException {
+  void shouldBoundTheGossipMessagesInFlight(int receivers) throws IOException {
     try (ServerSocket silent = listen();
         TestCluster cluster = TestCluster.alone(1, b -> b.timing(TestCluster.CALM))) {
       // when

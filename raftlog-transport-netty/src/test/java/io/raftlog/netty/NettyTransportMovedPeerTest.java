@@ -53,7 +53,7 @@ final class NettyTransportMovedPeerTest {
   }
 
   @Test
-  void shouldReachAPeerWhereItDialsFromWhenItsNameLeadsElsewhere() {
+  void shouldReachAPeerAtItsSourceAddressWhenItsNameResolvesElsewhere() {
     // given
     try (NettyTransport first = start(N1, OLD, builder -> builder)) {
       await().until(() -> first.connections().get(N2).problem().isPresent());
@@ -104,7 +104,7 @@ final class NettyTransportMovedPeerTest {
   }
 
   @Test
-  void shouldDemandACertificateForTheNameAlsoElsewhere() {
+  void shouldVerifyTheCertificateNameAtTheNewAddressToo() {
     // given
     TestAuthority authority = TestAuthority.named("authority");
     try (CapturedLog log = new CapturedLog();

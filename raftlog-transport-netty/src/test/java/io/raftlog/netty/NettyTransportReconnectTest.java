@@ -71,7 +71,7 @@ final class NettyTransportReconnectTest {
   }
 
   @Test
-  void shouldDialAtOnceAPeerThatDialedIn() {
+  void shouldDialImmediatelyAPeerThatDialedIn() {
     // given: a peer that was never there, and a pause of at least five minutes before the next try
     try (TestCluster cluster =
         TestCluster.alone(2, builder -> builder.timing(TestCluster.PATIENT))) {

@@ -70,7 +70,7 @@ final class NettyTransportRefusalTest {
   }
 
   @Test
-  void shouldRefuseANodeThatMeantAnotherOne() throws IOException {
+  void shouldRejectAHandshakeAddressedToAnotherNode() throws IOException {
     assertRefused(
         RawPeer.identity("n2", UUID.randomUUID()),
         new NodeId("n7"),
@@ -99,7 +99,7 @@ final class NettyTransportRefusalTest {
   }
 
   @Test
-  void shouldRefuseAnotherProtocolVersionAndTellItsOwn() throws IOException {
+  void shouldRejectAnotherProtocolVersionAndReportItsOwn() throws IOException {
     // given
     PeerIdentity self = RawPeer.identity("n2", UUID.randomUUID());
     ByteBuffer hello = ByteBuffer.wrap(HandshakeMessage.of(Kind.HELLO, self, N1, "").encode());
@@ -133,7 +133,7 @@ final class NettyTransportRefusalTest {
   }
 
   @Test
-  void shouldCloseOnAGreetingOfHugeLength() throws IOException {
+  void shouldCloseOnAHandshakeOfHugeLength() throws IOException {
     assertClosedWithoutAnswer(
         ByteBuffer.allocate(8)
             .putInt(HandshakeMessage.MAGIC)
@@ -143,7 +143,7 @@ final class NettyTransportRefusalTest {
   }
 
   @Test
-  void shouldCloseOnAGreetingWithAFlippedBit() throws IOException {
+  void shouldCloseOnAHandshakeWithAFlippedBit() throws IOException {
     byte[] hello =
         HandshakeMessage.of(Kind.HELLO, RawPeer.identity("n2", UUID.randomUUID()), N1, "").encode();
     hello[30] ^= 4;
@@ -152,7 +152,7 @@ final class NettyTransportRefusalTest {
   }
 
   @Test
-  void shouldCloseOnAFrameInsteadOfAGreeting() throws IOException {
+  void shouldCloseOnAFrameInsteadOfAHandshake() throws IOException {
     assertClosedWithoutAnswer(RawPeer.signal(PacketHeader.Type.PING));
   }
 
@@ -164,7 +164,7 @@ final class NettyTransportRefusalTest {
   }
 
   @Test
-  void shouldCloseAConnectionThatTricklesItsGreeting() throws IOException {
+  void shouldCloseAConnectionThatTricklesItsHandshake() throws IOException {
     restartImpatiently();
     byte[] hello =
         HandshakeMessage.of(Kind.HELLO, RawPeer.identity("n2", UUID.randomUUID()), N1, "").encode();
@@ -197,7 +197,7 @@ final class NettyTransportRefusalTest {
   }
 
   @Test
-  void shouldEvictTheLongestWaitingStrangerWhenThereAreTooMany() throws IOException {
+  void shouldEvictTheOldestPendingHandshakeWhenThereAreTooMany() throws IOException {
     // given: none of them is late
     List<RawPeer> strangers = new ArrayList<>();
     try {
@@ -255,7 +255,7 @@ final class NettyTransportRefusalTest {
   }
 
   @Test
-  void shouldGoOnServingMembersAmongStrangers() throws IOException {
+  void shouldKeepServingMembersDespiteUnknownPeers() throws IOException {
     // given
     TestCluster.Member second = cluster.start("n2");
     cluster.awaitConnected();

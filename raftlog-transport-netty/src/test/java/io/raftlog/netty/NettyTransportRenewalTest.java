@@ -126,7 +126,7 @@ final class NettyTransportRenewalTest {
   }
 
   @Test
-  void shouldWarnOfAnAuthorityButNotOfAFreshShortLivedCertificate() throws Exception {
+  void shouldWarnOfAnExpiringCaButNotOfAFreshShortLivedCertificate() throws Exception {
     X509Bundle authority =
         new CertificateBuilder()
             .subject("CN=old")
@@ -200,7 +200,7 @@ final class NettyTransportRenewalTest {
   }
 
   @Test
-  void shouldNotTrustThePublicAuthorities() throws IOException {
+  void shouldNotTrustThePublicCertificateAuthorities() throws IOException {
     TlsKeys keys = new TlsKeys(read(OURS.certificate()).keys().own(), null);
 
     assertThatThrownBy(() -> NettyTransport.builder().tls(Certificates.of("own", () -> keys)))

@@ -139,7 +139,7 @@ final class NettyTransportSessionTest {
   }
 
   @Test
-  void shouldSayOnceThatItWasRefusedAndWhy() throws IOException {
+  void shouldLogARejectionOnceWithItsReason() throws IOException {
     // given
     PeerIdentity foreign =
         new PeerIdentity("other", new NodeId("n2"), UUID.randomUUID(), UUID.randomUUID());
@@ -160,7 +160,7 @@ final class NettyTransportSessionTest {
   }
 
   @Test
-  void shouldCloseWhenAnAnswerIsNoGreeting() throws IOException {
+  void shouldCloseWhenTheResponseIsNotAHandshake() throws IOException {
     // given
     try (RawPeer peer = RawPeer.accept(cluster.portOf("n2"))) {
       // when
@@ -174,7 +174,7 @@ final class NettyTransportSessionTest {
   }
 
   @Test
-  void shouldGiveUpAnAnswerThatDoesNotCome() throws IOException {
+  void shouldTimeOutAMissingHandshakeResponse() throws IOException {
     // given
     restart(TestCluster.FAST);
     try (RawPeer peer = RawPeer.accept(cluster.portOf("n2"))) {

@@ -64,32 +64,32 @@ final class NettyTransportTlsRefusalTest {
   }
 
   @Test
-  void shouldNotGreetAStrangerWithoutACertificate() {
+  void shouldRejectAPeerWithoutACertificate() {
     assertNeverGreeted(OURS.wire(null), WITHOUT);
   }
 
   @Test
-  void shouldNotGreetAStrangerWithACertificateOfAnotherAuthority() {
+  void shouldRejectAPeerWithACertificateFromAnotherCa() {
     assertNeverGreeted(OURS.wire(OTHERS.certificate()), WITHOUT);
   }
 
   @Test
-  void shouldNotGreetAStrangerWithACertificateOfAnAuthorityOfTheSameName() {
+  void shouldRejectAPeerWithACertificateFromAnotherCaOfTheSameName() {
     assertNeverGreeted(OURS.wire(IMPOSTORS.certificate()), UNTRUSTED);
   }
 
   @Test
-  void shouldNotGreetAStrangerWithAnExpiredCertificate() {
+  void shouldRejectAPeerWithAnExpiredCertificate() {
     assertNeverGreeted(OURS.wire(OURS.expiredCertificate()), "validity check failed");
   }
 
   @Test
-  void shouldNotGreetAStrangerWhoseCertificateIsForServersOnly() {
+  void shouldRejectAPeerWhoseCertificateIsForServersOnly() {
     assertNeverGreeted(OURS.wire(OURS.serverCertificate()), "Extended key usage does not permit");
   }
 
   @Test
-  void shouldNotGreetAStrangerThatDoesNotEncrypt() {
+  void shouldRejectAPlaintextPeer() {
     assertNeverGreeted(RawPeer.Wire.PLAIN, "does not speak TLS");
   }
 
@@ -112,7 +112,7 @@ final class NettyTransportTlsRefusalTest {
 
   /** What a stranger sends is not for the log, and least of all in full. */
   @Test
-  void shouldNotRepeatWhatAStrangerSends() throws IOException {
+  void shouldNotEchoOrLogBytesFromAnUnknownPeer() throws IOException {
     try (RawPeer stranger = RawPeer.dial(cluster.portOf("n1"))) {
       stranger.write("GET / HTTP/1.1\r\nHost: n1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
       assertThat(stranger.drain()).isLessThanOrEqualTo(7);
@@ -123,7 +123,7 @@ final class NettyTransportTlsRefusalTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
-  void shouldNotConnectWithANodeOfAnAuthorityOfTheSameName(String protocol) {
+  void shouldNotConnectWithANodeFromAnotherCaOfTheSameName(String protocol) {
     // given: n2 trusts ours, but has a certificate of another one
     restart(OURS.member(OURS.certificate(), protocol));
 
@@ -140,7 +140,7 @@ final class NettyTransportTlsRefusalTest {
   }
 
   @Test
-  void shouldNotConnectWithANodeOfAnotherAuthority() {
+  void shouldNotConnectWithANodeFromAnotherCa() {
     // when
     cluster.start("n2", OURS.member(OTHERS.certificate()));
 
@@ -186,7 +186,7 @@ final class NettyTransportTlsRefusalTest {
 
   /** An application may have its reasons. The contexts of Netty 4.1 do not say so. */
   @Test
-  void shouldCheckNoHostWhenNetty42IsToldNotTo() {
+  void shouldSkipHostnameVerificationWhenItIsDisabledOnNetty42() {
     // given
     SslContext forDialing = OURS.forDialingAnyHost(OURS.certificate());
     SslContext forAccepting = OURS.forAccepting(OURS.certificate());

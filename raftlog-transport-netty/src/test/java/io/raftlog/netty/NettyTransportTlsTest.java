@@ -70,7 +70,7 @@ final class NettyTransportTlsTest {
   }
 
   @Test
-  void shouldSayNothingInPlain() throws IOException {
+  void shouldSendNothingInPlaintext() throws IOException {
     try (TestCluster cluster = alone(TestCluster.CALM);
         // given: who listens at the peer's address only looks
         RawPeer peer = RawPeer.accept(cluster.portOf("n2"))) {
@@ -118,7 +118,7 @@ final class NettyTransportTlsTest {
 
   /** What the documentation warns of. */
   @Test
-  void shouldTakeAnyTrustedCertificateForAnyMembers() throws IOException {
+  void shouldAcceptAnyTrustedCertificateFromAConnectingMember() throws IOException {
     // given: one that is not for the address of any member
     RawPeer.Wire wire = AUTHORITY.wire(AUTHORITY.certificateFor("elsewhere.example.org"));
     try (TestCluster cluster = alone(TestCluster.CALM);
@@ -147,7 +147,7 @@ final class NettyTransportTlsTest {
   }
 
   @Test
-  void shouldCloseAConnectionOnWhichThePeerHasSaidFarewell() throws IOException {
+  void shouldCloseAConnectionAfterThePeersCloseNotify() throws IOException {
     // given
     try (TestCluster cluster = alone(TestCluster.CALM);
         RawPeer peer = RawPeer.welcomed(identity(), N1, cluster.portOf("n1"), WIRE)) {
@@ -160,7 +160,7 @@ final class NettyTransportTlsTest {
   }
 
   @Test
-  void shouldCloseAtOnceWhileAPeerReadsNothing() throws IOException {
+  void shouldCloseImmediatelyWhileAPeerReadsNothing() throws IOException {
     List<Duration> took = new ArrayList<>();
     do {
       // given
@@ -245,7 +245,7 @@ final class NettyTransportTlsTest {
   }
 
   @Test
-  void shouldBoundWhatStrangersMakeItKeep() throws IOException {
+  void shouldBoundTheMemoryOfPendingHandshakes() throws IOException {
     // given: beginnings of records of the greatest length that a record can have
     byte[] beginning = new byte[60_000];
     System.arraycopy(new byte[] {0x16, 3, 1, (byte) 0xff, (byte) 0xff}, 0, beginning, 0, 5);

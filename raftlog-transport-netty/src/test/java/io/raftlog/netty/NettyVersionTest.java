@@ -21,7 +21,7 @@ final class NettyVersionTest {
   }
 
   @Test
-  void shouldTakeBothGenerations() {
+  void shouldAcceptNetty41AndNetty42() {
     assertThat(problemOf("4.1.137.Final", "4.1.137.Final")).isNull();
     assertThat(problemOf("4.1.77.Final", "4.1.118.Final")).isNull();
     assertThat(problemOf("4.2.0.Final", "4.2.18.Final")).isNull();

@@ -18,7 +18,7 @@ final class NodeLoggerTest {
   }
 
   @Test
-  void shouldLogTroubleOnceAnIntervalAndSayHowMuchWasLeftOut() {
+  void shouldLogAProblemOncePerIntervalWithTheSuppressedCount() {
     // when
     for (int i = 0; i < 5; i++) {
       log.limitedWarn("key", () -> "trouble");
@@ -55,7 +55,7 @@ final class NodeLoggerTest {
   }
 
   @Test
-  void shouldNotLetForeignTextForgeLines() {
+  void shouldPreventLogInjectionByRemoteText() {
     assertThat(NodeLogger.quoted("a\r\nnode=n1 \u001b[0m")).isEqualTo("\"a??node=n1 ?[0m\"");
     assertThat(NodeLogger.quoted("x".repeat(1_000))).hasSize(102);
   }

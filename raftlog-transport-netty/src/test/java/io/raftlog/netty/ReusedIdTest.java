@@ -40,7 +40,7 @@ class ReusedIdTest {
   }
 
   @Test
-  void shouldTellARemovedMachineWhoseIdIsInUseAgain() throws Exception {
+  void shouldNotifyARemovedNodeWhoseIdWasReused() throws Exception {
     String staying = "a=" + address() + ",b=" + address();
     String first = staying + ",c=" + address();
     MemoryStorage oldDisk = new MemoryStorage();

@@ -61,7 +61,7 @@ class DiskGaugeTest {
   }
 
   @Test
-  void shouldLeaveALevelAnEighthAboveItsThreshold() {
+  void shouldClearADiskLevelOnlyAnEighthAboveItsThreshold() {
     disk.total = 256;
 
     assertThat(levelAt(63)).isEqualTo(Level.FULL);
@@ -70,7 +70,7 @@ class DiskGaugeTest {
   }
 
   @Test
-  void shouldSayNothingOfAFileSystemWithoutASize() {
+  void shouldReportNothingForAFileSystemWithoutASize() {
     assertThat(gauge.space()).isEmpty();
   }
 

@@ -57,7 +57,7 @@ class DurableFilesTest {
   }
 
   @Test
-  void shouldSayThatADirectoryIsALinkToNothing() throws IOException {
+  void shouldReportADanglingDirectoryLink() throws IOException {
     Path link = Files.createSymbolicLink(temp.resolve("link"), temp.resolve("unmounted"));
 
     assertThatThrownBy(() -> DurableFiles.createDirectories(link.resolve("n1")))

@@ -162,14 +162,14 @@ class FileDescriptorsTest {
 
   @Test
   @Tag("long")
-  void shouldWaitForADescriptorAndGoOn() throws IOException {
+  void shouldWaitForADescriptorAndContinue() throws IOException {
     try (TestProcess process = new TestProcess(FEW_FILES, Hoarder.class, temp)) {
       assertThat(process.out.readLine()).isEqualTo("passed");
     }
   }
 
   @Test
-  void shouldWaitForNothingElse() {
+  void shouldWaitOnlyAfterAFileDescriptorShortage() {
     FileDescriptors descriptors = new FileDescriptors("n1");
     IOException shortage = new FileNotFoundException("f (Too many open files in system)");
 

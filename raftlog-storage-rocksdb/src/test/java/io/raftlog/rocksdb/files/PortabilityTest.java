@@ -60,7 +60,7 @@ class PortabilityTest {
   }
 
   @Test
-  void shouldRecogniseARenamedFileThatInheritsATimeOfBirth() throws IOException {
+  void shouldRecogniseARenamedFileThatInheritsACreationTime() throws IOException {
     try (FileSystem files = withoutInodes()) {
       Path file = Files.createFile(files.getPath("identity.new"));
       FileFingerprint.prepare(file);

@@ -76,7 +76,7 @@ class DatabaseTest {
   }
 
   @Test
-  void shouldSayThatARecordIsPersistedOnlyWhenItIsInATable() throws Exception {
+  void shouldReportARecordAsPersistedOnlyWhenItIsInATable() throws Exception {
     try (Database database = open();
         Batch batch = new Batch()) {
       assertThat(database.appliedRecord()).isZero();
@@ -122,7 +122,7 @@ class DatabaseTest {
 
   /** A record of the write-ahead log says by these codes what it means. */
   @Test
-  void shouldKeepTheCodesOfTheFamilies() throws Exception {
+  void shouldKeepTheColumnFamilyCodes() throws Exception {
     assertThat(Layout.FAMILIES).containsExactly("default", "entries", "offsets");
     try (Database database = open()) {
       for (byte code = 0; code < Layout.FAMILIES.size(); code++) {

@@ -35,7 +35,7 @@ class LayoutTest {
   }
 
   @Test
-  void shouldKeepTheKeys() {
+  void shouldKeepTheKeyEncoding() {
     assertThat(Layout.VERSION).isEqualTo(2);
     assertThat(Layout.VERSION_WITH_RUNS).isEqualTo(3);
     assertThat(hex(Layout.metadataKey(1, Layout.KIND_RUN_STARTS))).isEqualTo("000000010a");
@@ -53,7 +53,7 @@ class LayoutTest {
   }
 
   @Test
-  void shouldKeepTheValues() {
+  void shouldKeepTheValueEncoding() {
     assertThat(hex(Layout.u32(-2))).isEqualTo("fffffffe");
     assertThat(hex(Layout.u64(258))).isEqualTo("0000000000000102");
     assertThat(Layout.u32(Layout.u32(-2))).isEqualTo(-2);
@@ -64,7 +64,7 @@ class LayoutTest {
   }
 
   @Test
-  void shouldKeepThePlaces() {
+  void shouldKeepTheEntryLocationEncoding() {
     EntryLocation place = new EntryLocation(258, 0x8000_0001L, 7, -2);
     ByteBuffer value = ByteBuffer.allocate(EntryLocation.BYTES);
     place.encode(value);

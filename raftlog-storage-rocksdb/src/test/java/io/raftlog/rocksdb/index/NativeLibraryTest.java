@@ -84,7 +84,7 @@ class NativeLibraryTest {
   }
 
   @Test
-  void shouldNameTheOptionWithoutWhichNoNativeCodeMayRun() throws IOException {
+  void shouldNameTheOptionRequiredForNativeAccess() throws IOException {
     assumeThat(Runtime.version().feature()).isGreaterThanOrEqualTo(24);
     try (TestProcess process =
         new TestProcess(Refused.class, temp, "--illegal-native-access=deny")) {

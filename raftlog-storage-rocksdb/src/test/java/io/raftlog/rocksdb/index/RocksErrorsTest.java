@@ -16,7 +16,7 @@ class RocksErrorsTest {
   }
 
   @Test
-  void shouldTellAFailedDiskFromCorruptedBytes() {
+  void shouldDistinguishAFailedDiskFromCorruptedBytes() {
     assertThat(whileReading(Status.Code.Corruption, "block checksum mismatch").isCorruption())
         .isTrue();
     assertThat(whileReading(Status.Code.IOError, "Input/output error").isCorruption()).isFalse();
@@ -26,7 +26,7 @@ class RocksErrorsTest {
   }
 
   @Test
-  void shouldTellAFullDiskFromAFailedOne() {
+  void shouldDistinguishAFullDiskFromAFailedOne() {
     assertThat(isDiskFull(Status.SubCode.NoSpace, "While appending to file")).isTrue();
     assertThat(isDiskFull(Status.SubCode.None, "No space left on device")).isTrue();
     assertThat(isDiskFull(Status.SubCode.None, "There is not enough space on the disk")).isTrue();

@@ -32,12 +32,12 @@ class BlockWriterTest {
   }
 
   @Test
-  void shouldAppendWhereverAFileGoesOn() throws IOException {
+  void shouldAppendAtAnyFilePosition() throws IOException {
     appendToFilesIn(temp);
   }
 
   @Test
-  void shouldAppendWhereTheCacheCannotBePassedBy() throws Exception {
+  void shouldAppendOnAFileSystemWithoutDirectIo() throws Exception {
     boolean isMounted = DiskTest.run("mount", "-t", "ramfs", "ramfs", temp.toString());
     assumeThat(isMounted).as("a ramfs can be mounted (root only)").isTrue();
     try {

@@ -14,7 +14,7 @@ class WalRecordTest {
   private static final ByteBuffer KEY = ByteBuffer.wrap(new byte[] {7});
 
   @Test
-  void shouldHaveTheBytesOfValuesOfAllLengthsInOrder() {
+  void shouldEncodeValuesOfAllLengthsInOrder() {
     WalRecord record = new WalRecord();
     Random random = new Random(1);
     for (int round = 0; round < 5; round++) {
@@ -37,7 +37,7 @@ class WalRecordTest {
   }
 
   @Test
-  void shouldTakeNoDirectMemoryHoweverMuchThereIs() {
+  void shouldUseNoDirectMemoryRegardlessOfSize() {
     long before = directBytes();
     WalRecord record = new WalRecord();
     for (int length : new int[] {10, WalRecord.LARGE_BYTES - 1, 600_000}) {

@@ -165,7 +165,7 @@ class WalRecoveryTest {
   }
 
   @Test
-  void shouldReplayOnlyWhatTheTablesLack() throws Exception {
+  void shouldReplayOnlyUnflushedRecords() throws Exception {
     open(LAST - 2, 0).close();
     assertThat(replayed).containsOnlyKeys((long) LAST - 1, (long) LAST);
     open(LAST, 0).close();
@@ -227,7 +227,7 @@ class WalRecoveryTest {
   }
 
   @Test
-  void shouldPassOverAFlippedBitOnlyInARecordThatTheTablesHave() throws Exception {
+  void shouldSkipAFlippedBitOnlyInARecordAlreadyFlushedToTables() throws Exception {
     int applied = 4;
     for (int position = place(1); position < place(LAST); position += 3) {
       if (isCovered(position)) {
@@ -244,7 +244,7 @@ class WalRecoveryTest {
   }
 
   @Test
-  void shouldPassOverZerosOnlyIfTheyEndWithinWhatTheTablesHave() throws Exception {
+  void shouldSkipZerosOnlyIfTheyEndWithinFlushedRecords() throws Exception {
     for (int next = 3; next <= LAST + 1; next++) {
       byte[] damaged = whole.clone();
       Arrays.fill(damaged, place(2), place(next), (byte) 0);
@@ -287,7 +287,7 @@ class WalRecoveryTest {
   }
 
   @Test
-  void shouldRefuseAFileThatIsCutOffWhenWhatItHadWasDurable() throws Exception {
+  void shouldRejectAFileWhoseDurableRecordsWereTruncated() throws Exception {
     for (int length : new int[] {0, 1, 43, 4096, place(2), place(4) + 100, place(LAST + 1) - 8}) {
       Files.write(file(1), Arrays.copyOf(whole, length));
       assertRefused(0, LAST);
@@ -328,7 +328,7 @@ class WalRecoveryTest {
   }
 
   @Test
-  void shouldGoOnOverATornRecord() throws Exception {
+  void shouldContinueAfterATornRecord() throws Exception {
     byte[] torn = whole.clone();
     torn[place(LAST) + WalFile.RECORD_HEADER_BYTES] ^= 1;
     Files.write(file(1), torn);
@@ -357,7 +357,7 @@ class WalRecoveryTest {
   }
 
   @Test
-  void shouldNeedOnlyTheFilesThatHaveWhatTheTablesLack() throws Exception {
+  void shouldRequireOnlyFilesWithUnflushedRecords() throws Exception {
     fill(40);
     List<Path> files = new WalDirectory(directory).files();
     assertThat(files).hasSizeGreaterThan(4);
@@ -435,7 +435,7 @@ class WalRecoveryTest {
   }
 
   @Test
-  void shouldNotTakeARecordInAPayloadForOne() throws Exception {
+  void shouldNotMistakePayloadBytesForARecord() throws Exception {
     // given the bytes of a record with a higher number, as they were in this very file
     int position = place(LAST + 1);
     int length;
@@ -479,7 +479,7 @@ class WalRecoveryTest {
   }
 
   @Test
-  void shouldNotTakeOldBytesForALaterRecordWhenItsNumberIsImpossible() throws Exception {
+  void shouldNotMistakeOldBytesForALaterRecordWhenItsNumberIsImpossible() throws Exception {
     // given old bytes behind the end whose checksum is right by chance
     long position = place(LAST + 1) + 4096L;
     long impossible = 0x1234_5678_9ABC_DEF0L;

@@ -32,7 +32,7 @@ final class AddressTest {
             "1.2.3:1",
         "256.1.1.1:1", "-host:1", "http://host:1", "ho\nst:1"
       })
-  void shouldRefuseWhatIsNoAddress(String text) {
+  void shouldRejectAnInvalidAddress(String text) {
     assertThatIllegalArgumentException().isThrownBy(() -> Address.parse(text));
   }
 }

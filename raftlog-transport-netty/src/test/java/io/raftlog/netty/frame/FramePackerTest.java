@@ -15,7 +15,7 @@ final class FramePackerTest {
 
   /** A slow peer's many small writes would each pin a whole buffer otherwise. */
   @Test
-  void shouldTakeNoLargerBufferThanWhatWaits() {
+  void shouldAllocateNoLargerBufferThanQueuedFramesNeed() {
     // given
     Frame frame = Frames.control("heartbeat");
     queue.offer(new FrameCursor(frame));
