@@ -134,16 +134,7 @@ public record NodeView(
     public ProblemKind problemKind() {
       OptionalLong offset =
           blockedOffset == null ? OptionalLong.empty() : OptionalLong.of(blockedOffset);
-      return new ConsumerStatus(
-              name,
-              new NodeId(node),
-              state,
-              slices,
-              handled,
-              failures,
-              deadLetters,
-              offset,
-              problem)
+      return new ConsumerStatus(name, new NodeId(node), state, List.of(), 0, 0, 0, offset, problem)
           .problemKind();
     }
 
