@@ -59,7 +59,7 @@ class AdminServerTest {
   }
 
   @Test
-  void shouldTakeTheSchemeInAnyCase() throws IOException {
+  void shouldAcceptTheAuthorizationSchemeInAnyCase() throws IOException {
     try (Socket socket = connect(server)) {
       String request = "GET /v1/status HTTP/1.0\r\nAuthorization: bearer " + TOKEN + "\r\n\r\n";
       socket.getOutputStream().write(request.getBytes(UTF_8));
@@ -70,7 +70,7 @@ class AdminServerTest {
   }
 
   @Test
-  void shouldTellNothingWithoutTheToken() throws IOException {
+  void shouldRevealNothingWithoutTheToken() throws IOException {
     for (String wrong : List.of("", TOKEN + "0", TOKEN.substring(1))) {
       assertThat(call(server, wrong, "GET /v1/status", ""))
           .startsWith("HTTP/1.1 401")

@@ -54,7 +54,7 @@ class AdminServerTlsTest {
   }
 
   @Test
-  void shouldShowARenewedCertificateAndKeepOpenConnections() throws Exception {
+  void shouldPresentARenewedCertificateAndKeepOpenConnections() throws Exception {
     Certificates certificates = read(folder);
     try (AdminServer server = builder(node).tls(certificates).start();
         Socket before = connect(server.address().getPort(), own)) {
@@ -115,7 +115,7 @@ class AdminServerTlsTest {
   @Test
   @Tag("long")
   @EnabledOnOs({OS.LINUX, OS.MAC})
-  void shouldAnswerWhileTheNameServiceHangs() throws Exception {
+  void shouldRespondWhileDnsHangs() throws Exception {
     Path hosts = folder.resolve("hosts");
     assertThat(new ProcessBuilder("mkfifo", hosts.toString()).start().waitFor()).isZero();
     Process process =

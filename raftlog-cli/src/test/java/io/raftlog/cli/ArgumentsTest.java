@@ -19,7 +19,7 @@ class ArgumentsTest {
   }
 
   @Test
-  void shouldTakeSizesAsPeopleTypeThem() {
+  void shouldParseHumanReadableSizes() {
     for (String size : List.of("10GB", "10GiB", "10 gb", "10G", "10Gi", "10737418240")) {
       assertThat(Values.bytes(size)).as(size).isEqualTo(10L << 30);
     }

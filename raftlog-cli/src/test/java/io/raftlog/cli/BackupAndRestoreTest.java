@@ -219,7 +219,7 @@ class BackupAndRestoreTest {
   }
 
   @Test
-  void shouldSalvageTheRecordsBeforeTheDamage() throws IOException {
+  void shouldSalvageTheRecordsBeforeTheCorruption() throws IOException {
     RaftLog log = startAll("n1").log("orders");
     append(log, 0, 20);
     log.subscription("audit").join().commit(15).join();
@@ -240,7 +240,7 @@ class BackupAndRestoreTest {
 
   @Test
   @Tag("long")
-  void shouldCallADamagedCreatedLogByItsName() throws IOException {
+  void shouldReportACorruptedRuntimeLogByName() throws IOException {
     append(startAll("n1").createLog("created", Shell.QUICK).join(), 0, 20);
     stopAll();
     damage("n1", 10);
@@ -251,7 +251,7 @@ class BackupAndRestoreTest {
 
   @Test
   @Tag("long")
-  void shouldMovePositionsAndSnapshotsBackWhenItSalvagesATrimmedLog() throws IOException {
+  void shouldMoveCommittedOffsetsAndSnapshotsBackWhenItSalvagesATrimmedLog() throws IOException {
     RaftLogNode node = startAll("n1");
     RaftLog log = node.log("orders");
     Replicated<Counter> counter = node.replicated("orders", Counter::new);

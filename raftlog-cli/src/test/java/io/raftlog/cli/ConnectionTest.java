@@ -63,7 +63,7 @@ class ConnectionTest {
   }
 
   @Test
-  void shouldNotRepeatAnAppendWhoseAnswerIsLost() throws IOException {
+  void shouldNotRetryAnAppendWhoseResponseIsLost() throws IOException {
     AtomicInteger posts = new AtomicInteger();
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

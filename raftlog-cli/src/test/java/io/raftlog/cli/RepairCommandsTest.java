@@ -134,7 +134,7 @@ class RepairCommandsTest {
   }
 
   @Test
-  void shouldSeekToEachKindOfPlace() {
+  void shouldSeekToEachKindOfTarget() {
     shell.ok("append orders a b c");
     log.subscription("mails").join().close();
     assertThat(shell.fails(Exit.USAGE, "subscriptions seek orders mails end"))
@@ -210,7 +210,7 @@ class RepairCommandsTest {
   }
 
   @Test
-  void shouldBoundWhatSubscriptionsHoldOnceALogHasAnAge() {
+  void shouldLimitHeldBytesWhenALogFirstGetsARetentionAge() {
     shell.ok("retention orders --yes --keep-for 7d");
     assertThat(log.retention()).isEqualTo(Retention.ofAge(Duration.ofDays(7)));
 
@@ -259,7 +259,7 @@ class RepairCommandsTest {
   }
 
   @Test
-  void shouldReplayTheLettersOfADeletedLogOnlyOnRequest() {
+  void shouldReplayTheDeadLettersOfADeletedLogOnlyOnRequest() {
     shell.ok("append orders new");
     List<Message> letters =
         List.of(letterAt(0, "old"), letterAt(7, "older"), letterAt(0, "new"), letterAt(8, "late"));
@@ -291,7 +291,7 @@ class RepairCommandsTest {
   }
 
   @Test
-  void shouldReplayEachLetterToAllGroupsOnceAlthoughItFailsAgain() {
+  void shouldReplayEachDeadLetterToAllGroupsOnceAlthoughItFailsAgain() {
     String large = "bad" + "x".repeat(MAX_PAYLOAD - 3);
     shell.ok("append orders bad --key k -H a=b");
     shell.ok("append orders tea", large);
@@ -511,7 +511,7 @@ class RepairCommandsTest {
   }
 
   @Test
-  void shouldReplayOneChosenLetterOnceAndKeepTheOthersPending() {
+  void shouldReplayOneChosenDeadLetterOnceAndKeepTheOthersPending() {
     failed
         .appendMessages(
             "p", 0, Stream.of("a", "b", "c").map(each -> letter("mails", each)).toList())
@@ -527,7 +527,7 @@ class RepairCommandsTest {
   }
 
   @Test
-  void shouldFinishInterruptedReplaysOfSingleLetters() {
+  void shouldFinishInterruptedReplaysOfSingleDeadLetters() {
     failed
         .appendMessages(
             "p", 0, Stream.of("a", "b", "c").map(each -> letter("mails", each)).toList())
@@ -563,7 +563,7 @@ class RepairCommandsTest {
   }
 
   @Test
-  void shouldNotAdviseDroppingValidLettersTogetherWithStrays() {
+  void shouldNotAdviseDroppingValidDeadLettersTogetherWithStrays() {
     shell.ok("append orders new");
     failed.appendMessages("p", 0, List.of(letterAt(0, "new"), letterAt(7, "old"))).join();
 
@@ -612,7 +612,7 @@ class RepairCommandsTest {
   }
 
   @Test
-  void shouldReplayOnlyItsOwnLettersAndFindHeadersBeyondAWindow() {
+  void shouldReplayOnlyItsOwnDeadLettersAndFindHeadersBeyondAWindow() {
     List<Message> letters = new ArrayList<>();
     IntStream.range(0, 99).forEach(i -> letters.add(letter("other", "no")));
     letters.addAll(
@@ -649,7 +649,7 @@ class RepairCommandsTest {
   }
 
   @Test
-  void shouldReplayEachLetterOnceWhenReplaysCompeteAndTimeOut() {
+  void shouldReplayEachDeadLetterOnceWhenReplaysCompeteAndTimeOut() {
     List<String> payloads = IntStream.range(0, 450).mapToObj(Integer::toString).toList();
     failed
         .appendMessages("p", 0, payloads.stream().map(each -> letter("mails", each)).toList())

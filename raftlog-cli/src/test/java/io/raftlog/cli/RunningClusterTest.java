@@ -95,7 +95,7 @@ class RunningClusterTest {
   }
 
   @Test
-  void shouldStoreRepeatedInputOnceAndReturnItAcrossPages() {
+  void shouldDeduplicateRepeatedInputAndReturnItAcrossPages() {
     shell.input = IntStream.range(0, 1_100).mapToObj(i -> i + "\n").collect(Collectors.joining());
     assertThat(shell.ok("append orders --producer p 0 1")).contains("Appended 2 records");
     assertThat(shell.ok("append orders --producer p")).contains("1098 records", "already had 2");
@@ -203,7 +203,7 @@ class RunningClusterTest {
   }
 
   @Test
-  void shouldGoOnWithAnotherNodeWhileAMajorityIsLeft() {
+  void shouldFailOverToAnotherNodeWhileAMajorityRemains() {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     var following =
         CompletableFuture.runAsync(() -> shell.run(Exit.OK, out, "read orders -f -n 2 --raw"));

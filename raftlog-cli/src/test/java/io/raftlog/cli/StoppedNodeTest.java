@@ -68,7 +68,7 @@ class StoppedNodeTest {
   }
 
   @Test
-  void shouldFindDamageAndLeaveItThere() throws IOException {
+  void shouldDetectCorruptionWithoutRepairingIt() throws IOException {
     try (RaftLogNode node = start(directory)) {
       fill(node.log("orders"));
     }
@@ -91,7 +91,7 @@ class StoppedNodeTest {
 
   @Test
   @Tag("long")
-  void shouldKnowACreatedLogByItsName() throws IOException {
+  void shouldFindARuntimeLogByName() throws IOException {
     String name = "a".repeat(64); // the storage's name has only a part of it
     try (RaftLogNode node = start(directory)) {
       node.createLog(name, Shell.QUICK).join();

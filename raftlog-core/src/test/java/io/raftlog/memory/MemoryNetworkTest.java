@@ -92,7 +92,7 @@ class MemoryNetworkTest {
   }
 
   @Test
-  void shouldSayWhichMembersAreConnected() {
+  void shouldListTheConnectedMembers() {
     // given
     Transport a = start(A);
     Transport b = start(B);

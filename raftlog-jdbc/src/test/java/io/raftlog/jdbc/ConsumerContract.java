@@ -72,7 +72,7 @@ abstract class ConsumerContract extends DatabaseFixture {
   }
 
   @Test
-  void shouldRepeatNothingInOtherSlicesWhenSkippingAPostponedRecord() throws Exception {
+  void shouldRedeliverNothingInOtherSlicesWhenSkippingAPostponedRecord() throws Exception {
     append(items(0, 20));
     ConsumerFeed feed =
         db.consume(
@@ -247,7 +247,7 @@ abstract class ConsumerContract extends DatabaseFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"08006", "XX000"})
-  void shouldNotRepeatOrDeadLetterACommitWhoseResponseWasLost(String state) {
+  void shouldNotRedeliverOrDeadLetterACommitWhoseResponseWasLost(String state) {
     AtomicBoolean losesResponse = new AtomicBoolean();
     pool.hook =
         (call, physical) -> {

@@ -110,7 +110,7 @@ abstract class LostCommitsContract extends DatabaseFixture {
   }
 
   @Test
-  void shouldRepeatNothingWhenMoveToAcceptsTheLossOfTrimmedRecords() throws Exception {
+  void shouldRedeliverNothingWhenMoveToAcceptsTheLossOfTrimmedRecords() throws Exception {
     ConsumerFeed feed = startBilling(QUICK.withSlices(2));
     appendAndAwait(0, 20);
     stopBilling(feed);

@@ -146,7 +146,7 @@ abstract class OutboxContract extends DatabaseFixture {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void shouldNotRepeatRowsThatThePreviousRelayCouldNotDelete(boolean onClient) throws Exception {
+  void shouldNotDuplicateRowsThatThePreviousRelayCouldNotDelete(boolean onClient) throws Exception {
     useClientIf(onClient);
     pool.hook =
         (call, physical) -> {
@@ -171,7 +171,7 @@ abstract class OutboxContract extends DatabaseFixture {
   }
 
   @Test
-  void shouldNotRepeatMessagesAfterADatabaseRestore() throws Exception {
+  void shouldNotDuplicateMessagesAfterADatabaseRestore() throws Exception {
     Outbox outbox = relayAfterBackup();
 
     restore();
@@ -182,7 +182,7 @@ abstract class OutboxContract extends DatabaseFixture {
   }
 
   @Test
-  void shouldRepeatARestoredRowWithItsIdIfItsRecordWasTrimmed() throws Exception {
+  void shouldResendARestoredRowWithItsIdIfItsRecordWasTrimmed() throws Exception {
     Outbox outbox = relayAfterBackup();
     LogRecord original = cluster.records().get(1);
     cluster.await(log.trimBefore(2));

@@ -63,7 +63,7 @@ class SqlFailureTest {
           empty pool | BEFORE_HANDLER | 1       | unreachable  | UNFIT
           28000      | BEFORE_HANDLER | 2       | unreachable  | UNFIT
           """)
-  void shouldDecideWhatFollowsAFailure(
+  void shouldClassifyEachFailure(
       String failure, Phase phase, int records, String history, Outcome expected) {
     Situation situation =
         new Situation(

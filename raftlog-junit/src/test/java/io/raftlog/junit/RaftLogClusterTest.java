@@ -40,7 +40,7 @@ class RaftLogClusterTest {
   }
 
   @Test
-  void shouldMoveAClientWhoseNodeIsKilled(TestCluster cluster) {
+  void shouldFailOverAClientWhoseNodeIsKilled(TestCluster cluster) {
     RaftLogClient client = cluster.addClient();
     Producer producer = cluster.await(client.log("orders").producer("p"));
     RaftLogNode first = cluster.memberOf(client);
@@ -53,7 +53,7 @@ class RaftLogClusterTest {
   }
 
   @Test
-  void shouldGoOnWhenTheLeaderIsKilled(TestCluster cluster) {
+  void shouldContinueAfterTheLeaderIsKilled(TestCluster cluster) {
     RaftLogNode leader = cluster.leader();
 
     cluster.kill(leader);

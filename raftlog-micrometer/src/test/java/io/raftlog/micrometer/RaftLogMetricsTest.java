@@ -195,7 +195,7 @@ class RaftLogMetricsTest {
 
   @Test
   @Tag("long")
-  void shouldCountEachRefusalOfAProducerOnce() throws Exception {
+  void shouldCountEachRejectionOfAProducerOnce() throws Exception {
     RaftLogNode node = observed(3);
     Producer producer = node.log("orders").producer("p").get();
     network.isolate(node.id());

@@ -306,7 +306,7 @@ class ClientRoleTest {
   }
 
   @Test
-  void shouldTellEverywhereThatTheLogOfABeanIsMissingOrDeleted() throws Exception {
+  void shouldReportEverywhereThatTheLogOfABeanIsMissingOrDeleted() throws Exception {
     var member = member();
     var client = watchedClient(serversOf(member), "logs=created");
     RaftLog log = client.getBean(RaftLog.class);
@@ -338,7 +338,7 @@ class ClientRoleTest {
   }
 
   @Test
-  void shouldNotBeReadyWithoutARightOnTheLogOfABean() throws Exception {
+  void shouldNotBeReadyWithoutAPermissionOnTheLogOfABean() throws Exception {
     ClientAccess access = token -> Optional.of(ClientRights.of("few").allowAll("orders"));
     var member =
         start(context -> context.registerBean(ClientAccess.class, () -> access), "in-memory=true");
@@ -375,7 +375,7 @@ class ClientRoleTest {
   }
 
   @Test
-  void shouldReachTheMachineOfTheMembers() {
+  void shouldReachTheStateMachineOfTheMembers() {
     ClientAccess access = token -> Optional.of(ClientRights.of("all").allowAll("*"));
     var member =
         start(
@@ -431,7 +431,7 @@ class ClientRoleTest {
     "in-memory=true serve.token=short, at least 16 characters",
     "in-memory=true serve.token=0123456789abcdef serve.rules-file=rules, needs exactly one"
   })
-  void shouldExplainAMistake(String settings, String explanation) {
+  void shouldExplainAClientConfigurationError(String settings, String explanation) {
     String[] all = (serversOf(member()) + " " + settings).split(" ", -1);
 
     assertThatThrownBy(() -> start(context -> {}, all))
@@ -443,7 +443,7 @@ class ClientRoleTest {
 
   @Test
   @Tag("long")
-  void shouldFollowAChangeOfTheAuthorityAndOfTheToken() throws Exception {
+  void shouldReloadAChangedCaCertificateAndToken() throws Exception {
     // given: a client whose authority and token are outdated
     X509Bundle certificate = selfSigned();
     Path chain = Files.writeString(folder.resolve("tls.crt"), certificate.getCertificatePEM());

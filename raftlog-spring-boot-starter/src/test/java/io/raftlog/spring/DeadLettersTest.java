@@ -79,7 +79,7 @@ class DeadLettersTest {
   }
 
   @Test
-  void shouldKeepARecordThatHasNoRoomForHeaders(TestCluster cluster) {
+  void shouldKeepARecordThatIsTooLargeForAdditionalHeaders(TestCluster cluster) {
     Message full = Message.of("-1".getBytes(UTF_8));
     for (int i = 0; i < Message.MAX_HEADERS; i++) {
       full = full.withHeader("h", new byte[0]);
@@ -96,7 +96,7 @@ class DeadLettersTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4})
-  void shouldHaveOneLetterAfterACrashBetweenTwoSteps(int steps, TestCluster cluster) {
+  void shouldWriteOneDeadLetterAfterACrashBetweenTwoSteps(int steps, TestCluster cluster) {
     crashInSecondRecord(cluster, steps);
 
     consume(cluster, -3);
@@ -106,7 +106,7 @@ class DeadLettersTest {
 
   @Test
   @Tag("long")
-  void shouldHoldAnUnsettledLetterAgainstTheRetention(TestCluster cluster) {
+  void shouldProtectAnUnsettledDeadLetterFromRetention(TestCluster cluster) {
     cluster.await(cluster.log("dead").append("other", 0, new byte[100_000]));
     crashInSecondRecord(cluster, 3);
     cluster.await(cluster.log("dead").changeRetention(Retention.NEEDED));
@@ -130,7 +130,7 @@ class DeadLettersTest {
   @Test
   @Tag("long")
   @RaftLogCluster(logs = {"orders", "dead"})
-  void shouldHaveEachLetterOnceWhileLeadersFail(TestCluster cluster) {
+  void shouldWriteEachDeadLetterOnceWhileLeadersFail(TestCluster cluster) {
     List<Application> applications = new ArrayList<>();
     List<String> sent = new ArrayList<>();
     try {

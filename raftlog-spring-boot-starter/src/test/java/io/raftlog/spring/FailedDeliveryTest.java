@@ -139,7 +139,7 @@ class FailedDeliveryTest {
 
   @ParameterizedTest(name = "{0}, {1}")
   @MethodSource("table")
-  void shouldFollowTheTable(Situation situation, Api consumerApi) {
+  void shouldHandleEachFailureAsTheDecisionTableSpecifies(Situation situation, Api consumerApi) {
     api = consumerApi;
     fault = situation.fault();
     situation.expectation().accept(this);

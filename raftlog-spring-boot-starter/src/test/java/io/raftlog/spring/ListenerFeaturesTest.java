@@ -40,7 +40,7 @@ class ListenerFeaturesTest {
   private final List<Object> calls = new CopyOnWriteArrayList<>();
 
   @Test
-  void shouldGiveBatchesAndMoveOnlyABadRecord(TestCluster cluster) {
+  void shouldDeliverBatchesAndDeadLetterOnlyTheBadRecord(TestCluster cluster) {
     append(cluster, "1", "2", "3", "x", "5");
     Object bean =
         new Object() {
@@ -107,7 +107,7 @@ class ListenerFeaturesTest {
   }
 
   @Test
-  void shouldGiveBatchesWithoutASubscriptionUpToABadRecord(TestCluster cluster) {
+  void shouldDeliverBatchesWithoutASubscriptionUpToABadRecord(TestCluster cluster) {
     append(cluster, "1", "2", "3", "x");
     Object bean =
         new Object() {
@@ -127,7 +127,7 @@ class ListenerFeaturesTest {
   }
 
   @Test
-  void shouldRefuseBatchesThatCannotWork(TestCluster cluster) {
+  void shouldRejectInvalidBatchListeners(TestCluster cluster) {
     assertRefused(
         cluster,
         "each parameter is a List",
@@ -189,7 +189,7 @@ class ListenerFeaturesTest {
   }
 
   @Test
-  void shouldRefuseAConcurrencyThatCannotWork(TestCluster cluster) {
+  void shouldRejectAnInvalidConcurrency(TestCluster cluster) {
     assertRefused(
         cluster,
         "concurrency needs a subscription",
@@ -207,7 +207,7 @@ class ListenerFeaturesTest {
   }
 
   @Test
-  void shouldGiveTheKeyAndHeaders(TestCluster cluster) {
+  void shouldPassTheKeyAndHeaders(TestCluster cluster) {
     Message bare = Message.of("1".getBytes(UTF_8));
     Message counted =
         bare.withHeader("n", "6".getBytes(UTF_8)).withHeader("n", "7".getBytes(UTF_8));
@@ -242,7 +242,7 @@ class ListenerFeaturesTest {
   }
 
   @Test
-  void shouldRefuseAKeyThatNoTextCanBecome(TestCluster cluster) {
+  void shouldRejectAKeyTypeThatCannotBeConvertedFromText(TestCluster cluster) {
     assertRefused(
         cluster,
         "the key cannot be converted to java.lang.Runnable",

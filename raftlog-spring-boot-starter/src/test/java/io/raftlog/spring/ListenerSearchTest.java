@@ -191,7 +191,7 @@ class ListenerSearchTest {
   }
 
   @Test
-  void shouldPassOverAnAbsentTypeUnlessItHidesAListener() throws Exception {
+  void shouldSkipAnAbsentTypeUnlessItHidesAListener() throws Exception {
     startWithoutAbsent(Integration.class);
 
     assertThatThrownBy(() -> startWithoutAbsent(ListeningIntegration.class))
@@ -207,7 +207,7 @@ class ListenerSearchTest {
 
   @ParameterizedTest
   @ValueSource(classes = {Batch.class, Several.class, Whole.class, Abstract.class, TwoLogs.class})
-  void shouldRefuseAListenerThatCannotWork(Class<?> type) {
+  void shouldRejectAnInvalidListener(Class<?> type) {
     assertThatThrownBy(() -> listenersOf(type))
         .isInstanceOf(StartFailure.class)
         .hasMessageStartingWith("@RaftLogListener bean.take: ");
@@ -219,7 +219,7 @@ class ListenerSearchTest {
   }
 
   @Test
-  void shouldJudgeParametersAlikeWithJackson2() {
+  void shouldValidateParametersTheSameWayWithJackson2() {
     start(beans -> beans.register(ObjectMapper.class, Convertible.class)).close();
 
     assertThatThrownBy(() -> start(beans -> beans.register(ObjectMapper.class, Abstract.class)))

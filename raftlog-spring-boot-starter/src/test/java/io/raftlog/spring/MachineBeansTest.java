@@ -89,7 +89,7 @@ class MachineBeansTest {
   static final class NoMachine {}
 
   @Test
-  void shouldRunMachinesForAsLongAsTheApplication(TestCluster cluster) {
+  void shouldRunStateMachinesForTheLifetimeOfTheApplication(TestCluster cluster) {
     try (var context = start(cluster.leader(), User.class, Texts.class, Count.class)) {
       User user = context.getBean(User.class);
       cluster.await(user.texts().submit("a"));
@@ -113,7 +113,7 @@ class MachineBeansTest {
 
   @Test
   @RaftLogCluster(nodes = 1)
-  void shouldRefuseAMachineThatCannotRun(TestCluster cluster) {
+  void shouldRejectAStateMachineThatCannotRun(TestCluster cluster) {
     assertThatThrownBy(() -> start(cluster.leader(), NoMachine.class))
         .hasMessageContaining("must implement StateMachine");
     assertThatThrownBy(() -> start(cluster.leader(), Texts.class))

@@ -88,7 +88,7 @@ class RaftLogListenersTest {
   }
 
   @Test
-  void shouldRepeatARecordThatAStopHasInterrupted(TestCluster cluster) {
+  void shouldRedeliverARecordInterruptedByAStop(TestCluster cluster) {
     outcome = new CompletableFuture<>();
     try (Application application =
         new Application(cluster.leader(), new Durable(), "shutdown-timeout=10ms")) {
@@ -153,7 +153,7 @@ class RaftLogListenersTest {
   }
 
   @Test
-  void shouldGoOnWhenAnOperatorSkipsItsRecord(TestCluster cluster) {
+  void shouldContinueWhenAnOperatorSkipsItsRecord(TestCluster cluster) {
     outcome = CompletableFuture.failedFuture(new IOException());
     try (Application application = new Application(cluster.leader(), new Durable())) {
       cluster.await(application.template.appendAll("test", List.of("a", "b")));
@@ -166,7 +166,7 @@ class RaftLogListenersTest {
   }
 
   @Test
-  void shouldNotSkipTrimmedRecordsUnasked(TestCluster cluster) {
+  void shouldNotSkipTrimmedRecordsUnlessRequested(TestCluster cluster) {
     cluster.await(cluster.log().subscription("s"));
     cluster.await(cluster.log().append("p", 0, List.of(new byte[1], new byte[1])));
     cluster.await(cluster.log().trimBefore(1));
@@ -199,7 +199,7 @@ class RaftLogListenersTest {
   }
 
   @Test
-  void shouldSayThatAListIsNoBatch(TestCluster cluster) {
+  void shouldExplainThatAListParameterIsNotABatch(TestCluster cluster) {
     cluster.await(cluster.log().append("p", 0, "1".getBytes(UTF_8)));
 
     try (var context =
@@ -214,7 +214,7 @@ class RaftLogListenersTest {
   }
 
   @Test
-  void shouldRefuseMethodsThatCannotWork(TestCluster cluster) {
+  void shouldRejectInvalidListenerMethods(TestCluster cluster) {
     Map.of(
             new Mistyped(),
             "must be one id",

@@ -96,7 +96,7 @@ class RaftLogTemplateTest {
   }
 
   @Test
-  void shouldTellThatAnAppendWhichWasSentMayBeInTheLog() {
+  void shouldReportAnUnknownOutcomeForASentAppend() {
     // The leader stays for an election timeout after it has lost its majority.
     LogOptions options = TestCluster.quickOptions().electionTimeout(Duration.ofSeconds(1)).build();
     try (TestCluster cluster = TestCluster.builder().nodes(2).log("test", options).start();
@@ -158,7 +158,7 @@ class RaftLogTemplateTest {
   }
 
   @Test
-  void shouldKeepTheOrderWhenTheLogHasForgottenTheProducer() {
+  void shouldKeepTheOrderWhenTheProducerIdWasEvicted() {
     LogOptions options = TestCluster.quickOptions().maxProducers(1).build();
     List<String> sent = IntStream.range(0, 200).mapToObj(Integer::toString).toList();
     try (TestCluster cluster = TestCluster.builder().nodes(1).log("test", options).start();
@@ -178,7 +178,7 @@ class RaftLogTemplateTest {
 
   @Test
   @RaftLogCluster(nodes = 1)
-  void shouldGoOnAfterARefusalAndInALogThatIsCreatedAgain(TestCluster cluster) {
+  void shouldContinueAfterARejectionAndInARecreatedLog(TestCluster cluster) {
     RaftLogNode node = cluster.leader();
     try (RaftLogTemplate template = template(node)) {
       for (int round = 0; round < 2; round++) {

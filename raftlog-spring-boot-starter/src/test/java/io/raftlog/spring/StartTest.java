@@ -51,7 +51,7 @@ class StartTest {
   }
 
   @Test
-  void shouldLetTheJvmEndWhenToldSo() {
+  void shouldLetTheJvmExitWhenConfiguredTo() {
     try (var context = Contexts.start("in-memory=true", "SPRING_MAIN_KEEP_ALIVE=false")) {
       assertThat(context.getBeansOfType(KeepAlive.class)).isEmpty();
     }
@@ -59,7 +59,7 @@ class StartTest {
 
   @ParameterizedTest
   @CsvSource({"127.0.0.1:21950, 0", "127.0.0.1:0, 1"})
-  void shouldTakeNoFixedPortInMemory(String address, int servers) {
+  void shouldBindNoFixedPortInMemory(String address, int servers) {
     try (var context =
         Contexts.start(
             "in-memory=true",
@@ -85,7 +85,7 @@ class StartTest {
 
   @Test
   @Tag("long")
-  void shouldExplainARefusalOfTheNode(@TempDir Path data) throws Exception {
+  void shouldExplainAStartupFailureWhenThePortIsInUse(@TempDir Path data) throws Exception {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String address = "127.0.0.1:" + taken.getLocalPort();
 

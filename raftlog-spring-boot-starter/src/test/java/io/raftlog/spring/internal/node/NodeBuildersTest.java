@@ -57,7 +57,7 @@ class NodeBuildersTest {
 
   @Test
   @RaftLogCluster(nodes = 1)
-  void shouldNotTakeAnUnresolvedPlaceholderAsTheToken(TestCluster cluster) {
+  void shouldNotUseAnUnresolvedPlaceholderAsTheToken(TestCluster cluster) {
     var admin = Application.properties("admin.token=${RAFTLOG_SECRET_TOKEN}").admin();
 
     assertThatThrownBy(() -> NodeBuilders.admin(cluster.leader(), admin, emptyBundle()))

@@ -165,7 +165,7 @@ class PayloadReaderTest {
   }
 
   @Test
-  void shouldGiveABlankPayloadWithoutAHeaderOrBesideTheRecord() throws IOException {
+  void shouldDeliverABlankPayloadWithoutATypeHeaderOrAlongsideTheRecord() throws IOException {
     Order blank = new Order(null, null);
     assertThat(read(untyped(CANCELLED), Order.class)).isEqualTo(blank);
     assertThat(
@@ -175,7 +175,7 @@ class PayloadReaderTest {
   }
 
   @Test
-  void shouldGiveANamedClassOnlyItsNames() throws IOException {
+  void shouldSkipOtherTypeNamesForAnExplicitlyNamedClass() throws IOException {
     assertThat(read(typed(ORDER), Paid.class)).isSameAs(OTHER_TYPE);
     assertThat(read(typed(new Payment("tea")), Paid.class)).isEqualTo(new Paid("tea"));
     assertThat(read(untyped(ORDER), Paid.class)).isEqualTo(new Paid("tea"));
@@ -195,7 +195,7 @@ class PayloadReaderTest {
   }
 
   @Test
-  void shouldLeaveASealedTypeToJacksonWhereThatKnowsIt() throws IOException {
+  void shouldLeaveASealedTypeToJacksonWhenJacksonKnowsItsSubtypes() throws IOException {
     assertThat(read(typed(new Circle("big")), Shape.class)).isEqualTo(new Circle("big"));
     assertThat(read(untyped(new Circle("big")), Shape.class)).isEqualTo(new Circle("big"));
   }

@@ -89,7 +89,7 @@ class PropertiesBindingTest {
   }
 
   @Test
-  void shouldTakeVariablesWithALineEnd() {
+  void shouldAcceptVariablesWithATrailingNewline() {
     assertThat(retention("RAFTLOG_OPTIONS_A_RETENTION_AGE=7d\r")).isEqualTo(Retention.ofAge(WEEK));
   }
 
@@ -101,7 +101,7 @@ class PropertiesBindingTest {
   }
 
   @Test
-  void shouldReplaceLowerMembersByATextAndAmendItByHigherOnes() {
+  void shouldReplaceLowerPriorityMembersWithAMemberStringAndApplyOverrides() {
     assertThat(
             bind(
                     "members.n1=h:1",
@@ -147,7 +147,7 @@ class PropertiesBindingTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"h:1", "a=h:1,a=h:2", "a=h:1,"})
-  void shouldRefuseAMalformedTextOfMembers(String text) {
+  void shouldRejectAMalformedMemberString(String text) {
     assertThatThrownBy(() -> bind("RAFTLOG_MEMBERS=" + text))
         .rootCause()
         .hasMessageContaining("raftlog.members");
@@ -155,7 +155,7 @@ class PropertiesBindingTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"-", ".", "_"})
-  void shouldNameMembersInTheFormOfTheOwnId(String separator) {
+  void shouldSpellMemberIdsWithTheSeparatorOfTheLocalId(String separator) {
     String own = "orders" + separator + "0";
 
     assertThat(
@@ -228,14 +228,14 @@ class PropertiesBindingTest {
     "1.5GB, 1536",
     "1048576, 1"
   })
-  void shouldReadSizesAsPeopleTypeThem(String size, long mebibytes) {
+  void shouldBindHumanReadableSizes(String size, long mebibytes) {
     assertThat(bind("storage.disk-reserve-bytes=" + size).storage().diskReserveBytes().toBytes())
         .isEqualTo(mebibytes << 20);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"10 gigs", "1,5GB", "1.5"})
-  void shouldShowTheFormOfASize(String size) {
+  void shouldShowTheExpectedSizeFormat(String size) {
     assertThatThrownBy(() -> bind("defaults.cache-bytes=" + size))
         .rootCause()
         .hasMessageContaining("such as 500MB");
@@ -249,7 +249,7 @@ class PropertiesBindingTest {
     "RAFTLOG_OPTIONS_A_RETENTION_AGE=, is empty",
     "RAFTLOG_TLS_BUNDLE=, is empty"
   })
-  void shouldRefuseAValueThatCannotBeMeant(String setting, String advice) {
+  void shouldRejectAnImplausibleRetentionValueWithAdvice(String setting, String advice) {
     assertThatThrownBy(() -> retention(setting)).rootCause().hasMessageContaining(advice);
   }
 
@@ -262,20 +262,20 @@ class PropertiesBindingTest {
     "RAFTLOG_OPTIONS_A_COMPRESSION=on, ON",
     "options.b.compression=off, AUTO"
   })
-  void shouldTakeTheCompression(String setting, Compression expected) {
+  void shouldBindTheCompressionSetting(String setting, Compression expected) {
     RaftLogProperties properties = bind("logs=a", setting);
 
     assertThat(NodeBuilders.options("a", properties).compression()).isEqualTo(expected);
   }
 
   @Test
-  void shouldTakeMembersAsAList() {
+  void shouldBindMembersAsAList() {
     assertThat(bind("members[0]=a=h:1", "members[1]=b=h:2").members())
         .isEqualTo(Map.of("a", "h:1", "b", "h:2"));
   }
 
   @Test
-  void shouldKeepAllThatFitsWhenAFloorIsAddedToACeiling() {
+  void shouldKeepAnUnlimitedAgeWhenMinBytesIsAddedToMaxBytes() {
     assertThat(retention("defaults.retention.max-bytes=1GB", "options.a.retention.min-bytes=1KB"))
         .returns(Retention.FOREVER.age(), Retention::age)
         .returns(1L << 30, Retention::maxBytes);
@@ -296,7 +296,7 @@ class PropertiesBindingTest {
   }
 
   @Test
-  void shouldLetARetentionsWordAndItsOptionsReplaceEachOther() {
+  void shouldLetARetentionKeywordAndRetentionOptionsOverrideEachOther() {
     assertThat(retention("defaults.retention.age=7d", "options.a.retention=forever"))
         .isEqualTo(Retention.FOREVER);
     assertThat(retention("defaults.retention=FOREVER", "options.a.retention.age=7d"))
@@ -317,7 +317,7 @@ class PropertiesBindingTest {
         "--options.a.retention.age=",
         "options.a.retention.age=1d"
       })
-  void shouldNotEndForeverByAccident(String option) {
+  void shouldRejectRetentionForeverCombinedWithOtherOptions(String option) {
     assertThatThrownBy(
             () -> retention("defaults.retention.age=7d", "options.a.retention=forever", option))
         .rootCause()

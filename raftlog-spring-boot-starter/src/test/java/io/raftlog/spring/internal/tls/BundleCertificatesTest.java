@@ -110,7 +110,7 @@ public class BundleCertificatesTest {
   }
 
   @Test
-  void shouldTakeAReloadedBundleUnlessItIsWrong() throws Exception {
+  void shouldUseAReloadedBundleUnlessItIsInvalid() throws Exception {
     // given
     X509Bundle first = issue("CN=first");
     X509Bundle second = issue("CN=second");
