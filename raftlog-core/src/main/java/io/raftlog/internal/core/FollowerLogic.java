@@ -28,13 +28,14 @@ final class FollowerLogic {
 
   void onAppendRequest(Envelope envelope, AppendRequest request, long nowNanos) {
     if (request.isPlanned() && !state.plan.isAgreed() && state.log.membership() == null) {
-      // Until the node has stored a plan, it would take the first members for a misconfiguration.
+      // Wait until this node has a plan from the catalog. Without it, the log's first membership
+      // would look like a misconfiguration.
       return;
     }
     boolean isForThisIncarnation = state.cluster.recognisesOrNotices(envelope);
     if (request.term() < state.term()) {
-      // The response has request id 0: the sender may lead in the newer term already, and would
-      // take the old request's id for one of its new ones, for instance to confirm a read.
+      // Respond with request id 0. The sender may already lead in the newer term, and would mistake
+      // the old request's id for a new one, for instance to confirm a read.
       state.outbox.sendWhenDurable(
           envelope.from(), AppendResponse.newerTerm(state.term(), wantsCommit));
       return;
@@ -57,7 +58,7 @@ final class FollowerLogic {
             || (prev <= log.lastIndex() && log.termAt(prev) == request.prevTerm());
     if (!matches) {
       // §5.3, "the follower can include the term of the conflicting entry and the first index it
-      // stores for that term": the leader then skips the whole term at once.
+      // stores for that term": the leader then skips the whole term in one step.
       long at = Math.min(prev, log.lastIndex());
       long first = Math.max(log.firstIndexOfTermAt(at), state.commitIndex() + 1);
       state.outbox.sendWhenDurable(
@@ -76,7 +77,7 @@ final class FollowerLogic {
     state.cluster.noticeUnlessVoter(envelope.from());
     long verified = prev + request.entries().size();
     follower.verifiedIndex = Math.max(follower.verifiedIndex, verified);
-    // Not min(leader's commit, last index): beyond what this message verified, the log may still
+    // Limit the commit to the verified index, not to the last index: beyond it, the log may still
     // hold another leader's entries.
     state.advanceCommitTo(Math.min(request.commitIndex(), verified));
     // A new leader may not know yet that the entries of a snapshot are committed.
@@ -90,10 +91,10 @@ final class FollowerLogic {
   }
 
   /**
-   * Rejects a request for another incarnation, so that the leader learns this one and addresses its
-   * next request to it. This replica, whose storage is empty, must not follow the leader before. A
-   * delayed request may come from a log that no member has any more, and a replica that has stored
-   * a formation refuses every other one for ever.
+   * Rejects a request that is addressed to another incarnation, so that the leader learns this
+   * replica's incarnation and uses it in its next request. Until then this replica, whose storage
+   * is empty, must not follow the leader. A delayed request may come from a log that no member has
+   * any more, and a replica that has stored a formation id rejects every other id forever.
    */
   private void introduceItself(Envelope envelope, AppendRequest request, long nowNanos) {
     if (request.term() > state.term()) {
@@ -105,15 +106,15 @@ final class FollowerLogic {
 
   /**
    * Throws if this storage lacks entries that this replica has acknowledged, for instance because
-   * an older copy was restored. The failure otherwise, with three nodes: (1) n1 leads, and n2
-   * acknowledges entry 10, which commits it; (2) n2 is restored from a copy that ends at 9; (3) n1
-   * fails. Now n2 and n3 would elect a leader without entry 10. So each request of n1 tells n2 what
-   * n2 has acknowledged in this term.
+   * an older copy was restored. Without this check a committed entry could be lost. With three
+   * nodes: (1) n1 leads, and n2 acknowledges entry 10, which commits it; (2) n2 is restored from a
+   * copy that ends at 9; (3) n1 fails. Now n2 and n3 would elect a leader without entry 10. So each
+   * request of n1 tells n2 what n2 has acknowledged in this term.
    *
-   * <p>The check is right however late the request comes. What was acknowledged in a term was
-   * durable, and so was the term. Only a leader of a later term can have removed such an entry.
-   * Then this replica's durable term is higher than the request's, and the request was rejected
-   * before this check.
+   * <p>The check is correct however late the request arrives. An acknowledged entry was durable,
+   * and so was the term in which it was acknowledged. Only a leader of a later term can have
+   * removed such an entry. This replica's durable term is then higher than the request's, so the
+   * request was rejected before this check.
    */
   private void checkNothingForgotten(AppendRequest request) {
     long acknowledged = request.acknowledgedIndex();
@@ -130,8 +131,8 @@ final class FollowerLogic {
   }
 
   /**
-   * Checks the members that the log was formed with: a node with an emptied storage may have a
-   * wrong configuration.
+   * Checks the log's first members against the configuration, because a node with a wiped disk may
+   * be misconfigured.
    */
   private void checkMembers(AppendRequest request) {
     for (Extent entry : request.entries()) {
@@ -181,7 +182,8 @@ final class FollowerLogic {
   /** See {@link RaftCore#restartAfter}. */
   long restartAfter(
       long baseIndex, long baseTerm, long snapshotIndex, EntryLog.MembershipAt membership) {
-    // §7: a log that has the base keeps its entries after it, which it may have acknowledged.
+    // §7: a log that already has the snapshot's base entry keeps its later entries, which it may
+    // have acknowledged.
     boolean hasBase = baseIndex <= state.commitIndex() || state.log.termAt(baseIndex) == baseTerm;
     if (hasBase || !(state.role() instanceof Follower)) {
       return 0;
@@ -201,8 +203,8 @@ final class FollowerLogic {
   }
 
   /**
-   * Acknowledges durable entries, all entries of a write with one response. A heartbeat is answered
-   * at once, so that a slow disk does not look like a lost follower.
+   * Acknowledges durable entries, with one response for all entries of a write. A heartbeat is
+   * acknowledged immediately, so that a slow disk does not look like a lost follower.
    */
   private void respond(Follower follower, boolean atOnce, boolean isDeferrable) {
     NodeId leader = follower.leader();

@@ -22,14 +22,14 @@ import org.jspecify.annotations.Nullable;
  * and steps down without a quorum (§5.3, §5.4, thesis §3.10, §6.2, §6.4). Owned by the loop thread.
  */
 final class LeaderLogic {
-  /** A request is small below this part of the largest one. */
+  /** A request counts as small below 1/16 of the maximum request size. */
   private static final int SMALL_PARTS = 16;
 
   private final RaftState state;
   private final Leader leader;
   private final SpareFollowers spares;
 
-  /** The first membership of the log, if this leader was elected to form it; else null. */
+  /** The log's first membership, if this leader won the bootstrap election; otherwise null. */
   private final @Nullable Membership formation;
 
   LeaderLogic(RaftState state, Leader leader, VoteTally tally) {
@@ -90,7 +90,8 @@ final class LeaderLogic {
       if (!sent && (needsResponse || commitOwed)) {
         long prev = p.nextIndex() - 1;
         AppendRequest request = requestAfter(p, prev, isDeferrable(p, nowNanos));
-        // On a busy log, the response to the next entries follows soon enough.
+        // On a busy log, send a commit notice that needs no response, because the response to the
+        // next entries follows soon.
         boolean isNotice = !needsResponse && spares.isBusy() && p.mode() == Mode.REPLICATE;
         send(p, isNotice ? request.asCommitNotice() : request, prev, 0, nowNanos);
       }
@@ -111,8 +112,8 @@ final class LeaderLogic {
 
   /**
    * Whether a heartbeat to this follower is deferrable: the follower has all entries and knows that
-   * they are committed, and no read waits for its answer. A silent follower may have restarted and
-   * be looking for its leader, so its heartbeats are not deferrable.
+   * they are committed, and no read waits for its response. A silent follower may have restarted
+   * and be looking for its leader, so its heartbeats are not deferrable.
    */
   private boolean isDeferrable(FollowerProgress p, long nowNanos) {
     return p.matchIndex() == state.log.lastIndex()
@@ -122,10 +123,10 @@ final class LeaderLogic {
   }
 
   /**
-   * Whether this leader is forming the log, and the first membership is not durable here yet. Until
-   * then it sends no append requests: even a heartbeat makes a follower store the formation's id,
-   * without a membership. If this leader then crashed and lost the formation, that follower would
-   * refuse every other one for ever.
+   * Whether this leader is bootstrapping the log, and the first membership is not durable here yet.
+   * Until then it sends no append requests, because even a heartbeat makes a follower store the
+   * formation id, without a membership. If this leader then crashed and lost that id, the follower
+   * would reject every other formation id forever.
    */
   private boolean isForming() {
     long first = leader.firstIndex;
@@ -162,9 +163,10 @@ final class LeaderLogic {
   }
 
   /**
-   * Whether a few new entries wait for more. They do while the follower's last request is under
-   * way, but only until its entries are durable here: the leader's own next write begins no sooner.
-   * They also wait if the follower is {@linkplain SpareFollowers spare}.
+   * Whether to delay a small request so that it can collect more entries. It is delayed while the
+   * follower's last request is in flight, but only until that request's entries are durable here,
+   * since the leader's own next write begins no sooner. It is also delayed if the follower is
+   * {@linkplain SpareFollowers spare}.
    */
   private boolean mayGrow(FollowerProgress p, long nowNanos) {
     long lastSent = p.nextIndex() - 1;
@@ -276,10 +278,10 @@ final class LeaderLogic {
   }
 
   /**
-   * Whether a response of this incarnation counts for the follower's progress. A node that answers
-   * under a new incarnation has lost its storage, and its progress begins again. But while the
-   * known incarnation is a voter that still answers, no other one is accepted: a copy of the node's
-   * old disk could otherwise take the voter's place.
+   * Whether a response from this incarnation counts for the follower's progress. A node that
+   * responds under a new incarnation has lost its storage, so its progress is reset. But while the
+   * known incarnation is a voter that still responds, no other incarnation is accepted. Otherwise a
+   * copy of the node's old disk could take the voter's place.
    */
   private boolean knows(FollowerProgress p, UUID incarnation, long nowNanos) {
     if (p.member().incarnation().equals(incarnation)) {
@@ -298,9 +300,9 @@ final class LeaderLogic {
   }
 
   /**
-   * Moves nextIndex back after a rejection, one round trip per term: the follower reports the term
-   * of its entry there, and where that term begins. This leader's entries of newer terms cannot
-   * match either.
+   * Moves nextIndex back after a rejection, with one round trip per conflicting term. The follower
+   * reports the term of its conflicting entry, and the first index of that term. This leader's
+   * entries of newer terms cannot match either, so they are skipped too.
    *
    * <p>Stale rejections are ignored, since they would move nextIndex to a wrong place. A rejection
    * is stale if it does not answer the newest probe, or if its request was sent before nextIndex
@@ -334,8 +336,8 @@ final class LeaderLogic {
   }
 
   /**
-   * Commits what a quorum has. Only entries of the current term are committed by counting (§5.4.2,
-   * figure 8).
+   * Advances the commit index to the last entry that a quorum has stored. Only entries of the
+   * current term are committed by counting replicas (§5.4.2, figure 8).
    */
   void advanceCommit() {
     long index = leader.tracker.quorumMatchIndex();
@@ -372,16 +374,16 @@ final class LeaderLogic {
   }
 
   /**
-   * Whether an election timeout has passed since the last transfer or the election. Before, the
-   * last target may still be a candidate, and a second one would split the vote.
+   * Whether an election timeout has passed since the last transfer or the election. Until then the
+   * last target may still be a candidate, and a second candidate would split the vote.
    */
   private boolean mayTransferAgain(long nowNanos) {
     return nowNanos - leader.transferDeadlineNanos >= state.config.electionTimeoutNanos();
   }
 
   /**
-   * §6: a leader that is not among the new voters leads until the new membership, and an entry of
-   * its term, are committed.
+   * Whether this leader has been removed from the voters and must step down. It keeps leading until
+   * the new membership and an entry of its own term are committed (§6).
    */
   private boolean isLeftOut() {
     return state.log.membership() != null
@@ -391,7 +393,8 @@ final class LeaderLogic {
   }
 
   /**
-   * Whether a removed leader still tries its one transfer, which saves the log an election timeout.
+   * Starts a removed leader's single transfer attempt, which spares the log an election timeout.
+   * Returns whether that attempt is still in progress.
    */
   private boolean handsOver(long nowNanos) {
     if (state.cluster.standing() == Standing.LEARNER && !leader.isLeaving) {
@@ -420,8 +423,9 @@ final class LeaderLogic {
   }
 
   /**
-   * A transfer to a node that is gone holds up appends for an election timeout. So the successor
-   * must have answered just now: the previous leader may have handed over in order to close.
+   * Transfers leadership from a {@linkplain Reluctance reluctant} leader. The target must have
+   * responded within the last heartbeat interval, because the previous leader may have handed over
+   * in order to shut down, and a transfer to a stopped node blocks appends for an election timeout.
    */
   void handBack(Predicate<NodeId> isEligible, long nowNanos) {
     if (!mayTransferAgain(nowNanos) || state.reluctance.isPausing(nowNanos)) {
@@ -470,7 +474,9 @@ final class LeaderLogic {
     return membership != null && !membership.isJoint() && membership.contains(p.member());
   }
 
-  /** Whether a follower goes before the reluctant ones: it is none, and can take over now. */
+  /**
+   * Whether a follower is a preferred transfer target: it is not reluctant, and can take over now.
+   */
   private boolean isPreferred(FollowerProgress p, long nowNanos) {
     return !p.isReluctant
         && mayLead(p)

@@ -31,7 +31,7 @@ final class SpareFollowers {
     this.intervalNanos = Math.min(MAX_INTERVAL_NANOS, state.config.heartbeatNanos() / 4);
   }
 
-  /** Notes the progress of commits. Must be called before each pass over the followers. */
+  /** Records the progress of commits. Must be called before each pass over the followers. */
   void observe(Iterable<FollowerProgress> followers, long nowNanos) {
     isHolding = false;
     if (nowNanos - committedNanos >= intervalNanos) {
