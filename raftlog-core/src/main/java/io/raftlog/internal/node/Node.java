@@ -213,7 +213,8 @@ public final class Node {
   }
 
   public Set<String> logIds() {
-    Set<String> ids = new TreeSet<>(logs.logIds());
+    // TreeSet would trust the size of the live set, and fail if a log is deleted meanwhile.
+    Set<String> ids = new TreeSet<>(List.copyOf(logs.logIds()));
     ids.remove(Catalog.LOG_ID);
     return Collections.unmodifiableSet(ids);
   }
