@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
+import io.raftlog.spi.NodeStorage;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,6 +38,13 @@ final class ServedCluster implements AutoCloseable {
   }
 
   ServedCluster(LogOptions options, Function<String, RaftLogNode.Builder> builders) {
+    this(options, builders, id -> new MemoryStorage());
+  }
+
+  ServedCluster(
+      LogOptions options,
+      Function<String, RaftLogNode.Builder> builders,
+      Function<String, NodeStorage> storages) {
     rights.put(TOKEN, ClientRights.of("tests").allowAll("*"));
     for (String id : MEMBERS) {
       nodes.put(
@@ -46,7 +54,7 @@ final class ServedCluster implements AutoCloseable {
               .cluster("test")
               .members("n1=a,n2=b,n3=c")
               .transport(network.transport())
-              .storage(new MemoryStorage())
+              .storage(storages.apply(id))
               .log(LOG, options)
               .start());
       serve(id);
