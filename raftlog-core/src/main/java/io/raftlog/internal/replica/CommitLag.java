@@ -10,7 +10,7 @@ final class CommitLag {
 
   private final long timeoutNanos;
 
-  /** The leader's commit index at {@link #sinceNanos}. */
+  /** The index that this replica has to reach: the leader's commit index at {@link #sinceNanos}. */
   private long target = NONE;
 
   private long sinceNanos;

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class DiskGuard {
   /**
-   * Election timeouts that a leader with a full disk waits before it transfers leadership. The
-   * other disks may be about to fill too, since they are often the same size.
+   * How many election timeouts a leader with a full disk waits before it transfers leadership. It
+   * waits because the other disks are often the same size, and may be about to fill too.
    */
   private static final int HANDOVER_TIMEOUTS = 2;
 
@@ -60,7 +60,10 @@ final class DiskGuard {
   /** The disk report in the leader's last append request. */
   private DiskReport ofLeader = DiskReport.NONE;
 
-  /** The members whose disks make this node reject records, and their ids. */
+  /**
+   * Bit mask of the members whose full disks make this node reject records. {@link #blockingIds}
+   * lists the same members by id.
+   */
   private int blocking;
 
   private List<NodeId> blockingIds = List.of();
@@ -68,7 +71,10 @@ final class DiskGuard {
   /** Whether this node rejects internal records too. */
   private boolean blocksInternal;
 
-  /** The committed end offset; frozen while this leader accepts no records. */
+  /**
+   * The end offset of the committed records. It is not updated while this replica leads and accepts
+   * no records; see {@link #pauseExhaustedFollowers}.
+   */
   private long committedEnd;
 
   /** When a leadership transfer was last attempted, or last found to be unnecessary. */
@@ -82,8 +88,8 @@ final class DiskGuard {
       AppendAccumulator accumulator,
       ReplicaLogger log) {
     this.core = core;
-    // The catalog uses the reserve: deleting a log and replacing a node are remedies for a full
-    // disk.
+    // Only the application's logs are guarded. The catalog may use the disk reserve, because
+    // deleting a log and replacing a node, the remedies for a full disk, both write to it.
     this.disk = config.isOfUser() ? storage::space : Optional::empty;
     this.tail = tail;
     this.accumulator = accumulator;
@@ -148,7 +154,7 @@ final class DiskGuard {
     return blockingIds;
   }
 
-  /** Whether a member has not reported a full disk. */
+  /** Returns true if the node is a member of this log and has not reported a full disk. */
   boolean hasRoom(NodeId member) {
     int index = members.indexOf(member);
     return index >= 0 && reports[index].fullMembers() == 0;
@@ -231,14 +237,18 @@ final class DiskGuard {
   }
 
   /**
-   * Whether the other voters form a majority. Voters that this leader cannot reach count too,
-   * because the next leader may reach them.
+   * Whether the voters outside {@code mask} form a majority. Voters that this leader cannot reach
+   * count too, because the next leader may reach them.
    */
   private boolean hasMajorityBeside(int mask) {
     return isMajority(~mask);
   }
 
-  /** Whether some of these members have to store a record for this leader to commit it. */
+  /**
+   * Whether this leader needs any member in {@code mask} to commit a record: either the leader
+   * itself is in the mask, or the mask contains a voter and the other reachable voters are no
+   * majority.
+   */
   private boolean isAnyNeeded(int mask, int reachable) {
     return (mask & (1 << self)) != 0 || ((mask & voters) != 0 && !isMajority(reachable & ~mask));
   }
@@ -252,10 +262,13 @@ final class DiskGuard {
   }
 
   /**
-   * Pauses replication to a follower with an exhausted disk as soon as it is missing a record.
-   * While the log rejects all records, the follower still receives the uncommitted records, because
-   * a trim entry behind them could not be committed otherwise. That continues after a faster
-   * follower has committed them, so that this follower does not miss the trim.
+   * Pauses replication to each follower whose disk is exhausted, as soon as that follower is
+   * missing a record.
+   *
+   * <p>There is one exception. While the log rejects all records, the follower still receives the
+   * records that were uncommitted when the rejection began. Otherwise a trim entry that follows
+   * those records could not be committed. The follower keeps receiving them after a faster follower
+   * has committed them, so that it does not miss the trim.
    */
   private void pauseExhaustedFollowers() {
     for (int i = 0; i < reports.length; i++) {

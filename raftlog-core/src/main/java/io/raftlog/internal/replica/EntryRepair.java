@@ -34,13 +34,16 @@ import java.util.function.Consumer;
  */
 final class EntryRepair {
   /**
-   * Election timeouts for which a read waits for an intact copy, and the interval between later
-   * requests for it. If an earlier repair of the entry has failed, a read waits for only one
-   * timeout.
+   * How many election timeouts a read waits for an intact copy of a corrupt entry. This is also the
+   * interval between later requests for the entry. If an earlier repair of the entry has failed, a
+   * read waits for only one timeout.
    */
   private static final int MAX_WAIT_TIMEOUTS = 10;
 
-  /** Election timeouts between two ERROR lines while entries stay corrupt: a minute by default. */
+  /**
+   * The minimum time, in election timeouts, between two ERROR log lines while entries stay corrupt:
+   * a minute by default.
+   */
   private static final int REPORT_TIMEOUTS = 120;
 
   private static final String CANNOT_REPAIR = "this storage cannot repair entries";
@@ -48,7 +51,7 @@ final class EntryRepair {
 
   private enum State {
     IDLE,
-    /** The entry of the first waiting read has been requested. */
+    /** The corrupt entry that the oldest waiting read needs has been requested from the peers. */
     FETCHING,
     /** A task on the catch-up executor is accessing the storage. */
     ON_DISK
@@ -67,7 +70,10 @@ final class EntryRepair {
   private final EntryScan scan;
   private final ReadAhead readAhead = new ReadAhead();
 
-  /** Bounded by the limits on reads from the storage. */
+  /**
+   * The failed reads that wait for a repair, oldest first. The queue needs no limit, because the
+   * number of concurrent storage reads is limited.
+   */
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
 
   private State state = State.IDLE;
@@ -126,7 +132,10 @@ final class EntryRepair {
     return roundNanos - sinceNanos >= timeouts * core.config().electionTimeoutNanos();
   }
 
-  /** Requests the entries whose repair has failed again, one at a time. */
+  /**
+   * Asks the peers again for the entries that could not be repaired earlier. Each attempt asks for
+   * one entry, and the attempts cycle through all of them.
+   */
   private void maybeRequestAgain() {
     if (awaitsCopies() && havePassed(MAX_WAIT_TIMEOUTS, requestedNanos)) {
       long next = corruptEntries.firstAfter(requestedIndex);
@@ -178,14 +187,15 @@ final class EntryRepair {
         onEntries(from, received.entries());
       }
     } catch (RejectedExecutionException e) {
-      // This has the effect of a lost message, and the request is retried.
+      // The executor is full. Dropping the message is safe, because the repair request is retried
+      // as if the message had been lost.
     }
   }
 
   private void serve(NodeId to, long index) {
     try {
-      // Bounded in decompressed bytes, since the other node decompresses the copies on its network
-      // thread.
+      // Limit the response by its decompressed size, because the requesting node decompresses the
+      // entries on its network thread.
       int maxBytes = parts.config().core().maxAppendBytes();
       List<LogEntry> read = LogEntry.read(parts.storage(), index, readAhead.storedBytes(maxBytes));
       List<ByteBuffer> body = bytes(readAhead.fitting(read, maxBytes));
@@ -225,7 +235,8 @@ final class EntryRepair {
     long first = entries.get(0).index();
     try {
       parts.storage().repair(first, bytes(entries));
-      // Read back as a reader does, or a repair without effect would be repeated forever.
+      // Read the entry back to verify the repair. Otherwise a repair that had no effect would be
+      // repeated forever.
       var unused = LogEntry.read(parts.storage(), first, parts.config().core().maxAppendBytes());
       parts.loop().execute(() -> stored(from, first, first + entries.size() - 1));
     } catch (Throwable e) {
@@ -278,7 +289,8 @@ final class EntryRepair {
   }
 
   /**
-   * Fails the reads of an entry, after looking up which trim would remove it for the error message.
+   * Fails the reads that wait for an entry. First looks up, on the catch-up executor, the trim
+   * command that would delete the entry, so that the error message can suggest it.
    */
   private void giveUp(long index, String why) {
     try {

@@ -16,24 +16,33 @@ import java.util.concurrent.Executor;
  * however many logs it has.
  */
 final class EntryScan {
-  /** Election timeouts between two steps. A sleeping replica wakes at least this often. */
+  /**
+   * The time between two steps of the scan, in election timeouts. A sleeping replica wakes at least
+   * this often.
+   */
   private static final int STEP_TIMEOUTS = 120;
 
-  /** The steps of one pass: a week by default. */
+  /**
+   * The number of steps in one pass over the log. With the default election timeout, a pass takes a
+   * week.
+   */
   private static final int STEPS = 7 * 24 * 60;
 
   private final ReplicaParts parts;
   private final RaftCore core;
   private final BackgroundRead reads;
 
-  /** The entries that this pass has yet to read; the end is exclusive, and 0 before the first. */
+  /**
+   * The next entry to read in this pass. The pass ends before {@link #toIndex}, which is 0 until
+   * the first pass begins.
+   */
   private long fromIndex;
 
   private long toIndex;
 
   /**
-   * The number of entries that should be read now, multiplied by {@link #STEPS}. Negative after a
-   * read that returned more than that.
+   * How far the scan is behind its schedule, as a number of entries multiplied by {@link #STEPS}.
+   * Negative if the last read returned more entries than were due.
    */
   private long due;
 

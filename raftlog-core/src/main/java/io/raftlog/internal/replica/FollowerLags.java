@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 final class FollowerLags {
-  /** An entry's index, and the offset after its last record. */
+  /** A position in the log: an entry's index, and the offset after the entry's last record. */
   private record Place(long index, long endOffset) {}
 
   /** An entry that was sent to a follower which may not support the entry's feature level. */
@@ -37,8 +37,9 @@ final class FollowerLags {
   private final Map<NodeId, Place> places = new TreeMap<>();
 
   /**
-   * For each follower, maps entry index to end offset at the boundaries of the requests that were
-   * read from storage and may be in flight.
+   * For each follower, the end offsets of some entries that were read from storage for it, by entry
+   * index. Only the boundaries of requests that may still be in flight are kept. They translate the
+   * follower's match index into an offset when that entry is not in memory.
    */
   private final Map<NodeId, TreeMap<Long, Long>> read = new TreeMap<>();
 
@@ -91,8 +92,8 @@ final class FollowerLags {
   }
 
   /**
-   * How many committed records a follower lacks. Empty when this replica does not lead, or does not
-   * know what the follower has.
+   * Returns the number of committed records that a follower is missing. Returns empty if this
+   * replica is not the leader, or does not know the follower's position.
    */
   OptionalLong of(NodeId follower) {
     long match = core.role().matchIndex(follower);
@@ -101,7 +102,8 @@ final class FollowerLags {
       return OptionalLong.empty();
     }
     if (match >= applier.appliedIndex()) {
-      // Record the offset now, since the entry may be evicted by the time more is committed.
+      // Remember the follower's offset now. By the time the follower lags again, this entry may
+      // have been evicted from memory.
       places.put(follower, new Place(applier.appliedIndex(), tail.appliedEndOffset()));
       return OptionalLong.of(0);
     }
@@ -146,7 +148,8 @@ final class FollowerLags {
       places.put(follower, found);
       return found;
     }
-    // The follower has at least the entries up to its last known position.
+    // The offset at the match index is unknown. Use the follower's last known position, which is a
+    // lower bound.
     return last != null && last.index() < match ? last : null;
   }
 

@@ -6,8 +6,9 @@ import io.raftlog.internal.replica.append.AppendAccumulator;
 import io.raftlog.internal.replica.append.PendingAppends;
 
 /**
- * Prepares a replica for its close: waits until the appends in flight have their outcomes, then
- * transfers leadership. Both together take two election timeouts at most. Owned by the loop thread.
+ * Prepares a replica for closing: waits until the appends in flight have completed, then transfers
+ * leadership if this replica leads. Both steps together take at most two election timeouts. Owned
+ * by the loop thread.
  */
 final class Handover {
   private final RaftCore core;
@@ -27,7 +28,7 @@ final class Handover {
     return hasBegun;
   }
 
-  /** Whether appends of this node have no outcome yet. */
+  /** Whether any append that was called on this node is still in flight. */
   boolean hasAppends() {
     return !pending.isEmpty() || accumulator.waitingBytes() > 0;
   }

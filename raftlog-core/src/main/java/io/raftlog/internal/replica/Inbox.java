@@ -17,13 +17,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * Queues tasks from other threads for a replica's loop. Any thread may add tasks, and the loop
- * thread runs them. Messages are bounded in bytes: more are dropped, as a network may do.
+ * Queues tasks and received messages for a replica's loop. Any thread may add to the queue, and the
+ * loop thread runs the tasks. When the queued messages reach a byte limit, further messages are
+ * dropped, as if the network had lost them.
  *
- * <p>Messages with a body are slow to handle. They can pile up until a leader considers its
- * followers unreachable, although their responses have arrived. Messages without a body therefore
- * overtake them. Append requests are the exception, because a heartbeat that overtook earlier
- * entries would be rejected.
+ * <p>There are two queues. Messages with a body are slow to handle, and go to the <i>bulk</i>
+ * queue. Messages without a body go to the <i>urgent</i> queue, which runs first. Otherwise the
+ * followers' responses could wait behind large messages until the leader considers the followers
+ * unreachable. Append requests always go to the bulk queue, because a heartbeat that overtook
+ * earlier entries would be rejected.
  */
 final class Inbox implements Executor {
   /** The maximum bytes of messages that wait for the loop: 128 MiB, four of the largest frames. */
@@ -36,7 +38,8 @@ final class Inbox implements Executor {
   static final int MAX_TASKS_OF_A_ROUND = 4096;
 
   /**
-   * The estimated overhead of a message in bytes, excluding its body. Each verdict counts the same.
+   * The estimated heap size of a message without its body, in bytes. The same amount is added for
+   * each verdict in a forward response.
    */
   private static final int MESSAGE_BYTES = 256;
 
@@ -87,7 +90,10 @@ final class Inbox implements Executor {
     bytes.addAndGet(-queue.remove().bytes());
   }
 
-  /** Runs all tasks that callers may wait for, whatever the limits of a round. Loop thread only. */
+  /**
+   * Runs all urgent tasks, ignoring the limit per round, because callers may be waiting for them.
+   * Then runs one normal round. Loop thread only.
+   */
   void drain() {
     while (!urgent.isEmpty()) {
       runFirst(urgent);

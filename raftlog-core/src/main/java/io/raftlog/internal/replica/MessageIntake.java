@@ -115,8 +115,8 @@ final class MessageIntake {
     }
     for (LogEntry entry : entries) {
       if (entry.index() <= core.baseIndex()) {
-        // The entry is trimmed here, so its term is unknown. The core may still have accepted later
-        // entries.
+        // This node has trimmed the entry and cannot check its term. Skip it; the core may still
+        // have accepted later entries of the request.
         continue;
       }
       if (core.termAt(entry.index()) != entry.term()) {

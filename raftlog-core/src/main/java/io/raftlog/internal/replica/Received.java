@@ -32,7 +32,8 @@ record Received(Envelope envelope, List<LogEntry> entries, ByteBuffer body) {
         ByteBuffer joined = joined(body);
         ByteBuffer draft = ByteBuffer.allocate(joined.remaining()).put(joined).flip();
         for (RunCursor run = new RunCursor(draft); run.nextRun(); ) {
-          // Checked here, since the checksum of the new entry would hide earlier corruption.
+          // Verify the records' checksums now. The new entry gets a fresh checksum, which would
+          // hide any corruption that happened before.
           run.checkBodies();
           if (run.isPacked()) {
             throw new MalformedEntryException("a forwarded batch must not contain packed commits");

@@ -87,7 +87,8 @@ public final class Replica {
   private boolean hasClosed;
 
   /**
-   * Why this replica has stopped. {@link #isFailureTold} is set once all waiting calls have failed.
+   * Why this replica has stopped, or null while it is running. {@link #isFailureTold} is set once
+   * all waiting calls have been failed.
    */
   private @Nullable Throwable failure;
 
@@ -173,17 +174,17 @@ public final class Replica {
     log.recovered(recovery, applier.view().endOffset());
   }
 
-  /** Accepts appends and control runs; any thread. */
+  /** Returns the entry point for appends and control runs; any thread. */
   public AppendAccumulator appends() {
     return accumulator;
   }
 
-  /** Accepts reads; any thread. See {@link io.raftlog.RaftLog#read}. */
+  /** Returns the entry point for reads; any thread. See {@link io.raftlog.RaftLog#read}. */
   public LogReader reader() {
     return reading.reader();
   }
 
-  /** Accepts trims; any thread. */
+  /** Returns the entry point for trims; any thread. */
   public TrimCalls trims() {
     return trimming.calls();
   }
@@ -333,7 +334,8 @@ public final class Replica {
     dispatcher.dispatch(admission, nowNanos);
     disks.work(admission, nowNanos);
     if (core.hasSuccessor(nowNanos)) {
-      // Skip full disks, since such a leader would only transfer leadership again.
+      // Do not transfer leadership to a member with a full disk, because that member would only
+      // transfer it again.
       core.handBack(disks::hasRoom, nowNanos);
     }
     reading.ask(nowNanos);
@@ -389,7 +391,8 @@ public final class Replica {
     }
     log.tellWithheld(core.standing(), nowNanos);
     members.refresh();
-    // A checkpoint may show a feature level that no stored entry uses.
+    // Also store the feature level of the applied tables. After a checkpoint was restored, it may
+    // be higher than the level of any stored entry.
     journal.useLevel(appliedLevel());
     journal.writeLevelIfChanged(ports.storage());
     tenure.refresh(nowNanos);
@@ -434,7 +437,8 @@ public final class Replica {
   }
 
   /**
-   * Stops the replica permanently. Appends in flight may be in the log; the other nodes continue.
+   * Stops the replica permanently and fails all waiting calls. Appends that were already sent to a
+   * leader fail with an unknown outcome, because the other nodes continue and may commit them.
    */
   private void fail(Throwable cause) {
     failure = cause; // Set first, so that the next round retries if memory runs out below.

@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes a replica's members to other threads, and passes their membership plans to its core.
- * Any thread, except for {@link #refresh}.
+ * Publishes a replica's members to other threads, and passes membership plans from other threads to
+ * the Raft core. Any thread, except for {@link #refresh}.
  */
 public final class ReplicaMembers {
   final FeatureLevels levels = new FeatureLevels();
@@ -82,14 +82,15 @@ public final class ReplicaMembers {
     listener = task;
   }
 
-  /** The peers that are not known to have a feature level. */
+  /** Returns the peers that are not known to support the given feature level. */
   public List<NodeId> peersBelow(int level) {
     return levels.below(level);
   }
 
   /**
-   * Lets a new log start with the feature levels that the node's other logs know, because a member
-   * may be down. Must be called before the replica's first round, which evaluates the supplier.
+   * Initializes the peers' feature levels of a new log from the node's other logs. Otherwise the
+   * level of a member that is down would stay unknown. Must be called before the replica's first
+   * round, which evaluates the supplier.
    */
   public void inheritLevels(Supplier<Stream<Replica>> replicas) {
     if (!core.hardState().isFormed()) {

@@ -86,7 +86,10 @@ final class Replicator implements MessageSender {
     post(send.envelope(), Frame.Priority.BULK, entries.stream().map(LogEntry::bytes).toList());
   }
 
-  /** The entries to attach, or null if the first is no longer in memory. */
+  /**
+   * Returns the entries to attach to a message, or null if the first of them is no longer in
+   * memory.
+   */
   private static @Nullable List<LogEntry> fromMemory(Send send, EntryTail tail) {
     List<LogEntry> entries = new ArrayList<>();
     long bytes = 0;
@@ -124,10 +127,10 @@ final class Replicator implements MessageSender {
               LogEntry.read(ports.storage(), fromIndex, readAhead.storedBytes(maxBytes)), maxBytes);
       loop.execute(() -> sendCatchUp(new CatchUp(send, entries)));
     } catch (OutOfMemoryError e) {
-      // As if the message was lost: the core sends it again.
+      // Drop the message as if the network had lost it. The core will send it again.
     } catch (Throwable e) {
-      // The core resends the probe, so the follower receives entries again after a repair or a
-      // trim.
+      // The failed read needs no retry action. The core probes the follower again, so replication
+      // resumes once the entry has been repaired or trimmed.
       Consumer<Throwable> giveUp = LogEntry.isCorruption(e) ? cause -> {} : loop::fail;
       loop.readFailed(new FailedRead(fromIndex, e, () -> {}, giveUp, copy -> sendCopy(send, copy)));
     }
@@ -147,9 +150,9 @@ final class Replicator implements MessageSender {
   record CatchUp(Send send, List<LogEntry> entries) {}
 
   /**
-   * Sends entries that were read for a follower, unless this replica has ceased to lead in that
-   * term. A pending write may be about to replace entries in the storage, so only those that are in
-   * the log now are sent.
+   * Sends entries that were read from storage for a follower, unless this replica is no longer the
+   * leader of the message's term. Sends only the entries whose terms still match the core's log,
+   * because the storage may have returned entries that a pending write is about to replace.
    */
   private void sendCatchUp(CatchUp catchUp) {
     lags.add(catchUp);
@@ -183,7 +186,7 @@ final class Replicator implements MessageSender {
                 priority, codec.encode(storageId, disks.stamp(levels.stamp(envelope))), body));
   }
 
-  /** Sends a message of the replica, rather than of its core. */
+  /** Sends a message that does not come from the Raft core, such as a forwarded append. */
   @Override
   public void send(NodeId to, RaftMessage message, List<ByteBuffer> body) {
     Frame.Priority priority = body.isEmpty() ? Frame.Priority.CONTROL : Frame.Priority.BULK;

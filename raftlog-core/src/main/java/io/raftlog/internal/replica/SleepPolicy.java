@@ -17,7 +17,7 @@ import io.raftlog.internal.support.Nanos;
  * while node-level heartbeats replace its own. Owned by the loop thread.
  */
 public final class SleepPolicy {
-  /** A sleeping replica runs at least once in this many election timeouts: a minute by default. */
+  /** The maximum duration of one sleep, in election timeouts: a minute by default. */
   private static final int LONGEST_SLEEP_TIMEOUTS = 120;
 
   private final ReplicaParts parts;
@@ -127,7 +127,7 @@ public final class SleepPolicy {
     }
   }
 
-  /** Whether a write has taken an election timeout, and is not durable yet. */
+  /** Whether a write has been in progress for at least an election timeout. */
   public boolean isDiskSlow() {
     return parts.journal().delayNanos() >= core.config().electionTimeoutNanos();
   }

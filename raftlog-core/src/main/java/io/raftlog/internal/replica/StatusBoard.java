@@ -127,9 +127,9 @@ final class StatusBoard {
   }
 
   /**
-   * Builds this round's status. It shows no leader until the log's first entry is committed. A
-   * leader in the status implies that a majority is enough, but until then the loss of any one node
-   * blocks the bootstrap.
+   * Builds this round's status. The status shows no leader until the log's first entry is
+   * committed. Users take a leader in the status to mean that the log tolerates the loss of a
+   * minority, but until that commit the loss of any one node blocks the bootstrap.
    */
   private LogStatus snapshot(long nowNanos) {
     CommittedRange view = applier.view();
@@ -188,7 +188,8 @@ final class StatusBoard {
                   id ->
                       new PeerStatus(
                           id, true, followerLags.problem(id, nowNanos), followerLags.of(id)))
-              // Not toList(), whose result every LogStatus would copy.
+              // Collect into an unmodifiable list. LogStatus would copy the result of toList() each
+              // time a status is created.
               .collect(toUnmodifiableList());
     }
   }

@@ -5,7 +5,10 @@ import io.raftlog.internal.core.Tenure;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Publishes a leader's {@link Tenure}. Written by the loop thread, read by any thread. */
+/**
+ * Publishes the {@link Tenure} to other threads: the term in which this replica leads, and when a
+ * majority last confirmed its leadership. Written by the loop thread, read by any thread.
+ */
 public final class TenureBoard {
   private final RaftCore core;
   private final Executor loop;
@@ -34,7 +37,10 @@ public final class TenureBoard {
     return isWatched;
   }
 
-  /** Updates the tenure, but on a busy log only a few times in a heartbeat interval. */
+  /**
+   * Updates the published tenure. A busy log runs many rounds, so a recently confirmed tenure of
+   * the current term is updated at most four times per heartbeat interval.
+   */
   public void refresh(long nowNanos) {
     Tenure last = current;
     if (last == null

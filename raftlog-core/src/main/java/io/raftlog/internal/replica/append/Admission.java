@@ -36,10 +36,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Admission {
   /**
-   * The node and request from which appends came, and to which the verdicts are sent.
+   * The sender of a batch of appends, to which the verdicts are returned: a node, and the request
+   * that carried the batch.
    *
-   * @param appliedIndex the last entry that the node had applied, so it knows the outcomes up to
-   *     there
+   * @param appliedIndex the last entry that the sending node had applied; the node knows the
+   *     outcomes of all appends up to that entry
    */
   public record Origin(NodeId node, long session, long requestId, long appliedIndex) {}
 
@@ -107,19 +108,25 @@ public final class Admission {
     this.maxParkedBytes = maxParkedBytes;
   }
 
-  /** The tables that include this leader's uncommitted entries. */
+  /** Returns the leader's tables, which include the effects of its uncommitted entries. */
   public ReplicatedTables tables() {
     return tables;
   }
 
-  /** Appends a control entry that the core wants in the log, between batches. */
+  /**
+   * Appends a control entry that the core has requested. Must not be called while a batch is being
+   * admitted.
+   */
   void append(WantedControl wanted) {
     LogEntry entry = tail.control(wanted, core.nextIndex(), core.term());
     append(entry);
     tables.control(entry);
   }
 
-  /** Appends a trim entry, between batches. The core must have capacity. */
+  /**
+   * Appends a trim entry. The core must have capacity for it. Must not be called while a batch is
+   * being admitted.
+   */
   public void append(TrimState state) {
     LogEntry entry = tail.trim(state, core.nextIndex(), core.term());
     append(entry);
@@ -204,9 +211,9 @@ public final class Admission {
   }
 
   /**
-   * Sets whether the disks have space for records. If not, the sender is told to resend any batch
-   * with records. Such a batch was either in flight before its node began to reject appends, or
-   * comes from an older version.
+   * Sets whether the disks have space for more records. While they do not, the sender of any batch
+   * with records is told to resend it. Nodes normally reject such appends themselves, so the batch
+   * was either already in flight, or comes from an older version.
    */
   public void takeRecords(boolean takes) {
     takesRecords = takes;
@@ -248,7 +255,8 @@ public final class Admission {
       }
     }
     if (entry == null && batch.needsTime()) {
-      // The log time of this no-op removes the expired producers from the committed tables too.
+      // Append a no-op to advance the log time. Applying it removes the expired producers from the
+      // committed tables too.
       append(new WantedControl(null));
     }
     if (batch.originLags()) {
@@ -258,8 +266,8 @@ public final class Admission {
     if (toPark == null) {
       return new Answer(true, true, verdicts);
     }
-    // If they cannot be parked, the origin resends the whole batch, and finds the accepted part in
-    // the log.
+    // If the appends cannot be parked, ask the sending node to resend the whole batch. The part
+    // that was accepted now is then recognized as a duplicate.
     return park(toPark, origin, verdicts, batch.isTooEarly())
         ? new Answer(true, false, verdicts)
         : Answer.SEND_AGAIN;
@@ -267,12 +275,14 @@ public final class Admission {
 
   private boolean park(
       EntryDraft refused, Origin origin, List<Verdict> verdicts, boolean untilCommitted) {
-    // A single batch always fits: it may come from a node with larger limits.
+    // Always allow one parked batch, even above the limit, because the sending node may be
+    // configured with larger limits.
     if (parkedBytes > 0 && parkedBytes + refused.length() > maxParkedBytes) {
       return false;
     }
     parkedBytes += refused.length();
-    // This node gets its verdicts immediately. Another node gets them all in one final response.
+    // The local node receives the verdicts so far immediately. For a remote node, keep them until
+    // the parked appends are decided, and send all verdicts in one response.
     List<Verdict> unsent = origin.node().equals(core.config().self()) ? List.of() : verdicts;
     Parked waiting = new Parked(origin, refused.finish(), unsent, core.nextIndex() - 1);
     // Keep arrival order, because accepting one batch may close the sequence gap before another.

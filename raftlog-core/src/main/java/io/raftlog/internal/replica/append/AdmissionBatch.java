@@ -35,7 +35,10 @@ final class AdmissionBatch {
   private final long timestamp;
   private final long logTime;
 
-  /** A copy of the accepted runs, made when something has to be left out; null until then. */
+  /**
+   * A copy of the accepted runs. It is created when the first run or append has to be left out of
+   * the entry, and is null until then.
+   */
   private @Nullable EntryDraft rest;
 
   private @Nullable EntryDraft toPark;
@@ -104,27 +107,33 @@ final class AdmissionBatch {
   }
 
   /**
-   * Whether a parked append's producer is gone from the leader's tables, but still in the committed
-   * tables.
+   * Whether it is too early to reject a parked append: its producer has been removed from the
+   * leader's tables, but that removal is not committed yet.
    */
   boolean isTooEarly() {
     return tooEarly;
   }
 
-  /** Whether an append may be in the log already, in an entry that its origin has not applied. */
+  /**
+   * Whether the sending node must resend the batch, because an append may already be in an entry
+   * that the sending node has not applied.
+   */
   boolean originLags() {
     return originLags;
   }
 
-  /** Whether a producer has expired at the current log time, which no entry has recorded yet. */
+  /**
+   * Whether the leader must write an entry just to advance the log time. That is the case when an
+   * append waits for a producer's expiry, and no entry has recorded the time of that expiry yet.
+   */
   boolean needsTime() {
     return needsTime;
   }
 
   /**
-   * Accepts a control run that has no outcome yet, and drops any other without a verdict. No
-   * verdict is needed, because the origin and all fenced clients see the winning run once it is
-   * committed.
+   * Accepts a control run if the tables show no outcome for it yet, and otherwise drops it. A
+   * dropped run needs no verdict: the sending node, like every fenced client, learns the outcome
+   * when it applies the earlier run that decided it.
    */
   private void takeControl(RunCursor run) {
     ControlRun control = run.control();
@@ -186,7 +195,8 @@ final class AdmissionBatch {
         }
       }
       case FENCED -> {
-        // Dropped without a verdict: the origin sees the newer registration in the log.
+        // Drop the append without a verdict. The sending node learns that it is fenced when it
+        // applies the newer registration.
       }
       case DUPLICATE, REUSED -> verdicts.add(Verdict.duplicate(producer, sequence, count));
       case GAP, UNKNOWN_PRODUCER -> {
@@ -236,25 +246,26 @@ final class AdmissionBatch {
   }
 
   /**
-   * Whether an append with the expected sequence could still be a duplicate: its producer may have
-   * been evicted by an entry that the origin has not applied yet. That is impossible for a
-   * registered producer, which gets a new registration when it returns.
+   * Whether an append with the expected sequence number could still be a duplicate. That happens if
+   * the append was accepted earlier and its producer was then evicted, both in entries that the
+   * sending node has not applied yet. It cannot happen to a registered producer, which needs a new
+   * registration after an eviction.
    */
   private boolean mayBeAgain(RunCursor run) {
     return run.registration() == 0 && wasForgottenSinceSent(run.producer());
   }
 
   /**
-   * Whether a producer may have been removed from the tables by an entry that the origin of this
-   * draft has not applied.
+   * Whether a producer may have been evicted or expired by an entry that the sending node had not
+   * applied when it sent this batch.
    */
   private boolean wasForgottenSinceSent(ProducerId producer) {
     return tables.producers().mayHaveForgottenSince(producer, origin.appliedIndex());
   }
 
   /**
-   * Makes the origin resend the append until it has applied the producer's removal. If the origin
-   * has found the append in the log by then, it stops resending.
+   * Makes the sending node resend the append, until that node has applied the entry that removed
+   * the producer. If the node finds the append in the log while it catches up, it stops resending.
    */
   private void mustComeAgain() {
     originLags = true;
@@ -270,12 +281,14 @@ final class AdmissionBatch {
   }
 
   /**
-   * Creates the verdict for a rejected append. The expected sequence is from the committed table,
-   * since callers assume that all earlier sequences are committed. With the leader's own table this
-   * could happen: (1) sequences 0 to 3 are in this leader's log, not committed, since the disk
-   * hangs; (2) 5 is rejected with 4 as the expected sequence; (3) the caller resends from 4 and
-   * drops 0 to 3; (4) the disk fails, and 0 to 3 are lost. Resending records that are about to be
-   * committed does no harm.
+   * Creates the verdict for a rejected append. For a sequence gap, the expected sequence comes from
+   * the committed table, because callers assume that all earlier sequences are committed. At worst
+   * the caller then resends records that are about to be committed, which does no harm.
+   *
+   * <p>Using the leader's table could lose records: (1) sequences 0 to 3 are in this leader's log,
+   * but are not committed because the disk hangs; (2) 5 is rejected with 4 as the expected
+   * sequence; (3) the caller resends from 4 and discards 0 to 3; (4) the disk fails, and 0 to 3 are
+   * lost.
    */
   private Verdict rejection(Check.Kind kind, ProducerId producer, long sequence, int count) {
     long commitIndex = core.commitIndex();

@@ -58,7 +58,10 @@ public final class AppendAccumulator {
   private volatile boolean isReserveUsedUp;
   private volatile Supplier<List<NodeId>> olderMembers = List::of;
 
-  /** Guarded by the lock. Only the last batch accepts more appends. */
+  /**
+   * The batches that wait for the loop, oldest first. Only the last batch accepts more appends.
+   * Guarded by the lock.
+   */
   private final ArrayDeque<AppendBatch> batches = new ArrayDeque<>();
 
   /**
@@ -75,7 +78,10 @@ public final class AppendAccumulator {
   /** Bytes in all batches. Read without the lock to see whether there is anything to take. */
   private volatile long openBytes;
 
-  /** Whether the batches hold only deferrable offset commits. Changed under the lock. */
+  /**
+   * Whether the waiting batches hold only offset commits that may be delayed. Changed under the
+   * lock.
+   */
   private volatile boolean isDeferrable;
 
   /** The value of {@link CacheBudget#now} when an append was last in flight. Loop thread only. */
@@ -88,7 +94,10 @@ public final class AppendAccumulator {
     this.wakeUp = wakeUp;
   }
 
-  /** Appends records under a registration of their producer, or without one if that is 0. */
+  /**
+   * Appends records for a producer. {@code registration} identifies the producer's registration,
+   * and is 0 for an unregistered producer.
+   */
   public CompletableFuture<AppendResult> append(
       ProducerId producer, long registration, long firstSequence, RecordBodies records) {
     CompletableFuture<AppendResult> future = new CompletableFuture<>();
@@ -167,8 +176,9 @@ public final class AppendAccumulator {
   }
 
   /**
-   * Returns why an offset commit with result records is rejected now, regardless of its size, or
-   * null.
+   * Returns why an offset commit with result records must be rejected now, or null if it may
+   * proceed. The reason is a full disk or a member that is too old; the in-flight limits are
+   * checked separately.
    */
   public @Nullable BackpressureException rejectionOfResults() {
     List<NodeId> older = olderMembers.get();
@@ -180,7 +190,10 @@ public final class AppendAccumulator {
             .formatted(config.logId(), older));
   }
 
-  /** Rejects the log's first offset commit with result records until all members can parse it. */
+  /**
+   * Installs a check that rejects the log's first offset commit with result records until all
+   * members support that format.
+   */
   public void guardResults(FeatureLevels levels, ReplicatedTables committed) {
     olderMembers =
         () ->
@@ -242,7 +255,8 @@ public final class AppendAccumulator {
     long allBytes = inFlightBytes.addAndGet(bytes);
     int appends = inFlightAppends.incrementAndGet();
     boolean fits = allBytes <= config.maxInFlightBytes() && appends <= config.maxInFlightAppends();
-    // A single append always fits. Otherwise a large one might never fit beside busy logs.
+    // Always admit a log's only append in flight, even if the node-wide limit is reached. Otherwise
+    // busy logs could starve a large append forever.
     if (fits && (share.admits(allBytes) || allBytes == bytes)) {
       return null;
     }
@@ -262,7 +276,7 @@ public final class AppendAccumulator {
                 config.maxInFlightBytes()));
   }
 
-  /** Frees the bytes of an append that has an outcome. */
+  /** Releases the in-flight capacity that a completed append had reserved. */
   void release(long bytes) {
     unreserve(bytes);
     onRelease.run();
@@ -278,7 +292,10 @@ public final class AppendAccumulator {
     inFlightAppends.decrementAndGet();
   }
 
-  /** Releases the memory that this log does not need. Loop thread only. */
+  /**
+   * Returns unneeded in-flight capacity to the node's shared pool, and drops the spare buffers if
+   * this log has been idle while other logs were growing. Loop thread only.
+   */
   public void giveBack() {
     share.giveBack(inFlightBytes);
     if (inFlightBytes.get() > 0) {

@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes appends that will probably become one entry. Filled by callers under the accumulator's
- * lock, then handed to the loop thread.
+ * A batch of encoded appends, which normally becomes one entry. Callers fill it under the
+ * accumulator's lock, and then it is handed to the loop thread.
  */
 final class AppendBatch {
   /**
@@ -66,8 +66,9 @@ final class AppendBatch {
   }
 
   /**
-   * Allocates all the memory that an append needs before it is encoded. Anything in the draft will
-   * be appended, so the caller must not get an {@code OutOfMemoryError} after encoding.
+   * Allocates all the memory that an append needs, before the append is encoded. Once it is in the
+   * draft it will be appended, so a later {@code OutOfMemoryError} would report a failure for an
+   * append that succeeds.
    */
   private void prepare(PendingAppend append) {
     draft.reserve(append.reservedBytes);
@@ -94,8 +95,8 @@ final class AppendBatch {
   }
 
   /**
-   * The batch as an entry whose header is still empty; nothing can be added any more. After the
-   * first call, any thread may call it.
+   * Finishes the batch and returns it as an entry whose header is still empty. No appends can be
+   * added afterwards. After the first call, any thread may call this method.
    */
   ByteBuffer encoded() {
     if (encoded == null) {

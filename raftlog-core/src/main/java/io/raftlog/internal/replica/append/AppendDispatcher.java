@@ -32,7 +32,10 @@ public final class AppendDispatcher {
   private final MessageSender outbound;
   private final Runnable wakeUp;
 
-  /** The route to the last known leader, which is {@link #sentTo} in {@link #sentTerm}. */
+  /**
+   * The route to the last known leader, or null. {@link #sentTo} is that leader, and {@link
+   * #sentTerm} is its term.
+   */
   private @Nullable Route route;
 
   private long sentTerm;
@@ -122,8 +125,9 @@ public final class AppendDispatcher {
   }
 
   /**
-   * Sends new batches in their existing encoding if no earlier append is unsent. Re-encodes all
-   * other unsent appends.
+   * Sends the unsent appends, as far as the route has capacity. A new batch is sent as it was
+   * encoded if all earlier appends have been sent. Other unsent appends are copied into new
+   * batches.
    */
   private void sendAll(Route to, List<AppendBatch> batches, long nowNanos) {
     for (AppendBatch batch : batches) {
@@ -164,7 +168,7 @@ public final class AppendDispatcher {
     }
   }
 
-  /** Handles the decision of this replica's own admission on appends that it had parked. */
+  /** Handles the final decision on this node's own parked appends, when this node is the leader. */
   public void onConfirmed(Admission.Confirmed confirmed, long nowNanos) {
     if (route instanceof LocalRoute local) {
       local.onAnswer(confirmed.answer(), confirmed.origin().requestId(), nowNanos);

@@ -31,7 +31,7 @@ public final class AppendFailures {
     this.members = members;
   }
 
-  /** The leader has rejected the append. */
+  /** Creates the exception for an append that the leader has rejected. */
   RaftLogException refused(PendingAppend append, Verdict verdict) {
     String producer = append.subject.toString();
     long sequence = append.span().firstSequence();
@@ -40,24 +40,29 @@ public final class AppendFailures {
           new SequenceGapException(
               producer, sequence, append.span().count(), verdict.expectedSequence());
       case UNKNOWN_PRODUCER ->
-          // An earlier attempt may have reached the log before the producer was evicted.
+          // If the append was sent more than once, its outcome is unknown: an earlier attempt may
+          // have reached the log before the producer was evicted.
           append.attempts > 1 ? unknown(append) : new UnknownProducerException(producer, sequence);
       case DUPLICATE -> throw new IllegalArgumentException("a duplicate is not a refusal");
     };
   }
 
-  /** The log already has different records with the append's sequence numbers. */
+  /**
+   * Creates the exception for an append whose sequence numbers are already in the log with
+   * different records.
+   */
   static RaftLogException reused(PendingAppend.Records append, Check found) {
     return new SequenceReusedException(append.subject.toString(), found.sequence(), found.offset());
   }
 
-  /** A newer registration has taken over the append's producer. */
+  /** Creates the exception for an append whose producer was fenced by a newer registration. */
   static RaftLogException fenced(PendingAppend.Records append) {
     return new ProducerFencedException(append.subject.toString(), append.firstSequence);
   }
 
   /**
-   * The append's deadline has passed. If the log has not been bootstrapped, the message says so.
+   * Creates the exception for an append that has timed out. If the log has not been bootstrapped,
+   * the message says so.
    */
   RaftLogException expired(PendingAppend append, boolean formed) {
     if (append.attempts > 0) {
@@ -69,7 +74,10 @@ public final class AppendFailures {
             .formatted(logId, what(append), why, again(append)));
   }
 
-  /** No leader confirmed the commit index in time, or this node did not catch up with it. */
+  /**
+   * Creates the exception for a read that has timed out, because no leader confirmed the commit
+   * index or this node did not catch up with that index.
+   */
   public RaftLogException notConfirmed(boolean formed) {
     String why =
         formed
@@ -85,7 +93,10 @@ public final class AppendFailures {
         .formatted(members);
   }
 
-  /** Names the subject of a control run as its caller knows it; empty for records. */
+  /**
+   * Returns the prefix for an error message about a control run, which names the producer or
+   * subscription as the caller knows it. Returns an empty string for an append of records.
+   */
   private static String what(PendingAppend append) {
     if (append instanceof PendingAppend.Control control) {
       boolean ofProducer = control.run.subject() instanceof ProducerId;
@@ -111,7 +122,7 @@ public final class AppendFailures {
     return "retry the same sequence, on any node";
   }
 
-  /** The append may be in the log. */
+  /** Creates the exception for an append that may or may not be in the log. */
   RaftLogException unknown(PendingAppend append) {
     return new AppendOutcomeUnknownException(
         "log %s: %s was sent to a leader %s times, and its outcome is unknown; %s"
@@ -122,13 +133,13 @@ public final class AppendFailures {
                 again(append)));
   }
 
-  /** The node is closed. */
+  /** Creates the exception for a call on a closed node. */
   public NodeClosedException closed() {
     return new NodeClosedException(
         "log %s: this node is closed; nothing was appended, use another node".formatted(logId));
   }
 
-  /** The replica has stopped permanently. */
+  /** Creates the exception for a call on a replica that has stopped permanently. */
   public LogFailedException failed(RaftLogException.Fate fate, Throwable cause) {
     if (cause instanceof LogDroppedException) {
       return new LogFailedException(fate, "log " + logId + ": " + reason(cause), cause);
@@ -146,7 +157,8 @@ public final class AppendFailures {
     try {
       message = cause.getMessage();
     } catch (Throwable e) {
-      // A foreign exception's getMessage may throw. The replica's failure must still be reported.
+      // A third-party exception may throw from getMessage. Ignore that, because the replica's
+      // failure must still be reported.
     }
     return message == null ? cause.getClass().getName() : message;
   }

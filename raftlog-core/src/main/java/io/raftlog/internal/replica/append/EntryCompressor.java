@@ -37,7 +37,10 @@ public final class EntryCompressor {
     this.levels = levels;
   }
 
-  /** Returns a plain records entry with its offset commits packed, if the log permits that. */
+  /**
+   * Returns an uncompressed records entry with its offset commits merged by {@link PackedCommits}.
+   * Returns the entry unchanged if the log does not permit packing or there is nothing to pack.
+   */
   LogEntry maybePack(LogEntry entry) {
     if (levels.common() < FeatureLevels.PACKED_COMMITS || !isPackingWanted()) {
       return entry;
@@ -52,7 +55,10 @@ public final class EntryCompressor {
     }
   }
 
-  /** Returns a records entry in the form in which it is stored and sent. */
+  /**
+   * Returns a records entry compressed if the log permits compression and it saves enough space,
+   * and otherwise unchanged.
+   */
   LogEntry maybeCompress(LogEntry plain) {
     if (plain.length() < config.minCompressedBytes()
         || levels.common() < FeatureLevels.COMPRESSION
@@ -74,7 +80,8 @@ public final class EntryCompressor {
    * prevent a downgrade.
    */
   private boolean isPackingWanted() {
-    // A log created at runtime stores AUTO as ON, so its ON is no explicit choice.
+    // ON counts as an opt-in only for a statically configured log. A log created at runtime stores
+    // AUTO as ON, so there ON may not be the user's choice.
     boolean isStatic = config.logId().equals(config.storageId());
     return isWanted()
         && (core.hardState().mayPackCommits()

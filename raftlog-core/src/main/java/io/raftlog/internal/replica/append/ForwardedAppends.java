@@ -38,7 +38,10 @@ public final class ForwardedAppends {
 
   private final MessageSender outbound;
 
-  /** Covers only the current term, because requests from other terms are never processed. */
+  /**
+   * The newest processed request of each node. Cleared when the term changes, because requests from
+   * other terms are never processed.
+   */
   private final Map<NodeId, Seen> seen = new HashMap<>();
 
   private long seenTerm;
@@ -65,15 +68,17 @@ public final class ForwardedAppends {
     }
     Seen newest = seen.getOrDefault(from, Seen.NOTHING);
     if (request.session() < newest.session()) {
-      // The request was delayed, or the node's clock was set back and it needs a higher session.
+      // The request has an outdated session number. Either it was delayed, or the node restarted
+      // with its clock set back. Return the newest number, so that the node can pick a higher one.
       Admission.Origin superseded =
           new Admission.Origin(from, newest.session(), request.forwardId(), request.appliedIndex());
       respond(superseded, term, Status.SUPERSEDED, List.of());
     } else if (newest.isBefore(request)) {
       seen.put(from, new Seen(request.session(), request.forwardId()));
       Admission.Answer answer = admission.admit(draft, origin);
-      // Do not send a partial response. If the rest were lost, the origin would wait until its
-      // callers' deadlines, whereas without any response it resends the appends.
+      // Respond only when all appends are decided. If the second half of a split response were
+      // lost, the sending node would wait until its appends time out. When it gets no response at
+      // all, it resends them.
       if (answer.complete()) {
         respond(origin, answer, term);
       }

@@ -11,8 +11,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages what a replica has only while it leads: its admission, and the control entries that the
- * core wants. Owned by the loop thread.
+ * Manages the state that a replica has only while it leads: creates the {@link Admission} for each
+ * term, and appends the control entries that the core requests. Owned by the loop thread.
  */
 public final class Leadership {
   private final RaftCore core;

@@ -4,7 +4,10 @@ import io.raftlog.internal.core.RaftCore;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Hands appends to this replica's own admission, for one term. Owned by the loop thread. */
+/**
+ * The route for appends while this node is the leader: passes them directly to the local {@link
+ * Admission}. Valid for one term. Owned by the loop thread.
+ */
 final class LocalRoute extends Route {
   private final Admission admission;
 

@@ -41,7 +41,7 @@ public abstract sealed class PendingAppend {
     ENDED
   }
 
-  /** The sequences of some consecutive records of a producer. */
+  /** A range of consecutive sequence numbers of one producer. */
   record Span(long firstSequence, int count) {
     static Span of(Verdict verdict) {
       return new Span(verdict.firstSequence(), verdict.count());
@@ -57,8 +57,8 @@ public abstract sealed class PendingAppend {
   long deadlineNanos;
 
   /**
-   * How often the append was sent to a leader, local or remote. If 0, it cannot have added anything
-   * to the log.
+   * How many times the append was sent to a leader, local or remote. If 0, it cannot have added
+   * anything to the log.
    */
   public int attempts;
 
@@ -67,7 +67,9 @@ public abstract sealed class PendingAppend {
 
   private State state = State.OPEN;
 
-  /** The leader's rejection of the append in that request, or null. */
+  /**
+   * The leader's verdict if it rejected the append in request {@link #requestId}, otherwise null.
+   */
   @Nullable Verdict rejection;
 
   /** Whether the append was already in the log before it was first sent. */
@@ -198,7 +200,10 @@ public abstract sealed class PendingAppend {
       return firstSequence + payloadCrcs.length - 1;
     }
 
-    /** Whether the append was called under the given registration, or without any registration. */
+    /**
+     * Whether the append belongs to the registration {@code inForce}, or was called without any
+     * registration.
+     */
     boolean isOf(long inForce) {
       return registration == 0 || registration == inForce;
     }

@@ -48,7 +48,8 @@ public final class PendingAppends implements CommitListener {
   private final Map<Subject, SubjectCalls> bySubject = new HashMap<>();
 
   /**
-   * Subjects whose first pending call was rejected, but must not fail yet: see {@link #isEarly}.
+   * The producers whose first pending call was rejected, but must not fail until this replica has
+   * applied more entries; see {@link #isEarly}.
    */
   private final Set<Subject> refused = new LinkedHashSet<>();
 
@@ -109,7 +110,9 @@ public final class PendingAppends implements CommitListener {
     return taken;
   }
 
-  /** The last entry that was searched for outcomes. */
+  /**
+   * The index of the last applied entry. The outcomes of all appends up to this entry are known.
+   */
   long appliedIndex() {
     return appliedIndex;
   }
@@ -193,7 +196,10 @@ public final class PendingAppends implements CommitListener {
     return order.first() == null;
   }
 
-  /** Completes the committed and answered appends of a subject, in the order of its calls. */
+  /**
+   * Completes the calls of a producer or subscription that are committed and that the leader has
+   * responded to, in call order.
+   */
   @Override
   public void settle(Subject subject) {
     settleCalls(subject);
@@ -275,7 +281,10 @@ public final class PendingAppends implements CommitListener {
     remove(append);
   }
 
-  /** Marks the appends of a request as answered, when the leader's verdicts have been applied. */
+  /**
+   * Records that the leader has responded to the appends of a request, and completes those that are
+   * committed. Call this after applying the response's verdicts.
+   */
   void answered(List<PendingAppend> appends, long requestId) {
     Set<Subject> subjects = new LinkedHashSet<>();
     Subject last = null;
@@ -318,8 +327,9 @@ public final class PendingAppends implements CommitListener {
   }
 
   /**
-   * Marks the appends that are duplicates. If one request has several identical appends, the leader
-   * accepts the first, so its verdicts apply to the last ones.
+   * Marks the appends for which the leader sent a duplicate verdict. If one request contained
+   * several appends with the same sequence numbers, the leader accepts the first of them, so the
+   * verdicts are matched starting from the last.
    */
   private static void noteDuplicates(SubjectCalls calls, List<Verdict> verdicts, long requestId) {
     Map<PendingAppend.Span, Integer> counts = new HashMap<>();
@@ -367,8 +377,8 @@ public final class PendingAppends implements CommitListener {
   }
 
   /**
-   * Fails the rejected calls at the head of a subject's queue. Returns false if a rejection must
-   * wait; see {@link #isEarly}.
+   * Fails the rejected calls at the head of a producer's queue. Returns false if it stopped at a
+   * rejection that cannot be reported yet; see {@link #isEarly}.
    */
   private boolean failRejected(Subject subject) {
     PendingAppend head = head(subject);
@@ -388,10 +398,11 @@ public final class PendingAppends implements CommitListener {
   }
 
   /**
-   * Whether a rejection must wait until this replica has applied what the leader had committed.
-   * Otherwise a caller whose producer is unknown would restart at sequence 0, and get the results
-   * of its earlier records. A resent append may also be in the log already, even though its
-   * producer has since been evicted and has restarted.
+   * Whether it is too early to report a rejection, because this replica has not applied the entries
+   * that were committed when the leader rejected the append. This matters in two cases. A caller
+   * whose producer is unknown would restart at sequence 0, and get the results of its earlier
+   * records from the outdated local table. And an append that was sent more than once may be in
+   * those entries, even though its producer has since been evicted and has restarted.
    */
   private boolean isEarly(PendingAppend append, Verdict rejection) {
     boolean matters = append.attempts > 1 || rejection.kind() == Verdict.Kind.UNKNOWN_PRODUCER;
@@ -425,10 +436,11 @@ public final class PendingAppends implements CommitListener {
   }
 
   /**
-   * Ends the appends that were handed to a leader, because this replica skips entries for a
-   * snapshot. An append may be in those entries although the snapshot's tables do not show it: its
-   * producer may have been evicted or fenced since. It must neither be sent again nor be reported
-   * as not appended.
+   * Ends all appends that were sent to a leader, because this replica is installing a snapshot and
+   * will never apply the entries that it covers. An append that has not been found in the log fails
+   * with an unknown outcome. It may be in a skipped entry even if the snapshot's tables do not show
+   * it, because its producer may have been evicted or fenced since. So it must neither be resent
+   * nor be reported as not appended.
    */
   public void entriesSkipped() {
     List<PendingAppend> handed = new ArrayList<>();

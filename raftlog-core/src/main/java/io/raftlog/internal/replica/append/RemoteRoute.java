@@ -35,7 +35,10 @@ final class RemoteRoute extends Route {
      */
     long awaitedSinceNanos;
 
-    /** The parts of the response received so far, keyed by the number of their first verdict. */
+    /**
+     * The parts of a split response received so far. The key is the position of a part's first
+     * verdict within the whole response.
+     */
     private @Nullable TreeMap<Integer, List<Verdict>> parts;
 
     Forward(long requestId, long sentNanos, int bytes, List<PendingAppend> appends) {
@@ -68,7 +71,10 @@ final class RemoteRoute extends Route {
 
   private long unansweredBytes;
 
-  /** The session number of this run of the node; raised if a leader has seen a higher one. */
+  /**
+   * The node's session number, which distinguishes its requests from those sent before a restart.
+   * It is raised if a leader has seen a higher number from this node.
+   */
   private long session;
 
   /**
@@ -79,9 +85,10 @@ final class RemoteRoute extends Route {
   private int rejections;
 
   /**
-   * How many consecutive responses have timed out. The requests may be lost, or queued on a slow
-   * link that must not be filled with copies. Each timeout is therefore twice the last, with only
-   * one request in flight, until responses arrive quickly again.
+   * How many times the response timeout is currently doubled. Each timeout raises the count, and
+   * each quick response lowers it. While it is above 0, only one request is in flight, because the
+   * missing requests may be queued on a slow link rather than lost, and resending them all would
+   * fill that link with copies.
    */
   private int overdue;
 
@@ -164,7 +171,8 @@ final class RemoteRoute extends Route {
     unansweredBytes -= forward.bytes;
     Forward oldest = unanswered.peek();
     if (wasOldest && oldest != null) {
-      // Its timeout starts now, because it was queued behind the answered request.
+      // Restart the timeout of the next request, which was queued behind the request that was just
+      // answered.
       oldest.awaitedSinceNanos = nowNanos;
     }
   }

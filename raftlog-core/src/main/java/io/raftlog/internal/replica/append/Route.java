@@ -28,7 +28,10 @@ abstract sealed class Route permits LocalRoute, RemoteRoute {
 
   abstract void send(ByteBuffer draft, List<PendingAppend> appends, long requestId, long nowNanos);
 
-  /** Whether a request may carry only one append. */
+  /**
+   * Whether each request must be limited to one append, because the leader has asked for a resend
+   * and has not accepted a request since.
+   */
   boolean isProbing() {
     return false;
   }

@@ -120,7 +120,10 @@ final class SubjectCalls implements Iterable<PendingAppend> {
         : 0;
   }
 
-  /** Looks up all calls, since after a new registration the sequence alone does not decide. */
+  /**
+   * Looks up all pending appends. This is needed after the producer's registration has changed,
+   * because an append may then be fenced regardless of its sequence number.
+   */
   private void findAmongAll() {
     missing.clear();
     missingOutOfOrder.clear();

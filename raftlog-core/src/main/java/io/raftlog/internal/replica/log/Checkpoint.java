@@ -53,8 +53,8 @@ public record Checkpoint(
   private static final int FIXED_BYTES = 4 + 1 + 8 * 5;
 
   /**
-   * A placeholder that has no effect: no append is possible before the first membership entry,
-   * which carries the real settings.
+   * The settings of an empty checkpoint. Their values have no effect, because no append is possible
+   * before the first membership entry, which carries the real settings.
    */
   private static final LogSettings UNKNOWN_SETTINGS = new LogSettings(1, Long.MAX_VALUE);
 
@@ -151,8 +151,9 @@ public record Checkpoint(
   }
 
   /**
-   * The lowest feature level that the tables' contents imply. Compressed entries and packed commits
-   * leave no trace in them.
+   * Returns the feature level that the log must at least have used, judging by the contents of its
+   * tables. The real level may be higher, because compressed entries and packed commits leave no
+   * trace in the tables.
    */
   private static int provenLevel(ReplicatedTables tables) {
     PositionTable positions = tables.positions();

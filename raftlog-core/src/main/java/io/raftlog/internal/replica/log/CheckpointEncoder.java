@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
  * otherwise stop the loop for hundreds of milliseconds. Owned by the loop thread.
  */
 public final class CheckpointEncoder {
-  /** Each step encodes at least 1/256 of the checkpoint interval: 128 KiB by default. */
+  /**
+   * Sets the minimum size of a step: 1/256 of the bytes between two checkpoints, which is 128 KiB
+   * by default.
+   */
   private static final int STEPS_PER_INTERVAL = 256;
 
   private final byte[] head;
@@ -27,7 +30,7 @@ public final class CheckpointEncoder {
     this.baseIndex = baseIndex;
   }
 
-  /** The last entry that may be deleted with this checkpoint. */
+  /** The index of the last entry that the storage may delete when it stores this checkpoint. */
   public long baseIndex() {
     return baseIndex;
   }

@@ -5,10 +5,11 @@ import io.raftlog.internal.replica.tables.PositionTable;
 /**
  * The outcome of a control run.
  *
- * @param answer DONE when the run or its effect is in the log; otherwise the reason why it never
- *     will be
- * @param inForce the current registration or generation, or 0 for none. It is the run's own if the
- *     run succeeded, and otherwise the one that a retry must replace
+ * @param answer DONE if the run or its effect is in the log; otherwise the reason why it never will
+ *     be
+ * @param inForce the producer's current registration or the subscription's current generation, or 0
+ *     for none. If the run succeeded, this is the caller's own. Otherwise it is the value that a
+ *     retry must name as the one to replace
  * @param next for a registration, the producer's next sequence; for a subscription, its committed
  *     offset
  * @param lastOffset for a registration, the offset of the producer's last record, or -1 if it has

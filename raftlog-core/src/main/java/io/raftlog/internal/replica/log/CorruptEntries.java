@@ -11,7 +11,10 @@ public final class CorruptEntries {
    */
   private static final int MAX_ENTRIES = 1024;
 
-  /** By index: what is wrong and what to do, in words for an operator. */
+  /**
+   * For each corrupt entry, by index, a message that tells the operator what is wrong and what to
+   * do.
+   */
   private final TreeMap<Long, String> problems = new TreeMap<>();
 
   public void add(long index, String problem) {

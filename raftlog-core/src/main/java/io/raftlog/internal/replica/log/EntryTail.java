@@ -44,7 +44,8 @@ public final class EntryTail {
       Checkpoint from) {
     this.cache = cache;
     this.timestamps = new Timestamps(wallMillis, log, from.timestamp());
-    // A leader runs a round at least once in an election timeout.
+    // A running leader does a round at least once per election timeout, so a gap of more than two
+    // timeouts means that the process was paused.
     this.maxNanosPerRound = 2 * config.core().electionTimeoutNanos();
     this.appliedEndOffset = from.endOffset();
     this.lastLogTime = from.logTimeNanos();
@@ -68,7 +69,10 @@ public final class EntryTail {
     nowNanos += nanos;
   }
 
-  /** Continues log time from the last leader's; it does not advance while there is no leader. */
+  /**
+   * Called when this replica becomes leader. Resumes the log time at its last known value, so that
+   * the time without a leader is not counted.
+   */
   public void beginToLead() {
     logTimeMinusMonotonic = lastLogTime - nowNanos;
   }
@@ -91,7 +95,10 @@ public final class EntryTail {
     appliedEndOffset = entry.header().endOffset();
   }
 
-  /** Drops all entries, and continues after an entry that a snapshot covers. */
+  /**
+   * Drops all entries from memory when a snapshot is installed. The log continues after {@code
+   * place}, which the snapshot covers.
+   */
   void restartAfter(Mark place, Checkpoint snapshot) {
     cache.restartAt(place.index() + 1);
     appliedEndOffset = place.endOffset();

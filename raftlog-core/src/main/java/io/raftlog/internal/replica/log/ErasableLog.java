@@ -8,7 +8,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
-/** A stored log that can be emptied by a write, for a storage that cannot delete logs. */
+/**
+ * Wraps a {@link LogStorage} so that the log can be emptied by an ordinary write. Used with a
+ * storage that does not support deleting logs.
+ */
 public final class ErasableLog implements LogStorage {
   private final LogStorage storage;
   private long lastWriteId;

@@ -77,7 +77,8 @@ public final class ImportState {
   public static long commitIndex(StoredState stored) {
     ByteBuffer hardState = stored.hardState();
     long index = hardState == null ? 0 : HardStateCodec.decode(hardState).commitIndex();
-    // An index beyond the end only marks an outdated copy: see Journal.stopped.
+    // A commit index beyond the end of the log is not real: Journal.stopped writes it to mark the
+    // storage as an outdated copy.
     return index <= stored.lastIndex() ? index : 0;
   }
 }

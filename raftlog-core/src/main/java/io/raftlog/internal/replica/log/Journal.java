@@ -33,14 +33,14 @@ public final class Journal implements StorageListener {
   private record InFlight(long storageWriteId, long coreWriteId, long sinceNanos) {}
 
   /**
-   * The bytes of entries between two checkpoints must be at least this multiple of the last
-   * checkpoint's size.
+   * Spaces out checkpoints: the entries between two checkpoints must total at least this many times
+   * the size of the last checkpoint.
    */
   private static final int ENTRIES_PER_CHECKPOINT = 2;
 
   /**
-   * The multiple for checkpoints of {@link #LARGE_BYTES} or more, which delay the entries written
-   * after them.
+   * Replaces {@link #ENTRIES_PER_CHECKPOINT} for checkpoints of {@link #LARGE_BYTES} or more. These
+   * are written less often, because each delays the entries written after it.
    */
   private static final int ENTRIES_PER_LARGE_CHECKPOINT = 12;
 
@@ -67,7 +67,10 @@ public final class Journal implements StorageListener {
     this.wakeUp = wakeUp;
   }
 
-  /** Continues from the recovered hard state, and adds the given level to each later write. */
+  /**
+   * Initializes the journal from the recovered hard state. {@code level} supplies the feature level
+   * that all peers have reached, which is stored with each later write.
+   */
   public void resume(Recovery recovery, Supplier<ReachedLevel> level) {
     reachedLevel = level;
     lastState =
@@ -205,7 +208,10 @@ public final class Journal implements StorageListener {
     storage.write(new StorageWrite(lastWriteId, state, base + 1, List.of(), snapshot, base + 1));
   }
 
-  /** Stores a changed feature level that no other write has included, as happens in an idle log. */
+  /**
+   * Writes the hard state if a feature level has changed since the last write. An idle log has no
+   * other write that would store the new level.
+   */
   public void writeLevelIfChanged(LogStorage storage) {
     if (lastState.hardState().isFormed()
         && (lastState.usedLevel() != usedLevel

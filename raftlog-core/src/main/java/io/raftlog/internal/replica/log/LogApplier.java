@@ -26,10 +26,13 @@ public final class LogApplier {
   private volatile Runnable onProducerTurnover = () -> {};
   private volatile SparseIndex marks;
 
-  /** Whether internal records were applied since the view was published. */
+  /** Whether internal records were applied since {@link #view} was last published. */
   private boolean hasNewHidden;
 
-  /** A snapshot whose index the log has not reached yet. */
+  /**
+   * An installed snapshot whose tables are not in use yet, because the log has not reached the
+   * snapshot's index; otherwise null.
+   */
   private @Nullable Checkpoint awaited;
 
   private long appliedIndex;
@@ -82,7 +85,10 @@ public final class LogApplier {
     }
   }
 
-  /** Continues from a snapshot. The storage has the log's entries up to {@code reached}. */
+  /**
+   * Starts restoring from a snapshot. {@code reached} is the last entry that this replica has. The
+   * snapshot's tables take effect once the log has been applied up to the snapshot's index.
+   */
   public void restore(Checkpoint snapshot, Mark reached) {
     awaited = snapshot;
     marks = snapshot.marks();
@@ -193,7 +199,7 @@ public final class LogApplier {
         timeSteps);
   }
 
-  /** The offset ranges that hold only internal records; any thread. */
+  /** The state that this replica shares with its state machine; any thread. */
   public MachineLink machine() {
     return machine;
   }
@@ -203,7 +209,7 @@ public final class LogApplier {
     return hidden;
   }
 
-  /** Sets a task that the loop thread runs when more internal records are in the view. */
+  /** Sets a task that the loop thread runs whenever new internal records have been applied. */
   public void onHidden(Runnable task) {
     onHidden = task;
   }

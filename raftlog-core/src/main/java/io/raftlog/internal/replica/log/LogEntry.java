@@ -33,18 +33,24 @@ public final class LogEntry {
   private final ByteBuffer bytes;
   private final Extent extent;
 
-  /** Built on first use; threads that race build equal ones. */
+  /**
+   * The index of this entry's records, built on first use. Threads that race build equal indexes.
+   */
   private volatile @Nullable RecordIndex records;
 
   /**
-   * Held while the entry is decompressed, so that this is done once. Null if this entry is plain.
+   * The lock that ensures that the entry is decompressed only once. Null if the entry is not
+   * compressed.
    */
   private final @Nullable ReentrantLock decompressing;
 
   /** The plain form of a compressed entry, once it is known. */
   private volatile @Nullable LogEntry plain;
 
-  /** Computed on first use, and 0 until then. Threads that race compute the same value. */
+  /**
+   * Caches the result of {@link #featureLevel()}; 0 until first use. Threads that race compute the
+   * same value.
+   */
   private int featureLevel;
 
   private LogEntry(EntryHeader header, ByteBuffer bytes) {
@@ -65,8 +71,9 @@ public final class LogEntry {
   }
 
   /**
-   * Reads and checks entries from an index on, which the storage must have. A corrupt entry ends
-   * the list; only a read that begins there throws. Blocks.
+   * Reads and validates entries from the storage, starting at {@code fromIndex}, which the storage
+   * must have. Throws if the first entry is corrupt. If a later entry is corrupt, returns the
+   * entries before it. Blocks.
    */
   public static List<LogEntry> read(LogStorage storage, long fromIndex, int maxBytes) {
     List<LogEntry> entries = new ArrayList<>();
@@ -150,7 +157,7 @@ public final class LogEntry {
     return header.term();
   }
 
-  /** The bytes that are stored and sent. */
+  /** The entry's size in bytes as it is stored and sent, which may be compressed. */
   public int length() {
     return header.length();
   }
@@ -168,7 +175,10 @@ public final class LogEntry {
     return isCompressed() ? length() + uncompressedLength() : length();
   }
 
-  /** The whole entry; to be read only through a duplicate. */
+  /**
+   * Returns the encoded entry, including its header. The buffer is shared, so callers must
+   * duplicate it before reading.
+   */
   public ByteBuffer bytes() {
     return bytes;
   }
@@ -222,17 +232,18 @@ public final class LogEntry {
   }
 
   /**
-   * Returns a cursor over the runs. In a compressed entry, the runs have only the records'
-   * checksums.
+   * Returns a cursor over the runs. For a compressed entry, the cursor provides each record's
+   * checksum but not its contents.
    */
   public RunCursor runs() {
     return isCompressed() ? CompressedEntry.outline(bytes) : new RunCursor(bytes.duplicate());
   }
 
   /**
-   * Adds the entry's records from an offset on, up to the limits or an internal record. Returns
-   * their size in the log, in bytes. It includes the records' headers, so that records without
-   * payload reach the limit too.
+   * Adds this entry's records to {@code into}, starting at {@code fromOffset} and stopping at
+   * either limit or at the first internal record. Returns the bytes that the added records occupy
+   * in the log. That size includes the records' headers, so that records without a payload also
+   * count toward {@code maxBytes}.
    */
   public long collect(long fromOffset, int maxRecords, long maxBytes, List<LogRecord> into) {
     RecordIndex index = recordIndex();
@@ -272,14 +283,14 @@ public final class LogEntry {
     return header.firstOffset() + number;
   }
 
-  /** Whether a record of this entry is raftlog's own, which readers do not see. */
+  /** Whether the record at {@code offset} is an internal record, which is hidden from readers. */
   public boolean isInternal(long offset) {
     return firstVisible(offset) != offset;
   }
 
   /**
-   * The offset of the first record at or after {@code offset} that readers see, or the entry's end
-   * offset.
+   * Returns the offset of the first non-internal record at or after {@code offset}, or the entry's
+   * end offset if there is none.
    */
   public long firstVisible(long offset) {
     return header.firstOffset() + recordIndex().firstVisible((int) (offset - header.firstOffset()));
@@ -355,8 +366,9 @@ public final class LogEntry {
   }
 
   /**
-   * Checks what the checksum does not prove: that the body has the structure that the header
-   * states. For a compressed entry, only the uncompressed outline of its runs is checked.
+   * Validates the structure of the body against the header, which a matching checksum does not
+   * guarantee. A compressed entry is not decompressed for this: only its outline, the uncompressed
+   * list of its runs, is checked.
    */
   public LogEntry checkBody() {
     if (isCompressed()) {

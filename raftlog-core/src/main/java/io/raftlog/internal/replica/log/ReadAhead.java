@@ -5,9 +5,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Limits storage reads by uncompressed size, although the storage counts compressed bytes. It
- * assumes the compression ratio of the last read, so that few entries are read and then discarded.
- * Any thread.
+ * Converts a read limit in uncompressed bytes into the stored, possibly compressed, bytes that the
+ * storage counts. It assumes the compression ratio of the last read, so that few entries are read
+ * only to be discarded. Any thread.
  */
 public final class ReadAhead {
   /** The ratio of stored to uncompressed bytes in the last read. */
@@ -38,8 +38,9 @@ public final class ReadAhead {
   }
 
   /**
-   * Decompresses entries on another thread, from the last one backwards, until it meets the reader,
-   * which starts at the first. Decompression takes as long as all the rest of a read.
+   * Speeds up a read by decompressing its entries on a second thread. That thread works backwards
+   * from the last entry, the reader works forwards from the first, and the second thread stops
+   * where they meet. This pays off because decompression takes as long as all the rest of a read.
    */
   public static void decompressFromTheEnd(List<LogEntry> entries, Executor readers) {
     if (entries.stream().skip(1).noneMatch(LogEntry::isCompressed)) {
@@ -53,7 +54,7 @@ public final class ReadAhead {
             }
           });
     } catch (RejectedExecutionException e) {
-      // The reader decompresses all of them.
+      // No second thread is available, so the reader decompresses all entries itself.
     }
   }
 }

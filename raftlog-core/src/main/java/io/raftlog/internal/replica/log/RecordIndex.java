@@ -12,24 +12,29 @@ import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the records of an entry by number, without a walk through its runs. Immutable. */
+/**
+ * Gives random access to the records of an entry, without iterating over its runs. A record's
+ * <i>number</i> is its position within the entry, starting at 0. Immutable.
+ */
 final class RecordIndex {
   private final LogEntry entry;
   private final RunCursor bodies;
 
-  /** Where each record begins. */
+  /** The byte position of each record within the entry, by record number. */
   private final int[] at;
 
-  /** The number within the entry of each run's first record. */
+  /** For each run, the number of its first record. */
   private final int[] runFirst;
 
   private final String[] runProducer;
   private final long[] runSequence;
 
-  /** The numbers of the records that readers do not see. */
+  /** The numbers of the internal records, which are hidden from readers. */
   private final BitSet internal;
 
-  /** Computed on first use; threads that race compute equal arrays. */
+  /**
+   * The slicing hash of each record, computed on first use. Threads that race compute equal arrays.
+   */
   private volatile long @Nullable [] hashes;
 
   private RecordIndex(
@@ -98,7 +103,8 @@ final class RecordIndex {
   }
 
   /**
-   * The first record from this number on that readers see; the count of records if there is none.
+   * Returns the number of the first non-internal record at or after {@code number}, or the entry's
+   * record count if there is none.
    */
   int firstVisible(int number) {
     return internal.nextClearBit(number);

@@ -42,7 +42,10 @@ public record Recovery(
     @Nullable Restoring restoring) {
   private static final int READ_BYTES = 4 << 20;
 
-  /** A snapshot, and the last of its entries that has arrived. */
+  /**
+   * A restore that was interrupted by the restart: the installed snapshot, and the last entry that
+   * had been stored, which is before the snapshot's index.
+   */
   public record Restoring(Checkpoint snapshot, Mark reached) {}
 
   /**
@@ -68,7 +71,10 @@ public record Recovery(
     }
   }
 
-  /** The failure of a start whose stored data is corrupt, or cannot be read. */
+  /**
+   * Creates the exception for a start that fails because the stored data is corrupt, unreadable or
+   * in a newer format.
+   */
   public static NodeStartException startFailure(String logId, RuntimeException cause) {
     if (cause instanceof UnknownLevelException) {
       return new NodeStartException(

@@ -29,7 +29,10 @@ public final class ReplicaLogger {
   private final List<NodeId> members;
   private Effects.@Nullable RoleChange lastChange;
 
-  /** When the interval began, and how many lines were written in it. */
+  /**
+   * The start of the current rate-limit interval. {@link #lines} counts the role changes logged in
+   * it, and {@link #withheld} counts the suppressed ones.
+   */
   private long sinceNanos;
 
   private int lines;
@@ -183,8 +186,8 @@ public final class ReplicaLogger {
   }
 
   /**
-   * Logs why the replica has stopped. Never throws, although there may be no memory, and the cause
-   * may be any exception.
+   * Logs why the replica has stopped. Never throws, even if the heap is exhausted or logging the
+   * cause throws.
    */
   public void failed(Throwable cause) {
     if (cause instanceof LogDroppedException) {
@@ -198,7 +201,8 @@ public final class ReplicaLogger {
           logId,
           cause);
     } catch (Throwable e) {
-      // The callers' futures have failed already, and the status shows the failure.
+      // Ignore the logging failure. The callers' futures have already failed, and the status shows
+      // the cause.
     }
   }
 

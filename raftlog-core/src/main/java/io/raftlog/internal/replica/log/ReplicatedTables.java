@@ -33,7 +33,7 @@ public final class ReplicatedTables {
     this.positions = positions;
   }
 
-  /** Which sequences are in the log. */
+  /** The producer table, which records the sequence numbers that are in the log. */
   public ProducerTable producers() {
     return producers;
   }
@@ -58,8 +58,9 @@ public final class ReplicatedTables {
   }
 
   /**
-   * The highest feature level of the applied entries; any thread. A checkpoint stores only a level
-   * above 12, so a lower value may miss entries from before the last checkpoint.
+   * The highest feature level of the applied entries; any thread. Checkpoints store this level only
+   * if it is above 12. A value of 12 or less may therefore be too low, because it may not reflect
+   * the entries before the checkpoint that this replica started from.
    */
   public int usedLevel() {
     return usedLevel;
@@ -115,7 +116,9 @@ public final class ReplicatedTables {
   }
 
   /**
-   * The subscriptions, other than the run's own subject, whose pending calls the run may resolve.
+   * Returns the subscriptions whose owners a run may fence, so that their pending calls must be
+   * checked again. A seek or a store binding affects all slices of its group; other runs affect
+   * only their own subject.
    */
   private List<SubscriptionId> fencedBy(ControlRun run) {
     if (run instanceof ControlRun.StoreBinding binding) {
@@ -129,8 +132,8 @@ public final class ReplicatedTables {
   }
 
   /**
-   * Applies what does not depend on runs: the entry's log time, the settings of a membership entry,
-   * and the state of a trim entry.
+   * Applies the parts of an entry other than its runs: the log time, the settings in a membership
+   * entry, and the state in a trim entry.
    */
   public void control(LogEntry entry) {
     Membership said = entry.extent().membership();
@@ -157,7 +160,10 @@ public final class ReplicatedTables {
     }
   }
 
-  /** The outcome of a control run; null while it may still get into the log. */
+  /**
+   * Returns the outcome of a control run according to these tables, or null if the run is not in
+   * the log but can still be applied.
+   */
   public @Nullable ControlOutcome outcome(ControlRun run) {
     if (run instanceof ControlRun.Eviction eviction) {
       return producers.mayEvict(eviction)

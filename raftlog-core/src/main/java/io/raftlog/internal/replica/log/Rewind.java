@@ -17,14 +17,17 @@ import java.util.Map;
 public final class Rewind {
   private final Checkpoint later;
 
-  /** The last commit of each subscription among the added entries. */
+  /** The last committed offset of each subscription in the entries passed to {@link #add}. */
   private final Map<SubscriptionId, Long> commits = new HashMap<>();
 
   private Mark last;
   private long timestamp;
   private long startOffset;
 
-  /** Begins at the checkpoint's base. */
+  /**
+   * Starts at the base of the given checkpoint. The caller then adds the surviving entries in
+   * order.
+   */
   public Rewind(Checkpoint later) {
     this.later = later;
     this.last = later.marks().base();
@@ -54,8 +57,8 @@ public final class Rewind {
   }
 
   /**
-   * Whether a state machine could not be rebuilt, because it needs trimmed commands and all its
-   * usable snapshots come after {@link #last}.
+   * Whether rewinding would make the log's state machine impossible to rebuild. That is the case if
+   * earlier commands have been trimmed, and all snapshots that cover them come after {@link #last}.
    */
   public boolean losesState() {
     return later.tables().positions().hasMachine()

@@ -12,19 +12,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Lets a log jump forward to the base of a snapshot, on any storage. The SPI allows no gaps in
- * indexes or offsets, so the storage continues its own numbering, and this class translates. The
- * threading rules are those of {@link LogStorage}.
+ * Wraps a {@link LogStorage} so that a log can jump forward to the base of a snapshot. The storage
+ * SPI allows no gaps in indexes or offsets, so the storage continues its own numbering, and this
+ * class adds or subtracts the difference, called the <i>shift</i>. The threading rules are those of
+ * {@link LogStorage}.
  *
- * <p>After a jump, the differences are stored before the hard state, as its format version 2: u32
- * CRC32C of what follows, u8 version, u64 difference of indexes, u64 difference of offsets, the
- * hard state of version 1.
+ * <p>After a jump, the shift is stored as a prefix of the hard state, which is then format version
+ * 2: u32 CRC32C of what follows, u8 version, u64 shift of indexes, u64 shift of offsets, the hard
+ * state of version 1.
  */
 public final class ShiftedStorage implements LogStorage {
   private static final byte VERSION = 2;
   private static final int PREFIX_BYTES = 4 + 1 + 8 + 8;
 
-  /** How far the log's numbers are ahead of the storage's. */
+  /** How far the log's indexes and offsets are ahead of those that the storage uses. */
   private record Shift(long indexes, long offsets) {}
 
   private final LogStorage storage;

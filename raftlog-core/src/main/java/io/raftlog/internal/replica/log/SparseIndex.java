@@ -12,16 +12,16 @@ import java.util.function.ToLongFunction;
  * point of the index is a {@link Mark}. The first mark is the base: the last entry that was trimmed
  * on this node. Owned by one thread at a time.
  *
- * <p>Marks are dense at the end of the log and thin out towards its beginning. Two neighbours are
- * one entry apart, or at most a sixteenth of their distance from the end, in bytes and in time. So
- * every retention is met within a sixteenth, with a number of marks that grows with the logarithm
- * of the log's size.
+ * <p>Marks are dense at the end of the log and thin out towards its beginning. Two neighbouring
+ * marks are either one entry apart, or their distance is at most 1/16 of their distance from the
+ * end of the log, both in bytes and in log time. A trim point is therefore accurate to 1/16 of the
+ * retained size or age, while the number of marks grows only with the logarithm of the log's size.
  *
- * <p>Encoded big-endian: u64 term of the base, u8 whether all entries are indexed, u32 marks, four
- * u64 each.
+ * <p>Encoded big-endian: u64 term of the base, u8 whether all entries are indexed, u32 number of
+ * marks, and four u64 for each mark.
  */
 public final class SparseIndex {
-  /** The inverse of the relative precision. */
+  /** The gap between two marks may be at most 1/16 of their distance from the end of the log. */
   public static final int PRECISION = 16;
 
   private static final int MIN_THINNED = 64;
@@ -29,15 +29,21 @@ public final class SparseIndex {
   private List<Mark> marks = new ArrayList<>(List.of(Mark.ORIGIN));
   private long baseTerm;
 
-  /** False while nothing is known of the entries between the first two marks. */
+  /**
+   * Whether all retained entries are indexed. If false, the sizes and times of the entries between
+   * the first two marks are unknown.
+   */
   private boolean isMeasured = true;
 
   private int thinAtSize = MIN_THINNED;
 
-  /** Bytes after the base, for other threads; negative if unknown. */
+  /** The size of the entries after the base, published for other threads; negative if unknown. */
   private volatile long retainedBytes;
 
-  /** The marks of an untrimmed log whose checkpoint has none. */
+  /**
+   * Creates the index for an untrimmed log whose checkpoint contains no sparse index. The entries
+   * up to {@code index} are not indexed until {@link #prepend} adds their marks.
+   */
   static SparseIndex unmeasuredUpTo(long index, long endOffset, long logTimeNanos) {
     SparseIndex made = new SparseIndex();
     if (index > 0) {
@@ -61,7 +67,10 @@ public final class SparseIndex {
     retainedBytes = isMeasured && !marks.isEmpty() ? last().bytes() - base().bytes() : -1;
   }
 
-  /** The bytes of the entries after the base, if all are measured; any thread. */
+  /**
+   * Returns the size of the entries after the base, or empty if some of them are not indexed yet;
+   * any thread.
+   */
   public OptionalLong retainedBytes() {
     long bytes = retainedBytes;
     return bytes < 0 ? OptionalLong.empty() : OptionalLong.of(bytes);
@@ -110,7 +119,7 @@ public final class SparseIndex {
     return marks.get(at);
   }
 
-  /** The oldest mark that is followed by at most this many bytes. */
+  /** Returns the oldest mark after which the log has at most {@code bytes} bytes. */
   public Mark within(long bytes) {
     long end = last().bytes();
     return marks.stream().filter(mark -> end - mark.bytes() <= bytes).findFirst().orElseThrow();
@@ -133,7 +142,10 @@ public final class SparseIndex {
         index, entry.firstOffset(), bytes, Math.max(low.logTimeNanos(), entry.logTimeNanos()));
   }
 
-  /** Whether entries without marks may lie between an offset and the last mark before it. */
+  /**
+   * Whether the index is too sparse to locate {@code offset} exactly: the offset lies after a mark,
+   * and the entry that follows this mark has no mark of its own.
+   */
   public boolean hasGapAt(long offset) {
     Mark low = floor(Mark::endOffset, offset);
     return low.endOffset() < offset

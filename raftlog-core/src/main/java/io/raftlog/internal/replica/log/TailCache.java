@@ -7,13 +7,15 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the newest entries in memory: all that are not both applied and durable, and as many others
- * as fit into this log's capacity and into the memory that all logs share, if there is {@link
- * CacheDemand demand} for them. The loop thread changes it; any thread may look up entries.
+ * Keeps the newest entries in memory. An entry that is not yet both applied and durable is always
+ * kept. Other entries are kept if they fit into this log's capacity and into the memory that all
+ * logs share, and if there is {@link CacheDemand demand} for them. The loop thread changes the
+ * cache; any thread may look up entries.
  *
- * <p>A lookup may run while the loop evicts or truncates. It returns no entry, or one with the
- * index that was asked for. A committed and applied record is missing only if its entry is before
- * {@link #fromIndex} by then. That entry is durable, so the storage has it.
+ * <p>A lookup may run while the loop evicts or truncates. It then returns either null or an entry
+ * with the requested index. If the lookup of an applied record returns null, the record's entry is
+ * by then before {@link #fromIndex}. Such an entry is durable, so the caller can read it from the
+ * storage.
  */
 public final class TailCache {
   private static final int INITIAL_SLOTS = 256;
@@ -36,7 +38,10 @@ public final class TailCache {
   private final CacheDemand demand;
   private volatile Range range;
 
-  /** The age of each entry in {@link CacheBudget}, in the same slots. Loop thread only. */
+  /**
+   * Each entry's position in the node's insertion order, as returned by {@link CacheBudget#add};
+   * lower means older. Indexed like the entries' slots. Loop thread only.
+   */
   private long[] ages = new long[INITIAL_SLOTS];
 
   private final AtomicLong bytes = new AtomicLong();
@@ -100,16 +105,16 @@ public final class TailCache {
   }
 
   /**
-   * Removes the oldest entries while a limit is exceeded, but none after {@code keepAfter}. Loop
-   * thread only.
+   * Evicts the oldest entries while a limit is exceeded. Never evicts an entry after index {@code
+   * keepAfter}. Loop thread only.
    */
   public void evict(long keepAfter) {
     evict(keepAfter, keepAfter);
   }
 
   /**
-   * Like {@link #evict(long)}, for a leader: it keeps the entries after {@code replicatedIndex} for
-   * followers, even if no reader wants them.
+   * Like {@link #evict(long)}, but for a leader. Followers still need the entries after {@code
+   * replicatedIndex}, so those are kept within the limits even if no reader wants them.
    */
   public void evict(long keepAfter, long replicatedIndex) {
     Range now = range;

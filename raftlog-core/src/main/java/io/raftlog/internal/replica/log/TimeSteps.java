@@ -23,7 +23,10 @@ public record TimeSteps(List<Long> offsets) {
     offsets = List.copyOf(offsets);
   }
 
-  /** Adds a step, unless it is known already, since a restart replays entries. */
+  /**
+   * Returns these steps with a step at {@code offset} added. An offset at or before the last step
+   * is ignored, because a restart replays entries whose steps are already known.
+   */
   public TimeSteps with(long offset) {
     if (!offsets.isEmpty() && offset <= offsets.get(offsets.size() - 1)) {
       return this;

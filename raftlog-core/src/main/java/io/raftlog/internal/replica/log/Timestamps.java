@@ -15,15 +15,18 @@ import java.util.function.LongSupplier;
  */
 final class Timestamps {
   /**
-   * The largest clock difference that counts as small: 10 s. Synchronised clocks differ by less,
-   * and a timestamp that is wrong by less does not disturb users.
+   * The largest clock difference that counts as small: 10 s. Synchronised clocks differ by less
+   * than this, and users can tolerate such an error in a timestamp.
    */
   static final long MAX_DIFFERENCE_MILLIS = 10_000;
 
   /** Start of 2024. A clock with an earlier time has not been set since the host was started. */
   static final long EARLIEST_MILLIS = 1_704_067_200_000L;
 
-  /** Time between two warnings: 10 minutes, because clocks differ until an operator acts. */
+  /**
+   * The minimum time between two warnings about clocks: 10 minutes. A wrong clock stays wrong until
+   * an operator fixes it, so more frequent warnings would only flood the log.
+   */
   private static final long INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   private final LongSupplier wallMillis;

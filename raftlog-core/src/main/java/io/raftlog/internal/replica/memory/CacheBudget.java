@@ -8,23 +8,29 @@ import java.util.concurrent.atomic.AtomicLong;
  * Divides the cache memory among the logs of a node. The oldest entry across all caches is evicted
  * first, so a busy log can use the memory that quiet logs do not need. Any thread.
  *
- * <p>It counts all bytes that were ever added. An entry is stale when {@code capacityBytes} or more
- * were added after it. Each cache removes its own stale entries.
+ * <p>The budget keeps a running total of all bytes ever added. An entry's <i>age</i> is the value
+ * of that total just after the entry was added, so a lower age means an older entry. An entry is
+ * <i>stale</i>, or due for eviction, once {@code capacityBytes} or more have been added after it.
+ * Each cache evicts its own stale entries.
  */
 public final class CacheBudget {
   private volatile long capacityBytes;
   private volatile long maxHeldBytes;
   private final AtomicLong addedBytes = new AtomicLong();
 
-  /** Bytes of all entries in the caches, including stale ones that a cache still has to keep. */
+  /**
+   * The total size of the entries in all caches, including entries that are due for eviction but
+   * cannot be evicted yet.
+   */
   private final AtomicLong heldBytes = new AtomicLong();
 
   private final List<Runnable> removals = new CopyOnWriteArrayList<>();
 
   /**
-   * Shares memory among a node's caches.
+   * Creates a budget for a node's caches.
    *
-   * @param capacityBytes bytes of the newest entries, which are not stale
+   * @param capacityBytes how many bytes of the newest entries may stay cached; older entries are
+   *     due for eviction
    * @param maxHeldBytes the total size of all cached entries at which the caches count as overfull
    */
   public CacheBudget(long capacityBytes, long maxHeldBytes) {
@@ -33,7 +39,8 @@ public final class CacheBudget {
   }
 
   /**
-   * Counts an added entry. Returns its age for {@link #isStale}; later entries have higher ages.
+   * Counts an added entry, and returns its position in the node's insertion order. That position is
+   * the age that {@link #isStale} expects; lower means older.
    */
   public long add(int bytes) {
     heldBytes.addAndGet(bytes);
@@ -53,13 +60,14 @@ public final class CacheBudget {
     return capacityBytes;
   }
 
-  /** The age that an entry added now would have. */
+  /** Returns the total bytes added so far, which serves as the clock for the entries' ages. */
   public long now() {
     return addedBytes.get();
   }
 
   /**
-   * Registers a task that removes a cache's stale entries. {@link #relieve} runs it, on any thread.
+   * Registers a task that evicts a cache's entries that are due for eviction. {@link #relieve} runs
+   * the task, on any thread.
    */
   public void onOverfull(Runnable removeStale) {
     removals.add(removeStale);
@@ -81,7 +89,10 @@ public final class CacheBudget {
     }
   }
 
-  /** Whether the caches hold too much, counting the entries that they must keep. */
+  /**
+   * Whether the total size of all cached entries, including those that cannot be evicted yet, has
+   * reached the maximum.
+   */
   public boolean isOverfull() {
     return heldBytes.get() >= maxHeldBytes;
   }

@@ -3,13 +3,19 @@ package io.raftlog.internal.replica.memory;
 import io.raftlog.LogOptions;
 
 /**
- * Detects whether readers use a log's cached entries. Under load the garbage collector copies a
- * full cache at each young collection, and G1 reacts by growing the heap. So after two
- * <i>turns</i>, each of which replaces the cache's whole contents, a cache keeps only its newest
- * entries until a reader has a cache miss. Owned by the loop thread, except {@link #missed}.
+ * Detects whether readers use a log's cached entries, so that an unused cache can stay small. A
+ * full cache is costly under load: the garbage collector copies it at each young collection, and G1
+ * reacts by growing the heap.
+ *
+ * <p>Time is measured in <i>turns</i>. A turn ends when the node's logs have added enough bytes to
+ * replace the cache's whole contents. After the first two turns, the cache keeps only its newest
+ * entries, until a reader has a cache miss. Owned by the loop thread, except {@link #missed}.
  */
 public final class CacheDemand {
-  /** An entry is kept for readers until the node's logs have grown by this much after it. */
+  /**
+   * Even without demand, an entry stays cached until the node's logs have added this many bytes
+   * after it.
+   */
   private static final long MIN_BYTES = 2L << 20;
 
   private static final int TURNS_AFTER_START = 2;
@@ -19,7 +25,8 @@ public final class CacheDemand {
   private final CacheBudget budget;
 
   /**
-   * When the current turn began, as an age in the {@link CacheBudget}, and the turn's first offset.
+   * The value of {@link CacheBudget#now} when the current turn began. {@link #turnOffset} is the
+   * first offset added in that turn.
    */
   private long turnAge;
 
@@ -31,7 +38,7 @@ public final class CacheDemand {
    */
   private volatile long reachableOffset;
 
-  /** The age until which the cache keeps all that fits. */
+  /** The cache may use its full capacity until {@link CacheBudget#now} reaches this value. */
   private volatile long wantedUntilAge;
 
   public CacheDemand(long capacityBytes, CacheBudget budget) {
@@ -57,7 +64,10 @@ public final class CacheDemand {
     }
   }
 
-  /** Whether a reader is expected for an entry of this age. */
+  /**
+   * Whether an entry is worth caching for readers. {@code age} is the value that {@link
+   * CacheBudget#add} returned for the entry.
+   */
   public boolean wants(long age) {
     return budget.now() - age < MIN_BYTES || budget.now() < wantedUntilAge;
   }

@@ -10,8 +10,8 @@ import java.util.Collection;
  */
 public final class HeapShares {
   /**
-   * An eighth of the heap is for appends in flight. With three nodes, each heap may hold four times
-   * that amount.
+   * Appends in flight may use 1/8 of the heap. In a cluster of three nodes, each heap may hold up
+   * to four times that amount.
    */
   private static final int IN_FLIGHT_PARTS = 8;
 
@@ -21,7 +21,7 @@ public final class HeapShares {
    */
   private static final int CACHE_PARTS = 16;
 
-  /** An eighth of the heap is for records that are held for readers. */
+  /** Records that are kept in memory for readers may use 1/8 of the heap. */
   private static final int READ_PARTS = 8;
 
   /**
@@ -31,14 +31,14 @@ public final class HeapShares {
   private static final long SMALLEST_SHARE_BYTES = 16L << 20;
 
   /**
-   * The upper bound of the bytes in flight to one follower: 16 MiB, more than any local network
-   * holds.
+   * The highest limit on the bytes in flight to one follower: 16 MiB, which is more than enough to
+   * saturate a local network.
    */
   private static final long MAX_FOLLOWER_BYTES = 16L << 20;
 
   /**
-   * The lower bound of the bytes in flight to one follower: 1 MiB, or one message. Less would not
-   * keep a follower busy.
+   * The lowest limit on the bytes in flight to one follower: 1 MiB, the size of one message. Less
+   * would not keep a follower busy.
    */
   private static final long MIN_FOLLOWER_BYTES = 1L << 20;
 
@@ -98,8 +98,8 @@ public final class HeapShares {
   }
 
   /**
-   * The maximum bytes of one log in flight to one follower, which holds them until they are
-   * durable.
+   * The maximum bytes that one log may have in flight to one follower. The limit depends on the
+   * heap size, because the follower keeps these bytes in memory until they are durable.
    */
   public long maxFollowerBytes() {
     long share = heapBytes / IN_FLIGHT_PARTS / Math.max(1, logs);

@@ -11,14 +11,14 @@ import java.util.concurrent.locks.ReentrantLock;
  * do not contend for a counter.
  */
 public final class InFlightShare {
-  /** 1 MiB: about a batch under load. */
+  /** The unit in which a log borrows from the pool: 1 MiB, about the size of a batch under load. */
   static final long PIECE_BYTES = 1 << 20;
 
   private final AtomicLong ownBytes;
   private final AtomicLong lendableBytes;
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** Changed under the lock. */
+  /** The bytes that this log has borrowed from the shared pool. Changed under the lock. */
   private volatile long borrowedBytes;
 
   /**
@@ -74,7 +74,8 @@ public final class InFlightShare {
     try {
       long before = borrowedBytes;
       borrowedBytes = needed(inFlightBytes.get(), before);
-      // Read again: an append that was admitted under the old limit has counted itself by now.
+      // Read the in-flight bytes again, to cover a concurrent append that was admitted under the
+      // old limit. Such an append has added its bytes by now.
       long after = Math.max(borrowedBytes, needed(inFlightBytes.get(), before));
       borrowedBytes = after;
       lendableBytes.addAndGet(before - after);

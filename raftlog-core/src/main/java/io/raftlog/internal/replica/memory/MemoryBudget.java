@@ -14,8 +14,8 @@ public final class MemoryBudget {
   private static final int OWN_PARTS = 4;
 
   /**
-   * Number of nodes whose appends in flight fit into the caches. In a larger cluster the limits of
-   * each log apply first.
+   * The caches are sized to hold the in-flight appends of this many nodes. In a larger cluster, the
+   * limits of each log apply first.
    */
   private static final int NODES = 4;
 
@@ -27,12 +27,13 @@ public final class MemoryBudget {
   private long sharedInFlightBytes;
 
   /**
-   * A node's budget.
+   * Creates a node's budget.
    *
-   * @param inFlightBytes maximum bytes of appends called on this node and without an outcome
+   * @param inFlightBytes the maximum bytes of appends that were called on this node and have no
+   *     outcome yet
    * @param cacheBytes the maximum bytes of cached new entries. Older entries read from storage get
    *     a second budget of the same size
-   * @param readBytes maximum bytes held for readers
+   * @param readBytes the maximum bytes of records kept in memory for readers
    */
   public MemoryBudget(int logs, long inFlightBytes, long cacheBytes, long readBytes) {
     this.reads = new ReadBudget(readBytes);

@@ -12,12 +12,12 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the bytes that a node holds for its readers: results on their way to the caller, and
+ * Limits the memory that a node uses for its readers: results on their way to the caller, and
  * records that subscribers have not finished with. Any thread, under a lock.
  *
- * <p>A record is a view of its entry, and keeps the whole entry in memory. Results made of such
- * views may use half of the budget. Beyond that, readers get <i>short</i> results, with only a few
- * records. Each result is counted in one of four pools:
+ * <p>A record is normally a view of its entry's bytes, and so keeps the whole entry in memory.
+ * Results made of such views may use half of the budget. Beyond that, readers get <i>short</i>
+ * results, with only a few records. Each result is counted in one of four pools:
  *
  * <ul>
  *   <li>The common pool is for all readers.
@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
  *       subscriber can starve them.
  * </ul>
  *
- * <p>A pool accepts results until it is full. The common pool and the reserve each leave a
- * sixteenth of the budget as headroom for their last result. When no pool has capacity, subscribers
- * wait in arrival order.
+ * <p>A pool accepts results until it is full, so its last result may exceed its limit. The common
+ * pool and the reserve each leave a sixteenth of the budget as headroom for that result. When no
+ * pool has capacity, subscribers wait in arrival order.
  */
 public final class ReadBudget {
   /** The approximate heap size of the objects of one record or one header, without its data. */
@@ -45,12 +45,15 @@ public final class ReadBudget {
   private static final int SMALL_PARTS = 2_048;
 
   /**
-   * An entry that several results may refer to, but that is counted only once. Equal only to
-   * itself.
+   * A log entry that several results may refer to, with its size. A pool counts the entry only
+   * once, and recognizes it by object identity.
    */
   public record Shared(Object entry, long bytes) {}
 
-  /** What a result keeps in memory. */
+  /**
+   * The memory that a result retains: entries that it may share with other results, and bytes that
+   * count for this result alone.
+   */
   public record Cost(List<Shared> shared, long ownBytes) {
     public static Cost of(long ownBytes) {
       return new Cost(List.of(), ownBytes);
@@ -139,9 +142,9 @@ public final class ReadBudget {
   }
 
   /**
-   * Tries to reserve memory for a result of any size, from the first half of the budget, until the
-   * lease is released. A subscriber that is not known to be prompt is limited to the size of a
-   * short result.
+   * Tries to reserve memory for a full-size result until the lease is released. Succeeds only if
+   * the common pool then uses at most half of the budget. For a subscriber that is not known to be
+   * prompt, the result must also be no larger than a short result.
    */
   public boolean tryHoldEntries(ReadLease lease, Cost cost) {
     return changing(

@@ -3,7 +3,10 @@ package io.raftlog.internal.replica.memory;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The share of one read in a {@link ReadBudget}. Any thread. */
+/**
+ * One read's reservation of memory in a {@link ReadBudget}. The memory counts as used until the
+ * lease is released. Any thread.
+ */
 public final class ReadLease {
   /** The kind of reader, which decides what happens when memory is scarce. */
   public enum Kind {
@@ -18,7 +21,10 @@ public final class ReadLease {
   private final Kind kind;
   final Consumer<ReadBudget> onWait;
 
-  /** Guarded by the budget's lock, like {@link #waiter}. */
+  /**
+   * The memory that this lease has reserved, or null. Guarded by the budget's lock, as is {@link
+   * #waiter}.
+   */
   ReadBudget.@Nullable Hold hold;
 
   ReadBudget.@Nullable Waiter waiter;
@@ -44,7 +50,8 @@ public final class ReadLease {
    * reader may end during the read.
    */
   boolean joins(ReadBudget joined) {
-    // Set first, so that a concurrent release that the check below misses still finds the budget.
+    // Set the budget before checking the flag. If the check misses a concurrent release, that
+    // release then sees the budget and frees the memory.
     budget = joined;
     return !isReleased;
   }

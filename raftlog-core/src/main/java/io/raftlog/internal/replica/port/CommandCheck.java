@@ -1,6 +1,9 @@
 package io.raftlog.internal.replica.port;
 
-/** Keeps a record out of a log whose state machine could not decode it. Any thread. */
+/**
+ * Checks that a record is a command that the log's state machine can decode, before the record is
+ * appended. Any thread.
+ */
 @FunctionalInterface
 public interface CommandCheck {
   /**

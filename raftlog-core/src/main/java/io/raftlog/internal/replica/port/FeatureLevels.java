@@ -11,55 +11,64 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * Knows which kinds of entries and messages the other members understand. A leader uses a feature
+ * Tracks which kinds of entries and messages the other members understand. A leader uses a feature
  * for the first time only when all members support its feature level. Changed by the loop thread;
  * any thread may read.
  *
- * <p>Each message has its sender's level. Append requests have the lowest level of all members
- * instead, so that the next leader knows it even if a member is down by then. Each replica also
- * stores that level as a {@link ReachedLevel}, so that it survives a restart.
+ * <p>Each message carries its sender's level. Append requests instead carry the lowest level of all
+ * members, so that the next leader knows that level even if a member is down by then. Each replica
+ * also stores that level as a {@link ReachedLevel}, so that it survives a restart.
  */
 public final class FeatureLevels {
   /** The level that every version supports; assumed for a member until it sends a message. */
   public static final int BASIC = 1;
 
-  /** Trim entries, snapshots, and checkpoints of version 3. */
+  /** Adds trim entries, snapshots, and checkpoints of version 3. */
   public static final int TRIMMING = 2;
 
-  /** Internal records and snapshots of state machines, and commits with results. */
+  /**
+   * Adds the internal records and snapshots of state machines, and offset commits with result
+   * records.
+   */
   public static final int STATE_MACHINES = 3;
 
-  /** The catalog, and memberships with a plan version. */
+  /** Adds the catalog, and memberships with a plan version. */
   public static final int MEMBERS = 4;
 
-  /** Rebuilds of a state machine, and request ids with individual expiry times. */
+  /** Adds rebuilds of a state machine, and request ids with individual expiry times. */
   public static final int REBUILDS = 5;
 
-  /** A retention with a maximum size, in a log or in the catalog. */
+  /** Adds a maximum retained size to the retention policy, in a log or in the catalog. */
   public static final int CEILINGS = 6;
 
-  /** Evicting unregistered producers before registered ones, and producer tables of version 2. */
+  /**
+   * Adds the rule that unregistered producers are evicted before registered ones, and producer
+   * tables of version 2.
+   */
   public static final int PRECEDENCE = 6;
 
-  /** Seeks, and subscriptions with slices. */
+  /** Adds seeks, and subscriptions with slices. */
   public static final int SEEKS = 7;
 
-  /** Compressed entries. */
+  /** Adds compressed entries. */
   public static final int COMPRESSION = 8;
 
-  /** Request ids that are scoped by principal, and state machine snapshots of version 3. */
+  /** Adds request ids that are scoped by principal, and state machine snapshots of version 3. */
   public static final int SCOPED_REQUESTS = 9;
 
-  /** Paused groups, and slice counts that change while slices lag. */
+  /** Adds pausing a consumer group, and changing a group's slice count while some slices lag. */
   public static final int GROUP_MARKS = 10;
 
-  /** Evictions of producer ids that clients no longer use. */
+  /** Adds the explicit eviction of producer ids that clients no longer use. */
   public static final int EVICTIONS = 11;
 
-  /** Offset commits of several slices in one run. */
+  /** Adds offset commits of several slices in one run. */
   public static final int PACKED_COMMITS = 12;
 
-  /** The confirmed offsets and the id of a group's external store, and checkpoints of version 4. */
+  /**
+   * Adds support for consumer groups that keep their offsets in an external store, such as a
+   * database: the confirmed offsets, the id of the store, and checkpoints of version 4.
+   */
   public static final int EXTERNAL_STORES = 13;
 
   /** The level of this version. */
@@ -71,7 +80,9 @@ public final class FeatureLevels {
   /** The level that all peers are guaranteed to have, even if they have not reported one. */
   private volatile int floor;
 
-  /** The lowest of {@link #levels}, and whether all are equal to it. */
+  /**
+   * The lowest value in {@link #levels}. {@link #areEqual} tells whether all peers have this level.
+   */
   private int lowest = OWN;
 
   private boolean areEqual = true;
@@ -101,7 +112,10 @@ public final class FeatureLevels {
     };
   }
 
-  /** Sets the peers. In a cluster with a catalog, all of them have at least {@link #MEMBERS}. */
+  /**
+   * Sets the peers whose levels are tracked. If the cluster has a catalog, every peer is known to
+   * support at least level {@link #MEMBERS}.
+   */
   public void setPeers(List<NodeId> peers, boolean hasCatalog) {
     floor = hasCatalog ? MEMBERS : 0;
     peers.forEach(peer -> levels.putIfAbsent(peer, BASIC));
@@ -110,8 +124,9 @@ public final class FeatureLevels {
   }
 
   /**
-   * Assumes the lowest level that the sources list for each peer, until a message reports another
-   * level. Must be called before the first message is received.
+   * Initializes the peers' levels from previously known values. Each peer gets the lowest level of
+   * the sources that list it, until a message reports another level. Must be called before the
+   * first message is received.
    */
   public void assume(List<ReachedLevel> sources) {
     levels.replaceAll(

@@ -1,6 +1,9 @@
 package io.raftlog.internal.replica.port;
 
-/** Why a replica was stopped on purpose. Nothing that fails with this cause logs an error. */
+/**
+ * The cause given when a replica is stopped on purpose, for example because its log was deleted. A
+ * failure with this cause is not logged as an error.
+ */
 public final class LogDroppedException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

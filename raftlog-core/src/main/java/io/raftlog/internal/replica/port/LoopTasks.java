@@ -7,8 +7,9 @@ import java.util.function.Consumer;
 /**
  * Hands work from other threads to a replica's loop. Any thread.
  *
- * @param always runs a task, even if the replica has stopped, so that it can fail its caller
- * @param isRunning whether the replica has not stopped; asked on the loop
+ * @param always runs a task on the loop even if the replica has stopped, so that the task can fail
+ *     its caller's future
+ * @param isRunning whether the replica is still running; called on the loop
  * @param stop stops the replica permanently; called on the loop
  * @param repairs handles a failed read; called on the loop
  */

@@ -38,7 +38,10 @@ public final class MachineLink {
   private volatile @Nullable CommandCheck commandCheck;
   private volatile @Nullable List<NodeId> olderMembers;
 
-  /** Sets the check of this node's typed state machine, or null if the state machine is untyped. */
+  /**
+   * Sets the check that validates commands for this node's typed state machine. Pass null if the
+   * state machine is untyped.
+   */
   public void setCommandCheck(@Nullable CommandCheck check) {
     commandCheck = check;
   }

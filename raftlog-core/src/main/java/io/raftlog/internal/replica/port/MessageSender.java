@@ -5,7 +5,10 @@ import io.raftlog.internal.format.message.RaftMessage;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Sends a message of the replica, rather than of its Raft core, to another node. */
+/**
+ * Sends a message that does not come from the Raft core, such as a forwarded append, to another
+ * node.
+ */
 @FunctionalInterface
 public interface MessageSender {
   /** Sends the message or drops it. The body's buffers are shared and must not change any more. */

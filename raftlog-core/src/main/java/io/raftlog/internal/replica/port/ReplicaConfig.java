@@ -40,8 +40,8 @@ public record ReplicaConfig(
     Compression compression,
     int minCompressedBytes) {
   /**
-   * The shortest entry that a node compresses: 4 KiB. A disk writes no less, and a single small
-   * append costs no more than without compression.
+   * The minimum size of an entry that a node compresses: 4 KiB. A disk writes at least that much
+   * anyway, and the threshold keeps compression from slowing down a single small append.
    */
   public static final int MIN_COMPRESSED_BYTES = 4 << 10;
 

@@ -15,7 +15,9 @@ import java.util.List;
 /** Counts a read result against the read budget, and shortens it when memory is scarce. */
 final class BudgetedResults {
   /**
-   * Smaller entries are counted once per result, which is cheaper than tracking who shares them.
+   * The minimum size of an entry that the budget counts only once across all results. A smaller
+   * entry is counted again for each result, which is cheaper than tracking the results that share
+   * it.
    */
   private static final int MIN_SHARED_BYTES = 64 << 10;
 
@@ -35,19 +37,21 @@ final class BudgetedResults {
   private BudgetedResults() {}
 
   /**
-   * Returns how many records like a sample are worth decoding. Records count in the budget only
-   * after they are decoded, so many concurrent reads could otherwise fill the heap.
+   * Returns the maximum number of records that a read should decode, assuming that they resemble
+   * {@code sample}. Records count toward the budget only after they are decoded, so without this
+   * limit many concurrent reads could fill the heap.
    */
   static long maxRecords(LogRecord sample, ReadBudget budget, ReadLease lease) {
     return 1 + budget.maxResultBytes(lease) / ReadBudget.objectBytes(List.of(sample));
   }
 
   /**
-   * Returns the whole result, or its first records.
+   * Reserves memory for a result. Returns the whole result if it fits into the budget, and
+   * otherwise only its first records.
    *
    * @param whole a result with at least one record
-   * @param entries the entries of which the records are views, in order
-   * @throws NoCapacityException when not even one record may be held
+   * @param entries the entries whose bytes the records refer to, in order
+   * @throws NoCapacityException if not even one record fits
    */
   static ReadResult hold(
       ReadResult whole, List<LogEntry> entries, ReadBudget budget, ReadLease lease) {
@@ -61,7 +65,8 @@ final class BudgetedResults {
     while (count < records.size() && bytes + bytes(records.get(count)) <= maxBytes) {
       bytes += bytes(records.get(count++));
     }
-    // A large record that is nearly all of its entry is not copied, so that its readers share it.
+    // Copy the records, so that they do not keep their entries in memory. The exception is a single
+    // large record that fills nearly all of its entry: its readers share the entry.
     LogEntry first = entries.get(0);
     boolean isView =
         count == 1

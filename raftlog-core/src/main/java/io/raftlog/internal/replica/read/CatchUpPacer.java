@@ -10,17 +10,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Throttles readers that catch up from storage while the node's logs grow quickly. Each is limited
- * to 1.5 times the append rate, so it still catches up. A reader is recognised by a load that
- * begins where an earlier load ended. Any reading thread.
+ * Throttles readers that catch up from storage while the node's logs grow quickly. Each reader is
+ * limited to 1.5 times the append rate, so it still catches up. Readers have no id, so a load that
+ * begins at the offset where an earlier load ended is attributed to the same reader. Any reading
+ * thread.
  */
 final class CatchUpPacer {
-  /** Below this rate of appends, in bytes per nanosecond, no reader waits: 8 MB/s. */
+  /**
+   * The node's append rate below which readers are not throttled, in bytes per nanosecond: 8 MB/s.
+   */
   private static final double BUSY_RATE = 0.008;
 
   private static final double LEAD = 1.5;
 
-  /** A reader keeps at least an eighth of its speed, so a fast host stays fast. */
+  /**
+   * A pause lasts at most this many times as long as the reader's previous load and its processing.
+   * A reader therefore keeps at least 1/8 of its unthrottled speed, and a fast host stays fast.
+   */
   private static final int MAX_PAUSE_FACTOR = 7;
 
   private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);

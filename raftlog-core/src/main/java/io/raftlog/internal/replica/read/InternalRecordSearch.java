@@ -5,10 +5,10 @@ import io.raftlog.internal.replica.log.LogEntry;
 import java.util.function.LongFunction;
 
 /**
- * Finds the end of a series of internal records, and reads few of them. Used by one thread.
+ * Finds the end of a series of internal records without reading all of them. Used by one thread.
  *
- * <p>A producer's sequences grow by one. So if two of its records are as many offsets apart as
- * sequences, all records between them are that producer's too.
+ * <p>A producer's sequence numbers increase by one per record. So if two of its records differ as
+ * much in offset as in sequence number, all records between them belong to that producer too.
  */
 final class InternalRecordSearch {
   private final LongFunction<LogEntry> entryHolding;

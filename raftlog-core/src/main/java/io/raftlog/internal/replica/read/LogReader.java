@@ -102,7 +102,10 @@ public final class LogReader {
     return read.result;
   }
 
-  /** Waits as a read with these options does, and returns the log's end without a record. */
+  /**
+   * Waits for the conditions in {@code options} as a read would, and then returns an empty result
+   * that holds the log's end offset.
+   */
   public CompletableFuture<ReadResult> readEnd(ReadOptions options, long nowNanos) {
     return read(CommittedRecords.END, options, nowNanos);
   }
@@ -113,10 +116,11 @@ public final class LogReader {
   }
 
   /**
-   * Loads the entry with a record before {@link #endOffset}, and some later entries, into the
-   * cache.
+   * Loads the entry that holds {@code offset}, and some later entries, into the cache. The offset
+   * must be before {@link #endOffset}.
    *
-   * @param staysCompressed if this accepts one of the entries, none is decompressed in advance
+   * @param staysCompressed if this predicate matches any loaded entry, none of the entries is
+   *     decompressed in advance
    */
   public CompletableFuture<?> load(long offset, Predicate<LogEntry> staysCompressed) {
     return records.load(offset, staysCompressed);
@@ -168,7 +172,7 @@ public final class LogReader {
     return records.offsetAt(epochMillis);
   }
 
-  /** The space that the log takes, with the appends in flight. */
+  /** Returns the log's disk and memory usage, including its appends in flight. */
   public LogUsage usage(AppendAccumulator appends) {
     return records.usage(appends);
   }
@@ -201,7 +205,10 @@ public final class LogReader {
     private final long calledNanos;
     private final @Nullable ReadLease lease;
 
-    /** The condition that it waits for; abandoned when the caller completes the result. */
+    /**
+     * The condition that this read is waiting for. The wait is cancelled if the caller completes or
+     * cancels the result.
+     */
     private volatile @Nullable WaitingRead awaited;
 
     /** Whether this read has been subtracted from {@link #waiting}. */
@@ -222,7 +229,8 @@ public final class LogReader {
     }
 
     /**
-     * Stops counting this read just before its future completes: the caller may then read again.
+     * Removes this read from the count of waiting reads. Called just before its future completes,
+     * so that the caller's next read is not rejected by the limit.
      */
     private void leave() {
       if (left.compareAndSet(false, true)) {
@@ -301,7 +309,8 @@ public final class LogReader {
       queue.add(read);
       RaftLogException cause = records.closed();
       if (cause != null) {
-        // The loop may have emptied the queue for the last time before this read was in it.
+        // The replica has closed. Fail the read here, because the loop may have drained its queue
+        // for the last time before the read was added.
         fail(cause);
       } else if (result.isDone()) {
         queue.abandon(read);

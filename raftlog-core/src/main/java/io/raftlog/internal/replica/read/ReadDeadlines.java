@@ -14,7 +14,7 @@ final class ReadDeadlines {
   private final PriorityQueue<WaitingRead> reads =
       new PriorityQueue<>((left, right) -> Long.signum(left.deadlineNanos - right.deadlineNanos));
 
-  /** How many of the reads have ended. */
+  /** The number of reads that have ended, but are still in the queue. */
   private int over;
 
   void add(WaitingRead read) {

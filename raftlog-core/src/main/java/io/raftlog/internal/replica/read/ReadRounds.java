@@ -38,7 +38,7 @@ public final class ReadRounds {
     final @Nullable NodeId leader;
     final long term;
 
-    /** Whether the node has responded that it cannot confirm its leadership. */
+    /** Whether the node that was asked has responded that it cannot confirm its leadership. */
     boolean refused;
 
     /** When the request was last sent. */
@@ -68,9 +68,10 @@ public final class ReadRounds {
   private @Nullable Round asked;
 
   /**
-   * Groups whose read index is known but not yet applied here. Read indexes never decrease from
-   * round to round. On a node that needs hours to catch up there are no more than {@value
-   * #MAX_CONFIRMED} groups: the last ones are merged, and wait for the latest index.
+   * Groups of reads whose read index is known but not yet applied on this node, oldest first. Read
+   * indexes never decrease from round to round. A node may need hours to catch up, so the queue is
+   * limited to {@value #MAX_CONFIRMED} groups. Beyond that, the last group is merged into the new
+   * one and waits for the newer index.
    */
   private final ArrayDeque<Confirmed> confirmed = new ArrayDeque<>();
 
@@ -78,8 +79,9 @@ public final class ReadRounds {
   private final Map<Long, Remote> remote = new TreeMap<>();
 
   /**
-   * The latest time, on this node's monotonic clock, for which all entries then committed on any
-   * node are applied here; null before the first round.
+   * The latest time as of which this replica is known to be up to date: it has applied every entry
+   * that was committed anywhere by then. Measured on this node's monotonic clock; null until the
+   * first round completes.
    */
   private volatile @Nullable Long freshAsOfNanos;
 
@@ -236,8 +238,9 @@ public final class ReadRounds {
   }
 
   /**
-   * Whether a view that is taken after this call has everything that was committed {@code
-   * maxStalenessNanos} ago. Any thread.
+   * Whether this replica is known to have applied everything that was committed up to {@code
+   * maxStalenessNanos} ago. If so, that holds for any {@link CommittedRange} obtained after this
+   * call. Any thread.
    */
   boolean isFresh(long nowNanos, long maxStalenessNanos) {
     Long asOf = freshAsOfNanos;

@@ -5,16 +5,17 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A read that cannot be served yet: the condition that it waits for, its deadline, and a future for
- * the records that it may then read. Created by the caller's thread, from then on owned by the loop
- * thread, except the future.
+ * A read that cannot be served yet: the condition that it waits for, its deadline, and a future
+ * that completes with the readable range of offsets. Created by the caller's thread. From then on
+ * it is owned by the loop thread, except for the future.
  */
 public final class WaitingRead {
   final CompletableFuture<CommittedRange> future = new CompletableFuture<>();
   final long deadlineNanos;
 
   /**
-   * The end offset that must be known here; 0 when it waits for a leader's confirmation instead.
+   * The end offset that this replica's log must reach, or 0 if the read waits for a leader's
+   * confirmation instead.
    */
   final long awaitedEnd;
 
@@ -26,12 +27,18 @@ public final class WaitingRead {
     this.deadlineNanos = deadlineNanos;
   }
 
-  /** Waits until this node has applied all entries that were committed on any node at the call. */
+  /**
+   * Creates a read that waits until this node has applied all entries that were committed on any
+   * node at the time of the call.
+   */
   static WaitingRead forConfirmation(long deadlineNanos) {
     return new WaitingRead(0, deadlineNanos);
   }
 
-  /** Waits until the log is known here up to an end offset, or until the deadline. */
+  /**
+   * Creates a read that waits until this replica's log reaches an end offset, or until the
+   * deadline.
+   */
   static WaitingRead forEnd(long awaitedEnd, long deadlineNanos) {
     return new WaitingRead(awaitedEnd, deadlineNanos);
   }

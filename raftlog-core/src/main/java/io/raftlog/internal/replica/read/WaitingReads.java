@@ -62,7 +62,7 @@ public final class WaitingReads {
     return reader;
   }
 
-  /** Lets a read wait; any thread. */
+  /** Queues a read to wait for its condition; any thread. */
   void add(WaitingRead read) {
     loop.always().execute(() -> enter(read));
   }
@@ -129,7 +129,8 @@ public final class WaitingReads {
    */
   public void settle() {
     CommittedRange view = applier.view();
-    // Callers use the tables after a confirmation, and those are outdated during a restore.
+    // Do not complete confirmed reads while a snapshot is being restored. Their callers go on to
+    // use the tables, which are outdated until the restore has finished.
     int told = applier.isRestoring() ? 0 : rounds.settle(applier.appliedIndex(), view);
     while (!byAwaitedEnd.isEmpty() && byAwaitedEnd.firstKey() <= view.endOffset()) {
       Map.Entry<Long, ReadGroup> reached = byAwaitedEnd.pollFirstEntry();

@@ -18,7 +18,10 @@ public record Check(Kind kind, long sequence, long offset, long timestamp) {
     NEXT,
     /** The append or registration is already in the log. */
     DUPLICATE,
-    /** The append skips a sequence, or only its first records are already in the log. */
+    /**
+     * The append skips a sequence number, or it overlaps the log: its first records are already in
+     * the log, but the rest are not.
+     */
     GAP,
     /** The sequence is already in the log with a different payload. */
     REUSED,

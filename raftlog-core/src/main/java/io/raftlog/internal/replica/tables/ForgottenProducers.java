@@ -9,9 +9,9 @@ import java.util.Map;
  * Remembers the most recently evicted or expired producers, and the index of the entry that removed
  * each. Owned by the loop thread.
  *
- * <p>This protects retries from duplication. An append that looks like a producer's next one may
- * have entered the log before the producer was removed, and a node that has not applied the log
- * that far may resend it.
+ * <p>This prevents duplicates. Suppose that an append entered the log, and its producer was then
+ * removed. A node that has not applied those entries may resend the append, which the producer
+ * table alone could accept as new.
  */
 final class ForgottenProducers {
   /**
@@ -22,10 +22,10 @@ final class ForgottenProducers {
   /** The index of each producer's removal, in removal order. */
   private final Map<ProducerId, Long> indexes = new LinkedHashMap<>();
 
-  /** Producers that are not in {@link #indexes} may have been removed at this index or earlier. */
+  /** An upper bound for the removal index of any producer that is not in {@link #indexes}. */
   private long othersIndex;
 
-  /** No producer was removed after this index. */
+  /** The index of the latest removal, or an upper bound for it. */
   private long newestIndex;
 
   ForgottenProducers(long othersIndex) {

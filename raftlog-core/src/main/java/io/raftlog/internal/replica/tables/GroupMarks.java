@@ -12,26 +12,32 @@ import java.util.UUID;
 import java.util.function.BiPredicate;
 
 /**
- * The markers that a {@link PositionTable} stores about a consumer group besides its slices. Each
- * mark is an internal subscription that does not block trimming, so checkpoints and clients carry
- * it like any other. Changed by the loop thread; any thread may read.
+ * The markers that a {@link PositionTable} stores about a consumer group besides its slices. They
+ * are unrelated to the marks of the sparse index. Each marker is stored as an internal subscription
+ * that does not block trimming, so it reaches checkpoints and clients like any other subscription.
+ * Changed by the loop thread; any thread may read.
  *
  * <ul>
  *   <li>{@code mark:GROUP:paused} exists while the group is paused.
- *   <li>{@code mark:GROUP:COUNT:INDEX} describes a slice of an earlier slice count. Its generation
- *       field holds the offset that the slice had reached.
- *   <li>{@code mark:GROUP:COUNT:INDEX:confirmed} keeps the confirmed offset of a slice of an
- *       earlier slice count. Feature level 13.
+ *   <li>{@code mark:GROUP:COUNT:INDEX} describes an <i>earlier slice</i>: a slice from before the
+ *       group's slice count changed. Its generation field holds the offset that the slice had
+ *       reached.
+ *   <li>{@code mark:GROUP:COUNT:INDEX:confirmed} keeps the confirmed offset of an earlier slice.
+ *       Feature level 13.
  * </ul>
  *
- * <p>GROUP is a name-based UUID, because a group's name may fill the whole id or contain slashes.
+ * <p>GROUP is a UUID derived from the group's name, because the name itself may be as long as a
+ * whole id, or contain slashes.
  */
 public final class GroupMarks {
   private static final String PREFIX = ProducerId.internal("mark:").toString();
   private static final int PARTS_OF_PROGRESS = 4;
   private static final int PARTS_OF_CONFIRMED = 5;
 
-  /** Slice {@code index} of {@code count} has handled its records before {@code offset}. */
+  /**
+   * The progress of an earlier slice: when its group had {@code count} slices, slice {@code index}
+   * had handled all its records before {@code offset}.
+   */
   public record Progress(int count, int index, long offset) {}
 
   private final Map<SubscriptionId, Subscribed> table;
@@ -110,7 +116,11 @@ public final class GroupMarks {
         .forEach((id, progress) -> table.put(id, mark(progress.offset())));
   }
 
-  /** Finds the marks that all current slices have passed, given each group's lowest offset. */
+  /**
+   * Returns the progress markers that are no longer needed, because all current slices of their
+   * group have reached the marker's offset. {@code lowestByGroup} holds the lowest committed offset
+   * of each group.
+   */
   Set<SubscriptionId> obsolete(Map<String, Long> lowestByGroup) {
     Map<String, Long> lowest = new HashMap<>();
     lowestByGroup.forEach((group, offset) -> lowest.merge(keyOf(group), offset, Math::min));

@@ -13,8 +13,8 @@ import java.util.function.Supplier;
  */
 public final class HiddenRanges {
   /**
-   * The maximum number of ranges. Each durable subscription may pin one range, so this is more than
-   * twice the subscription limit.
+   * The maximum number of ranges. A range that contains a durable subscription's committed offset
+   * is never dropped, so this must be more than twice the subscription limit.
    */
   static final int MAX_RANGES = 4096;
 
@@ -53,9 +53,10 @@ public final class HiddenRanges {
   }
 
   /**
-   * Drops the older half of the ranges, except those that contain a subscription's committed
-   * offset. That offset may have been advanced through the range, while the subscriber's next read
-   * still begins at the range's first offset, which may be trimmed by then.
+   * Drops the older half of the ranges, but keeps any range that contains a subscription's
+   * committed offset. The subscriber's next read may still begin at the start of that range,
+   * although its committed offset has been advanced past those internal records and they may have
+   * been trimmed. The range lets that read skip them instead of failing.
    */
   private void forgetOlderHalf() {
     Iterator<Map.Entry<Long, Long>> oldest = ranges.entrySet().iterator();

@@ -56,8 +56,8 @@ public final class PositionTable {
   private final Map<SubscriptionId, Subscribed> subscriptions;
 
   /**
-   * The number of applied runs, and of those that changed more than a committed offset. Not encoded
-   * in checkpoints.
+   * The number of applied runs. {@link #ownerChanges} counts only the runs that changed more than a
+   * committed offset. Neither is stored in checkpoints.
    */
   private final AtomicLong changes = new AtomicLong();
 
@@ -89,7 +89,7 @@ public final class PositionTable {
         .toList();
   }
 
-  /** Whether the table has as many subscriptions as it may have. */
+  /** Whether the table has reached the maximum number of subscriptions. */
   public boolean isFull() {
     return !hasCapacityFor(1);
   }
@@ -100,7 +100,10 @@ public final class PositionTable {
     return excess <= 0 || excess <= marks().count();
   }
 
-  /** The pauses of the groups, and the progress of their earlier slices. */
+  /**
+   * Returns a view of the groups' markers: which groups are paused, and how far their slices had
+   * got before a change of the slice count.
+   */
   public GroupMarks marks() {
     return new GroupMarks(subscriptions);
   }
@@ -172,14 +175,16 @@ public final class PositionTable {
   }
 
   /**
-   * The latest start offset that keeps a state machine's newest snapshot and the commands after it.
+   * Returns the highest offset to which the log may be trimmed without losing its state machine's
+   * newest snapshot or the commands after it. Returns {@code Long.MAX_VALUE} if the log has no
+   * state machine.
    */
   public long trimLimit() {
     Subscribed snapshot = get(SubscriptionId.SNAPSHOT);
     return snapshot == null ? Long.MAX_VALUE : snapshot.position();
   }
 
-  /** Checks a run. Changes nothing. */
+  /** Checks whether a control run can be applied, without changing the table. */
   public Answer check(ControlRun.OfSubscription run) {
     Subscribed known = subscriptions.get(run.subscription());
     if (run instanceof ControlRun.Claim claim) {
@@ -290,12 +295,15 @@ public final class PositionTable {
     ownerChanges.addAndGet(run instanceof ControlRun.Position ? 0 : 1);
   }
 
-  /** Grows after each applied run. */
+  /** Returns a counter that increases with each applied run, so that callers can detect changes. */
   public long changes() {
     return changes.get();
   }
 
-  /** Grows after each claim, seek and removal. */
+  /**
+   * Returns a counter that increases with each applied run other than an offset commit, such as a
+   * claim, a seek or a removal.
+   */
   public long ownerChanges() {
     return ownerChanges.get();
   }
@@ -349,15 +357,19 @@ public final class PositionTable {
   }
 
   /**
-   * Keeps the confirmed offsets of slices that are about to be replaced, and returns the state of a
-   * new slice for each start offset. No single number could replace these offsets: the lowest would
-   * hide a loss, and the highest would report a loss in a slice that was only behind.
+   * Carries a group's external-store state over a change of its slice count. Saves the confirmed
+   * offset of each old slice as a marker, and returns a function that creates the state of a new
+   * slice from its start offset.
+   *
+   * <p>The offsets are saved per slice because no single number could detect lost commits
+   * correctly. The lowest would hide a loss, and the highest would report a loss in a slice that
+   * was only behind.
    */
   private LongFunction<Subscribed> handOverStore(
       SubscriptionId group, List<SubscriptionId> old, long generation) {
     List<Subscribed> states = old.stream().map(this::stateOf).toList();
-    // An external store that has the newer slices' offsets also has the earlier offsets that those
-    // slices have passed.
+    // Drop the markers from earlier slice counts that a current slice's confirmed offset has
+    // reached. An external store that has the newer offset also has those earlier ones.
     marks().dropConfirmed(group, states.stream().mapToLong(Subscribed::confirmed).max().orElse(0));
     old.stream()
         .filter(slice -> stateOf(slice).confirmed() > 0)
@@ -376,9 +388,10 @@ public final class PositionTable {
   }
 
   /**
-   * Starts each new slice at the lowest offset of the old slices that share records with it. Two
-   * slices share records if their indexes are equal modulo the greatest common divisor of the two
-   * counts. An old slice that was further ahead leaves a mark, so its records are not redelivered.
+   * Changes a group's slice count. Each new slice starts at the lowest committed offset of the old
+   * slices that share records with it. Two slices share records if their indexes are equal modulo
+   * the greatest common divisor of the two counts. The progress of an old slice that was further
+   * ahead is saved in {@link GroupMarks}, so that its records are not redelivered.
    */
   private void reslice(SubscriptionId group, List<SubscriptionId> old, int count, long generation) {
     if (old.isEmpty() || old.size() == count) {

@@ -25,7 +25,7 @@ public final class PositionTableCodec {
 
   private PositionTableCodec() {}
 
-  /** How long the encoded form is. */
+  /** Returns the length of the encoded table in bytes. */
   public static int encodedBytes(PositionTable table) {
     int bytes = Integer.BYTES;
     for (SubscriptionId id : table.ids()) {
@@ -68,7 +68,10 @@ public final class PositionTableCodec {
     return new PositionTable(subscriptions);
   }
 
-  /** Encodes the confirmed offsets and the store ids. */
+  /**
+   * Encodes what the table knows about external stores: each subscription's confirmed offset, and
+   * the UUID that identifies its store.
+   */
   public static byte[] encodeStores(PositionTable table) {
     return Fields.encode(
         out -> {

@@ -7,21 +7,30 @@ final class ProducerState {
   final ProducerId id;
   long lastSequence = -1;
 
-  /** The index of the entry that registered it last, 0 when none has. */
+  /**
+   * The index of the entry with this producer's latest registration, or 0 if it is unregistered.
+   */
   long registration;
 
-  /** The random number by which the writer recognises that registration; 0 when there is none. */
+  /**
+   * The random number by which the writer recognises its registration in the log; 0 if the producer
+   * is unregistered.
+   */
   long nonce;
 
-  /** Log time of its last run. */
+  /** The log time of this producer's last append or registration. */
   long lastUsedNanos;
 
-  /** The newest runs, oldest first; empty only while it has no records. */
+  /**
+   * The offsets and checksums of this producer's newest runs, oldest first. Empty only if the
+   * producer has no records.
+   */
   final RememberedRuns runs = new RememberedRuns();
 
   /**
-   * How many of the newest runs are in the table's queue of runs to forget. Older runs have already
-   * passed through that queue.
+   * How many of {@link #runs}, counted from the newest, are listed in the table's queue of runs to
+   * drop. A run that is not listed has already left that queue, and is kept only for the producer's
+   * last record.
    */
   int orderedRuns;
 

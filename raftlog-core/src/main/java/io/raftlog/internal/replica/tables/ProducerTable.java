@@ -39,9 +39,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ProducerTable {
   /**
-   * How many of the log's last records are remembered. A duplicate of one of them gets the
-   * original's offset as its result, and its payload is compared. That covers what can be in
-   * flight; 5 MiB at most.
+   * The number of the log's newest records whose offsets and checksums are kept. A retry of such a
+   * record gets the original's offset as its result, and its payload is compared with the
+   * original's. The number covers all records that can be in flight, and costs at most 5 MiB.
    */
   public static final int REMEMBERED_RECORDS = 65_536;
 
@@ -53,8 +53,8 @@ public final class ProducerTable {
   private long entryIndex;
 
   /**
-   * The producers added since {@link #takeTurnover} last returned true. Not encoded, and without
-   * effect on the table.
+   * The number of producers added since {@link #takeTurnover} last returned true. It is not stored
+   * in checkpoints, and does not affect the table's contents.
    */
   private long newProducers;
 
@@ -66,12 +66,12 @@ public final class ProducerTable {
   private final ForgottenProducers forgotten;
   private final UseOrder order = new UseOrder();
 
-  /** The encoders that have not finished. */
+  /** The checkpoint encoders in progress. Each must be told before a producer's state changes. */
   private final List<ProducerTableEncoder> encoders = new ArrayList<>();
 
   /**
-   * The producer of each remembered run, in the order of the runs' offsets: the first is forgotten
-   * first.
+   * The queue in which remembered runs are dropped, oldest offset first. Each element is the
+   * producer of one run.
    */
   private final ArrayDeque<ProducerState> runOrder = new ArrayDeque<>();
 
@@ -366,8 +366,9 @@ public final class ProducerTable {
   }
 
   /**
-   * Whether the runs of a draft could evict a registered producer unless {@link #givePrecedence} is
-   * called first. Changes nothing.
+   * Whether accepting a draft could evict a registered producer, so that the leader should first
+   * enable the rule that evicts unregistered producers first ({@link #givePrecedence}). Does not
+   * change the table.
    */
   public boolean needsPrecedence(ByteBuffer draft) {
     int free = settings.maxProducers() - producers.size();
@@ -382,14 +383,14 @@ public final class ProducerTable {
         unknown.add(run.producer());
       }
     }
-    // Each run removes at most one producer from the front of the LRU order, by using or evicting
-    // it.
+    // Each run moves at most one producer away from the front of the LRU order, by using or
+    // evicting it. So only the first few producers, one per run, can be evicted.
     return unknown.size() > free && order.hasRegisteredAmong(runs);
   }
 
   /**
-   * Whether the producers added since this last returned true amount to an eighth of the table's
-   * capacity.
+   * Returns true, and resets the count, if the number of producers added since the last reset has
+   * reached an eighth of the table's capacity.
    */
   public boolean takeTurnover() {
     boolean isDue = 8 * newProducers >= settings.maxProducers();

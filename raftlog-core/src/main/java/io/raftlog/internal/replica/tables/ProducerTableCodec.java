@@ -8,12 +8,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes a producer table for checkpoints. Format version 1, big-endian: u8 version, settings, u64
- * log time, u32 producers, and for each in the order of last use: u16 id length, id, u64 last
- * sequence, u64 registration, u64 nonce, u64 last use, u32 ordered runs, u32 runs, and for each:
- * u64 first sequence, u64 first offset, u64 timestamp, u32 records, u32 CRC32C a record. Equal
- * tables have equal bytes. Version 2 has the same layout, and says that registered producers have
- * precedence.
+ * Encodes a producer table for checkpoints. Equal tables have equal bytes.
+ *
+ * <p>Format version 1, big-endian: u8 version, settings, u64 log time, u32 number of producers, and
+ * the producers in the order of their last use.
+ *
+ * <p>A producer is: u16 id length, id, u64 last sequence, u64 registration, u64 nonce, u64 last
+ * use, u32 {@link ProducerState#orderedRuns}, u32 number of runs, and the runs.
+ *
+ * <p>A run is: u64 first sequence, u64 first offset, u64 timestamp, u32 number of records, and a
+ * u32 CRC32C for each record.
+ *
+ * <p>Version 2 has the same layout, and means that unregistered producers are evicted first.
  */
 public final class ProducerTableCodec {
   private static final byte VERSION = 1;
@@ -22,7 +28,7 @@ public final class ProducerTableCodec {
 
   private ProducerTableCodec() {}
 
-  /** Encodes what comes before the producers. */
+  /** Encodes the table's header, which precedes the producers. */
   static byte[] encodeHead(ProducerTable table) {
     ByteBuffer head = ByteBuffer.allocate(1 + LogSettings.BYTES + 8 + 4);
     head.put(table.hasPrecedence() ? VERSION_WITH_PRECEDENCE : VERSION);

@@ -5,7 +5,8 @@ package io.raftlog.internal.replica.tables;
  *
  * @param crcs one CRC32C per record
  */
-// Never compared; the array is shared with the table's copy and never changed.
+// The array component is safe: instances are never compared, and the array, which copies of the
+// table share, is never changed.
 @SuppressWarnings("ArrayRecordComponent")
 record RememberedRun(long firstSequence, long firstOffset, long timestamp, int[] crcs) {
   long lastSequence() {

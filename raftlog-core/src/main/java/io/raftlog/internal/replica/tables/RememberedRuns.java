@@ -18,7 +18,7 @@ final class RememberedRuns implements Iterable<RememberedRun> {
   /** The ring shrinks when less than an eighth of it is used. */
   private static final int USED_AT_LEAST = 8;
 
-  /** A ring; its length is a power of two. */
+  /** The ring buffer that holds the runs. Its length is a power of two. */
   private @Nullable RememberedRun[] ring = new RememberedRun[LEAST_CAPACITY];
 
   private int first;

@@ -10,10 +10,11 @@ import org.jspecify.annotations.Nullable;
  * @param generation the index of the entry that holds its owner's claim; after a seek, a number
  *     that no claim has
  * @param nonce the random number that identifies that claim
- * @param position the offset of the first record that is not processed
- * @param confirmed the offset that the group's external store has confirmed, at most the committed
- *     offset; {@link ControlRun#UNTRACKED} if the log does not track that offset
- * @param storeId the id of the group's external store, which is the same in all of its slices
+ * @param position the committed offset: the offset of the first record that is not processed
+ * @param confirmed the offset that the group's external store, such as its database, has confirmed.
+ *     It is at most the committed offset; {@link ControlRun#UNTRACKED} if the log does not track it
+ * @param storeId the UUID that identifies the group's external store, or null; the same in all
+ *     slices of a group
  */
 public record Subscribed(
     long generation, long nonce, long position, long confirmed, @Nullable UUID storeId) {
@@ -22,7 +23,7 @@ public record Subscribed(
     this(generation, nonce, position, ControlRun.UNTRACKED, null);
   }
 
-  /** Whether the log stores anything about an external store here. */
+  /** Whether this subscription has a confirmed offset or the id of an external store. */
   public boolean isTracked() {
     return confirmed != ControlRun.UNTRACKED || storeId != null;
   }
@@ -37,7 +38,10 @@ public record Subscribed(
     return new Subscribed(newGeneration, newNonce, position, confirmed, storeId);
   }
 
-  /** Also lowers the confirmed offset to the new position. */
+  /**
+   * Returns a copy with another committed offset. A confirmed offset above the new committed offset
+   * is lowered to it.
+   */
   Subscribed withPosition(long newPosition) {
     return new Subscribed(
         generation, nonce, newPosition, Math.min(confirmed, newPosition), storeId);

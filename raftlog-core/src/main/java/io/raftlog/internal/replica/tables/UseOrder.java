@@ -19,7 +19,8 @@ final class UseOrder {
   private int first;
 
   /**
-   * No unregistered producer is before this slot. A registered producer never becomes unregistered.
+   * The slot at which the search for the least recently used unregistered producer begins. Earlier
+   * slots need no second look, because a registered producer never becomes unregistered.
    */
   private int firstPlain;
 
@@ -66,7 +67,7 @@ final class UseOrder {
     return null;
   }
 
-  /** Whether a registered producer is among this many of the least recently used ones. */
+  /** Whether any of the {@code leastRecent} least recently used producers is registered. */
   boolean hasRegisteredAmong(int leastRecent) {
     return leastRecent() != null
         && slots.subList(first, slots.size()).stream()
@@ -75,12 +76,15 @@ final class UseOrder {
             .anyMatch(state -> state.registration != 0);
   }
 
-  /** A copy of the slots, with their holes. It touches no producer, so it is quick. */
+  /**
+   * Returns a copy of the slots, with null for each hole. This is fast, because it does not access
+   * the producers' objects.
+   */
   List<@Nullable ProducerState> copyOfSlots() {
     return new ArrayList<>(slots);
   }
 
-  /** The least recently used first. */
+  /** Returns the producers, the least recently used first. */
   List<ProducerState> toList() {
     List<ProducerState> states = new ArrayList<>(count);
     for (ProducerState state : slots) {

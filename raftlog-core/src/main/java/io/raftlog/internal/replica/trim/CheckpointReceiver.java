@@ -27,7 +27,10 @@ final class CheckpointReceiver {
   private final RaftCore core;
   private final PendingAppends pending;
 
-  /** The newest checkpoint that a leader has begun to send. */
+  /**
+   * The term in which the newest checkpoint transfer began. Together with {@link #snapshotId}, it
+   * identifies that transfer.
+   */
   private long term;
 
   private long snapshotId;

@@ -13,11 +13,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the leader's checkpoint to each follower that lacks trimmed entries, one part at a time.
- * The retained entries follow by normal replication. Owned by the loop thread.
+ * Sends the leader's checkpoint to each follower that needs entries which the leader has trimmed,
+ * one part at a time. The retained entries follow by normal replication. Owned by the loop thread.
  *
- * <p>When a response is late, an empty request asks how much has arrived. So a transfer resumes
- * where it was interrupted, and a slow link is not filled with copies.
+ * <p>When a response is late, the sender does not resend the part, but sends an empty request that
+ * asks how much has arrived. A transfer therefore resumes where it was interrupted, and a slow link
+ * is not filled with copies.
  */
 final class CheckpointSender {
   private static final int FIRST_PART_BYTES = 256 << 10;
@@ -35,7 +36,7 @@ final class CheckpointSender {
     final long snapshotId;
     final ByteBuffer bytes;
 
-    /** The last request with a part; responses to earlier ones are outdated. */
+    /** The id of the last request that carried data. Responses to earlier requests are outdated. */
     long partRequestId;
 
     long partNanos;
@@ -86,7 +87,10 @@ final class CheckpointSender {
     }
   }
 
-  /** Returns a checkpoint that was finished in this round, if the log still begins at its base. */
+  /**
+   * Runs the next step of encoding a checkpoint. Returns the checkpoint if this step finished it
+   * and the log's base has not changed meanwhile, and otherwise null.
+   */
   private @Nullable ByteBuffer encodeFurther() {
     if (encoder == null) {
       return null;

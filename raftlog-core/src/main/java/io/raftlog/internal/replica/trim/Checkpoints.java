@@ -17,21 +17,24 @@ import org.jspecify.annotations.Nullable;
  */
 final class Checkpoints {
   /**
-   * The maximum trimmed data that a leader keeps for a lagging follower, in checkpoint intervals:
-   * 256 MiB by default.
+   * The maximum amount of trimmed data that a leader keeps on disk for a lagging follower, as a
+   * multiple of the bytes between two checkpoints: 256 MiB by default.
    */
   private static final int HELD_INTERVALS = 8;
 
   /**
-   * After this many election timeouts, trimmed entries are deleted even if that frees less space
-   * than the checkpoint uses.
+   * The maximum delay, in election timeouts, before trimmed entries are deleted. After this delay
+   * they are deleted even if the required checkpoint uses more space than the deletion frees.
    */
   private static final int MAX_DELAY_TIMEOUTS = 120;
 
   /** A log is quiet when it has applied nothing for this many election timeouts. */
   private static final int QUIET_TIMEOUTS = 2;
 
-  /** A log that is never quiet is treated as quiet after this many election timeouts: 30 s. */
+  /**
+   * A log that never becomes quiet gets a checkpoint anyway after this many election timeouts: 30 s
+   * by default.
+   */
   private static final int BUSY_TIMEOUTS = 60;
 
   /**
@@ -51,7 +54,10 @@ final class Checkpoints {
   private long writtenNanos;
   private long checkedNanos;
 
-  /** {@link LogApplier#appliedBytes} in the last round, and when it last grew. */
+  /**
+   * The value of {@link LogApplier#appliedBytes} in the last round. {@link #grownNanos} is when
+   * that value last grew.
+   */
   private long seenBytes;
 
   private long grownNanos;
@@ -95,10 +101,12 @@ final class Checkpoints {
   }
 
   /**
-   * Whether a checkpoint is due because of time rather than bytes. A restart needs every entry
-   * after the checkpoint to be intact, whereas earlier entries can be repaired. So a log also gets
-   * a checkpoint when it becomes quiet or stays busy, unless the checkpoint is large compared with
-   * the new entries, or would use the disk's reserve.
+   * Whether a checkpoint is due because of elapsed time rather than applied bytes. That is the case
+   * when the log has become quiet, or has been busy for a long time. The checkpoint is postponed if
+   * it is large compared with the new entries, or would use the disk's reserve.
+   *
+   * <p>Such checkpoints limit the effect of corruption: a restart needs every entry after the
+   * checkpoint to be intact, whereas earlier entries can be repaired.
    */
   private boolean isCoverDue(long applied, long nowNanos) {
     long timeout = core.config().electionTimeoutNanos();
@@ -117,7 +125,10 @@ final class Checkpoints {
     return parts.storage().space().filter(space -> space.level().isFull()).isPresent();
   }
 
-  /** Whether a checkpoint is written as soon as the log has been quiet for long enough. */
+  /**
+   * Whether a checkpoint is pending, and will be written once the log has been quiet for long
+   * enough.
+   */
   boolean awaitsQuiet() {
     long applied = applier.appliedBytes() - writtenBytes;
     return applied > 0 && parts.journal().isCheckpointDue(applied, 0) && !isDiskFull();
@@ -181,7 +192,8 @@ final class Checkpoints {
   }
 
   /**
-   * Writes a finished checkpoint, unless a received one has replaced the log since it was begun.
+   * Writes a finished checkpoint. Discards it if a snapshot from the leader has replaced the log
+   * since the encoding began.
    */
   private void write(@Nullable ByteBuffer checkpoint, long base) {
     if (checkpoint == null) {
@@ -194,12 +206,18 @@ final class Checkpoints {
   }
 
   /**
-   * Returns the point up to which entries may be deleted. A leader keeps the entries that a
-   * reachable follower still needs, up to a limit. Otherwise a follower that starts at the base
-   * would fall behind it again after each trim. The leader does not wait for a follower with a full
-   * disk, because a snapshot frees that disk, nor for a follower that needs a corrupt entry.
-   * Entries are kept for this node's state machine as for a follower, since its callers need the
-   * results.
+   * Returns the point up to which the storage may delete entries. This is normally the log's start
+   * offset, but trimmed entries are kept in three cases.
+   *
+   * <ul>
+   *   <li>A leader keeps the entries that a reachable follower still needs, up to a limit.
+   *       Otherwise a follower that starts at the base would fall behind it again after each trim.
+   *       The leader does not wait for a follower with a full disk, because a snapshot frees that
+   *       disk, nor for a follower that needs a corrupt entry.
+   *   <li>Entries that this node's state machine has not read are kept up to the same limit,
+   *       because its callers need the results.
+   *   <li>Entries that an export has not read are kept.
+   * </ul>
    */
   private Mark nextBase(long nowNanos) {
     SparseIndex marks = applier.marks();

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-/** Keeps entries in the storage for exports. Owned by the loop thread. */
+/**
+ * Delays the deletion of trimmed entries while an export still has to read them. Each export gets a
+ * <i>hold</i>, represented by a {@link HeldLog}. Owned by the loop thread.
+ */
 public final class ExportHolds {
   private final ReplicaParts parts;
   private final List<HeldLog> held = new ArrayList<>();
@@ -19,7 +22,8 @@ public final class ExportHolds {
   }
 
   /**
-   * Holds the log at its applied index; any thread. A stopped replica never completes the future.
+   * Returns a view of the log up to its current applied index, whose entries are not deleted until
+   * they have been read; any thread. If the replica has stopped, the future never completes.
    */
   public CompletableFuture<HeldLog> hold() {
     CompletableFuture<HeldLog> result = new CompletableFuture<>();
@@ -60,7 +64,10 @@ public final class ExportHolds {
     return result;
   }
 
-  /** The last entry that no export needs. Forgets the holds that have ended. */
+  /**
+   * Returns the index up to which no export needs the entries, or {@code Long.MAX_VALUE} if no
+   * export is running. Also removes the holds that have ended.
+   */
   long deletableIndex(long nowNanos) {
     held.removeIf(log -> log.deletableIndex(nowNanos) == Long.MAX_VALUE);
     return held.stream()

@@ -7,11 +7,15 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A running log as it was at one committed index. The node deletes none of the entries that are
- * still to be read. One thread reads and closes; the loop thread calls {@link #deletableIndex}.
+ * A view of a running log up to one committed index, for an export. The view is a <i>hold</i> on
+ * the entries: the node does not delete those that are still to be read. One thread reads and
+ * closes the view; the loop thread calls {@link #deletableIndex}.
  */
 public final class HeldLog implements AutoCloseable {
-  /** The hold of a reader that stalls for this long ends, so that it cannot fill the disk. */
+  /**
+   * The time after which a reader that makes no progress loses its hold, so that a stalled export
+   * cannot fill the disk.
+   */
   static final long MAX_STALL_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   private final LogStorage storage;
@@ -42,13 +46,19 @@ public final class HeldLog implements AutoCloseable {
     return durableIndex + unwritten.size();
   }
 
-  /** Reads the next entries, and releases the earlier ones. Blocks. */
+  /**
+   * Reads entries starting at {@code fromIndex}, and allows the node to delete all earlier entries.
+   * Blocks.
+   */
   public List<LogEntry> read(long fromIndex, int maxBytes) {
     passedIndex = fromIndex - 1;
     return peek(fromIndex, maxBytes);
   }
 
-  /** Reads entries at any index, and releases none. Blocks. */
+  /**
+   * Reads entries starting at any index, without allowing the node to delete earlier entries.
+   * Blocks.
+   */
   public List<LogEntry> peek(long fromIndex, int maxBytes) {
     if (fromIndex > durableIndex) {
       return unwritten.subList((int) (fromIndex - durableIndex - 1), unwritten.size());
@@ -58,7 +68,7 @@ public final class HeldLog implements AutoCloseable {
         .toList();
   }
 
-  /** Records that the reader is busy with another log, and has not stalled. */
+  /** Restarts the stall timeout. The reader calls this while it is busy with another log. */
   public void renew() {
     isRenewed = true;
   }

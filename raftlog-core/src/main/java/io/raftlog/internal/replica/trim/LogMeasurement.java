@@ -11,11 +11,12 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Builds the {@link SparseIndex} of a log's old entries by reading them once, when the log gets its
- * first trim entry. Earlier checkpoints use the format of older versions, which has no index. Owned
- * by the loop thread. The storage is read on the catch-up executor, in steps, so that reads for
- * followers are not blocked.
+ * first trim entry. This is needed because an untrimmed log writes its checkpoints in the format of
+ * older versions, which has no sparse index. Owned by the loop thread. The storage is read on the
+ * catch-up executor, in steps, so that reads for followers are not blocked.
  *
- * <p>A corrupt entry gets no mark, and is not repaired here: the trim may be meant to remove it.
+ * <p>A corrupt entry is left out of the index. It is not repaired here, because the trim may be
+ * meant to remove it.
  */
 final class LogMeasurement {
   private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(10);

@@ -10,10 +10,13 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the exact point before the entry with the log's first retained record. The nearest mark of
- * the sparse index may be many entries earlier. Deleting only up to that mark would keep those
- * entries, and an empty follower would need them, although the trim may have been meant to remove a
- * corrupt one. Owned by the loop thread; the storage is read on the catch-up executor.
+ * Finds the exact position in the log just before the entry that holds the first retained record,
+ * so that all earlier entries can be deleted. Owned by the loop thread; the storage is read on the
+ * catch-up executor.
+ *
+ * <p>The nearest mark of the sparse index may be many entries earlier. Deleting only up to that
+ * mark would keep those entries, and an empty follower would have to receive them. That would
+ * defeat a trim whose purpose is to remove a corrupt entry.
  */
 final class StartPlace {
   private final ReplicaParts parts;
@@ -37,8 +40,8 @@ final class StartPlace {
   }
 
   /**
-   * Whether a lookup is in progress. Deletion waits for it, because the entries left behind
-   * otherwise would be too few to trigger another checkpoint.
+   * Whether a lookup is in progress. Deletion waits for the lookup. Otherwise it would stop at the
+   * nearest mark, and the remaining trimmed entries would be too few to trigger another deletion.
    */
   boolean isReading() {
     return isReading;
@@ -64,7 +67,10 @@ final class StartPlace {
     }
   }
 
-  /** Whether the marks are complete, and the storage has the entries up to an offset. */
+  /**
+   * Whether an offset can be looked up now: the sparse index is complete, no snapshot is being
+   * restored, and the entries up to the offset are durable.
+   */
   private boolean isSettled(long offset) {
     SparseIndex marks = parts.applier().marks();
     return marks.unmeasuredIndex() == 0

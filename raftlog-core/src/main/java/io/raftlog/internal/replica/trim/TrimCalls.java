@@ -46,7 +46,10 @@ public final class TrimCalls {
   private final Queue<Call> calls = new LinkedBlockingQueue<>(MAX_CALLS);
   private volatile @Nullable RaftLogException closed;
 
-  /** Whether the first call was sent to a leader, and when it was last sent. */
+  /**
+   * Whether the call at the head of the queue has been sent to a leader. {@link #askedNanos} is
+   * when it was last sent.
+   */
   private boolean isAsked;
 
   private long askedNanos;
@@ -58,19 +61,26 @@ public final class TrimCalls {
     this.holds = new ExportHolds(parts);
   }
 
-  /** Accepts calls that delay the deletion of trimmed entries; any thread. */
+  /**
+   * Returns the entry point for exports that need to delay the deletion of trimmed entries; any
+   * thread.
+   */
   public ExportHolds holds() {
     return holds;
   }
 
-  /** Trims before a committed offset; the result is the start offset. */
+  /**
+   * Trims the records before {@code offset}, which must be committed. The future completes with the
+   * log's new start offset.
+   */
   public CompletableFuture<Long> trimBefore(long offset, long nowNanos) {
     return add(offset, null, nowNanos);
   }
 
   /**
-   * Sets the retention. This node must have caught up, or it might mistake an earlier change for
-   * this one.
+   * Changes the log's retention. This node must have caught up first. The call completes when the
+   * local state shows the requested retention, and on a lagging node that could be an outdated
+   * value.
    */
   public CompletableFuture<Long> changeRetention(Retention retention, long nowNanos) {
     return add(0, retention, nowNanos);

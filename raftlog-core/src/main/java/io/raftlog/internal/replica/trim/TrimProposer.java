@@ -16,13 +16,16 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends trim entries as the leader: by the log's retention, and on request. Owned by the loop
- * thread.
+ * Appends trim entries while this replica leads, both to enforce the log's retention and when a
+ * caller requests a trim. Owned by the loop thread.
  */
 final class TrimProposer {
   private static final long WARN_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /** The most log time that an idle log with an age limit loses when its leader changes. */
+  /**
+   * The maximum time for which an idle log with an age limit goes without an entry that records the
+   * log time. This bounds the log time that is lost when the leader changes.
+   */
   private static final long MAX_UNRECORDED_NANOS = TimeUnit.HOURS.toNanos(1);
 
   private final ReplicaParts parts;
@@ -106,8 +109,9 @@ final class TrimProposer {
   }
 
   /**
-   * Whether an entry must record the log time. A new leader continues from the last entry's time,
-   * so the records of an idle log that is restarted daily would never become a week old.
+   * Whether the leader must append an entry just to record the log time. A new leader resumes the
+   * log time from the last entry. Without such entries, the records of an idle log that is
+   * restarted daily would never become a week old.
    */
   private boolean mustRecordTime(long ageNanos, SparseIndex marks, long logTime) {
     Mark last = marks.last();
@@ -137,7 +141,10 @@ final class TrimProposer {
     }
   }
 
-  /** The members that are too old for a request, if it would set the log's first maximum size. */
+  /**
+   * Returns the members whose version is too old for a trim request. Only a request that gives the
+   * log a maximum size for the first time needs a newer version.
+   */
   List<NodeId> tooOldFor(TrimState wanted, TrimState state) {
     return wanted.hasCeiling() && !state.hasCeiling()
         ? parts.levels().below(FeatureLevels.CEILINGS)

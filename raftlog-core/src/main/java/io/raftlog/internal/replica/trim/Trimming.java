@@ -46,7 +46,7 @@ public final class Trimming {
     receiver = new CheckpointReceiver(parts, pending);
   }
 
-  /** Accepts the callers' trims; any thread. */
+  /** Returns the entry point for the callers' trims; any thread. */
   public TrimCalls calls() {
     return calls;
   }
@@ -75,7 +75,8 @@ public final class Trimming {
   }
 
   /**
-   * Sends, installs and writes what is due. To be called after the core's effects were carried out.
+   * Does the work that is due: sends and installs snapshots, indexes old entries, and writes
+   * checkpoints. To be called after the core's effects were carried out.
    */
   public void work(long nowNanos) {
     sender.work(nowNanos);
