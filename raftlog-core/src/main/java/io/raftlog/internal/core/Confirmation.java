@@ -3,14 +3,17 @@ package io.raftlog.internal.core;
 import java.util.OptionalLong;
 
 /**
- * The latest time at which a follower is known to have been in its leader's term. It is the time at
- * which the leader sent a confirmed message, because a response may have been delayed. Owned by the
- * loop thread.
+ * Tracks the latest time at which a follower is known to have still been in its leader's term. That
+ * time is when the leader sent a request that the follower has since answered. The arrival of the
+ * response cannot be used, because the response may have been delayed. Owned by the loop thread.
  */
 final class Confirmation {
   private static final long NO_REQUEST = Long.MAX_VALUE;
 
-  /** Only one request is timed at a time. A response to a later request also confirms it. */
+  /**
+   * The request whose send time is in {@link #timedNanos}. Only one request is timed at a time; a
+   * response to it or to any later request confirms that time.
+   */
   private long timedRequestId = NO_REQUEST;
 
   private long timedNanos;

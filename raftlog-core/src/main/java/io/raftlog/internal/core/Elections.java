@@ -23,17 +23,19 @@ final class Elections {
   private final RaftState state;
 
   /**
-   * The incarnation of the candidate that last got this replica's vote since the start, or null.
+   * The incarnation of the candidate that this replica last voted for, or null if it has not voted
+   * since it started.
    */
   private @Nullable UUID votedForIncarnation;
 
   /**
-   * Whether this learner becomes a candidate at its next timeout, because a voter with an older log
-   * has asked for its vote. Without this, elections can deadlock: (1) n1 appends the joint
-   * membership that replaces n3 by n4, and is partitioned; (2) n2 is elected, sends its first entry
-   * only to n4, and fails. Now n3 needs the vote of n1, and n1 needs the vote of n4, but each has
-   * an older log than the node it asks. Only n4 can be elected. It then transfers leadership like a
-   * removed leader.
+   * Whether this replica is a learner that may be blocking an election: a voter with an older log
+   * has asked for its vote. The learner then becomes a candidate itself at its next timeout.
+   *
+   * <p>Without this, elections can deadlock: (1) n1 appends the joint membership that replaces n3
+   * by n4, and is partitioned; (2) n2 is elected, sends its first entry only to n4, and fails. Now
+   * n3 needs the vote of n1, and n1 needs the vote of n4, but each has an older log than the node
+   * it asks. Only n4 can be elected. It then transfers leadership like a removed leader.
    */
   private boolean blocksElection;
 
@@ -43,8 +45,9 @@ final class Elections {
 
   void onElectionTimeout(long nowNanos) {
     state.resetElectionDeadline(nowNanos);
-    // Wait for the vote to be durable. Otherwise, on a disk slower than the election timeout, a
-    // candidate would keep starting new terms without ever completing one.
+    // Start no election until the current term and vote are durable. Otherwise, on a disk slower
+    // than the election timeout, a candidate would keep starting new terms without ever completing
+    // one.
     if (!state.isHardStateDurable()) {
       return;
     }
@@ -54,7 +57,8 @@ final class Elections {
     blocksElection = false;
     if (!mayStand) {
       if (state.role().leader() != null) {
-        // The leader is silent, so forget it. The voters will elect another.
+        // This replica may not become a candidate, so it only forgets the silent leader. The voters
+        // will elect another.
         state.becomeFollower(state.term(), null, nowNanos);
       }
       return;
@@ -115,9 +119,10 @@ final class Elections {
   }
 
   /**
-   * Grants a pre-vote for the next term only once this term's vote is durable, and has therefore
-   * been sent. Otherwise, on a disk slower than the election timeout, each term would end before
-   * its votes are durable, and no candidate would ever win.
+   * Handles a pre-vote request. Besides the usual conditions, a pre-vote for the next term is
+   * granted only once this replica's vote in the current term is durable, and has therefore been
+   * sent. Otherwise, on a disk slower than the election timeout, each term would end before its
+   * votes are durable, and no candidate would ever win.
    */
   void onPreVoteRequest(Envelope envelope, PreVoteRequest request, long nowNanos) {
     boolean granted =
@@ -262,8 +267,8 @@ final class Elections {
   }
 
   /**
-   * Whether a response counts. Before bootstrap, a replica counts only responses from replicas that
-   * are not bootstrapped either.
+   * Whether a vote or pre-vote response counts. A replica whose log is not bootstrapped counts only
+   * responses from replicas that are not bootstrapped either.
    */
   private boolean countsHere(Envelope envelope) {
     return state.hardState().isFormed() || !PeerRecognition.isFormed(envelope);

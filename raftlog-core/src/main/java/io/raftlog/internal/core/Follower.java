@@ -7,7 +7,10 @@ import org.jspecify.annotations.Nullable;
 final class Follower implements Role {
   private final @Nullable NodeId leader;
 
-  /** The write that makes the term durable. No entry is acknowledged until it completes. */
+  /**
+   * The id of the write that makes the current term durable. No entry is acknowledged until that
+   * write completes.
+   */
   final long termWriteId;
 
   /** The last index up to which this log is known to match the log of this term's leader. */
@@ -19,7 +22,10 @@ final class Follower implements Role {
   /** The highest commit index received from this term's leader. */
   long leaderCommitIndex;
 
-  /** Whether entries must still be acknowledged, once they are durable. */
+  /**
+   * Whether the leader is still owed an acknowledgement, which is sent once the received entries
+   * are durable.
+   */
   boolean owesResponse;
 
   /** The match index last sent to the leader. */

@@ -91,10 +91,13 @@ final class FollowerLogic {
   }
 
   /**
-   * Rejects a request that is addressed to another incarnation, so that the leader learns this
-   * replica's incarnation and uses it in its next request. Until then this replica, whose storage
-   * is empty, must not follow the leader. A delayed request may come from a log that no member has
-   * any more, and a replica that has stored a formation id rejects every other id forever.
+   * Rejects an append request that is addressed to another incarnation, so that the leader learns
+   * this replica's incarnation and uses it in its next request.
+   *
+   * <p>This replica's storage is empty, and it must not follow a leader until a request names its
+   * incarnation. Any other request may be a delayed one from a log that no member has any more.
+   * Following it would store that log's formation id, and the replica would then reject every other
+   * formation id forever.
    */
   private void introduceItself(Envelope envelope, AppendRequest request, long nowNanos) {
     if (request.term() > state.term()) {
@@ -131,8 +134,8 @@ final class FollowerLogic {
   }
 
   /**
-   * Checks the log's first members against the configuration, because a node with a wiped disk may
-   * be misconfigured.
+   * Checks any membership in the request against this node's configured members. A node with a
+   * wiped disk had no membership to check at startup, and may be misconfigured.
    */
   private void checkMembers(AppendRequest request) {
     for (Extent entry : request.entries()) {
@@ -182,8 +185,8 @@ final class FollowerLogic {
   /** See {@link RaftCore#restartAfter}. */
   long restartAfter(
       long baseIndex, long baseTerm, long snapshotIndex, EntryLog.MembershipAt membership) {
-    // §7: a log that already has the snapshot's base entry keeps its later entries, which it may
-    // have acknowledged.
+    // Ignore the snapshot if the log already has its base entry (§7). The later entries must be
+    // kept, because this replica may have acknowledged them.
     boolean hasBase = baseIndex <= state.commitIndex() || state.log.termAt(baseIndex) == baseTerm;
     if (hasBase || !(state.role() instanceof Follower)) {
       return 0;
@@ -231,7 +234,8 @@ final class FollowerLogic {
     if (rises
         && state.role() instanceof Follower follower
         && follower.leader() != null
-        // If this disk is behind the commit index, the next response may not follow soon.
+        // Respond if the acknowledged index is ahead of the commit index, and also if it is behind:
+        // the disk is then slow, so the next regular response may not follow soon.
         && follower.respondedIndex > 0
         && follower.respondedIndex != state.commitIndex()) {
       sendSuccess(follower.leader(), follower, follower.respondedIndex, false);

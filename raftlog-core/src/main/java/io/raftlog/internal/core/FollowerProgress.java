@@ -30,14 +30,14 @@ final class FollowerProgress {
   }
 
   /**
-   * The maximum {@link #slowness}, at which a probe may take eight election timeouts and carries
-   * 1/64 of the normal bytes.
+   * The maximum value of {@link #slowness}. At this value a probe times out after eight election
+   * timeouts, and carries 1/64 of the normal bytes.
    */
   private static final int MAX_SLOWNESS = 3;
 
   /**
-   * Requests to a follower that is catching up grow to this multiple of the normal size, or to half
-   * the in-flight byte limit if that is larger.
+   * The maximum size of a request to a follower that is catching up, as a multiple of the normal
+   * size. Requests may grow to half the in-flight byte limit if that is larger.
    */
   private static final int MAX_GROWTH = 8;
 
@@ -61,7 +61,10 @@ final class FollowerProgress {
   /** Whether the outstanding probe was sent more than once. */
   private boolean probedAgain;
 
-  /** How slow the link is. Each step doubles a probe's timeout, and quarters its size. */
+  /**
+   * How slow the link to the follower is, from 0 to {@link #MAX_SLOWNESS}. Each step doubles a
+   * probe's timeout, and quarters its size.
+   */
   private int slowness;
 
   /** The size of the last request read from storage, as a multiple of the normal size. */
@@ -77,7 +80,10 @@ final class FollowerProgress {
 
   private int probeBytes;
 
-  /** The streamed request whose entries are being read from the storage; 0 if there is none. */
+  /**
+   * In {@link Mode#STREAM}, the id of the request whose entries are being read from the storage; 0
+   * if there is none.
+   */
   private long readRequestId;
 
   private long readBeganNanos;
@@ -96,7 +102,10 @@ final class FollowerProgress {
   /** The highest request id to which the follower has responded. */
   long ackedRequestId;
 
-  /** Rejections of requests up to this id are stale. */
+  /**
+   * The id of the last request that was sent before nextIndex last moved back. Rejections of
+   * requests up to this id are ignored.
+   */
   long staleRequestId;
 
   /** Whether an append or a read on the follower's node waits for a commit. */
@@ -166,7 +175,10 @@ final class FollowerProgress {
     inFlightBytes = 0;
   }
 
-  /** Sends no entries until the logs are found to match. The next heartbeat is due immediately. */
+  /**
+   * Switches to {@link Mode#SEARCH}, which sends no entries until the logs are found to match. The
+   * next heartbeat is due immediately.
+   */
   void search(long neverNanos) {
     mode = Mode.SEARCH;
     lastSentNanos = neverNanos;
@@ -225,8 +237,8 @@ final class FollowerProgress {
   /**
    * Chooses between probing, streaming and pipelining from memory; called before entries are sent.
    * Streaming begins when a probe with entries from storage was acknowledged, but too slowly for
-   * the probe size to grow. A failed storage read is not reported, so streaming ends when a read
-   * takes an election timeout.
+   * the probe size to grow. The core is not told when a storage read fails, so it falls back to
+   * probing if a read has not finished within an election timeout.
    */
   void chooseMode(CoreConfig config, long tailFromIndex, long nowNanos) {
     boolean isInMemory = nextIndex >= tailFromIndex;
@@ -236,7 +248,8 @@ final class FollowerProgress {
       boolean isPlaceFound = nextIndex == matchIndex + 1;
       if (!isInMemory && isPlaceFound && continuesCatchUp() && !isQuick(config, nowNanos)) {
         mode = Mode.STREAM;
-        // After a lost request, streaming resumes only once a new probe is acknowledged.
+        // Forget the acknowledged probe. If a streamed request is lost, streaming must not resume
+        // until a new probe has been acknowledged.
         probeFirstIndex = 0;
       }
     } else if (mode == Mode.STREAM) {
@@ -263,7 +276,10 @@ final class FollowerProgress {
     return true;
   }
 
-  /** Records where a streamed request ends. Returns false if it is not the request being read. */
+  /**
+   * Completes the storage read for a streamed request, and records the last entry that the request
+   * carries. Returns false, without any change, if no read is in progress for this request.
+   */
   boolean endRead(long requestId, long lastIndex, int bytes) {
     if (requestId != readRequestId) {
       return false;
@@ -327,7 +343,8 @@ final class FollowerProgress {
   }
 
   /**
-   * Whether entries are in flight, which a request for the entries after them must not overtake.
+   * Whether entries are in flight to the follower. If so, a request that continues after them must
+   * not overtake them.
    */
   boolean hasEntriesInFlight() {
     return probeOutstanding || !inFlight.isEmpty();
@@ -338,9 +355,10 @@ final class FollowerProgress {
    * Begins to pipeline when all further entries are in memory.
    */
   void matched(long match, long requestId, long tailFromIndex) {
-    // A match index just before the probe's first entry does not prove that the probe has arrived,
-    // and a lower one does not even confirm where the probe begins. Responses to earlier pipelined
-    // requests may also arrive after the probe was sent.
+    // The probe counts as answered only if the follower has its first entry, and the response is
+    // not to an earlier pipelined request, which may still arrive. A match index just before that
+    // entry confirms where the logs match, but not that the probe has arrived. A lower match index
+    // confirms neither.
     boolean isProbeAnswered = match >= probeFirstIndex && requestId >= probeRequestId;
     boolean isPlaceFound = match >= nextIndex - 1;
     matchIndex = Math.max(matchIndex, match);

@@ -24,7 +24,10 @@ public final class ForgottenEntriesException extends IllegalStateException {
     this.indexBeyondEnd = Math.max(acknowledgedIndex, state.log.lastIndex() + 1);
   }
 
-  /** An index after the end of the stored log, and not before the last acknowledged entry. */
+  /**
+   * Returns an index that is after the end of the stored log, and at least the last acknowledged
+   * index. Storing it as the commit index marks the storage as outdated.
+   */
   public long indexBeyondEnd() {
     return indexBeyondEnd;
   }

@@ -22,13 +22,16 @@ final class Leader implements Role {
   /** When {@link FollowerProgress#measureCatchUp} was last called. */
   long catchUpMeasuredNanos;
 
-  /** When this leader steps down unless a quorum responds first; updated at each tick. */
+  /**
+   * The time at which this leader steps down unless a quorum responds first (check-quorum). Updated
+   * at each tick.
+   */
   long deafAtNanos;
 
   /** The voter to which leadership is being transferred, or null. */
   @Nullable NodeId transferTarget;
 
-  /** Whether the application has named the target of the current transfer. */
+  /** Whether the application explicitly chose the target of the current leadership transfer. */
   boolean isTargetNamed;
 
   /** When the current or last transfer times out; initially the time of the election. */

@@ -82,7 +82,8 @@ final class LeaderLogic {
         sendAhead(p, nowNanos);
       }
       boolean heartbeatDue = isBeatDue(p.lastSentNanos, nowNanos);
-      // A follower can apply a committed entry before its own disk has it.
+      // The follower can apply a committed entry before its own disk has it, so pipelined entries
+      // count as received even before they are acknowledged.
       long received = p.mode() == Mode.REPLICATE ? p.nextIndex() - 1 : p.matchIndex();
       boolean commitOwed =
           p.wantsCommit && p.sentCommitIndex < Math.min(state.commitIndex(), received);
@@ -111,9 +112,10 @@ final class LeaderLogic {
   }
 
   /**
-   * Whether a heartbeat to this follower is deferrable: the follower has all entries and knows that
-   * they are committed, and no read waits for its response. A silent follower may have restarted
-   * and be looking for its leader, so its heartbeats are not deferrable.
+   * Whether a heartbeat to this follower is <i>deferrable</i>, so that it need not wake the
+   * follower. That is the case if the follower has all entries and knows that they are committed,
+   * and no read waits for its response. Heartbeats to a silent follower are not deferrable, because
+   * it may have restarted and be looking for its leader.
    */
   private boolean isDeferrable(FollowerProgress p, long nowNanos) {
     return p.matchIndex() == state.log.lastIndex()
@@ -226,9 +228,10 @@ final class LeaderLogic {
   }
 
   /**
-   * Sends a heartbeat that overtakes the entries in flight, which may take longer than an election
-   * timeout on a slow link. Its prevIndex is the follower's matchIndex, so the follower accepts it.
-   * It does not show whether entries were lost; a later heartbeat, sent behind the entries, does.
+   * Sends a heartbeat that overtakes the entries in flight, because on a slow link those entries
+   * may take longer than an election timeout to arrive. The heartbeat's prevIndex is the follower's
+   * matchIndex, so the follower accepts it. It therefore cannot detect lost entries; a later
+   * heartbeat, sent behind the entries, does that.
    */
   private void sendAhead(FollowerProgress p, long nowNanos) {
     p.lastUnqueuedNanos = nowNanos;
@@ -393,8 +396,9 @@ final class LeaderLogic {
   }
 
   /**
-   * Starts a removed leader's single transfer attempt, which spares the log an election timeout.
-   * Returns whether that attempt is still in progress.
+   * Lets a leader that was removed from the voters make one attempt to transfer leadership, so that
+   * the others need not wait for an election timeout. Returns whether that attempt is still in
+   * progress.
    */
   private boolean handsOver(long nowNanos) {
     if (state.cluster.standing() == Standing.LEARNER && !leader.isLeaving) {

@@ -28,7 +28,8 @@ final class MembershipChanges {
   private long nowNanos;
 
   /**
-   * The commit index at the start of the current catch-up round, which lasts one election timeout.
+   * The index that a follower must reach to count as caught up: the commit index at the start of
+   * the current catch-up round. A round lasts one election timeout.
    */
   private long roundCommitIndex = Long.MAX_VALUE;
 
@@ -49,9 +50,9 @@ final class MembershipChanges {
   }
 
   /**
-   * Whether a follower is at most an election timeout behind (thesis §4.2.1). Under load a
-   * high-latency follower is always a round trip behind, which may be more than a heartbeat
-   * interval.
+   * Whether a follower is at most an election timeout behind (thesis §4.2.1). A heartbeat interval
+   * would be too strict: under load, a high-latency follower is always a round trip behind, which
+   * may be longer than that.
    */
   private boolean hasCaughtUp(FollowerProgress p) {
     return p.isCaughtUp() || p.matchIndex() >= roundCommitIndex;
@@ -79,8 +80,8 @@ final class MembershipChanges {
       return membership.settled();
     }
     if (membership.planVersion() == MemberPlan.FOUNDING) {
-      // Nodes bootstrap the catalog with exactly these incarnations, so the voters must not change
-      // until the catalog exists.
+      // Keep the founding voters until this node has a plan from the catalog. Nodes bootstrap the
+      // catalog with exactly these incarnations, so they must not change before the catalog exists.
       return state.plan.isAgreed() ? membership.withPlanVersion(MemberPlan.FIRST_AGREED) : null;
     }
     for (FollowerProgress p : leader.tracker.followers()) {
@@ -101,7 +102,8 @@ final class MembershipChanges {
   private @Nullable Membership planned(Membership membership) {
     if (membership.voterIds().equals(state.plan.voters())) {
       return membership.withPlanVersion(
-          // The new version stops a leader with an older plan from changing the voters.
+          // The voters already match the plan. Record its version anyway, so that a leader with an
+          // older plan cannot change them.
           planVersion);
     }
     List<Member> next = new ArrayList<>();
@@ -121,8 +123,8 @@ final class MembershipChanges {
   }
 
   /**
-   * Whether a node has caught up and responded recently, to a request that was sent after this
-   * leader learned of the plan.
+   * Whether a member is ready to vote in the planned membership. It must have caught up, and must
+   * have responded recently to a request that was sent after this leader learned of the plan.
    */
   private boolean isAble(Member member) {
     FollowerProgress p = leader.tracker.of(member.node());

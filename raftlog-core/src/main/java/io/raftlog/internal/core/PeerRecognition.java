@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class PeerRecognition {
   /**
-   * A message whose term is further ahead than this is dropped. A cluster would need decades of
-   * elections to get that far, and after a term of 2^63 - 1 no further election would be possible.
+   * The maximum amount by which a message's term may exceed this replica's term; a message beyond
+   * it is dropped. A cluster would need decades of elections to get that far. Accepting any term
+   * would be dangerous, because no election is possible after term 2^63 - 1.
    */
   private static final long MAX_TERM_STEP = 1L << 32;
 
@@ -92,11 +93,17 @@ final class PeerRecognition {
   }
 
   /**
-   * Whether a message may be processed; otherwise not even its term has an effect. The sender must
-   * be a member. A sender without a formation id may only send pre-vote and vote messages, and
-   * append responses. Responses to pre-vote and vote requests must be addressed to this
-   * incarnation. Otherwise, when two nodes run under one id, one of them on an old copy of the
-   * disk, one could be elected by the other's votes.
+   * Whether a message may be processed. A message that fails this check is ignored entirely,
+   * including its term.
+   *
+   * <ul>
+   *   <li>The sender must be a member.
+   *   <li>A sender without a formation id may send only pre-vote and vote messages, and append
+   *       responses.
+   *   <li>Responses to pre-vote and vote requests must be addressed to this incarnation. Otherwise,
+   *       if two nodes run under one id, one of them on an old copy of the disk, one could be
+   *       elected with votes meant for the other.
+   * </ul>
    */
   boolean admits(Envelope envelope) {
     boolean believable = envelope.message().term() - state.term() <= MAX_TERM_STEP;
@@ -116,9 +123,9 @@ final class PeerRecognition {
   }
 
   /**
-   * Whether the sender's incarnation is a voter. Without a membership this replica cannot tell, and
-   * returns true. Other checks then ensure that the sender knows this replica's incarnation, or
-   * that neither log is bootstrapped.
+   * Whether the sender's incarnation is a voter. A replica that has no membership yet cannot tell,
+   * and returns true. That is safe because other checks then ensure that the sender knows this
+   * replica's incarnation, or that neither log is bootstrapped.
    */
   boolean isVoter(Envelope envelope) {
     Membership membership = state.log.membership();

@@ -39,7 +39,7 @@ final class PendingWrites {
     return lastWriteId + 1;
   }
 
-  /** The id of the last write. */
+  /** The id of the last write that was issued, which may not be durable yet. */
   long lastWriteId() {
     return lastWriteId;
   }

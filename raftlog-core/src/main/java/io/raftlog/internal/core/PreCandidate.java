@@ -8,7 +8,8 @@ final class PreCandidate implements Role {
   final VoteTally tally = new VoteTally();
 
   /**
-   * The candidacy in the current term, or null. Late votes for it still count while the term lasts.
+   * This replica's candidacy in the current term, or null. Late votes for that candidacy still
+   * count during the pre-vote for the next term.
    */
   final @Nullable Candidate candidacy;
 

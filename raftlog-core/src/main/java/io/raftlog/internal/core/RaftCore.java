@@ -92,7 +92,10 @@ public final class RaftCore {
     return extent.index();
   }
 
-  /** Whether {@link #propose} would accept records now, with {@code bytesForOthers} kept free. */
+  /**
+   * Whether {@link #propose} would accept records now, if {@code bytesForOthers} of the limit on
+   * uncommitted bytes are reserved for other appends.
+   */
   public boolean hasCapacity(long bytesForOthers) {
     return role() instanceof Leader leader && leader.leading.hasCapacity(bytesForOthers);
   }
@@ -127,9 +130,9 @@ public final class RaftCore {
 
   private void onAppendResponse(Envelope envelope, AppendResponse response, long nowNanos) {
     if (response.term() > term()) {
-      // Step down even for a learner, or for a node without a formation id. Such a node rejects
-      // entries from a lower term and never starts an election, so this is the only way to reach
-      // its term.
+      // Step down even if the response comes from a learner, or from a node without a formation id.
+      // Such a node rejects entries from a lower term and never starts an election, so it could
+      // never receive entries unless the leader's term catches up with its term.
       state.becomeFollower(response.term(), null, nowNanos);
     } else if (response.term() == term() && role() instanceof Leader leader) {
       leader.leading.onAppendResponse(envelope, response, nowNanos);
@@ -192,7 +195,7 @@ public final class RaftCore {
    * Transfers leadership because this replica should not lead for some time. {@link #hasYielded}
    * returns true afterwards.
    *
-   * @param areNamed whether the application has named the eligible voters
+   * @param areNamed whether the application explicitly chose the eligible voters
    */
   public void yieldLeadership(Predicate<NodeId> isEligible, boolean areNamed, long nowNanos) {
     if (role() instanceof Leader leader) {
@@ -218,7 +221,10 @@ public final class RaftCore {
     }
   }
 
-  /** Whether this replica's last leadership ended on request, or because of its slow disk. */
+  /**
+   * Whether this replica last gave up leadership on request or because of its slow disk, and so
+   * should not lead again for some time.
+   */
   public boolean hasYielded() {
     return state.hasYielded;
   }
@@ -277,7 +283,10 @@ public final class RaftCore {
     return state.log.baseIndex();
   }
 
-  /** Records that the entries up to an index can no longer be sent. */
+  /**
+   * Records that the entries up to an index are trimmed, so that they can no longer be sent to
+   * followers.
+   */
   public void trimTo(long index) {
     Invariants.check(index <= commitIndex(), "a trim of uncommitted entries", index, commitIndex());
     state.log.trimTo(index);
@@ -353,16 +362,16 @@ public final class RaftCore {
   }
 
   /**
-   * Returns the times that bound leases, or null unless a majority has confirmed this replica as
-   * the leader.
+   * Returns this leader's {@link Tenure}, which limits when consumer leases may begin. Returns null
+   * unless this replica leads and a majority has confirmed that.
    */
   public @Nullable Tenure tenure(long nowNanos) {
     if (!(role() instanceof Leader leader)) {
       return null;
     }
     OptionalLong confirmed = leader.tracker.confirmedNanos(nowNanos);
-    // An idle log is confirmed through node-level heartbeats, which takes one heartbeat from each
-    // node and then the next one.
+    // Allow three heartbeat intervals, because confirming an idle log through node-level heartbeats
+    // takes one heartbeat from each node and then the next one.
     long graceNanos = 3 * state.config.heartbeatNanos();
     return confirmed.isEmpty()
         ? null
@@ -445,8 +454,8 @@ public final class RaftCore {
   }
 
   /**
-   * Requests pre-votes at the next tick, if this replica knows no leader and has not voted in this
-   * term.
+   * Makes this replica start an election at the next tick, beginning with a pre-vote. Does nothing
+   * if it knows a leader or has voted in this term.
    */
   public void campaign(long nowNanos) {
     if (role().leader() == null && hardState().votedFor() == null) {
@@ -454,7 +463,10 @@ public final class RaftCore {
     }
   }
 
-  /** Whether this replica has a vote. */
+  /**
+   * Returns whether this replica is a voter or a learner, awaits readmission, or is not
+   * bootstrapped.
+   */
   public Standing standing() {
     return state.cluster.standing();
   }

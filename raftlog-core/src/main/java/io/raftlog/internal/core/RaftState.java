@@ -36,12 +36,12 @@ final class RaftState {
   private boolean hardStateChanged;
 
   /**
-   * The formation id to restore if this replica wins the bootstrap election, but is deposed before
-   * its first entry.
+   * The formation id that this replica had before it won the bootstrap election. It is restored if
+   * the replica is deposed before it appends its first entry.
    */
   private UUID unformed = Envelope.UNFORMED;
 
-  /** The write that makes the hard state durable. */
+  /** The id of the write that makes the current hard state durable. */
   private long hardStateWriteId;
 
   private Role role = new Follower(null, 0);
@@ -147,7 +147,10 @@ final class RaftState {
     commitIndex = Math.max(commitIndex, index);
   }
 
-  /** The write that stores all changes made so far. */
+  /**
+   * Returns the id of the write after which all changes made so far are durable. That write may not
+   * have been issued yet.
+   */
   long changesWriteId() {
     return hardStateChanged || log.hasChanges() ? writes.nextWriteId() : writes.lastWriteId();
   }

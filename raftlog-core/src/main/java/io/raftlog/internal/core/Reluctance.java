@@ -21,33 +21,43 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 final class Reluctance {
-  /** The number of election timeouts within which every other replica's election timer expires. */
+  /**
+   * How long a reluctant replica waits before it becomes a candidate, in election timeouts. Every
+   * other replica's election timer expires within this time.
+   */
   private static final int TURN_TIMEOUTS = 2;
 
   /**
-   * After this many election timeouts a finished wait must be repeated, because other voters may
-   * have come back since.
+   * How long a completed wait stays valid, in election timeouts. After that, the replica must wait
+   * again before it becomes a candidate, because other voters may have come back since.
    */
   private static final int OUTDATED_TIMEOUTS = 6;
 
-  /** The backoff after a failed leadership transfer doubles up to 128 election timeouts. */
+  /**
+   * The maximum number of times that the backoff after a failed leadership transfer is doubled. The
+   * longest backoff is 128 election timeouts.
+   */
   private static final int MAX_DOUBLINGS = 7;
 
   private static final long NO_TERM = -1;
 
   private final CoreConfig config;
 
-  /** The term in which this replica lets the others go first, until {@link #waitEndNanos}. */
+  /**
+   * The term in which this replica delays its candidacy until {@link #waitEndNanos}, so that other
+   * replicas can be elected first.
+   */
   private long waitTerm = NO_TERM;
 
   private long waitEndNanos;
 
-  /** The term for which the application has named this replica as the leader. */
+  /** The term for which the application explicitly transferred leadership to this replica. */
   private long namedTerm = NO_TERM;
 
   /**
-   * The term for which this replica transferred leadership to a reluctant replica, which must not
-   * transfer it back.
+   * The term for which this replica transferred leadership to a reluctant replica. In that term
+   * this replica reports itself as reluctant too, so that the new leader does not transfer
+   * leadership back.
    */
   private long yieldedTerm = NO_TERM;
 
@@ -90,7 +100,10 @@ final class Reluctance {
     return config.isReluctant() || term == yieldedTerm;
   }
 
-  /** Whether this replica, as the leader of a term, looks for a successor. */
+  /**
+   * Whether this replica, as the leader of the given term, should transfer leadership to a voter
+   * that is not reluctant.
+   */
   boolean handsBack(long term) {
     return config.isReluctant() && term != namedTerm;
   }

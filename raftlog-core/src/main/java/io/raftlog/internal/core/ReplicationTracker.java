@@ -24,7 +24,7 @@ final class ReplicationTracker {
   private final RaftState state;
   private final TreeMap<NodeId, FollowerProgress> followers = new TreeMap<>();
 
-  /** The peers for which {@link #followers} was made. */
+  /** The peer list from which {@link #followers} was last updated. */
   private List<NodeId> peers = List.of();
 
   ReplicationTracker(RaftState state, VoteTally tally, long nowNanos) {
@@ -81,7 +81,10 @@ final class ReplicationTracker {
     return -quorum(0, p -> p.lastContactNanos - nowNanos);
   }
 
-  /** The latest {@link Confirmation} of a quorum; empty if no quorum has confirmed this leader. */
+  /**
+   * Returns the latest time at which a quorum is known to have followed this leader; see {@link
+   * Confirmation}. Returns empty if no quorum has confirmed this leader.
+   */
   OptionalLong confirmedNanos(long nowNanos) {
     long relative =
         quorum(

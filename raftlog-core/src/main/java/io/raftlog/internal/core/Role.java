@@ -31,10 +31,9 @@ public sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
   @Nullable NodeId leader();
 
   /**
-   * The index that this replica must commit to have everything that was committed, as far as it
-   * knows. A follower returns the highest commit index received from its leader. A leader returns
-   * the first index of its term: when that is committed, so is everything that earlier leaders
-   * committed.
+   * Returns the commit index that this replica must reach to be up to date, as far as it knows. A
+   * follower returns the highest commit index received from its leader. A leader returns the first
+   * index of its term: when that is committed, so is everything that earlier leaders committed.
    *
    * @return the index; 0 without a leader
    */
@@ -62,13 +61,14 @@ public sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
    */
   default void setPaused(NodeId follower, boolean isPaused) {}
 
-  /** Whether this replica leads, and sends a follower no entries. */
+  /** Whether this replica leads, and has paused replication to the follower. */
   default boolean isPaused(NodeId follower) {
     return false;
   }
 
   /**
-   * Whether this replica leads, and a follower has responded since a time of the monotonic clock.
+   * Whether this replica leads, and the follower has responded at or after {@code sinceNanos} on
+   * the monotonic clock.
    */
   default boolean hasHeard(NodeId follower, long sinceNanos) {
     return false;

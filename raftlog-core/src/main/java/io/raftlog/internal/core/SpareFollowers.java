@@ -3,17 +3,21 @@ package io.raftlog.internal.core;
 import io.raftlog.internal.support.Nanos;
 
 /**
- * Batches the entries for followers that a busy log's commits do not wait for. A follower is spare
- * if the last commit happened without it, and no append or read on its node is waiting. It receives
- * several small entries in one request, and so needs only one fsync for them. Owned by the loop
- * thread.
+ * Batches the entries for followers that a busy log's commits do not wait for. A follower is
+ * <i>spare</i> if the last commit happened without it, and no append or read on its node is
+ * waiting. It receives several small entries in one request, and so needs only one fsync for them.
+ * Owned by the loop thread.
  *
  * <p>This only delays requests, as a network might, so it cannot affect safety. Each batch ends
- * with an uncommitted entry, so a spare follower that has become the faster one takes over. If
- * commits stall, the log is no longer busy, and all followers receive their entries immediately.
+ * with an uncommitted entry, which the spare follower can help to commit. If it has become faster
+ * than the others, it therefore stops being spare. If commits stall, the log is no longer busy, and
+ * all followers receive their entries immediately.
  */
 final class SpareFollowers {
-  /** The time between two batches, and the longest gap between the commits of a busy log. */
+  /**
+   * The maximum time between two batches for a spare follower: 8 ms. A log counts as busy only
+   * while its commits are closer together than the time between batches.
+   */
   private static final long MAX_INTERVAL_NANOS = 8_000_000;
 
   /** A log is busy after this many commits in quick succession. */
@@ -51,7 +55,10 @@ final class SpareFollowers {
     return quickCommits == BUSY_COMMITS;
   }
 
-  /** Returns whether a follower's unsent entries should wait for more. */
+  /**
+   * Returns whether to delay a follower's unsent entries, so that they are sent in one batch with
+   * later entries.
+   */
   boolean tryHold(FollowerProgress follower, long nowNanos) {
     long lastIndex = state.log.lastIndex();
     boolean isBatchDue =

@@ -22,7 +22,9 @@ final class StorageLag {
 
   private final RaftState state;
 
-  /** The commitIndex at {@link #sinceNanos}, which has to become durable here. */
+  /**
+   * The index that this leader's own storage has to reach: the commit index at {@link #sinceNanos}.
+   */
   private long index;
 
   private long sinceNanos;

@@ -1,16 +1,17 @@
 package io.raftlog.internal.core;
 
 /**
- * The times, on the leader's monotonic clock, that bound consumer leases across leader changes. No
- * commit, vote or read depends on them.
+ * The times of one leader's term that keep consumer leases safe across leader changes. All are on
+ * the leader's monotonic clock. No commit, vote or read depends on them.
  *
- * <p>A leader lets no lease begin later than {@code graceNanos} after its last confirmation. Its
- * successor is elected after that confirmation. So all leases of earlier leaders began at most
- * {@code graceNanos} after this leader's election.
+ * <p>A leader starts or renews a lease only up to {@code graceNanos} after a majority last
+ * confirmed its leadership. The next leader is elected after that confirmation. A new leader can
+ * therefore assume that all leases of earlier leaders began at most {@code graceNanos} after its
+ * own election.
  *
  * @param confirmedNanos when this leader sent the last message that a majority has confirmed
- * @param graceNanos the maximum age that a confirmation reaches between heartbeats on a healthy
- *     network
+ * @param graceNanos the maximum time between a confirmed message and the next confirmation on a
+ *     healthy network
  */
 public record Tenure(long term, long electedNanos, long confirmedNanos, long graceNanos) {
   /** The latest possible start of a lease that this leader issues. */

@@ -17,7 +17,10 @@ public final class EntryLog {
 
   private TermHistory terms;
 
-  /** Newest first. The older memberships are needed if the newest entry is truncated. */
+  /**
+   * The memberships in the log, newest first. The older ones are needed if the entry with the
+   * newest is truncated.
+   */
   private final ArrayDeque<MembershipAt> memberships = new ArrayDeque<>();
 
   private TailSizes sizes;
@@ -59,7 +62,9 @@ public final class EntryLog {
     terms.append(extent.term(), extent.index(), extent.index());
     sizes.add(extent.bytes());
     Membership membership = extent.membership();
-    // The membership of a snapshot may be newer than the entries that follow the snapshot.
+    // Ignore a membership that is older than the current one. After a snapshot is installed, the
+    // retained entries still have to arrive, and the snapshot's membership may be newer than
+    // theirs.
     if (membership != null && extent.index() > membershipIndex()) {
       forgetMembershipsBefore(commitIndex);
       memberships.push(new MembershipAt(extent.index(), membership));

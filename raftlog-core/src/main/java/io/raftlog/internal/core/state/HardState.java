@@ -18,14 +18,17 @@ public record HardState(long term, @Nullable NodeId votedFor, UUID formation) {
   public static final HardState EMPTY = new HardState(0, null, Envelope.UNFORMED);
 
   /**
-   * The first 32 bits of the formation id of a log bootstrapped at feature level 8 or later:
-   * "RLv8". The flag is part of the id because older versions store and forward the id unchanged,
-   * and a node with a wiped disk receives it again.
+   * Marks a log that may be compressed by default. It is the first 32 bits, "RLv8", of the
+   * formation id of a log bootstrapped at feature level 8 or later. The flag is part of the id
+   * because older versions store and forward the id unchanged, and a node with a wiped disk
+   * receives it again.
    */
   private static final int MAY_COMPRESS = 0x524C7638;
 
   /**
-   * The next 24 bits of the formation id of a log bootstrapped at feature level 12 or later: "v12".
+   * Marks a log whose offset commits may be packed by default. It is the 24 bits, "v12", that
+   * follow {@link #MAY_COMPRESS} in the formation id of a log bootstrapped at feature level 12 or
+   * later.
    */
   private static final long MAY_PACK = 0x763132;
 
@@ -43,7 +46,8 @@ public record HardState(long term, @Nullable NodeId votedFor, UUID formation) {
 
   /**
    * Returns this state with a new formation id, built from two random halves. An imported log keeps
-   * its origin as the upper half, and repeats the origin's last 32 bits in the lower half.
+   * its <i>origin</i>, the number that identifies the imported file, as the upper half. It also
+   * repeats the origin's last 32 bits in the lower half, which {@link #isOfImport} checks.
    */
   public HardState withNewFormation(long upper, long lower) {
     long origin = formation.getMostSignificantBits();

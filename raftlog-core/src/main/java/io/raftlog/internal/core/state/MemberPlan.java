@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * The members that the cluster wants each log to have. A leader changes its log's membership to
- * match the plan. Safety does not depend on the plan: nodes may have plans of any age.
+ * match the plan. Safety does not depend on the plan, so nodes may have outdated plans.
  *
  * @param version increases whenever the voters change; a log never returns to an older version
  * @param voters the nodes that should vote, sorted

@@ -7,7 +7,10 @@ package io.raftlog.internal.core.state;
  * by the loop thread.
  */
 public final class TailSizes {
-  /** At slot(i): the sum of the sizes of all entries up to i since this log was opened. */
+  /**
+   * A ring buffer of running totals. The element at {@code slot(i)} is the total size of all
+   * entries up to index i that were added since this log was opened.
+   */
   private long[] totals = new long[64];
 
   private long fromIndex;
