@@ -7,7 +7,10 @@ import java.util.concurrent.TimeUnit;
  * stores and replicates nonces without interpreting them, so these marks need no feature level.
  */
 public final class ClientNonces {
-  /** How often a client checks its open producers. It renews an idle producer within two checks. */
+  /**
+   * How often a client checks its open producers. It renews the registration of an idle producer
+   * within two checks, so that the producer does not count as abandoned.
+   */
   public static final long CHECK_NANOS = TimeUnit.HOURS.toNanos(1);
 
   /** The idle time after which an open producer's client is presumed dead. */
@@ -20,7 +23,10 @@ public final class ClientNonces {
 
   private ClientNonces() {}
 
-  /** Returns the nonce of a registration that its client promises to renew. */
+  /**
+   * Returns the nonce for the registration of an open producer. The client must renew such a
+   * registration while the producer is idle.
+   */
   public static long open(long random) {
     return OPEN | (random & RANDOM_BITS);
   }
@@ -46,7 +52,8 @@ public final class ClientNonces {
   /** Whether a producer was closed or abandoned by its client, so that its id may be evicted. */
   public static boolean isUnused(long nonce, long nextSequence, long idleNanos) {
     if (isClose(nonce)) {
-      // A close that is retried after the eviction registers the id again, without records.
+      // Sequence 0 counts as unused too. A client closes a producer by registering it again, and if
+      // that call is retried after the eviction, it recreates the id without any records.
       return nonce == closed(nextSequence) || nextSequence == 0;
     }
     return (nonce & ~RANDOM_BITS) == OPEN && idleNanos >= ABANDONED_NANOS;

@@ -100,7 +100,10 @@ public final class CompressedEntry {
     return decompressed;
   }
 
-  /** The runs of an entry that has passed {@link #uncompressedLength}, without their records. */
+  /**
+   * Returns a cursor over a compressed entry's outline, which lists its runs without their records.
+   * The entry must have been validated by {@link #uncompressedLength}.
+   */
   public static RunCursor outline(ByteBuffer entry) {
     return RunCursor.ofOutline(entry, OUTLINE, OUTLINE + entry.getInt(OUTLINE_LENGTH));
   }

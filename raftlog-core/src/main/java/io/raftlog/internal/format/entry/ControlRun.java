@@ -91,18 +91,22 @@ public sealed interface ControlRun {
   }
 
   /**
-   * Changes all slices of a subscription atomically, and fences their owners. Each seek of a log
-   * replaces the previous one, like a claim of {@link SubscriptionId#SEEKS}, so a retried seek has
-   * no effect.
+   * A seek: changes all slices of a subscription atomically, and fences their owners. To make
+   * retries harmless, each seek names the log's previous seek, as if it claimed the internal
+   * subscription {@link SubscriptionId#SEEKS}. A seek that has been applied or superseded has no
+   * further effect.
    *
    * @param replaces the current generation of {@link SubscriptionId#SEEKS}, 0 for none
    * @param nonce a random number, not 0, by which the caller recognises its seek
    * @param group the subscription, as the application names it
-   * @param slices the new count if the mode {@linkplain Mode#hasSlices has one}, else 0
+   * @param slices the new slice count if the mode {@linkplain Mode#hasSlices has one}, else 0
    */
   record Seek(long replaces, long nonce, SubscriptionId group, Mode mode, int slices, long position)
       implements OfSubscription {
-    /** The bytes between the run's name and the group's name. */
+    /**
+     * The length of the encoded mode, slice count and position, which lie between the run's name
+     * and the group's name.
+     */
     static final int FIXED_BYTES = 1 + Short.BYTES + Long.BYTES;
 
     /** What happens to the slices. The code is stored and sent. */
@@ -117,7 +121,10 @@ public sealed interface ControlRun {
        */
       SLICE(2),
       REMOVE(3),
-      /** The leader assigns none of the group's slices. Fences no owner. Feature level 10. */
+      /**
+       * Pauses the group, so that the leader assigns none of its slices. Does not fence the current
+       * owners. Feature level 10.
+       */
       PAUSE(4),
       /** Ends a pause. Feature level 10. */
       RESUME(5),
@@ -187,7 +194,10 @@ public sealed interface ControlRun {
   record Claim(
       SubscriptionId subscription, long replaces, long nonce, long position, boolean tracksStore)
       implements OfSubscription {
-    /** A claim that needs no feature level. */
+    /**
+     * Creates a claim that does not track an external store, and that all versions therefore
+     * understand.
+     */
     public Claim(SubscriptionId subscription, long replaces, long nonce, long position) {
       this(subscription, replaces, nonce, position, false);
     }
@@ -199,8 +209,9 @@ public sealed interface ControlRun {
   }
 
   /**
-   * Stores the id of a group's external store, unless the group already has one. A seek removes the
-   * id and changes the generation, so a delayed copy of this run has no effect.
+   * Records the UUID that identifies a group's external store, such as its database, unless the
+   * group already has one. A seek removes the UUID and changes the generation, so a copy of this
+   * run that arrives after the seek has no effect.
    *
    * @param subscription any slice of the group
    * @param generation the generation of that slice's owner
@@ -252,7 +263,10 @@ public sealed interface ControlRun {
       this(subscription, generation, position, count, records, false, UNTRACKED);
     }
 
-    /** Returns this commit as a periodic commit, which no caller is waiting for. */
+    /**
+     * Returns a copy of this commit that may be delayed briefly to share an entry. Used for
+     * periodic commits, which no caller is waiting for.
+     */
     public Position deferrable() {
       return new Position(subscription, generation, position, count, records, true, confirmed);
     }

@@ -4,8 +4,9 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Builds a records entry: runs behind a header that is still empty. Consecutive appends of one
- * producer share a run. Owned by the thread that fills it; not thread-safe.
+ * Builds a records entry by writing runs after the space for the header, which is filled in later.
+ * Consecutive appends of one producer share a run. Owned by the thread that fills it; not
+ * thread-safe.
  */
 public final class EntryDraft {
   /** The minimum size of a draft's array, in bytes; the array grows as needed. */
@@ -15,7 +16,9 @@ public final class EntryDraft {
   private ByteBuffer buffer;
   private int recordCount;
 
-  /** Where the last run begins; 0 if there is none that the next append could continue. */
+  /**
+   * The byte position of the last run; 0 if there is no run that the next append could continue.
+   */
   private int runAt;
 
   private ProducerId runProducer = ProducerId.NONE;
@@ -245,10 +248,11 @@ public final class EntryDraft {
   }
 
   /**
-   * The array that holds the entry, for another draft to use again. Once another draft uses it,
-   * this draft must not be used any more.
+   * Returns the draft's array, so that another draft can reuse it. Once another draft uses the
+   * array, this draft must not be used any more.
    *
-   * @return the array: the one that was given, or at most twice as long as what was reserved
+   * @return the array passed to the constructor or, if the draft has grown, an array of at most
+   *     twice the reserved length
    */
   public byte[] array() {
     return bytes;

@@ -5,8 +5,8 @@ public enum EntryKind {
   /** Records of producers. */
   RECORDS(1),
   /**
-   * Nothing. A new leader begins with such an entry: its commit also commits entries of earlier
-   * terms (§5.4.2).
+   * A no-op without a body. A new leader begins with such an entry, because committing it also
+   * commits the entries of earlier terms (§5.4.2).
    */
   NO_OP(2),
   /** The log's voters and settings; the first such entry bootstraps the log. */

@@ -96,7 +96,9 @@ public final class EntryLayout {
   static final int RUN_KIND = 24;
   static final int RUN_ID_LENGTH = 25;
 
-  /** Where the id begins. No run is shorter. */
+  /**
+   * The position of the producer id within a run, which is also a lower bound for a run's length.
+   */
   public static final int RUN_ID = 26;
 
   static final int RECORD_CRC = 4;

@@ -91,8 +91,8 @@ final class Lz4Decompressor {
   }
 
   /**
-   * Copies a match, which repeats itself if it is longer than its distance. May overwrite some
-   * bytes after it.
+   * Copies an LZ4 match: {@code count} bytes from an earlier position of the output. If source and
+   * target overlap, the copied bytes repeat. May overwrite some bytes after the target range.
    */
   private static void repeat(byte[] plain, int from, int to, int count) {
     int done = 0;

@@ -26,8 +26,8 @@ public record Membership(
   public static final int MAX_VOTERS = 31;
 
   /**
-   * Set in the encoded number of outgoing voters if a plan version follows them. Older versions
-   * reject it.
+   * A flag in the encoded number of outgoing voters, which means that a plan version follows those
+   * voters. Older versions reject a membership with this flag.
    */
   private static final int HAS_PLAN = 0x4000;
 
@@ -53,7 +53,7 @@ public record Membership(
   @FunctionalInterface
   public interface Match {
     /**
-     * A voter's number.
+     * Returns the value that a voter has reached.
      *
      * @param member the voter
      * @return its matchIndex, or any other number that can be compared
@@ -62,10 +62,11 @@ public record Membership(
   }
 
   /**
-   * The highest number that a majority has reached; during a change, a majority of both sets.
+   * Returns the highest value that a majority of the voters has reached. During a membership
+   * change, a majority of the old and of the new voters must have reached it.
    *
-   * @param match each voter's number
-   * @return the number
+   * @param match supplies each voter's value
+   * @return the value
    */
   public long quorumMatch(Match match) {
     long incoming = majority(voters, match);
@@ -137,7 +138,7 @@ public record Membership(
   }
 
   /**
-   * Begins the change that lets a node vote under its new incarnation.
+   * Returns the joint membership that readmits a node, so that it votes under its new incarnation.
    *
    * @param node the node whose disk was wiped
    * @param incarnation its new incarnation
@@ -151,7 +152,7 @@ public record Membership(
     return changingTo(next);
   }
 
-  /** Begins the change to other voters. */
+  /** Returns the joint membership that begins a change from the current voters to {@code next}. */
   public Membership changingTo(List<Member> next) {
     return new Membership(next, voters, settings, planVersion);
   }
@@ -161,9 +162,9 @@ public record Membership(
   }
 
   /**
-   * Ends a change.
+   * Returns the membership that ends a joint consensus.
    *
-   * @return the new voters alone
+   * @return a membership with only the new voters
    */
   public Membership settled() {
     return new Membership(voters, List.of(), settings, planVersion);

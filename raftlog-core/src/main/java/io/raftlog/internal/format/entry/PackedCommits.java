@@ -35,8 +35,9 @@ public final class PackedCommits {
   private PackedCommits() {}
 
   /**
-   * Returns an entry with the same effect and an empty header, or null if packing saves nothing.
-   * Commits of different groups may change places, but no commit passes any other kind of run.
+   * Returns an equivalent entry in which the offset commits are packed, or null if packing saves
+   * nothing. The result's header is empty. Commits of different groups may be reordered, but a
+   * commit is never moved past any other kind of run.
    *
    * @param entry a plain records entry, from position 0 to its limit
    */

@@ -8,7 +8,7 @@ import java.util.Arrays;
  * A producer's name in its stored form, UTF-8. Comparing and hashing need not decode it. Immutable.
  */
 public final class ProducerId implements Subject {
-  /** Equal to no producer's id. */
+  /** A placeholder that is not equal to any real producer id. */
   static final ProducerId NONE = new ProducerId(new byte[0]);
 
   /**

@@ -21,7 +21,9 @@ public final class RecordBodies {
    */
   public static final String REQUEST_HEADER = "raftlog.request";
 
-  /** Never changed. */
+  /**
+   * An empty set, shared by all instances whose records have only a payload. Must not be changed.
+   */
   private static final BitSet NONE = new BitSet();
 
   private final List<byte[]> bodies;
@@ -115,7 +117,7 @@ public final class RecordBodies {
     return crcs;
   }
 
-  /** The length of the records in a run, their headers included. */
+  /** Returns the bytes that these records occupy in a run, including each record's header. */
   public long encodedBytes() {
     long sum = 0;
     for (byte[] body : bodies) {
@@ -134,7 +136,7 @@ public final class RecordBodies {
     }
   }
 
-  /** The records as one atomic list, in an array of their own. */
+  /** Encodes the records as one atomic append, into a new array. */
   public byte[] encode() {
     ByteBuffer to = ByteBuffer.allocate(Math.toIntExact(encodedBytes()));
     put(to);

@@ -7,9 +7,9 @@ import java.util.stream.LongStream;
 
 /**
  * Encodes a retention as it is stored and sent: the age in nanoseconds, {@code minBytes} and {@code
- * heldBytes}. From feature level 6 on, the bitwise complement of {@code maxBytes} precedes them, if
- * it is set. That number is negative, so an older version rejects it as an age, and cannot overlook
- * the limit.
+ * heldBytes}. From feature level 6 on, if {@code maxBytes} is set, its bitwise complement precedes
+ * these numbers. The complement is negative, so an older version rejects it as an invalid age
+ * instead of silently ignoring the limit.
  */
 public final class RetentionCodec {
   private RetentionCodec() {}

@@ -27,13 +27,16 @@ public final class RunCursor {
   private int recordsFrom;
   private RunKind kind = RunKind.RECORDS;
 
-  /** The commits of the last packed run, and the index of the current commit. */
+  /**
+   * The offset commits decoded from the last packed run. {@link #packedIndex} is the position of
+   * the current commit.
+   */
   private List<ControlRun.Position> packed = List.of();
 
   private int packedIndex;
 
   /**
-   * Begins before the first run.
+   * Creates a cursor that is positioned before the first run.
    *
    * @param entry the whole plain entry from position to limit, header included; the header is not
    *     read
@@ -49,7 +52,10 @@ public final class RunCursor {
     this.isOutline = isOutline;
   }
 
-  /** Begins before the first run of an outline, which ends before {@code to}. */
+  /**
+   * Creates a cursor over the outline of a compressed entry, which lies between the byte positions
+   * {@code from} and {@code to}, exclusive.
+   */
   static RunCursor ofOutline(ByteBuffer entry, int from, int to) {
     return new RunCursor(entry, from, to, true);
   }
@@ -266,10 +272,10 @@ public final class RunCursor {
   }
 
   /**
-   * Where the record after the one at an index begins.
+   * Returns the byte position just after a record.
    *
    * @param at where a record of this run begins
-   * @return where the next one begins, or {@link #runEnd}
+   * @return where the next record begins, or {@link #runEnd}
    * @throws MalformedEntryException when the record does not fit into the run
    */
   public int after(int at) {
@@ -304,7 +310,7 @@ public final class RunCursor {
     return crcs;
   }
 
-  /** The length of this run in an outline. */
+  /** Returns the bytes that this run occupies in the outline of a {@link CompressedEntry}. */
   int outlineBytes() {
     return packedIndex > 0 ? 0 : keptBytes() + count * Integer.BYTES;
   }

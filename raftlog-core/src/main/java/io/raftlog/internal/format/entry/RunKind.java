@@ -39,7 +39,10 @@ public enum RunKind {
     return code;
   }
 
-  /** The bytes after the run's name, except those of records, seeks and packed commits. */
+  /**
+   * Returns the length of the fixed-size fields that follow the run's name. Records, and the bodies
+   * of seeks and packed commits, vary in length and are not included.
+   */
   int fixedBodyBytes() {
     return switch (this) {
       case CLAIM, TRACKED_CLAIM, CONFIRMED_POSITION -> Long.BYTES;

@@ -63,7 +63,8 @@ public record StructuredBody(@Nullable ByteBuffer key, List<Header> headers, Byt
   }
 
   /**
-   * Throws for the bytes that {@link #decode} rejects, but creates no objects; the position moves.
+   * Validates a body as {@link #decode} does, but without creating objects. Advances the buffer's
+   * position.
    */
   static void check(ByteBuffer body) {
     int keyLength = length(body, Integer.BYTES);

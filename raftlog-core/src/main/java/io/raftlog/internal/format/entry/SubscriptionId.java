@@ -9,21 +9,27 @@ package io.raftlog.internal.format.entry;
  */
 public record SubscriptionId(ProducerId name) implements Subject {
   /**
-   * Exists once the log has a state machine. Its committed offset is the newest snapshot's offset,
-   * or 0.
+   * The internal subscription that exists once the log has a state machine. Its committed offset is
+   * the offset of the newest snapshot, or 0.
    */
   public static final SubscriptionId SNAPSHOT = new SubscriptionId(ProducerId.internal("snapshot"));
 
   /**
-   * Its committed offset records how far a state machine has applied commands. It does not block
-   * trimming.
+   * The internal subscription whose committed offset records how far a state machine has applied
+   * commands. It does not block trimming.
    */
   public static final SubscriptionId APPLIED = new SubscriptionId(ProducerId.internal("applied"));
 
-  /** Exists once the log has a run of {@link RunKind#RESULTS}. It does not block trimming. */
+  /**
+   * The internal subscription whose existence shows that the log has had a run of {@link
+   * RunKind#RESULTS}. It does not block trimming.
+   */
   public static final SubscriptionId RESULTS = new SubscriptionId(ProducerId.internal("results"));
 
-  /** Exists once the log has a run of {@link RunKind#SEEK}. It does not block trimming. */
+  /**
+   * The internal subscription whose existence shows that the log has had a run of {@link
+   * RunKind#SEEK}. It does not block trimming.
+   */
   public static final SubscriptionId SEEKS = new SubscriptionId(ProducerId.internal("seeks"));
 
   /** The maximum number of slices of a group. */
@@ -49,7 +55,9 @@ public record SubscriptionId(ProducerId name) implements Subject {
     return slices == 1 || (slices > 1 && slices <= MAX_SLICES && name.length() <= MAX_GROUP_BYTES);
   }
 
-  /** One slice of this group. */
+  /**
+   * Returns the id of slice {@code index} of this group, if the group has {@code slices} slices.
+   */
   public SubscriptionId slice(int index, int slices) {
     return slices == 1
         ? this
@@ -65,12 +73,12 @@ public record SubscriptionId(ProducerId name) implements Subject {
     return parts.length == 3 ? of(parts[2]) : this;
   }
 
-  /** Which slice of its group this is, from 0. */
+  /** Returns this slice's index within its group, starting at 0. */
   public int sliceIndex() {
     return equals(group()) ? 0 : Integer.parseInt(toString().split("/", 3)[1]);
   }
 
-  /** How many slices its group has. */
+  /** Returns the number of slices in this slice's group. */
   public int sliceCount() {
     return equals(group()) ? 1 : Integer.parseInt(toString().split("/", 3)[0].substring(1));
   }

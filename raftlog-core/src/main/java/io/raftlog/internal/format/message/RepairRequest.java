@@ -1,6 +1,9 @@
 package io.raftlog.internal.format.message;
 
-/** Asks any member for its entries from an index on, because that entry is corrupt here. */
+/**
+ * Asks another member for its entries starting at {@code index}, because the sender's copy of that
+ * entry is corrupt.
+ */
 public record RepairRequest(long term, long index) implements RaftMessage {
   @Override
   public Kind kind() {

@@ -1,12 +1,12 @@
 package io.raftlog.internal.format.message;
 
 /**
- * Answers a snapshot request. It promises nothing: an append response tells when the snapshot is
- * durable.
+ * Reports the progress of a snapshot transfer. It does not mean that the snapshot is durable; a
+ * later append response confirms that.
  *
  * @param term the leader's term
  * @param requestId the request's id
- * @param receivedBytes how much of the checkpoint the sender has
+ * @param receivedBytes how many bytes of the checkpoint the sender has received
  */
 public record SnapshotResponse(long term, long requestId, int receivedBytes)
     implements RaftMessage {

@@ -22,9 +22,15 @@ public record Verdict(
     long committedIndex) {
   /** Why the leader did not append. */
   public enum Kind {
-    /** In the leader's log, committed or not, perhaps with another payload. */
+    /**
+     * The sequence numbers are already in the leader's log, committed or not, and possibly with
+     * another payload.
+     */
     DUPLICATE,
-    /** The append skips a sequence, or only its first records are already in the log. */
+    /**
+     * The append skips a sequence number, or it overlaps the log: its first records are already in
+     * the log, but the rest are not.
+     */
     GAP,
     /**
      * The producer or its registration is not known, and this is not the first append of a new

@@ -32,8 +32,8 @@ import java.util.List;
 import java.util.function.BiFunction;
 
 /**
- * Converts protobuf to messages, one method per kind. Checks everything, since the bytes come from
- * other nodes. proto3 reads an absent number as 0, so 0 is what a missing number means.
+ * Converts protobuf to messages, one method per kind. Validates every field, because the bytes come
+ * from other nodes. In proto3 an absent number reads as 0, so a missing number is treated as 0.
  */
 final class MessageDecoder {
   private final NodeIdCache nodeIds;
@@ -246,7 +246,10 @@ final class MessageDecoder {
     return kind.apply(natural("term", wire.getTerm()), natural("index", wire.getIndex()));
   }
 
-  /** Checks a term, index or id: the wire's unsigned 64 bits can hold more than a long. */
+  /**
+   * Rejects a term, index or id above {@code Long.MAX_VALUE}, which the wire's unsigned 64 bits can
+   * represent.
+   */
   private static long natural(String field, long value) {
     if (value < 0) {
       throw new MalformedFrameException(field + " is over 2^63-1: " + Long.toUnsignedString(value));

@@ -10,19 +10,20 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * A node-level heartbeat from one node to another, for all logs. It carries a set of tokens, each a
- * hash of the state of one log.
+ * A heartbeat from one node to another that covers all logs, and so replaces the Raft heartbeats of
+ * idle logs. It carries a set of <i>tokens</i>, each a hash of the state of one log.
  *
  * @param digest the exclusive or of the sender's tokens
- * @param knownDigest the digest of the receiver's tokens that the sender holds
+ * @param knownDigest the digest of the receiver's tokens, as the sender last received them
  * @param wantsAnswer whether the receiver should send heartbeats even if it has few logs
  * @param takesLeaders whether leader balancing may move leaderships to the sender
  * @param isDeaf whether the sender has received no recent heartbeat from the receiver
  * @param reach the number of peers that the sender exchanges heartbeats with in both directions; 0
  *     if the sender should not lead, or runs an older version
  * @param stampNanos the sender's monotonic clock; empty if the sender runs an older version
- * @param echoNanos the last stamp that the sender has received from the receiver, if any
- * @param tokens the sender's tokens; empty if the receiver is known to hold them
+ * @param echoNanos the last {@code stampNanos} that the sender has received from the receiver, if
+ *     any
+ * @param tokens the sender's tokens; empty if the receiver is known to have them already
  */
 public record NodeHeartbeat(
     long digest,

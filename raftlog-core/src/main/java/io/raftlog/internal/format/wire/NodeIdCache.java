@@ -5,9 +5,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
 /**
- * Caches node ids, because creating one matches a regular expression and the same few come in every
- * message. Thread-safe. Other nodes' bytes fill the cache, so it stops growing at {@link
- * #CAPACITY}; further ids are created each time.
+ * Caches node ids, because creating one runs a regular expression, and every message contains the
+ * same few ids. Thread-safe. The ids come from untrusted input, so the cache stops growing at
+ * {@link #CAPACITY}; further ids are created each time.
  */
 final class NodeIdCache {
   static final int CAPACITY = 256;

@@ -25,10 +25,10 @@ public final class WireCodec {
   public static final int PROTOCOL_VERSION = 1;
 
   /**
-   * The maximum number of verdicts in a forward response, so that its header fits {@link
-   * Frame#MAX_HEADER_BYTES} whatever the ids and numbers are. One verdict takes at most 301 bytes,
-   * with a producer id of 255; everything else in a header at most 290, with a log id and node ids
-   * of 64 characters. 200 verdicts leave some 5,000 bytes for further fields.
+   * The maximum number of verdicts in a forward response, chosen so that its header always fits
+   * into {@link Frame#MAX_HEADER_BYTES}. One verdict takes at most 301 bytes, with a producer id of
+   * 255 bytes. The rest of a header takes at most 290 bytes, with a log id and node ids of 64
+   * characters. 200 verdicts therefore leave about 5,000 bytes for future fields.
    */
   public static final int MAX_VERDICTS = 200;
 
