@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
- * Chooses the transport's members and their addresses, from the roster and the configuration. Owned
- * by the agent's thread.
+ * Chooses the nodes that the transport connects to, and their addresses, from the roster and the
+ * configuration. Used only by the cluster thread.
  */
 final class AddressBook {
   private final ClusterContext node;
@@ -26,7 +26,10 @@ final class AddressBook {
     return members;
   }
 
-  /** Whether the transport will be able to reach a node once it is a member. */
+  /**
+   * Whether the transport will be able to reach a node once it is a member. That is so if the
+   * transport supports changing its members, or if it already has the node's address.
+   */
   boolean canReach(NodeId id) {
     return node.transport().setMembers(members) || members.containsKey(id);
   }
@@ -50,8 +53,9 @@ final class AddressBook {
   }
 
   /**
-   * The addresses for a state. Configured nodes that were never in the roster are kept, because
-   * this node's roster may be outdated.
+   * Returns the addresses of all nodes that the transport should connect to in this state: the
+   * members, and removed nodes that are still closing their logs. Configured nodes that were never
+   * in the roster are included too, because this node's roster may be outdated.
    */
   private Map<NodeId, String> of(DesiredState state) {
     Roster roster = state.roster();
@@ -77,8 +81,9 @@ final class AddressBook {
   }
 
   /**
-   * A member's address. The configured address wins, unless the roster shows that the member has
-   * moved away from it.
+   * Returns a member's address. The address in this node's configuration takes precedence over the
+   * address in the roster, unless the roster lists the configured address as a former address of
+   * the member.
    */
   String addressOf(RosterMember member, Roster roster) {
     String configured = node.configured().getOrDefault(member.id(), member.address());

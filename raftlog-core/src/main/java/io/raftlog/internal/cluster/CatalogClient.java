@@ -18,11 +18,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps that all calls on logs and members share: waiting for the catalog, submitting a command
- * to it, and waiting for the effect on this node. Any thread.
+ * The steps shared by all calls that change logs or members: waiting for the catalog, submitting a
+ * command to it, and waiting for the command to take effect on this node. Any thread may call this
+ * class.
  */
 final class CatalogClient {
-  /** Election timeouts within which a leader learns the versions of all running members. */
+  /**
+   * The time, in election timeouts, within which a leader learns the versions of all running
+   * members.
+   */
   private static final int VERSION_TIMEOUTS = 4;
 
   private final ClusterContext node;
@@ -30,10 +34,12 @@ final class CatalogClient {
   private final Reconciler reconciler;
   private final Waits waits;
 
-  /** Whether a call is waiting for the catalog to be bootstrapped. Owned by the agent's thread. */
+  /**
+   * Whether a call is waiting for the catalog to be bootstrapped. Used only by the cluster thread.
+   */
   private boolean isWanted;
 
-  /** The members that those calls remove. */
+  /** The members that the calls waiting for the catalog's bootstrap want to remove. */
   private final Set<NodeId> leaving = new TreeSet<>();
 
   private volatile @Nullable LogFailedException failure;
@@ -56,7 +62,10 @@ final class CatalogClient {
     return wanted;
   }
 
-  /** Fails all calls that depend on this node's storage. */
+  /**
+   * Records that this node could not apply a change to its logs or members. Pending and later calls
+   * that wait for this node's state then fail.
+   */
   void fail(Throwable cause) {
     failure =
         new LogFailedException(
@@ -90,7 +99,10 @@ final class CatalogClient {
                 .thenCompose(local -> steps.get()));
   }
 
-  /** The condition that this node has the catalog. */
+  /**
+   * The condition that the catalog is open on this node and has a roster. Checking the condition
+   * also requests the catalog's bootstrap, if there is no catalog yet.
+   */
   private final class Founded implements Function<DesiredState, Optional<DesiredState>> {
     private final List<NodeId> removed;
     private long leaderlessNanos = node.nowNanos();
@@ -111,7 +123,8 @@ final class CatalogClient {
                         && !state.isRemoved());
       }
       List<NodeId> older = catalog.olderMembers();
-      // A follower knows only the lowest version of all members, so the leader decides.
+      // A follower knows only the lowest version among all members, not which member runs it. So
+      // request the bootstrap for every removal, and let the leader check the versions.
       isWanted |= older.isEmpty() || !removed.isEmpty();
       List<NodeId> lost = older.stream().filter(id -> !node.connection(id).connected()).toList();
       List<NodeId> excused = new ArrayList<>(removed);
@@ -148,8 +161,8 @@ final class CatalogClient {
   }
 
   /**
-   * Waits for a condition on this node's state, without a time limit. It is checked on the agent's
-   * thread.
+   * Waits, without a time limit, until a condition on this node's applied state returns a value.
+   * The cluster thread checks the condition.
    */
   private <T> CompletableFuture<T> until(Function<DesiredState, Optional<T>> condition) {
     return waits.until(
@@ -169,8 +182,8 @@ final class CatalogClient {
   }
 
   /**
-   * Waits for a condition before a command is submitted, for at most the append timeout. A failure
-   * means that nothing was done.
+   * Waits for a condition before a command is submitted, for at most the append timeout. No command
+   * has been submitted yet, so a failure means that the call had no effect.
    */
   <T> CompletableFuture<T> awaitBeforeSubmit(
       Function<DesiredState, Optional<T>> condition, String whyLate) {
@@ -184,7 +197,8 @@ final class CatalogClient {
   }
 
   /**
-   * Waits for a condition after the catalog has accepted a command, which a close does not undo.
+   * Waits for a condition after the catalog has accepted a command. Closing this node does not undo
+   * the command, so the wait then fails with an unknown outcome.
    */
   <T> CompletableFuture<T> awaitAfterSubmit(Function<DesiredState, Optional<T>> condition) {
     return until(condition)

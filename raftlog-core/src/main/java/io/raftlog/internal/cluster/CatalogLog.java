@@ -50,7 +50,10 @@ import org.jspecify.annotations.Nullable;
 final class CatalogLog {
   private static final long SNAPSHOT_BYTES = 256 << 10;
 
-  /** Part of the catalog's first entry, so it must be the same in all versions. */
+  /**
+   * The settings of the catalog's log. They are part of its first entry, which every node builds
+   * for itself, so they must be the same in all raftlog versions.
+   */
   private static final LogSettings SETTINGS = new LogSettings(10_000, Duration.ofDays(7).toNanos());
 
   private final ClusterContext node;
@@ -75,8 +78,8 @@ final class CatalogLog {
   }
 
   /**
-   * Starts founding the catalog, if this node leads the {@linkplain ClusterContext#foundingLog
-   * founding log} and no remaining member is too old.
+   * Starts the catalog's bootstrap, if this node leads the {@linkplain ClusterContext#foundingLog
+   * founding log} and all members except those in {@code leaving} are known to support a catalog.
    */
   void proposeFounding(List<NodeId> leaving) {
     if (machine == null
@@ -91,8 +94,9 @@ final class CatalogLog {
   }
 
   /**
-   * Whether this node would know of an earlier founding. A node that has just started may lead a
-   * new log before it has heard of the older log in which the catalog was founded.
+   * Whether this node knows enough about its statically configured logs to tell if the catalog has
+   * already been bootstrapped. A node that has just started may lead a new log before it has heard
+   * of the older log that recorded the catalog's bootstrap.
    */
   private boolean knowsBuilderLogs() {
     return node.nowNanos() - startNanos >= node.formationNewsNanos()
@@ -126,8 +130,8 @@ final class CatalogLog {
   }
 
   /**
-   * Opens the catalog's log if it is needed, and returns whether it did. If so, {@link
-   * #startMachine} must follow. Blocks.
+   * Opens the catalog's log if it is needed, and returns whether this call opened it. In that case
+   * the caller must also call {@link #startMachine}. Blocks.
    */
   boolean openIfDue(DesiredState local) {
     if (!isDue(local)) {
@@ -151,7 +155,10 @@ final class CatalogLog {
     return true;
   }
 
-  /** The catalog's first voters, while it is being founded. */
+  /**
+   * Returns the catalog's initial voters, as committed to a statically configured log. Returns
+   * empty before that commit, and once a later membership plan has replaced it.
+   */
   private Optional<Membership> founders() {
     return planned()
         .filter(membership -> membership.planVersion() == MemberPlan.FOUNDING)
@@ -207,8 +214,8 @@ final class CatalogLog {
   }
 
   /**
-   * The last state that the catalog has applied. Empty while it is starting, because a node must
-   * not act on states that it only replays.
+   * Returns the last state that the catalog has applied. Returns empty while the catalog is
+   * replaying its log after a start, because a node must not act on outdated states.
    */
   Optional<CatalogState> state() {
     return isCurrent ? Optional.of(state) : Optional.empty();
@@ -235,7 +242,10 @@ final class CatalogLog {
                         : thrown));
   }
 
-  /** The committed voters of the catalog's log, unless they are changing. */
+  /**
+   * Returns the committed membership of the catalog's log, or empty if there is none yet or its
+   * voters are changing.
+   */
   Optional<Membership> voters() {
     return node.logs()
         .replica(Catalog.LOG_ID)
@@ -251,7 +261,7 @@ final class CatalogLog {
   }
 
   /**
-   * Whether this node has opened the logs that were created before its start, and they are
+   * Whether this node has opened the logs that were created before its start, and those logs are
    * bootstrapped.
    */
   boolean hasCaughtUp(DesiredState local) {

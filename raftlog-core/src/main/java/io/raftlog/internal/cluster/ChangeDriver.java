@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Submits the catalog commands that no user call issues: the first roster, this node's incarnation,
- * and the steps of a membership change. Every member submits them, and the catalog accepts the
- * first copy. Owned by the agent's thread.
+ * Submits the catalog commands that do not come from a user's call: the first roster, this node's
+ * incarnation, and the steps of a membership change. Every member submits such commands, and the
+ * catalog accepts the first copy of each. Used only by the cluster thread.
  */
 final class ChangeDriver {
   private static final Logger LOG = LoggerFactory.getLogger(ChangeDriver.class);
@@ -33,7 +33,7 @@ final class ChangeDriver {
   private final RateLimit progress;
   private CompletableFuture<?> submitted = CompletableFuture.completedFuture(true);
 
-  /** The roster for which the last command was submitted. */
+  /** The revision of the roster for which the last command was submitted. */
   private long submittedRevision = -1;
 
   private boolean hasIdentified;
@@ -44,8 +44,9 @@ final class ChangeDriver {
   private long changingNanos;
 
   /**
-   * Whether the change has lasted long enough to conclude that a log which is not bootstrapped here
-   * is not bootstrapped anywhere.
+   * Whether the membership change ignores statically configured logs that are not bootstrapped on
+   * this node. True once the change has lasted long enough to conclude that such a log is not
+   * bootstrapped on any other node either.
    */
   private boolean passesUnformed;
 
@@ -97,8 +98,8 @@ final class ChangeDriver {
       return Optional.of(CatalogCommands.identify(node.self()));
     }
     boolean isDue = roster.phase() != Roster.Phase.SETTLED && obstacle(local).isEmpty();
-    // Only an old member may end the catch-up, because only it knows which logs the new members
-    // must have configured.
+    // Only a member from before the change may end the CATCHING_UP phase, because only such a
+    // member knows which statically configured logs the new members must have.
     boolean mayDecide = own.role() != MemberRole.NONE || roster.phase() == Roster.Phase.SWITCHING;
     return isDue && mayDecide ? Optional.of(CatalogCommands.advance(roster)) : Optional.empty();
   }
@@ -140,9 +141,9 @@ final class ChangeDriver {
   }
 
   /**
-   * Whether a newly configured log is not bootstrapped yet, and is ignored by the change. Its
-   * bootstrap needs all voters, so it must not block the removal of a lost one. No log is
-   * bootstrapped during a change; the new voters do that afterwards.
+   * Whether the membership change should ignore a statically configured log because the log is not
+   * bootstrapped yet. Bootstrapping needs all voters, so waiting for it would block the removal of
+   * a lost voter. No log is bootstrapped during a change; the new voters bootstrap it afterwards.
    */
   private boolean isUnformed(Replica replica) {
     return passesUnformed
@@ -160,7 +161,10 @@ final class ChangeDriver {
         .findFirst();
   }
 
-  /** What keeps the current phase from ending, in words for an operator. */
+  /**
+   * Describes for an operator what prevents the current phase of the membership change from ending.
+   * Returns empty if nothing does.
+   */
   Optional<String> obstacle(DesiredState local) {
     Roster roster = local.roster();
     for (RosterMember member : roster.members()) {
@@ -237,8 +241,8 @@ final class ChangeDriver {
   }
 
   /**
-   * Describes a member that is catching up. Only a log's leader knows why the member cannot catch
-   * up.
+   * Describes a member that is catching up, including any problem that delays it. The problem is
+   * available only for logs that this node leads.
    */
   private String catchingUp(NodeId member) {
     return node.logs()

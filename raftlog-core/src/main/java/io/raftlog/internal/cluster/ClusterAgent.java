@@ -15,10 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps one node in sync with its cluster's logs and members. Its owner runs two kinds of rounds,
- * each on its own thread and only after {@link #start}: the agent's rounds ({@link #work}) never
- * block, and the reconciler's rounds ({@link #reconcile}) wait for the storage. Any thread may call
- * the other methods.
+ * Keeps one node in sync with its cluster's logs and members. After {@link #start}, the node
+ * repeatedly calls two methods, each on its own thread. The cluster thread calls {@link #work},
+ * which never blocks. The reconciler thread calls {@link #reconcile}, which waits for the storage.
+ * Any thread may call the other methods.
  */
 public final class ClusterAgent {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterAgent.class);
@@ -50,8 +50,8 @@ public final class ClusterAgent {
   private volatile DesiredState wanted;
 
   /**
-   * When this node last ran as a member. After its removal it stays connected for one more gossip
-   * interval.
+   * The last time at which this node was still a member. After its removal, the node stays
+   * connected for one more gossip interval.
    */
   private long memberNanos;
 
@@ -107,7 +107,10 @@ public final class ClusterAgent {
             listener);
   }
 
-  /** To be called when the transport and the loop run. */
+  /**
+   * Starts the catalog's state machine if its log is open, or closes all logs if this node was
+   * removed. Call this once the transport and the event loop are running.
+   */
   public void start() {
     if (known.isRemoved()) {
       node.logs().close();
@@ -119,7 +122,10 @@ public final class ClusterAgent {
     }
   }
 
-  /** Runs a round of the agent. Returns the longest pause before the next one, in nanoseconds. */
+  /**
+   * Runs one round of the cluster thread's work. Returns the maximum time to wait before the next
+   * round, in nanoseconds.
+   */
   public long work() {
     long now = node.nowNanos();
     for (NoteInbox.Arrival arrival = inbox.poll(); arrival != null; arrival = inbox.poll()) {
@@ -180,7 +186,10 @@ public final class ClusterAgent {
     return driver.isReadyToJoin(local) ? Note.Kind.CAUGHT_UP : Note.Kind.PLAIN;
   }
 
-  /** Runs a round of the reconciler. Blocks. */
+  /**
+   * Runs one round of the reconciler thread's work: opens and deletes logs so that this node
+   * matches the desired state. Blocks.
+   */
   public void reconcile() {
     if (client.hasFailed()) {
       return;
@@ -210,7 +219,10 @@ public final class ClusterAgent {
     return members;
   }
 
-  /** Whether this node still follows the catalog. */
+  /**
+   * Whether this node still applies the catalog's changes: it has not been removed, and no change
+   * has failed.
+   */
   public boolean isAlive() {
     return !client.hasFailed() && !known.isRemoved();
   }
@@ -223,7 +235,7 @@ public final class ClusterAgent {
         && readiness.holds(wanted.roster());
   }
 
-  /** Fails the calls that wait, and later ones. To be called after the agent's last round. */
+  /** Fails all pending and future calls. Call this after the last call to {@link #work}. */
   public void close() {
     waits.close(node.closed());
   }

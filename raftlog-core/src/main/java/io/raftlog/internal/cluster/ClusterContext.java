@@ -47,8 +47,9 @@ public record ClusterContext(
   }
 
   /**
-   * The first statically configured log that is bootstrapped. It decides who founds the catalog.
-   * Other logs are skipped, because a newly configured log cannot bootstrap while a member is lost.
+   * Returns the log whose leader starts the catalog's bootstrap: the first statically configured
+   * log that is bootstrapped, or else the {@link #anchor}. Logs that are not bootstrapped are
+   * skipped, because a newly configured log cannot bootstrap while a member is lost.
    */
   Optional<Replica> foundingLog() {
     return builderReplicas().filter(log -> log.status().formed()).findFirst().or(this::anchor);
@@ -95,7 +96,10 @@ public record ClusterContext(
     return String.join("/", names).hashCode();
   }
 
-  /** The connection to a node; assumed to work if the transport does not say. */
+  /**
+   * Returns the state of the connection to a node. If the transport reports nothing about the node,
+   * the connection is assumed to work.
+   */
   PeerConnection connection(NodeId node) {
     return transport.connections().getOrDefault(node, PeerConnection.CONNECTED);
   }

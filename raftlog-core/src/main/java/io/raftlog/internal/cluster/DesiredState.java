@@ -21,7 +21,8 @@ record DesiredState(
    * logs may already be bootstrapped. A node with a wiped disk therefore waits until the catalog
    * has recorded its new incarnation, which needs a majority of the catalog's old voters.
    *
-   * @param isListening whether a node without a roster still waits for one
+   * @param isListening whether this node, if it has no roster, is still waiting for an existing
+   *     cluster to send one
    */
   static boolean mayForm(Roster roster, Member self, boolean isListening) {
     return roster.isAgreed()
@@ -42,8 +43,8 @@ record DesiredState(
   }
 
   /**
-   * Whether the logs are known up to the roster's revision. A roster from gossip may be ahead of
-   * them.
+   * Whether this node's list of logs is at least as recent as its roster. A roster can arrive by
+   * gossip before this node has applied the catalog up to the roster's revision.
    */
   boolean hasLogsOfRoster() {
     return catalog.revision() >= roster().revision();

@@ -8,9 +8,9 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Spares a new log the wait for its first election timeout: one connected initial voter keeps
- * requesting pre-votes until the others have opened the log too. Any thread may add logs; the
- * agent's thread calls {@link #work}.
+ * Starts a new log's first election without waiting for an election timeout. One connected initial
+ * voter keeps requesting pre-votes until the other voters have opened the log too. Any thread may
+ * add logs; the cluster thread calls {@link #work}.
  */
 final class FirstElections {
   private record Election(Replica replica, long endNanos) {}
@@ -24,7 +24,10 @@ final class FirstElections {
     this.wakeUp = wakeUp;
   }
 
-  /** Adds a log that has just been opened. */
+  /**
+   * Schedules the first election of a log that has just been opened, if this node is the voter
+   * chosen to start it.
+   */
   void add(String logId, Membership founders) {
     Replica replica = node.logs().replica(logId).orElseThrow();
     List<NodeId> present =

@@ -17,12 +17,15 @@ import java.util.concurrent.TimeUnit;
 /**
  * Sends this node's roster to its peers, and remembers each peer's last gossip message ({@link
  * Note}). The catalog's log cannot deliver the roster, because a node needs the roster before it
- * can follow a leader that it does not know yet. Owned by the agent's thread.
+ * can follow a leader that it does not know yet. Used only by the cluster thread.
  */
 final class Gossip {
   static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** The interval while a membership change or a call is waiting for gossip. */
+  /**
+   * The shorter interval between gossip messages that applies while a membership change or a call
+   * is waiting for them.
+   */
   private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** A peer counts as silent after this time without a message. */
@@ -34,7 +37,10 @@ final class Gossip {
   private final AddressBook addresses;
   private final Map<NodeId, Heard> heard = new HashMap<>();
 
-  /** Removed nodes that have reconnected. The next introductions tell them of their removal. */
+  /**
+   * Removed nodes that have reconnected. The next call to {@link #introduce} for each of them sends
+   * the roster, from which the node learns of its removal.
+   */
   private final Set<RosterMember> returned = new LinkedHashSet<>();
 
   private List<NodeId> leaving = List.of();
@@ -51,8 +57,9 @@ final class Gossip {
   }
 
   /**
-   * Records a received message. Returns it, unless it may come from another cluster with the same
-   * name.
+   * Records a received gossip message, and returns it if this node should act on it. Returns empty
+   * if the message may come from another cluster with the same name, or if its sender is not
+   * trusted.
    */
   Optional<Note> receive(NoteInbox.Arrival arrival, Roster roster, long nowNanos) {
     NodeId from = arrival.from();
@@ -78,9 +85,10 @@ final class Gossip {
   }
 
   /**
-   * Whether to trust a message from a node that is not a known peer. The sender must know this
-   * node's incarnation. A wiped node has a new incarnation, so it trusts any roster that contains
-   * its id, since its configured members may all be gone.
+   * Whether to trust a message from a node that is not a known peer. Normally the message must name
+   * this node's incarnation. No sender knows the new incarnation of a node with a wiped disk, and
+   * the members in its configuration may all be gone. Such a node therefore trusts any roster that
+   * contains its id.
    */
   private boolean believesStranger(Note note, Roster roster) {
     return note.toIncarnation().equals(node.self().incarnation())
@@ -90,11 +98,12 @@ final class Gossip {
   }
 
   /**
-   * Whether a message shows that this node has bootstrapped a second cluster by mistake, while it
-   * is a member of the sender's cluster. An import does not count as a mistake.
+   * Whether a message shows that this node has bootstrapped a second cluster by mistake, although
+   * it is a member of the sender's cluster. A node with imported logs is never considered mistaken.
    *
-   * @param isNew whether this node has just started with empty storage. Later on, the sender could
-   *     equally be left over from an abandoned cluster, so only a single-node cluster trusts it
+   * @param isNew whether this node has just started with empty storage. If it has not, the sender
+   *     could equally be left over from an abandoned cluster, so this node believes the sender only
+   *     if its own cluster has a single member
    */
   boolean provesSecondCluster(Note note, Roster roster, boolean isNew) {
     boolean namesFormerSelf =
@@ -174,7 +183,10 @@ final class Gossip {
     }
   }
 
-  /** The time until a quiet cluster's next gossip message. */
+  /**
+   * Returns the time until the next regular gossip message is due, when no change or call is in
+   * progress.
+   */
   long pauseNanos(long nowNanos) {
     return INTERVAL_NANOS - (nowNanos - sentNanos) % INTERVAL_NANOS;
   }

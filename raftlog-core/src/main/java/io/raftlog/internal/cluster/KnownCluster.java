@@ -11,21 +11,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this node's newest knowledge of the cluster, from the catalog and from gossip. Owned by the
- * agent's thread.
+ * Keeps this node's newest knowledge of the cluster, from the catalog and from gossip. Used only by
+ * the cluster thread, except where noted.
  */
 final class KnownCluster {
   private static final Logger LOG = LoggerFactory.getLogger(KnownCluster.class);
 
   /**
-   * Election timeouts for which a removed node still gets entries. It needs two to finish its
-   * appends.
+   * The maximum time, in election timeouts, for which a removed node still receives entries. The
+   * node needs two election timeouts to finish its pending appends.
    */
   private static final int DEPARTURE_TIMEOUTS = 6;
 
   /**
-   * How long a node that is configured as the only member waits for a roster before it bootstraps.
-   * Longer than the gossip interval.
+   * How long a node that is configured as the only member waits for a roster from an existing
+   * cluster before it bootstraps its logs. This exceeds the gossip interval, so that at least one
+   * message can arrive.
    */
   private static final long LISTEN_NANOS = Gossip.INTERVAL_NANOS * 3 / 2;
 
@@ -35,7 +36,10 @@ final class KnownCluster {
   private final ClusterContext node;
   private final Gossip gossip;
 
-  /** Removed nodes that are closing their logs, each with the time when it is dropped anyway. */
+  /**
+   * Removed nodes that still receive entries while they close their logs, each with the deadline
+   * after which it receives no more.
+   */
   private final Map<NodeId, Long> departing = new TreeMap<>();
 
   private final long startNanos;
@@ -62,12 +66,12 @@ final class KnownCluster {
     }
   }
 
-  /** Whether this node was removed from the cluster; any thread. */
+  /** Returns the newest roster that this node knows. Any thread may call this. */
   Roster roster() {
     return catalog.roster();
   }
 
-  /** Whether this node was removed from the cluster; any thread. */
+  /** Whether this node was removed from the cluster. Any thread may call this. */
   boolean isRemoved() {
     return isRemoved;
   }
@@ -100,8 +104,8 @@ final class KnownCluster {
   }
 
   /**
-   * Whether a new roster removes this node. A new node may reuse the id of a removed node, so the
-   * incarnation decides.
+   * Whether a new roster removes this node. A new node may reuse the id of a removed node, so this
+   * compares incarnations as well as ids.
    */
   private boolean removesThisNode(Roster old, Roster next) {
     boolean wasJoining =
@@ -111,7 +115,10 @@ final class KnownCluster {
         || next.lostMember(node.id(), node.self().incarnation()).isPresent();
   }
 
-  /** Ends this node as if it had been removed, so that a restart does not serve its logs again. */
+  /**
+   * Marks this node as removed after it has bootstrapped a second cluster by mistake. The node then
+   * closes its logs, and does not serve them again after a restart.
+   */
   void leaveSecondCluster(NodeId caller, Roster first) {
     if (!isRemoved) {
       isRemoved = true;

@@ -25,25 +25,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates and deletes logs. Any thread may call. A creation has the following steps, and a deletion
- * only steps 1, 4 and 5.
- *
+ * Creates and deletes logs. Any thread may call this class. Creating a log has the following steps,
+ * and deleting a log has only steps 1, 4 and 5.
  * <ol>
- *   <li>Agent's thread: wait until this node has the catalog, see {@link CatalogLog}.
- *   <li>Catalog's thread: reach the catalog's committed end.
- *   <li>Agent's thread: check that no member has configured a log with that name, and use the
- *       catalog's voters as the log's first voters.
- *   <li>Catalog's thread, on every node: decide the command. If the voters changed, repeat from 3.
- *   <li>Reconciler's thread, on every node: store the new state, then open or delete the log.
- *   <li>Agent's thread: wait until the log has a leader.
+ * <li>Cluster thread: wait until this node has the catalog, see {@link CatalogLog}.
+ * <li>Catalog's apply thread: apply everything that the catalog has committed so far.
+ * <li>Cluster thread: check that no member has configured a log with that name, and use the
+ * catalog's voters as the log's first voters.
+ * <li>Catalog's apply thread, on every node: accept or reject the command. If the voters have
+ * changed, repeat from step 3.
+ * <li>Reconciler thread, on every node: store the new state, then open or delete the log.
+ * <li>Cluster thread: wait until the log has a leader.
  * </ol>
  */
 public final class LogCalls {
   private static final Logger LOG = LoggerFactory.getLogger(LogCalls.class);
 
   /**
-   * Heartbeat intervals within which the catalog's leader learns the versions of all running
-   * members.
+   * The time, in heartbeat intervals, within which the catalog's leader learns the versions of all
+   * running members.
    */
   private static final int VERSION_HEARTBEATS = 20;
 
@@ -91,8 +91,8 @@ public final class LogCalls {
     }
     return client.call(
         () ->
-            // Catch up first, or a node that has just returned would name voters whose disks have
-            // since been replaced.
+            // Catch up with the catalog first. Otherwise a node that has just reconnected could
+            // choose initial voters whose disks have since been replaced.
             latestThatCanStore(options, VERSION_HEARTBEATS)
                 .thenCompose(
                     state ->
@@ -116,9 +116,10 @@ public final class LogCalls {
   }
 
   /**
-   * Returns the catalog's latest state, after checking that it can store the options. The first
-   * retention with a maximum size is rejected unless all members support it. Each read of the
-   * catalog also updates this node's knowledge of the members' versions.
+   * Returns the catalog's latest state, after checking that all members can read a log with these
+   * options from the catalog. The first log whose retention has a maximum size is rejected unless
+   * all members support that option. The check is retried up to {@code attempts} times, because
+   * each read of the catalog also updates this node's knowledge of the members' versions.
    */
   private CompletableFuture<CatalogState> latestThatCanStore(LogOptions options, int attempts) {
     return catalog
@@ -151,8 +152,9 @@ public final class LogCalls {
   }
 
   /**
-   * Rejects a name that another member may have configured statically. Gossip carries only a hash
-   * of a member's log names. If this node once had such a log itself, returns empty until every
+   * Returns the state if no other member seems to have a statically configured log with this name,
+   * and throws otherwise. The check is inexact, because gossip carries only a hash of a member's
+   * log names. If this node once had such a log itself, this method returns empty until every
    * connected member's gossip has arrived.
    */
   private Optional<CatalogState> ifInNoBuilder(String name, CatalogState state) {
@@ -182,8 +184,8 @@ public final class LogCalls {
   }
 
   /**
-   * Warns if an existing log has other options. Default options cause no warning, since the caller
-   * may only want to look the log up.
+   * Warns if a log already exists with options that differ from the requested options. Requesting
+   * the default options causes no warning, since the caller may only want to look the log up.
    */
   private void warnOfOptions(CreatedLog log, LogOptions options) {
     LogTemplate wanted = LogTemplate.of(options, log.template().founders());

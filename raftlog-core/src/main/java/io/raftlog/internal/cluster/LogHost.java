@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The logs of this node, as the cluster's agent needs them. Any thread. */
+/** The operations on this node's logs that {@link ClusterAgent} needs. Any thread may call them. */
 public interface LogHost {
   /** Opens a log. Blocks. The replica is given to {@code prepare} before its first round. */
   void open(

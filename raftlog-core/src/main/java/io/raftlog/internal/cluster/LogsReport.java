@@ -15,8 +15,8 @@ import java.util.TreeMap;
  *
  * @param isVoting whether the node votes in every log of the cluster
  * @param leads how many of the application's logs it leads
- * @param behind the records that each member lacks in the logs that the node leads, or {@link
- *     #UNKNOWN}
+ * @param behind for each member, the number of records that it lacks in the logs that the node
+ *     leads, or {@link #UNKNOWN}
  */
 record LogsReport(boolean isVoting, int leads, Map<NodeId, Long> behind) {
   static final long UNKNOWN = -1;

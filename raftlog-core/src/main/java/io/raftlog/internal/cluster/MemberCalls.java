@@ -16,16 +16,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * Implements {@link Members}. Any thread may call. After step 2, a change continues without its
- * caller.
- *
+ * Implements {@link Members}. Any thread may call this class. A membership change has the following
+ * steps, and after step 2 it continues even if the calling node stops.
  * <ol>
- *   <li>Agent's thread: wait until this node has the catalog, see {@link CatalogLog}.
- *   <li>Catalog's thread, on every node: decide the command, which gives a new roster.
- *   <li>Reconciler's thread, on every node: store the roster, and give its plan to all replicas.
- *   <li>Agent's thread, on every node: end the roster's phase when it is done, see {@link
- *       ChangeDriver}. That repeats steps 2 and 3.
- *   <li>Agent's thread: wait until this node's roster has the wanted roles.
+ * <li>Cluster thread: wait until this node has the catalog, see {@link CatalogLog}.
+ * <li>Catalog's apply thread, on every node: apply the command, which produces a new roster.
+ * <li>Reconciler thread, on every node: store the roster, and give its plan to all replicas.
+ * <li>Cluster thread, on every node: end the roster's phase when it is done, see {@link
+ * ChangeDriver}. Each new phase repeats steps 2 and 3.
+ * <li>Cluster thread: wait until this node's roster has the requested roles.
  * </ol>
  */
 final class MemberCalls implements Members {
@@ -122,7 +121,10 @@ final class MemberCalls implements Members {
                             })));
   }
 
-  /** Builds the command for a change. Runs on the agent's thread, which owns the addresses. */
+  /**
+   * Builds the catalog command for a membership change, after checking that the transport can reach
+   * the new nodes. Runs on the cluster thread, the only thread that may use the address book.
+   */
   private byte[] command(List<Assignment> change) {
     if (change.stream()
         .anyMatch(wanted -> wanted.role() != MemberRole.NONE && !addresses.canReach(wanted.id()))) {

@@ -9,17 +9,17 @@ import java.util.UUID;
 
 /**
  * A gossip message: what one node tells another about the cluster, independently of any log. It is
- * sent as the header of a frame, or as an introduction. A reader ignores bytes after the fields
- * that it knows.
+ * sent as the header of a frame or, to a node that may not know the sender, with {@code
+ * Transport.introduce}. A reader ignores bytes after the fields that it knows.
  *
  * @param toIncarnation the receiver's incarnation, according to the sender's roster
  * @param formation the formation id of the sender's {@link ClusterContext#anchor}, or {@link
  *     RosterMember#UNKNOWN} if it has none yet
  * @param logsHash see {@link ClusterContext#builderLogsHash}
- * @param pollId pairs a poll with its response
- * @param report empty unless this is a response to a poll
- * @param leaving the members that a call is about to remove. Their versions do not matter for the
- *     founding of the catalog. Left out when empty
+ * @param pollId matches a status poll with its response; see {@link StatusPolls}
+ * @param report empty unless this is a response to a status poll
+ * @param leaving the members that a call is about to remove. Their versions are not checked when
+ *     the catalog is bootstrapped. The field is not encoded if the list is empty
  */
 record Note(
     Kind kind,
@@ -30,14 +30,17 @@ record Note(
     long pollId,
     LogsReport report,
     List<NodeId> leaving) {
-  /** Begins with a byte that no header of a log's message begins with. */
+  /**
+   * The first four bytes of every gossip message. No header of a log's message begins with the same
+   * byte, so the two cannot be confused.
+   */
   private static final int MAGIC = 0x004e_4f54;
 
   /** The kinds of message. Their names are sent on the wire, so they must not change. */
   enum Kind {
-    /** Only the roster. */
+    /** The message only announces the sender's roster. */
     PLAIN,
-    /** A call waits for the catalog to be founded. */
+    /** A call on the sender is waiting for the catalog to be bootstrapped. */
     WANTS_CATALOG,
     /** The sender is joining, and has caught up with all logs. */
     CAUGHT_UP,

@@ -7,7 +7,10 @@ import java.util.Queue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
-/** Holds received gossip messages until the agent's next round. Any thread. */
+/**
+ * Holds received gossip messages until the cluster thread's next round. Any thread may add
+ * messages.
+ */
 public final class NoteInbox {
   /**
    * The maximum number of queued messages. Further messages are dropped, and their senders repeat
@@ -19,7 +22,8 @@ public final class NoteInbox {
    * A received gossip message.
    *
    * @param note null if an unknown node has connected without sending one
-   * @param isFromPeer whether it came as a frame, rather than as an introduction
+   * @param isFromPeer whether the message came in a frame from a known peer, rather than through
+   *     {@code TransportListener.onStranger}
    */
   record Arrival(NodeId from, @Nullable Note note, boolean isFromPeer) {}
 

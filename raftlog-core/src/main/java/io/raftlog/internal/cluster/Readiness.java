@@ -10,17 +10,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a node's replicas let it be ready. Any thread.
+ * Decides from the state of a node's replicas whether the node is ready. Any thread may call this
+ * class.
  *
- * <p>A log that is not bootstrapped here may be new in this release of the application, and must
- * then not block the rolling update. But this node may also have lost the log with its disk. Then
- * the node must not be ready, or an operator would go on to replace the next disk.
+ * <p>A log that is not bootstrapped on this node may be new in this release of the application, and
+ * must then not block the rolling update. But this node may also have lost the log when its disk
+ * was wiped. In that case the node must not report that it is ready, or an operator would continue
+ * by replacing the next node's disk.
  */
 final class Readiness {
   private final ClusterContext node;
   private final boolean wasEmpty;
 
-  /** Since when the bootstrapped logs are known to be ready. */
+  /**
+   * The time at which this node began to wait for news of logs that it lacks, or null if it has not
+   * begun; see {@link #hasWaitedForNews}.
+   */
   private volatile @Nullable Long readyNanos;
 
   Readiness(ClusterContext node, boolean wasEmpty) {
@@ -46,8 +51,8 @@ final class Readiness {
   }
 
   /**
-   * Whether this node has every log of the cluster. A wiped node regains its vote in the first logs
-   * before it has opened the others.
+   * Whether this node has every log of the cluster. Voting does not prove that, because a node with
+   * a wiped disk regains its vote in some logs before it has opened the others.
    *
    * @param hasCatalogLogs whether this node has caught up with the catalog, and has its logs
    */
@@ -55,7 +60,8 @@ final class Readiness {
     List<Replica> unformed =
         node.logs().replicas().filter(replica -> !replica.status().formed()).toList();
     if (!hasCatalogLogs) {
-      // A node that restarts without a majority cannot catch up, but it has lost nothing.
+      // A node that restarts while no majority is up cannot catch up with the catalog. It still
+      // counts as having all logs, because its storage has lost nothing.
       return !wasEmpty
           && unformed.isEmpty()
           && node.logs()

@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes this node's storage and replicas match a {@link DesiredState}. It stores the state first,
- * so a restart never opens a deleted log or forgets a plan. One thread at a time, which may block;
- * any thread may read its state.
+ * so a restart never opens a deleted log or forgets a plan. Only one thread at a time may apply a
+ * state, and that thread may block. Any thread may read the applied state.
  */
 final class Reconciler {
   private static final Logger LOG = LoggerFactory.getLogger(Reconciler.class);

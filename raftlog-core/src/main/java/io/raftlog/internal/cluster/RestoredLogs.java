@@ -11,16 +11,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds a backup's runtime-created logs to the new cluster's catalog. Owned by the agent's thread.
- *
+ * Adds a backup's runtime-created logs to the new cluster's catalog, in the following steps. Used
+ * only by the cluster thread.
  * <ol>
- *   <li>The restore stores the logs on every node, and lists them in the node's copy of the
- *       catalog.
- *   <li>The members bootstrap each log by a first election, which proves that all have the same
- *       backup.
- *   <li>They bootstrap the catalog; see {@link CatalogLog}.
- *   <li>Every member submits its list, and the catalog accepts the first. Until then the node is
- *       not ready, its calls to the catalog wait, and it ignores the catalog's list of logs.
+ * <li>The restore stores the logs on every node, and lists them in the node's copy of the catalog.
+ * <li>The members bootstrap each log by a first election, which proves that all members have the
+ * same backup.
+ * <li>The members bootstrap the catalog; see {@link CatalogLog}.
+ * <li>Every member submits its list of logs, and the catalog accepts the first list. Until then the
+ * node is not ready, its calls to the catalog wait, and it ignores the catalog's list of logs.
  * </ol>
  */
 final class RestoredLogs {
@@ -38,7 +37,10 @@ final class RestoredLogs {
     this.dueNanos = node.nowNanos();
   }
 
-  /** False until step 2 is done. True for a node that was not restored. Any thread. */
+  /**
+   * Whether all restored logs are bootstrapped (step 2), or this node was not restored. Any thread
+   * may call this.
+   */
   static boolean areFormed(ClusterContext node, DesiredState local) {
     return !local.catalog().awaitsRestore()
         || local.catalog().logs().stream()
@@ -46,7 +48,10 @@ final class RestoredLogs {
             .allMatch(replica -> replica.members().committed() != null);
   }
 
-  /** Present during step 3; see {@link CatalogClient#takeWanted}. */
+  /**
+   * Requests the catalog's bootstrap during step 3, by returning an empty list of members to
+   * remove. Returns an empty {@code Optional} at other times. See {@link CatalogClient#takeWanted}.
+   */
   Optional<List<NodeId>> wantedFounding(DesiredState local) {
     return local.catalog().awaitsRestore() && !catalog.isOpen() && areFormed(node, local)
         ? Optional.of(List.of())

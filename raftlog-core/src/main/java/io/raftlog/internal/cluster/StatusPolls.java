@@ -18,13 +18,16 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Collects the members' reports for {@link io.raftlog.Members#status}. Any thread starts a poll;
- * the rest runs on the agent's thread.
+ * Collects the members' reports for {@link io.raftlog.Members#status}. Any thread may start a poll,
+ * which then runs on the cluster thread.
  */
 final class StatusPolls {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** Calls within this time share a poll, and a poll that lacks responses is retried after it. */
+  /**
+   * The minimum time between two polls. Calls within this time share a poll, and a poll is repeated
+   * after this time if responses are missing.
+   */
   private static final long REPEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final ClusterContext node;

@@ -14,8 +14,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets calls wait for conditions, which the agent's thread checks in each round. Any thread, except
- * for {@link #work}.
+ * Lets calls wait for conditions, which the cluster thread checks in each round by calling {@link
+ * #work}. Any thread may call the other methods.
  */
 final class Waits {
   /** The maximum number of pending user calls. */
@@ -44,7 +44,8 @@ final class Waits {
   }
 
   /**
-   * Starts a user's call. Its future completes on the callback executor, with an unwrapped failure.
+   * Starts a user's call, unless too many calls are pending. The returned future completes on the
+   * callback executor, and its failure is not wrapped in a {@code CompletionException}.
    */
   <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> steps) {
     RaftLogException rejection = closed;
@@ -79,7 +80,7 @@ final class Waits {
     return !waits.isEmpty();
   }
 
-  /** Fails all calls, now and later. */
+  /** Fails all pending and future calls. */
   void close(RaftLogException cause) {
     closed = cause;
     for (Wait<?> wait = waits.poll(); wait != null; wait = waits.poll()) {

@@ -6,9 +6,9 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 
 /**
- * The role that a change gives to one node.
+ * The role that a membership change gives to one node.
  *
- * @param address empty for a removal
+ * @param address the node's address, or an empty string if the node is being removed
  */
 public record Assignment(NodeId id, String address, MemberRole role) {
   void write(DataOutputStream out) throws IOException {

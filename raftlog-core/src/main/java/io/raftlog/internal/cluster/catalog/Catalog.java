@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The state machine that decides which logs and members a cluster has. Runs on an internal log;
- * owned by the state machine's thread.
+ * The state machine that decides which logs and members a cluster has. It runs on an internal log,
+ * and is used only by the state machine's apply thread.
  */
 public final class Catalog implements StateMachine {
 
@@ -112,8 +112,8 @@ public final class Catalog implements StateMachine {
   }
 
   /**
-   * Adds a log. It must begin with the currently planned voters, because a membership change waits
-   * only for logs that are older than its plan.
+   * Adds a log. The log's initial voters must be those of the current plan, because a membership
+   * change waits only for the logs that were created before its plan.
    */
   private CatalogState create(String name, LogTemplate template) {
     if (state.log(name).isPresent()) {

@@ -20,8 +20,8 @@ public final class CatalogCommands {
     MOVE,
     IDENTIFY,
     /**
-     * Needs feature level 7, which each member has shown it supports by reading its restored
-     * storage.
+     * Adds the logs from a backup. This command needs feature level 7, but no check is necessary: a
+     * member that could read its restored storage supports that level.
      */
     RESTORE
   }
@@ -60,7 +60,10 @@ public final class CatalogCommands {
     return of(Kind.CHANGE, out -> Fields.writeList(change, Assignment::write, out));
   }
 
-  /** Ends the phase of a roster. */
+  /**
+   * Ends the current phase of a membership change, unless the roster has changed since {@code
+   * seen}.
+   */
   public static byte[] advance(Roster seen) {
     return of(Kind.ADVANCE, out -> out.writeLong(seen.revision()));
   }

@@ -15,7 +15,8 @@ import java.util.Optional;
 /**
  * The contents of the catalog. Immutable.
  *
- * @param revision increases with each change. A node may know a roster with a higher revision
+ * @param revision a number that increases with each change. The roster's own revision may be
+ *     higher, if the node learned the roster by gossip
  * @param logs oldest first
  * @param isRestored whether the cluster's first logs came from a backup
  */
@@ -24,8 +25,9 @@ public record CatalogState(
   private static final int VERSION = 1;
 
   /**
-   * The version for a restored cluster, with the same layout. It makes nodes below feature level 7
-   * reject the state, since they would reinitialize the restored logs.
+   * The format version that marks a restored cluster; the layout is the same as in {@link
+   * #VERSION}. Nodes below feature level 7 reject this version, which keeps them from
+   * reinitializing the restored logs.
    */
   private static final int RESTORED_VERSION = 2;
 
@@ -34,7 +36,10 @@ public record CatalogState(
     this(revision, roster, logs, false);
   }
 
-  /** What a restore stores on each node. The logs get the numbers -1, -2 and so on. */
+  /**
+   * Returns the state that a restore stores on each node. The restored logs get the numbers -1, -2
+   * and so on.
+   */
   public static CatalogState restored(Map<String, LogTemplate> templates) {
     List<CreatedLog> logs = new ArrayList<>();
     templates.forEach(
@@ -60,7 +65,10 @@ public record CatalogState(
     return logs.stream().filter(log -> log.name().equals(name)).findFirst();
   }
 
-  /** This state with another roster, if that is newer. */
+  /**
+   * Returns this state with the given roster if that roster is newer, and otherwise this state
+   * unchanged.
+   */
   public CatalogState withNewer(Roster other) {
     return other.revision() > roster.revision() ? with(other) : this;
   }

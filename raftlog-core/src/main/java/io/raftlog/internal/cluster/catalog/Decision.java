@@ -4,11 +4,11 @@ import io.raftlog.internal.format.entry.Fields;
 import java.nio.ByteBuffer;
 
 /**
- * The catalog's result for a command. It is not stored.
+ * The result of applying a command to the catalog. It is not stored.
  *
  * @param revision the catalog's revision after the command
  * @param rosterRevision the revision of the catalog's roster
- * @param why empty if the command was accepted
+ * @param why the reason for a rejection, or an empty string if the command was accepted
  */
 public record Decision(Kind kind, long revision, long rosterRevision, String why) {
   /** Whether the command was accepted. */
@@ -16,7 +16,7 @@ public record Decision(Kind kind, long revision, long rosterRevision, String why
     ACCEPTED,
     /** An argument is wrong. */
     INVALID,
-    /** Not possible in the cluster's current state. */
+    /** The command is not possible in the cluster's current state. */
     CONFLICT,
     /** The voters have changed since the command was made. */
     OUTDATED

@@ -27,16 +27,20 @@ import java.util.stream.Stream;
  * @param founders the membership in the log's first entry
  */
 public record LogTemplate(List<Long> values, Membership founders) {
-  /** Stands for a default that depends on each node's heap. */
+  /**
+   * The value stored for an option that was left at a default which depends on the heap size. Each
+   * node substitutes its own default.
+   */
   private static final long OWN_DEFAULT = -1;
 
   private static final long COMPRESSION_OFF = 0;
   private static final long COMPRESSION_ON = 1;
 
   /**
-   * The template for a new log. It stores the default compression explicitly as ON. The formation
-   * id cannot carry that flag for a log created at runtime, because all versions must derive the
-   * same id.
+   * Returns the template for a new log, in which the default compression is stored explicitly as
+   * ON. A statically configured log records that choice as a flag in its formation id. A log
+   * created at runtime cannot, because all raftlog versions must derive the same formation id for
+   * it.
    */
   public static LogTemplate ofNew(LogOptions options, Membership present) {
     return of(
@@ -93,8 +97,8 @@ public record LogTemplate(List<Long> values, Membership founders) {
   }
 
   /**
-   * Whether these options produce this template, in this version or in a version without
-   * compression.
+   * Whether this template was made from these options, either by this raftlog version or by a
+   * version that predates compression.
    */
   public boolean isOf(LogOptions options) {
     return equals(ofNew(options, founders)) || equals(of(options, founders));

@@ -1,6 +1,9 @@
 package io.raftlog.internal.cluster.catalog;
 
-/** Thrown inside the catalog for a command that changes nothing; becomes its {@link Decision}. */
+/**
+ * Thrown inside the catalog to reject a command without changing the state. The catalog converts it
+ * to the command's {@link Decision}.
+ */
 final class Refusal extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -16,14 +16,16 @@ import java.util.UUID;
 import java.util.function.Predicate;
 
 /**
- * The members of a cluster, and the change that is in progress. {@link RosterChanges} has the
- * transitions.
+ * The members of a cluster, and the membership change that is in progress. {@link RosterChanges}
+ * computes the next roster for each command.
  *
  * @param origin the formation id of the catalog's log
- * @param revision the catalog's revision that made this roster; 0 for a node's configured members
+ * @param revision the catalog revision that produced this roster, or 0 if the roster comes from a
+ *     node's configuration
  * @param planVersion see {@link MemberPlan#version}
- * @param members sorted by id
- * @param former the last members that were removed or had another address, oldest first
+ * @param members the current members, sorted by id
+ * @param former the most recent members that were removed or changed their address, as they were
+ *     before, oldest first
  */
 public record Roster(
     UUID origin,
@@ -32,10 +34,10 @@ public record Roster(
     Phase phase,
     List<RosterMember> members,
     List<RosterMember> former) {
-  /** The steps of a change. The names are stored. */
+  /** The phases of a membership change. Their names are stored, so they must not change. */
   public enum Phase {
     SETTLED,
-    /** New nodes get entries. The voters are still the old ones. */
+    /** New nodes receive entries as learners. The voters have not changed yet. */
     CATCHING_UP,
     /** Each log changes its voters. */
     SWITCHING,
@@ -63,12 +65,15 @@ public record Roster(
     return members.stream().filter(member -> member.id().equals(id)).findFirst();
   }
 
-  /** The last entry that a node had before it was removed or moved. */
+  /** Returns a node as it was listed before its latest removal or address change. */
   public Optional<RosterMember> formerMember(NodeId id) {
     return former.stream().filter(member -> member.id().equals(id)).reduce((older, newer) -> newer);
   }
 
-  /** The removed member with this incarnation, even if another one has its id now. */
+  /**
+   * Returns the removed member with this id and incarnation, even if a new member has since reused
+   * the id.
+   */
   public Optional<RosterMember> lostMember(NodeId id, UUID incarnation) {
     Predicate<RosterMember> isIts =
         member -> member.id().equals(id) && member.incarnation().equals(incarnation);

@@ -30,8 +30,8 @@ final class RosterChanges {
   }
 
   /**
-   * Begins a change. It may replace a cancelled change that is still reverting, since the revert
-   * may be stuck on a lost node.
+   * Begins a membership change. The change may replace a cancelled change that is still reverting,
+   * since the revert may be stuck waiting for a lost node.
    */
   Roster begin(List<Assignment> change) {
     change.forEach(this::assign);
@@ -89,7 +89,10 @@ final class RosterChanges {
     return Refusal.invalid("node %s is not a member: %s".formatted(id, old));
   }
 
-  /** Ends the current phase, if the sender has seen exactly this roster. */
+  /**
+   * Ends the current phase, if the command's sender based its decision on the current revision of
+   * the roster.
+   */
   Roster advance(long seenRevision) {
     if (seenRevision != old.revision() || old.phase() == Phase.SETTLED) {
       return old;

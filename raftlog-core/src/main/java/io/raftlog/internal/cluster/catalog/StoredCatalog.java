@@ -19,15 +19,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a node's copy of the catalog, so that a start knows its logs and peers before any replica
- * runs. The copy is the checkpoint of a log without entries: u32 CRC32C of what follows, then the
- * {@link Copy}. One thread at a time.
+ * Stores a node's copy of the catalog, so that a starting node knows its logs and peers before any
+ * replica runs. The copy is stored as the checkpoint of a log without entries: a u32 CRC32C of the
+ * remaining bytes, followed by the {@link Copy}. Only one thread at a time may use this class.
  */
 public final class StoredCatalog {
   public static final String STORAGE_ID = ReplicaConfig.RESERVED_PREFIX + "node";
 
   /**
-   * What is stored.
+   * The stored contents: the catalog's state, and what this node has to remember with it.
    *
    * @param deleted the storage ids of deleted logs whose data may still be there
    * @param isRemoved whether this node was removed from the cluster
@@ -46,8 +46,8 @@ public final class StoredCatalog {
   }
 
   /**
-   * Reads the copy, before the first write. Blocks. Creates nothing if the storage can list its
-   * logs.
+   * Reads the stored copy, and must be called before the first write. Blocks. If there is no copy
+   * and the storage can list its logs, this method leaves the storage unchanged.
    *
    * @throws NodeStartException when the copy cannot be read or trusted
    */
@@ -61,8 +61,8 @@ public final class StoredCatalog {
   }
 
   /**
-   * Returns a log's storage id, for an open storage on which no node is running. Call at most once
-   * per storage.
+   * Looks up the id under which a log is stored. The storage must be open, with no node running on
+   * it. Call this at most once per storage.
    */
   public static String storageId(NodeStorage storage, String logId) {
     return new StoredCatalog(storage)

@@ -1,7 +1,7 @@
 /**
- * What a cluster has agreed on: its members ({@code Roster}) and the logs that were created at run
- * time. {@code Catalog} is the state machine that decides, and {@code StoredCatalog} a node's copy
- * on its disk.
+ * The metadata that a cluster has agreed on: its members ({@code Roster}) and the logs that were
+ * created at runtime. {@code Catalog} is the state machine that applies changes to this metadata,
+ * and {@code StoredCatalog} keeps a copy on each node's disk.
  */
 @NullMarked
 package io.raftlog.internal.cluster.catalog;
