@@ -6,21 +6,26 @@ import io.raftlog.internal.replica.tables.Subscribed;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Records in the log the highest offset up to which any state machine has applied the commands. A
- * restarted state machine does not remember its results. Without this mark, a new release that
- * throws on an already answered command would confirm its skip on all nodes. Owned by the state
- * machine's thread, except for {@link #write}.
+ * Records in the log the highest offset up to which any node's state machine has applied the
+ * commands. This mark prevents skipping a command whose result a caller has already received. A
+ * restarted state machine does not remember what it applied earlier, so if a new application
+ * release threw on such a command, all nodes would otherwise confirm the skip (see {@link Skips}).
+ * Used only by the apply thread, except for {@link #write}.
  *
- * <p>The mark is the committed offset of {@link SubscriptionId#APPLIED}. It therefore occupies no
- * record, and earlier versions preserve it without understanding it.
+ * <p>The mark is stored as the committed offset of the internal subscription {@link
+ * SubscriptionId#APPLIED}. It therefore occupies no record, and earlier raftlog versions preserve
+ * it without understanding it.
  */
 final class AppliedMark {
-  /** Added to the offset, so that the subscription does not block trimming. */
+  /**
+   * Added to the offset when the mark is stored. The subscription's committed offset then lies
+   * beyond all records, so it does not block trimming.
+   */
   private static final long BEYOND_ALL_RECORDS = 1L << 62;
 
   /**
-   * Election timeouts between applying a command and the leader's write of the mark. Followers wait
-   * 1.5 times as long.
+   * The time, in election timeouts, from applying a command until the leader writes the mark.
+   * Followers wait 1.5 times as long.
    */
   private static final int PAUSE_TIMEOUTS = 4;
 
@@ -37,7 +42,10 @@ final class AppliedMark {
     this.log = log;
   }
 
-  /** The offset before which all commands were applied by some state machine. Any thread. */
+  /**
+   * Returns the offset before which every command has been applied on at least one node. Any thread
+   * may call this.
+   */
   static long offsetIn(MachineLog log) {
     Subscribed mark = log.replica.positions().get(SubscriptionId.APPLIED);
     return mark == null ? 0 : mark.position() - BEYOND_ALL_RECORDS;
@@ -47,7 +55,7 @@ final class AppliedMark {
     appliedOffset = endOffset;
   }
 
-  /** Writes the mark when it is due. Returns the nanoseconds until then. */
+  /** Writes the mark if a write is due. Returns the nanoseconds until the next write is due. */
   long work(boolean leads, long nowNanos) {
     long marked = offsetIn(log);
     if (!isBehind || marked != seenOffset) {
@@ -64,13 +72,17 @@ final class AppliedMark {
   }
 
   /**
-   * Whether the mark is behind. The catalog needs no mark, because its commands cannot be skipped.
+   * Whether the stored mark is behind what this node has applied. Always false for the catalog,
+   * which needs no mark because its commands cannot be skipped.
    */
   private boolean isWanted() {
     return appliedOffset > offsetIn(log) && log.config.isOfUser();
   }
 
-  /** Moves the mark now, if it is behind. Any thread. */
+  /**
+   * Advances the stored mark immediately, if it is behind what this node has applied. Any thread
+   * may call this.
+   */
   CompletableFuture<?> write() {
     if (!isWanted()
         || log.snapshotOffset() == MachineLog.UNCLAIMED

@@ -14,20 +14,21 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shares the request-id table among the clients of this member. Any thread may submit; the state
- * machine's thread calls {@link #applied}.
+ * Enforces each principal's quota of the request-id table, for the clients of this member. Any
+ * thread may submit; the apply thread calls {@link #applied}.
  *
- * <p>Clients together may fill 75% of the table. One principal may use half of the part of that
- * share which other ids leave unused. So capacity remains even if a principal fills its share on
- * several members.
+ * <p>Clients together may fill 75% of the table. One principal's share is half of what all other
+ * ids leave unused of that 75%. Some capacity therefore remains even if a principal fills its share
+ * on several members.
  *
- * <p>A principal with a full share is rejected before the append. The size of the result is not
- * known yet, so each request also carries the share's limit, which the table enforces.
+ * <p>If a principal's share is full, its request is rejected before the append. That check cannot
+ * be exact, because the sizes of pending results are not known yet. Each request therefore also
+ * carries the share's limit, which the table enforces when it applies the request.
  */
 final class ClientRequests {
   /**
-   * The interval at which one request is let through although its share is full, because ids expire
-   * only when a record is applied.
+   * The interval at which one request is appended although its principal's share is full. Request
+   * ids expire only when a record is applied, so an idle log would otherwise never free the share.
    */
   private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -52,10 +53,10 @@ final class ClientRequests {
   }
 
   /**
-   * Submits a request within its principal's share.
+   * Submits a client's request, subject to its principal's share of the request-id table.
    *
-   * @param table null while the state is not ready, in which case only the limit for all clients
-   *     applies
+   * @param table the request-id table, or null while the state is not ready, in which case only the
+   *     limit for all clients applies
    * @throws BackpressureException when the id is new and the share is full
    */
   CompletableFuture<Answer> submit(
@@ -74,7 +75,8 @@ final class ClientRequests {
             .withMaxRequestBytes(
                 shareEnd(ofAll.maxRequestBytes(), usage.all().bytes(), usage.own().bytes()));
     if (!isFull(usage, share)) {
-      // A lone request can exceed the share by at most one result, whatever other principals add
+      // If the principal has no other request pending, use only the limit for all clients. A single
+      // request can exceed the share by at most one result, whatever other principals add
       // meanwhile.
       return send(principal, id, command, isAlone ? ofAll : share);
     }
@@ -84,8 +86,9 @@ final class ClientRequests {
     if (log.ports.nowNanos() - appliedNanos < RECHECK_NANOS) {
       throw rejection(principal, usage);
     }
-    // The endpoint throttles a failed call, so it is retried after a request in flight has expired
-    // old ids.
+    // Append one request so that old ids can expire. If a request is already in flight, return a
+    // failed future instead of throwing: the client endpoint then throttles the call, and retries
+    // it after that request has been applied.
     return principals.isEmpty()
         ? send(principal, id, command, share)
         : CompletableFuture.failedFuture(rejection(principal, usage));
@@ -119,7 +122,10 @@ final class ClientRequests {
         .withMaxRequestBytes(all.maxRequestBytes() - all.maxRequestBytes() / 4);
   }
 
-  /** The table size at which a principal has used half of the capacity that other ids leave. */
+  /**
+   * Returns the total table size at which a principal's share is full. At that size, the principal
+   * has used half of the capacity that all other ids leave unused.
+   */
   private static long shareEnd(long most, long used, long own) {
     return most - Math.max(0, most - (used - own)) / 2;
   }
@@ -151,8 +157,9 @@ final class ClientRequests {
   }
 
   /**
-   * Charges a command to its principal, if it was submitted through this member. Returns the
-   * outcome for the submitter.
+   * Charges an applied command's request id to its principal's share, if the command was submitted
+   * through this member. Returns the outcome for the submitter, which is a quota rejection if the
+   * table has not accepted the id.
    */
   Outcome applied(LogRecord command, Outcome outcome, @Nullable RequestTable table) {
     Request request = principals.isEmpty() ? null : Request.of(command);

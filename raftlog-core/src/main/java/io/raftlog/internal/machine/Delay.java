@@ -5,13 +5,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Measures how far a state machine lags behind its log, in time. Under load some records are always
- * waiting, so it measures how long the state machine takes to reach an earlier end of the log. The
- * state machine's thread reports its rounds; any thread may read the delay, even during a stuck
- * round.
+ * waiting, so this class notes the log's end offset and measures how long the state machine takes
+ * to reach that offset. The apply thread reports its rounds; any thread may read the delay, even
+ * while a round is stuck.
  */
 final class Delay {
   /**
-   * An open measurement.
+   * A measurement in progress.
    *
    * @param target the offset to reach
    * @param tookNanos the result of the previous measurement, if records have been waiting ever
@@ -32,8 +32,9 @@ final class Delay {
   }
 
   /**
-   * Ends a round. The measurement stays open while a save or a restore holds the state machine,
-   * since a new command would have to wait too.
+   * Ends a round, and completes the measurement if its target offset was reached. The measurement
+   * continues while a save or a restore pauses the state machine ({@code isHeld}), since a new
+   * command would have to wait too.
    */
   void endRound(boolean isHeld, long nextOffset, long endOffset, long nowNanos) {
     isInRound = false;
@@ -52,7 +53,7 @@ final class Delay {
         last == null ? 0 : Math.max(last.tookNanos(), nowNanos - last.sinceNanos()));
   }
 
-  /** Whether the current round has lasted this long. */
+  /** Whether a round is in progress and has lasted at least {@code forNanos}. */
   boolean isStuck(long forNanos, long nowNanos) {
     return isInRound && nowNanos - roundNanos >= forNanos;
   }

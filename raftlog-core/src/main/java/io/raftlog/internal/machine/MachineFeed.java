@@ -16,19 +16,23 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Feeds the log into the state machine: restores the state, applies records, and stops at a
- * failure. A stopped feed keeps reading without a state, to find the skip or the snapshot that lets
- * it continue. Owned by the state machine's thread.
+ * failure. After a failure, the feed discards the state but keeps reading the log, to find a skip
+ * or a snapshot that lets it continue. Used only by the apply thread.
  */
 final class MachineFeed<S extends StateMachine> {
   /**
-   * The bytes of entries after which a round ends, so that results are delivered and queries run.
+   * The number of entry bytes after which a round ends, so that results can be delivered and
+   * queries can run.
    */
   private static final int ROUND_BYTES = 32 << 10;
 
-  /** The time after which a round ends, for slow commands. */
+  /**
+   * The time after which a round ends even if it has not reached {@link #ROUND_BYTES}, in case
+   * commands are slow.
+   */
   private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** The clock is read after this many records. */
+  /** The number of records between two checks of a round's time limit. */
   private static final int RECORDS_PER_CLOCK = 8;
 
   /** The step that has failed. */
@@ -38,7 +42,9 @@ final class MachineFeed<S extends StateMachine> {
     OTHER
   }
 
-  /** Why the state was discarded. */
+  /**
+   * The failure that stopped the state machine: its offset, its cause, and the step that failed.
+   */
   record Stop(long offset, Throwable cause, Step step) {
     String describe(String logId) {
       return "has stopped at offset %s: %s. %s".formatted(offset, withCauses(cause), remedy(logId));
@@ -74,7 +80,10 @@ final class MachineFeed<S extends StateMachine> {
     }
   }
 
-  /** A rebuild: the snapshot to load, and the log's end when it began. */
+  /**
+   * A rebuild in progress: the offset of the snapshot to load, and the log's end offset when the
+   * rebuild began.
+   */
   private record Rebuilding(long fromOffset, long beganOffset) {}
 
   private final MachineLog log;
@@ -85,7 +94,10 @@ final class MachineFeed<S extends StateMachine> {
   private final SnapshotWriter writer;
   private final SkipVote vote;
 
-  /** After {@link #restore}, exactly one of these three is set. */
+  /**
+   * After {@link #restore}, exactly one of {@code restoring}, {@code state} and {@code stop} is
+   * set.
+   */
   private @Nullable CompletableFuture<MachineState<S>> restoring;
 
   private volatile @Nullable MachineState<S> state;
@@ -103,12 +115,15 @@ final class MachineFeed<S extends StateMachine> {
   private long commandsOffset;
 
   /**
-   * The offset that must be reached before callers see the state or a stop, because an earlier view
-   * could still be changed by a later record.
+   * The offset that the feed must reach before callers see the state or a failure. Until then, a
+   * record that is already in the log, such as a skip, could still change what they would see.
    */
   private long readyOffset;
 
-  /** The snapshot of the last rebuild. It counts even before it is committed. */
+  /**
+   * The offset of the snapshot that the last rebuild wrote. A restore may load this snapshot even
+   * before it is committed.
+   */
   private long rebuiltOffset;
 
   MachineFeed(
@@ -166,7 +181,7 @@ final class MachineFeed<S extends StateMachine> {
     restore();
   }
 
-  /** Returns to the newest snapshot, unless the rebuild has ended. */
+  /** Aborts the rebuild, if one is in progress, and restores the state from the newest snapshot. */
   void endRebuild() {
     if (rebuilding != null) {
       rebuilding = null;
@@ -174,7 +189,10 @@ final class MachineFeed<S extends StateMachine> {
     }
   }
 
-  /** Reads the records of one round. Returns whether more can be read immediately. */
+  /**
+   * Reads and applies the records of one round. Returns whether more records can be read
+   * immediately.
+   */
   boolean work(long beganNanos) {
     if (restoring != null && restoring.isDone()) {
       begin(restoring);
@@ -216,7 +234,10 @@ final class MachineFeed<S extends StateMachine> {
     resetObservers();
   }
 
-  /** The snapshot that the last restore has chosen; negative before its choice. */
+  /**
+   * Returns the offset of the snapshot that the last restore chose, or a negative number if the
+   * restore has not chosen yet.
+   */
   long loadedOffset() {
     return restore == null ? MachineLog.UNCLAIMED : restore.offset();
   }
@@ -327,8 +348,8 @@ final class MachineFeed<S extends StateMachine> {
   }
 
   /**
-   * Stops and discards the state. A command's failure is reported only once the rest of the log
-   * turns out to have no skip for it.
+   * Stops the state machine and discards its state. If a command has failed, the failure is
+   * reported only after the feed has read the rest of the log and found no skip for that command.
    */
   void stopAt(Stop why) {
     discard();
@@ -336,7 +357,10 @@ final class MachineFeed<S extends StateMachine> {
     readyOffset = why.step() == Step.COMMAND ? log.endOffset() : 0;
   }
 
-  /** Begins the votes, snapshots and comparisons that are due. Returns the pause until the next. */
+  /**
+   * Starts the skip votes, snapshots and state comparisons that are due. Returns the nanoseconds
+   * until this method should be called again.
+   */
   long beginDue(LogStatus status, long nowNanos) {
     Stop shown = stop();
     boolean isBusy = nextOffset < log.endOffset();
@@ -353,22 +377,28 @@ final class MachineFeed<S extends StateMachine> {
     return isBusy ? Math.min(pause, log.heartbeatNanos()) : pause;
   }
 
-  /** The state's request-id table; null while there is no state. Any thread. */
+  /**
+   * Returns the state's request-id table, or null while there is no state. Any thread may call
+   * this.
+   */
   @Nullable RequestTable requests() {
     MachineState<S> present = state;
     return present == null ? null : present.requests();
   }
 
   /**
-   * The state, once it has applied everything that this node knew at the restore; otherwise null.
+   * Returns the state once it has applied all records that this node had when the restore finished,
+   * and otherwise null.
    */
   @Nullable MachineState<S> caughtUpState() {
     return nextOffset >= readyOffset ? state : null;
   }
 
   /**
-   * The state that callers may see, or null. This node may have confirmed an open skip vote before
-   * its restore, so it serves nothing until its objection or the skip is in the log.
+   * Returns the state if callers may see it, and otherwise null. The state is hidden during a
+   * rebuild, and while a skip vote from before the restore is still open. This node may have
+   * confirmed that skip earlier, so it serves nothing until its objection or the skip is in the
+   * log.
    */
   @Nullable MachineState<S> readyState() {
     return rebuilding != null || vote.isOpenBefore(readyOffset) ? null : caughtUpState();
@@ -378,12 +408,15 @@ final class MachineFeed<S extends StateMachine> {
     return nextOffset >= readyOffset ? stop : null;
   }
 
-  /** The first record that is not applied. */
+  /** Returns the offset of the first record that has not been applied. */
   long nextOffset() {
     return stop == null ? nextOffset : stop.offset();
   }
 
-  /** The first record that this feed may still read. */
+  /**
+   * Returns the offset of the first record that this feed may still read. After a failure, this can
+   * be beyond {@link #nextOffset()}, because the feed keeps reading.
+   */
   long neededOffset() {
     return nextOffset;
   }

@@ -29,7 +29,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The replica as a state machine uses it. Any thread. */
+/**
+ * The operations that a state machine performs on its log's replica. Any thread may call them,
+ * except where noted. The <i>background thread</i> is the state machine's snapshot thread, which
+ * may block.
+ */
 public final class MachineLog {
   /** The snapshot offset of a log that has had no state machine, as far as this node knows. */
   static final long UNCLAIMED = -1;
@@ -48,7 +52,7 @@ public final class MachineLog {
   /** False while appends wait for a new consumer group; see {@code AppendGate}. */
   final BooleanSupplier mayAppend;
 
-  /** Why the state machine has ended, or is about to. */
+  /** The reason why the state machine is closed or closing, or null while it is open. */
   private final AtomicReference<@Nullable RaftLogException> closed = new AtomicReference<>();
 
   private volatile boolean wasClaimed;
@@ -80,8 +84,9 @@ public final class MachineLog {
   }
 
   /**
-   * Where the newest committed snapshot begins; 0 if there is none, or {@link #UNCLAIMED}. Also
-   * closes the state machine if it has been removed from the log.
+   * Returns the offset at which the newest committed snapshot begins, 0 if there is no snapshot, or
+   * {@link #UNCLAIMED}. As a side effect, closes the state machine if it has been removed from the
+   * log.
    */
   long snapshotOffset() {
     boolean hadClaim = wasClaimed;
@@ -126,7 +131,10 @@ public final class MachineLog {
     return Stream.concat(Stream.of(self()), peers().stream()).map(NodeId::value).sorted().toList();
   }
 
-  /** The peers that are not known to support the signals of feature level 5. */
+  /**
+   * Returns the peers that are not known to support rebuilds and individual expiry of request ids
+   * ({@link FeatureLevels#REBUILDS}).
+   */
   List<NodeId> olderPeers() {
     return replica.members().peersBelow(FeatureLevels.REBUILDS);
   }
@@ -148,7 +156,7 @@ public final class MachineLog {
     return config.core().self() + "-" + Long.toString(ports.nonce(), Character.MAX_RADIX);
   }
 
-  /** Runs a job in the background, and wakes the state machine's thread when it has ended. */
+  /** Runs a job on the background thread, and wakes the apply thread when the job has ended. */
   <T> CompletableFuture<T> inBackground(Callable<T> job) {
     CompletableFuture<T> result = new CompletableFuture<>();
     ports.inBackground(
@@ -201,7 +209,10 @@ public final class MachineLog {
     return replica.reader().readEnd(LINEARIZABLE, ports.nowNanos());
   }
 
-  /** The entry with a committed record. Background thread. */
+  /**
+   * Waits for the entry that contains the committed record at {@code offset}. Background thread
+   * only.
+   */
   LogEntry entry(long offset) {
     return await(whenRoom(() -> replica.reader().entry(offset)));
   }
@@ -212,8 +223,9 @@ public final class MachineLog {
   }
 
   /**
-   * Claims the log for a state machine, which keeps it from being trimmed beyond {@code offset}.
-   * Has no effect if the log is already claimed. Background thread only.
+   * Claims the log for a state machine, by creating the internal subscription that stores the
+   * newest snapshot's offset. The claim keeps the log from being trimmed beyond {@code offset}. Has
+   * no effect if the log is already claimed. Background thread only.
    */
   void claim(long offset) {
     ControlOutcome outcome =

@@ -2,12 +2,15 @@ package io.raftlog.internal.machine;
 
 import java.util.concurrent.CompletableFuture;
 
-/** A state machine's threads, clocks and random numbers. The simulator has its own. Any thread. */
+/**
+ * Gives a state machine its threads, clocks and random numbers, so that the simulator can replace
+ * them. Any thread may call these methods.
+ */
 public interface MachinePorts {
-  /** Makes the state machine's thread run a round soon. */
+  /** Makes the apply thread run a round soon. */
   void wakeUp();
 
-  /** Waits a limited time for the state machine's thread to end, and then abandons the thread. */
+  /** Waits a limited time for the apply thread to end, and abandons the thread if it does not. */
   void awaitEnd();
 
   /** The monotonic clock of the replica. */
@@ -18,7 +21,10 @@ public interface MachinePorts {
   /** A positive random number. */
   long nonce();
 
-  /** Runs a job that may block on the background thread, after the jobs before it. */
+  /**
+   * Runs a job on the background (snapshot) thread, after all jobs submitted earlier. The job may
+   * block.
+   */
   void inBackground(Runnable job);
 
   /** Blocks the background thread until a future has completed or failed. */

@@ -22,8 +22,8 @@ public final class MachineRemoval {
   }
 
   /**
-   * Removes a subscription. If that is fenced, retries with the current generation, which this node
-   * knows by then.
+   * Removes a subscription. If the removal is fenced because it named an outdated generation,
+   * retries with the current generation, which this node knows by then.
    */
   private static CompletableFuture<Void> remove(Replica replica, SubscriptionId id) {
     Subscribed known = replica.positions().get(id);

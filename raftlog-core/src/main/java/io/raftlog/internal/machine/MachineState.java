@@ -16,13 +16,13 @@ import java.util.zip.CheckedOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state: the application's state machine and the request-id table. Changed only by
- * the state machine's thread. The background thread loads it beforehand, and saves it while nothing
- * is being applied.
+ * The replicated state: the application's state machine and the request-id table. Only the apply
+ * thread changes it. The background thread loads it beforehand, and saves it while nothing is being
+ * applied.
  *
- * <p>A snapshot: u8 format version, the {@link RequestTable}, and the application's bytes. The
- * version is 3 once request ids may be scoped, 2 if each request expires at its own time, and
- * otherwise 1.
+ * <p>A snapshot consists of a u8 format version, the {@link RequestTable}, and the application's
+ * bytes. The version is 3 once request ids may be scoped to a principal, 2 if each request expires
+ * at its own time, and otherwise 1.
  */
 final class MachineState<S extends StateMachine> {
   private static final int EXPIRY_IN_ORDER = 1;
@@ -50,7 +50,10 @@ final class MachineState<S extends StateMachine> {
     return wakeAt;
   }
 
-  /** Expires requests and runs due timers. To be called before each record, internal or not. */
+  /**
+   * Advances the state to an entry's time: expires request ids and runs the timers that are due.
+   * Must be called before each record, including internal records.
+   */
   void advanceTo(EntryHeader entry) {
     requests.advanceTo(entry.logTimeNanos());
     long now = entry.timestamp();

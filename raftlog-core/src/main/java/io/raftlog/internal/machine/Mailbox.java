@@ -10,12 +10,14 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands calls to the state machine's thread. Tracks all unfinished calls, so that they can be
- * limited, and failed without that thread. Any thread.
+ * Passes calls from any thread to the apply thread. Also tracks all unfinished calls, to limit
+ * their number and to fail them even if the apply thread is stuck.
  */
 @SuppressWarnings("CollectionUndefinedEquality") // futures are keys by identity
 final class Mailbox {
-  /** Whether a call may take effect although the state machine was closed before its end. */
+  /**
+   * Whether a call may still take effect if the state machine is closed before the call completes.
+   */
   enum Effect {
     NONE,
     POSSIBLE
@@ -38,7 +40,7 @@ final class Mailbox {
   private final Map<CompletableFuture<?>, Effect> unfinished = new LinkedHashMap<>();
   private final Map<CompletableFuture<?>, Runnable> tasks = new LinkedHashMap<>();
 
-  /** The unfinished queries, including those that the state machine's thread has taken. */
+  /** The unfinished queries, including those that the apply thread has already picked up. */
   private final Map<CompletableFuture<?>, Queries.Query<?, ?>> queries = new LinkedHashMap<>();
 
   Mailbox(MachineLog log) {
@@ -46,7 +48,8 @@ final class Mailbox {
   }
 
   /**
-   * The future of a new call; it has failed if the state machine is closed, or too many calls wait.
+   * Registers a new call and returns its future. The future has already failed if the state machine
+   * is closed, or if too many calls are waiting.
    */
   <T> CompletableFuture<T> newCall(Effect effect) {
     lock.lock();
@@ -82,7 +85,7 @@ final class Mailbox {
     }
   }
 
-  /** Runs an unfinished call's task on the state machine's thread. */
+  /** Queues a call's task for the apply thread, unless the call has already finished. */
   void post(CompletableFuture<?> future, Runnable task) {
     post(future, task, null);
   }
@@ -106,7 +109,7 @@ final class Mailbox {
     log.ports.wakeUp();
   }
 
-  /** Runs the tasks of one round. State machine's thread. */
+  /** Runs the queued tasks, up to the limit for one round. Apply thread only. */
   void run() {
     for (int i = 0; i < MAX_CALLS_OF_A_ROUND; i++) {
       Runnable task = poll();
@@ -127,7 +130,7 @@ final class Mailbox {
     }
   }
 
-  /** Times out overdue queries, for use while the state machine's thread is stuck. */
+  /** Times out overdue queries. Another thread calls this while the apply thread is stuck. */
   void endOverdue(long nowNanos) {
     Completions completions = new Completions(log.callbacks);
     lock.lock();

@@ -3,7 +3,7 @@ package io.raftlog.internal.machine;
 import io.raftlog.internal.support.RateLimit;
 import java.util.concurrent.TimeUnit;
 
-/** Logs how far a long task has come, every 10 s. Owned by the task's thread. */
+/** Logs the progress of a long task every 10 s. Used only by the task's thread. */
 final class Progress {
   private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 

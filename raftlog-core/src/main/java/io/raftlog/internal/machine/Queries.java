@@ -10,16 +10,16 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds queries until the state can serve them, or they time out. Owned by the state machine's
- * thread.
+ * Holds queries until the state can serve them, or they time out. Used only by the apply thread.
  */
 final class Queries<S> {
   /**
-   * One query.
+   * A pending query.
    *
    * @param atLeast the state must have applied all records before this offset
-   * @param isFinal whether a result ends the wait
-   * @param late completes the future after the deadline
+   * @param isFinal tests whether a result completes the query; if not, the query runs again when
+   *     the state changes
+   * @param late completes the future if the deadline passes
    */
   record Query<S, T>(
       CompletableFuture<T> future,
@@ -42,8 +42,8 @@ final class Queries<S> {
   private long sweepNanos;
 
   /**
-   * The earliest deadline of the waiting queries, which is the only one that wakes the state
-   * machine.
+   * The earliest deadline of the waiting queries. The apply thread needs to wake up only for this
+   * deadline.
    */
   private long deadlineNanos;
 

@@ -11,24 +11,27 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out one call of {@link io.raftlog.Replicated#rebuildFrom}. Owned by the state machine's
- * thread.
- *
+ * Carries out one call of {@link io.raftlog.Replicated#rebuildFrom}. Used only by the apply thread.
  * <ol>
- *   <li>A background job searches the log for the snapshot to begin with, and for the skips.
- *   <li>This node's commands in flight get their results; new commands wait.
- *   <li>The feed loads that snapshot, and applies all commands after it. No caller sees that state.
- *   <li>The writer saves it, and appends {@link Signal.Kind#RELOAD} before it commits the snapshot.
- *   <li>Every state machine that reads this signal loads the new snapshot, this one too.
+ * <li>A background job searches the log for the snapshot to start from, and for skipped commands.
+ * <li>This node's commands in flight get their results; new commands wait.
+ * <li>{@link MachineFeed} loads that snapshot, and applies all commands after it. No caller sees
+ * the resulting state.
+ * <li>{@link SnapshotWriter} saves the state, and appends {@link Signal.Kind#RELOAD} before it
+ * commits the snapshot.
+ * <li>Every state machine that reads this signal loads the new snapshot, including this node's.
  * </ol>
  *
- * <p>After a failure in step 3 or 4, the feed returns to the newest snapshot.
+ * <p>After a failure in step 3 or 4, the state is restored from the newest snapshot.
  */
 final class Rebuild {
-  /** Election timeouts within which the members' feature levels must be known. */
+  /** The maximum time, in election timeouts, to wait for the members' feature levels. */
   private static final int LEVEL_TIMEOUTS = 4;
 
-  /** The snapshot to load, or 0, and the skipped commands after it. */
+  /**
+   * Where a rebuild starts: the offset of the snapshot to load, or 0 for none, and the offsets of
+   * the skipped commands after it.
+   */
   record Start(long offset, List<Long> skipped) {}
 
   private final MachineLog log;
@@ -55,7 +58,10 @@ final class Rebuild {
     this.search = log.inBackground(() -> search(log, offset));
   }
 
-  /** Runs on the background thread. */
+  /**
+   * Searches the log for the newest usable snapshot at or before offset {@code latest}, and for
+   * skipped commands. Runs on the background thread.
+   */
   private static Start search(MachineLog log, long latest) {
     log.awaitCurrent();
     awaitLevels(log);
@@ -73,7 +79,8 @@ final class Rebuild {
           snapshots.add(begin);
         } else if (signal != null && signal.kind() == Signal.Kind.SKIP) {
           skipped.add(signal.number());
-          // Later snapshots may include the skipped command.
+          // Snapshots written after the skipped command may include its effect, so the rebuild must
+          // not start from them.
           snapshots.tailSet(signal.number(), false).clear();
         }
       }
@@ -93,9 +100,11 @@ final class Rebuild {
   }
 
   /**
-   * Waits until all members are known to support rebuilds, or one is disconnected. A member that is
-   * down may never report its level, and also hides the levels of the others, so it must not block
-   * the rebuild. If an older version does read the signal, its state machine stops and reports why.
+   * Waits until all members are known to support rebuilds, or until a member is disconnected. A
+   * member that is down must not block the rebuild: it may never report its feature level, and a
+   * follower, which learns only the lowest level of all members, cannot see the others' levels
+   * either. If an older version does read the RELOAD signal, its state machine stops and reports
+   * why.
    */
   private static void awaitLevels(MachineLog log) {
     long deadline = log.ports.nowNanos() + LEVEL_TIMEOUTS * log.electionNanos();

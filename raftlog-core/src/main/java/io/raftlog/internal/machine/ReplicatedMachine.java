@@ -34,8 +34,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one state machine. Any thread calls the methods of {@link Replicated}. The state machine's
- * thread calls {@link #doWork}, and owns all other state.
+ * Runs one state machine. Any thread may call the methods of {@link Replicated}. The state
+ * machine's apply thread calls {@link #doWork}, and owns all state that those methods do not share.
  *
  * @param <S> the application's state machine
  */
@@ -44,12 +44,12 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
   public static final long WATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   /**
-   * The longest sleep of an idle state machine, in election timeouts. It is limited so that a jump
-   * of the wall clock is noticed.
+   * The maximum time, in election timeouts, for which an idle state machine sleeps. The limit
+   * ensures that its timers notice a jump of the wall clock.
    */
   private static final int IDLE_TIMEOUTS = 20;
 
-  /** The part of the status that the state machine's thread knows. */
+  /** The part of the status that the apply thread publishes for other threads. */
   private record Published(
       StateStatus.Phase phase,
       long nextOffset,
@@ -77,13 +77,18 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
   private final MachineLink.Attachment link;
   private @Nullable Rebuild rebuild;
 
-  /** The replica's status. In a round it is at most a heartbeat interval old. */
+  /**
+   * A cached copy of the replica's status. During a round it is at most one heartbeat interval old.
+   */
   private LogStatus logStatus;
 
   private long statusNanos;
   private volatile boolean hasStatusChanged;
 
-  /** The failure of calls while the state machine is stopped. */
+  /**
+   * The exception with which calls fail while the state machine is stopped, or null if it is not
+   * stopped.
+   */
   private @Nullable StateMachineStoppedException stopped;
 
   private volatile Published published =
@@ -302,13 +307,17 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
         && !log.replica.machine().olderMembers().isEmpty();
   }
 
-  /** Whether this state machine has ever seen the log claimed for a state machine. Any thread. */
+  /**
+   * Whether this state machine has ever seen the log's claim, which marks a log as having a state
+   * machine; see {@link MachineLog#claim}. Any thread may call this.
+   */
   public boolean wasClaimed() {
     return log.wasClaimed();
   }
 
   /**
-   * Records in the log what this state machine has applied, before its replica closes. Any thread.
+   * Records in the log how far this state machine has applied the commands; see {@link
+   * AppliedMark}. Any thread may call this, before the replica closes.
    */
   public void markApplied() {
     var unused = mark.write();
@@ -321,12 +330,15 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
     awaitClose();
   }
 
-  /** Rejects calls with a cause from now on. Any thread; {@link #awaitClose} must follow. */
+  /**
+   * Starts closing: from now on, calls fail with {@code cause}. Any thread may call this, and must
+   * then call {@link #awaitClose}.
+   */
   public void beginClose(RaftLogException cause) {
     log.close(cause);
   }
 
-  /** Waits a limited time for the state machine's thread, and fails the calls that remain. */
+  /** Waits a limited time for the apply thread to end, and fails the remaining calls. */
   public void awaitClose() {
     log.ports.awaitEnd();
     endCalls(Objects.requireNonNull(log.closed()));
@@ -357,14 +369,14 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
             "the state machine was closed before it could respond. The call may take effect; a command with a request id can be retried on another node"));
   }
 
-  /** Whether the state machine is closed, and all calls have failed. State machine's thread. */
+  /** Whether the state machine is closed, and all calls have failed. Apply thread only. */
   public boolean hasEnded() {
     return hasEnded;
   }
 
   /**
-   * Completes or times out the calls that need no state, if the state machine's thread is stuck in
-   * application code. Another thread calls this periodically.
+   * Completes or times out the calls that need no access to the state, if the apply thread is stuck
+   * in application code. Another thread calls this periodically.
    */
   public void watch() {
     long now = log.ports.nowNanos();
@@ -379,7 +391,10 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
     }
   }
 
-  /** Runs one round. Returns the longest pause before the next, in nanoseconds. Never throws. */
+  /**
+   * Runs one round of the apply thread's work. Returns the maximum time to wait before the next
+   * round, in nanoseconds. Never throws.
+   */
   public long doWork() {
     try {
       RaftLogException closed = log.closed();
@@ -451,8 +466,8 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
   }
 
   /**
-   * Appends the signals and marks that a ready state needs. Returns the nanoseconds until more is
-   * due.
+   * Appends the signals, and writes the {@link AppliedMark}, that are due while the state is ready.
+   * Returns the nanoseconds until more work is due.
    */
   private long workOnState(MachineState<S> state, long nowNanos) {
     boolean leads = logStatus.role() == LogStatus.Role.LEADER;
@@ -470,8 +485,9 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
   }
 
   /**
-   * Returns whether the state machine is still open, and closes it if its replica has ended. That
-   * may also be the cause of a failed restore.
+   * Returns whether the state machine is still open, after closing it if its replica has stopped or
+   * closed. The replica's status is always refreshed after a failure, because a restore may have
+   * failed only because the replica ended.
    */
   private boolean isOpen(long nowNanos) {
     if (hasStatusChanged || nowNanos - statusNanos >= log.heartbeatNanos() || feed.stop() != null) {

@@ -11,9 +11,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command's request id, with the limits of the node that accepted the command. It is stored in
- * the command's first header, big-endian: u64 expiry, u32 maximum requests, u64 maximum bytes, and
- * the id. A scoped id adds a second header with the principal's name in UTF-8.
+ * A command's request id, together with the request-id table's limits on the node that accepted the
+ * command. It is stored in the command's first header, big-endian: u64 expiry, u32 maximum
+ * requests, u64 maximum bytes, and the id. An id that is scoped to a principal adds a second header
+ * with the principal's name in UTF-8.
  */
 record Request(RequestId id, long expiryNanos, int maxRequests, long maxBytes) {
   private static final String HEADER = RecordBodies.REQUEST_HEADER;

@@ -4,16 +4,20 @@ import io.raftlog.StateOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages the capacity of the request-id table. It sets the limits that this node's requests carry,
- * and switches the table from in-order to individual expiry when in-order expiry keeps ids too
- * long. Owned by the state machine's thread, except for {@link #limits}.
+ * Manages the capacity of the request-id table. It chooses the limits that this node's requests
+ * carry. It also switches the table from expiry in insertion order to individual expiry (see {@link
+ * RequestTable}) when the former keeps ids too long. Used only by the apply thread, except for
+ * {@link #limits}.
  */
 final class RequestCapacity {
   private final MachineLog log;
   private final SignalSender signals;
   private final StateOptions options;
 
-  /** The node's shared budget; null if the options set explicit limits. */
+  /**
+   * The heap budget that the node's state machines share for request ids, or null if this state
+   * machine does not use it, for example because its options set explicit limits.
+   */
   private final @Nullable RequestHeap heap;
 
   /** The table's size as last reported to the shared budget. */
@@ -43,7 +47,8 @@ final class RequestCapacity {
       count(0, table.size(), table.bytes());
     }
     if (table.isHeldBack() && nowNanos - checkedNanos >= log.electionNanos()) {
-      // Switch only once the table is half full, because earlier versions cannot follow the switch.
+      // Switch only once the table is half full, because earlier raftlog versions cannot read the
+      // log after the switch.
       StateOptions limits = limits();
       boolean isTight =
           requests >= limits.maxRequests() / 2 || bytes >= limits.maxRequestBytes() / 2;

@@ -5,11 +5,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Shares a node's heap among the request ids of its state machines with default limits. Any thread.
+ * Divides a heap budget among the request-id tables of a node's state machines that use the default
+ * limits. Any thread may call this class.
  *
- * <p>A state machine's table may grow while all tables together use less than the budget. It may
- * also always use an equal share of the budget, since the expired ids of an idle state machine stay
- * until its next record. All tables together therefore use at most twice the budget.
+ * <p>A table may grow while all tables together use less than the budget. In addition, each table
+ * may always grow to an equal share of the budget, because an idle state machine keeps its expired
+ * ids until its next record and could otherwise starve the others. All tables together therefore
+ * use at most twice the budget.
  */
 public final class RequestHeap {
   /** The budget is an eighth of the heap. */
@@ -39,8 +41,8 @@ public final class RequestHeap {
 
   /**
    * Returns the limits for the next request of a state machine that currently stores this many
-   * requests and bytes. It gets only a share of the free budget, because all state machines may
-   * grow concurrently.
+   * requests and bytes. The state machine gets only a share of the free budget, because all state
+   * machines may grow concurrently.
    */
   StateOptions limit(StateOptions options, int requests, long bytes) {
     double perMachine = 1 / (Math.max(1, machines.get()) * DEFAULT_HEAP_BYTES);

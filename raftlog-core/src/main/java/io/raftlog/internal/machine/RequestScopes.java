@@ -7,12 +7,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Announces scoped request ids in the log before the first one is appended. Any thread may call
- * {@link #tryUse}; the state machine's thread calls {@link #work}.
+ * Announces in the log that request ids may be scoped to a principal, before the first such id is
+ * appended. Any thread may call {@link #tryUse}; the apply thread calls {@link #work}.
  *
- * <p>An older version finds no id in a scoped command, so it would apply a retry again and diverge
- * silently. It stops at the announcement instead. The announcement is also part of the replicated
- * state, so scoped ids keep working after a restart while a member is down.
+ * <p>An older raftlog version finds no request id in a scoped command, so it would apply a retried
+ * command twice and diverge silently. The announcement makes that version stop instead. The
+ * announcement also becomes part of the replicated state, so after a restart scoped ids work
+ * without a new check of the members' versions, even while a member is down.
  */
 final class RequestScopes {
   private final MachineLog log;
@@ -49,7 +50,8 @@ final class RequestScopes {
       if (olderPeers().isEmpty()) {
         signals.send(new Signal(Signal.Kind.SCOPED_REQUESTS, 0));
       } else {
-        // An idle log exchanges no messages, so the known levels may be out of date.
+        // An idle log exchanges no messages, so the peers' known feature levels may be out of date.
+        // A linearizable read refreshes them.
         var unused = log.readCurrentEnd();
       }
     }

@@ -24,23 +24,28 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps request ids and their results, as a part of the replicated state. Owned like {@link
- * MachineState}, but any thread may call {@link #knows} and {@link #usage}.
+ * Stores request ids and their results, as part of the replicated state. Threads use it in the same
+ * way as {@link MachineState}, except that any thread may call {@link #knows} and {@link #usage}.
  *
  * <p>Initially, requests expire in insertion order, so a request with a long expiry delays the
- * expiry of later ones. Earlier versions know only that rule, and all nodes must decide alike. The
- * table therefore switches to individual expiry only at a signal in the log.
+ * expiry of later requests. Earlier raftlog versions know only that rule, and all nodes must make
+ * the same decisions. The table therefore switches to individual expiry only at a {@link Signal} in
+ * the log.
  *
- * <p>A scoped id matches only the same principal's id, or a shared id with the same text. A shared
- * id matches that text in every scope. A retry is therefore deduplicated even if only one of its
- * attempts was scoped, as happens while new access rules reach the members one by one.
+ * <p>An id is either scoped to one principal or shared by all callers. A scoped id matches only the
+ * same principal's id, or a shared id with the same text. A shared id matches that text in every
+ * scope. A retry is therefore deduplicated even if only one of its attempts was scoped, as happens
+ * while new access rules reach the members one by one.
  *
- * <p>In a snapshot: u32 requests, and for each, oldest first: the id as by {@code writeUTF}, in
- * version 3 its scope in the same way, u64 offset, u64 digest, u64 log time of expiry, i32 length
- * of the answer (-1 for a skipped command), and the answer.
+ * <p>The layout in a snapshot is a u32 count of requests, and then for each request, oldest first:
+ * the id as by {@code writeUTF}, in version 3 its scope in the same way, u64 offset, u64 digest,
+ * u64 log time of expiry, i32 length of the result (-1 for a skipped command), and the result.
  */
 final class RequestTable {
-  /** The heap that a scope takes besides its text. Replicated decisions depend on this value. */
+  /**
+   * The heap bytes counted for a scoped id in addition to its text. All nodes must use the same
+   * value, because it affects which commands the table rejects.
+   */
   private static final int SCOPE_HEAP_BYTES = 128;
 
   /** A number of requests, and the bytes of their ids and results. */
@@ -48,7 +53,10 @@ final class RequestTable {
     static final Amount NONE = new Amount(0, 0);
   }
 
-  /** What the table holds, and the part of it that this node has charged to one principal. */
+  /**
+   * The usage of the whole table, and the part of that usage which this node has charged to one
+   * principal.
+   */
   record Usage(Amount all, Amount own) {}
 
   /**
@@ -64,15 +72,15 @@ final class RequestTable {
       @Nullable String principal) {}
 
   /**
-   * The state machine's thread holds this lock to change the requests and their counts, and other
-   * threads hold it to read them.
+   * Guards the requests and their counts. The apply thread holds this lock to change them, and
+   * other threads hold it to read them.
    */
   private final ReentrantLock lock = new ReentrantLock();
 
   private final Map<String, Amount> charged = new HashMap<>();
   private final Map<RequestId, Known> requests = new LinkedHashMap<>();
 
-  /** The scoped ids with each text, oldest first. */
+  /** Maps an id's text to the scoped ids with that text, oldest first. */
   private final Map<String, List<RequestId>> scopedByText = new HashMap<>();
 
   private final MessageDigest sha256;
@@ -199,7 +207,10 @@ final class RequestTable {
     return bytes;
   }
 
-  /** Whether in-order expiry may be keeping requests beyond their own expiry. */
+  /**
+   * Whether expired requests may be stuck in the table behind an older request that expires later.
+   * This can happen only while requests expire in insertion order.
+   */
   boolean isHeldBack() {
     return isOutOfOrder && byExpiry == null;
   }

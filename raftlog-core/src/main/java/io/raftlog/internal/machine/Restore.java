@@ -12,20 +12,19 @@ import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 
 /**
- * Creates a state from a snapshot. Owned by the background thread.
+ * Creates a state from a snapshot. Runs on the background thread.
  *
- * <p>It first waits until this replica has applied everything that the cluster has committed.
- * Otherwise this could happen:
- *
+ * <p>The restore first waits until this replica has applied everything that the cluster has
+ * committed. Otherwise this could happen:
  * <ol>
- *   <li>A release of the application drops support for a command, after a snapshot has covered its
- *       last use.
- *   <li>A node that was down or wiped starts with that release, and does not know of that snapshot.
- *   <li>It applies the old commands with the new code, and has a wrong state.
+ * <li>A release of the application drops support for a command, after a snapshot has covered its
+ * last use.
+ * <li>A node that was down or wiped starts with that release, and does not know of that snapshot.
+ * <li>The node applies the old commands with the new code, and ends up with a wrong state.
  * </ol>
  *
- * <p>After a crash, a replica may also have forgotten that a command whose result it returned is
- * committed.
+ * <p>The wait is also needed after a crash, because the replica may no longer know that a command
+ * is committed although it has already returned that command's result.
  */
 final class Restore<S extends StateMachine> {
   private final MachineLog log;
@@ -48,7 +47,10 @@ final class Restore<S extends StateMachine> {
     return offset;
   }
 
-  /** Tries until it succeeds, the snapshot is unusable, or the state machine is closed. */
+  /**
+   * Restores the state, retrying until the restore succeeds, the snapshot proves unusable, or the
+   * state machine is closed.
+   */
   MachineState<S> run() throws IOException {
     Progress waiting =
         new Progress(

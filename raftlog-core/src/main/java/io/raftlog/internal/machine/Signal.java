@@ -10,28 +10,29 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An internal record through which the state machines of a log coordinate. Its payload, big-endian:
- * u8 kind, u64 number, and the body.
+ * u8 kind, u64 number, and the body. The meaning of the number and the body depends on the kind.
  *
- * <p>A state machine stops at a kind that it does not know. A signal that earlier versions may
- * ignore is therefore wrapped as the body of a tick with the number 0.
+ * <p>A state machine stops when it reads a kind that it does not know. A signal that earlier
+ * raftlog versions may safely ignore is therefore <i>wrapped in a tick</i>: it is stored as the
+ * body of a {@link Kind#TICK} with the number 0.
  */
 record Signal(Kind kind, long number, ByteBuffer body) {
   private static final int HEAD_BYTES = 1 + 8;
 
-  /** A longer text is cut off. */
+  /** The maximum length of a text in a signal's body. Longer texts are truncated. */
   private static final int MAX_TEXT_CHARS = 300;
 
   /** The kinds of signal. */
   enum Kind {
-    /** Carries a timestamp, for timers. */
+    /** Adds a record, and so a new timestamp, to an idle log, so that due timers run. */
     TICK(1),
     /** Begins a snapshot of the state at this offset. The number is the writer's nonce. */
     BEGIN(2),
     /** Carries snapshot bytes in its body. The number is the count of bytes in earlier parts. */
     PART(3),
-    /** Ends the snapshot. The number is its length. */
+    /** Ends the snapshot. The number is the snapshot's length in bytes. */
     END(4),
-    /** Shows that a slow writer is alive. */
+    /** Tells the other nodes that a slow snapshot writer is still working. */
     SAVING(5),
     /**
      * Asks all members to confirm or object to the skip of a command. The number is the command's
@@ -48,8 +49,8 @@ record Signal(Kind kind, long number, ByteBuffer body) {
      */
     CHECKSUM(9),
     /**
-     * Confirms a skip. The number is the offset of its intent, and the body has the node's id.
-     * Wrapped in a tick.
+     * Confirms a skip. The number is the offset of the {@link #SKIP_INTENT} signal, and the body
+     * has the node's id. Wrapped in a tick.
      */
     CONFIRMATION(10),
     /**
@@ -63,7 +64,8 @@ record Signal(Kind kind, long number, ByteBuffer body) {
      */
     SAVE_HANGS(12),
     /**
-     * Makes all state machines load a complete snapshot. The number is its offset. Feature level 5.
+     * Makes all state machines load the snapshot that a rebuild has written. The number is the
+     * snapshot's offset. Needs feature level 5.
      */
     RELOAD(13),
     /** Lets each request id expire at its own time from here on. Feature level 5. */

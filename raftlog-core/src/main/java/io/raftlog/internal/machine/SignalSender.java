@@ -4,8 +4,8 @@ import io.raftlog.internal.format.entry.ProducerId;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Appends best-effort signals, whose loss is harmless because they are sent again when needed.
- * Owned by the state machine's thread.
+ * Appends best-effort signals, whose loss is harmless because they are sent again when needed. Used
+ * only by the apply thread.
  */
 final class SignalSender {
   private final MachineLog log;
@@ -18,7 +18,7 @@ final class SignalSender {
     this.producer = ProducerId.internal(log.newProducerName());
   }
 
-  /** Whether the last signal has an outcome. */
+  /** Whether the append of the last signal has completed or failed. */
   boolean isIdle() {
     return last.isDone();
   }

@@ -6,17 +6,19 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Knows the skipped commands, and gives this node's vote on a further skip; see {@link Skips}.
- * Owned by the state machine's thread.
+ * Tracks which commands have been skipped, and casts this node's vote when a node proposes to skip
+ * another command; see {@link Skips}. Used only by the apply thread.
  */
 final class SkipVote {
   private static final long NO_COMMAND = -1;
 
   /**
-   * The last record that opened or ended a vote.
+   * The state of the latest vote.
    *
-   * @param commandOffset the command to skip; {@link #NO_COMMAND} if the vote has ended
-   * @param confirmed the ids of the members that have confirmed
+   * @param offset the offset of the last record that opened or ended a vote
+   * @param commandOffset the offset of the command to skip, or {@link #NO_COMMAND} if the vote has
+   *     ended
+   * @param confirmed the ids of the members that have confirmed the skip
    */
   record Poll(long offset, long commandOffset, Set<String> confirmed) {}
 
@@ -53,7 +55,7 @@ final class SkipVote {
     return skipped.addAll(offsets);
   }
 
-  /** Forgets the open vote, because the log is read again. */
+  /** Forgets the open vote, before a restore reads the log again. */
   void reset() {
     poll = ended(-1);
   }
@@ -78,8 +80,8 @@ final class SkipVote {
   }
 
   /**
-   * Confirms the open skip if this node has stopped at or before its command. Returns whether its
-   * confirmation is still outstanding.
+   * Confirms the proposed skip if this node's state machine has stopped at or before the command to
+   * skip. Returns whether this node's confirmation has yet to appear in the log.
    */
   boolean confirm(long stoppedOffset, long nowNanos) {
     Poll open = poll;
@@ -92,9 +94,10 @@ final class SkipVote {
   }
 
   /**
-   * Objects to the open skip, because this node has applied its command. It does so by writing a
-   * snapshot, which takes away the lease that the skip needs, and lets the stopped state machines
-   * continue. Returns whether a vote is open.
+   * Objects to the proposed skip, because this node has applied the command successfully. The
+   * objection consists of writing a snapshot. That takes the {@link SnapshotLease} away from the
+   * node that proposed the skip, and lets the stopped state machines continue from the snapshot.
+   * Returns whether a vote is open.
    */
   boolean object(long nowNanos) {
     boolean isDue = poll.commandOffset() != NO_COMMAND;

@@ -12,24 +12,29 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out the calls of {@link io.raftlog.Replicated#skip}. Owned by the state machine's thread.
- *
+ * Carries out the calls of {@link io.raftlog.Replicated#skip}. Used only by the apply thread.
  * <ol>
- *   <li>A background job takes the {@link SnapshotLease}, checks that the newest snapshot is before
- *       the command, and appends its intent.
- *   <li>Each member confirms, or objects by taking the lease away ({@link SkipVote}).
- *   <li>When all have confirmed or are overruled, the job checks the {@link AppliedMark}, and
- *       appends the skip under the lease.
+ * <li>A background job acquires the {@link SnapshotLease}, checks that the newest snapshot precedes
+ * the command, and appends a {@link Signal.Kind#SKIP_INTENT}.
+ * <li>Each member confirms the skip, or objects by acquiring the lease itself ({@link SkipVote}).
+ * <li>When all members have confirmed or are overruled by the caller, the job checks the {@link
+ * AppliedMark}, and appends the skip under the lease.
  * </ol>
  *
- * <p>So no snapshot between a command and its skip is ever committed, and every state machine that
- * applies the command also reaches the skip.
+ * <p>As a result, no snapshot between a command and its skip is ever committed, and every state
+ * machine that applies the command also reads the skip.
  */
 final class Skips {
-  /** Election timeouts in which an overruled member can still object. */
+  /**
+   * The time, in election timeouts, for which a skip waits for an objection from a member that the
+   * caller has overruled.
+   */
   private static final int OBJECTION_TIMEOUTS = 4;
 
-  /** Election timeouts in which the other members must confirm. */
+  /**
+   * The time, in election timeouts, within which all members that are not overruled must confirm a
+   * skip.
+   */
   private static final int CONFIRMATION_TIMEOUTS = 20;
 
   private record Call(
@@ -70,7 +75,10 @@ final class Skips {
     }
   }
 
-  /** Runs on the background thread. */
+  /**
+   * Proposes a skip, waits for the members' confirmations, and appends the skip. Runs on the
+   * background thread.
+   */
   private AppendResult agree(long offset, Set<String> overruled) {
     try {
       SnapshotLease lease = new SnapshotLease(log);
@@ -132,7 +140,7 @@ final class Skips {
     return new IllegalStateException(log.message(text));
   }
 
-  /** Completes the calls that are decided. */
+  /** Completes the calls whose skip has succeeded or failed. */
   void work(MachineFeed.@Nullable Stop stop) {
     calls.removeIf(call -> settle(call, stop != null && stop.offset() == call.offset()));
   }

@@ -18,7 +18,10 @@ final class SnapshotInput extends InputStream {
   private long length;
   private boolean hasEnded;
 
-  /** The log's failure; kept, because the application may have caught it. */
+  /**
+   * The exception from reading the log, if any. It is kept so that it can be rethrown, because the
+   * application's {@code load} may have caught it.
+   */
   private @Nullable RuntimeException failure;
 
   SnapshotInput(MachineLog log, long beginOffset) {
@@ -27,7 +30,7 @@ final class SnapshotInput extends InputStream {
     this.nextOffset = beginOffset + 1;
   }
 
-  /** Loads an empty state, and returns the snapshot's length. */
+  /** Loads the snapshot into a new, empty state, and returns the snapshot's length in bytes. */
   long load(MachineState<?> state) throws IOException {
     try {
       state.load(this);
@@ -56,7 +59,10 @@ final class SnapshotInput extends InputStream {
     return step;
   }
 
-  /** Zero only at the end, as with a file. */
+  /**
+   * Returns the bytes left in the current part. As with a file, the result is zero only at the end
+   * of the snapshot.
+   */
   @Override
   public int available() throws IOException {
     return fill() ? part.remaining() : 0;
@@ -80,8 +86,8 @@ final class SnapshotInput extends InputStream {
   private void readRecord(long offset) {
     if (entry == null || !entry.holds(offset)) {
       if (offset >= log.endOffset()) {
-        // The replica publishes a committed offset slightly before the records that were applied
-        // with it, so wait for them.
+        // The replica publishes the snapshot's committed offset slightly before it makes the
+        // records that were applied with it readable, so wait for those records.
         log.await(
             log.replica
                 .reader()

@@ -11,9 +11,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 
 /**
- * The exclusive right to write a snapshot or to skip a command. It is a producer's registration,
- * which fences the records of earlier holders, and then a claim of {@link SubscriptionId#SNAPSHOT},
- * which fences their commits. Owned by the background thread; its methods block.
+ * The exclusive right to write a snapshot or to skip a command. A node acquires the lease in two
+ * steps. It registers an internal producer, which fences the appends of earlier holders. It then
+ * claims the subscription {@link SubscriptionId#SNAPSHOT}, which fences their offset commits. Used
+ * only by the background thread; the methods block.
  */
 final class SnapshotLease {
   private static final ProducerId PRODUCER = ProducerId.internal("snapshot");
@@ -31,15 +32,17 @@ final class SnapshotLease {
         replace(log, old -> new ControlRun.Registration(PRODUCER, old, nonce));
     registration = registered.inForce();
     nextSequence = registered.next();
-    // Never replace generation 0, which would recreate a state machine that was removed.
+    // Never claim with generation 0. Such a claim creates the subscription if it is missing, which
+    // would bring back a state machine that was removed.
     claim =
         replace(
             log, old -> new ControlRun.Claim(SubscriptionId.SNAPSHOT, Math.max(1, old), nonce, 0));
   }
 
   /**
-   * Replaces the current holder in up to two attempts. The first attempt's rejection tells the
-   * second whom to replace.
+   * Replaces the current holder's registration or claim, in up to two attempts. If the first
+   * attempt is rejected, the rejection identifies the current holder, which the second attempt then
+   * replaces.
    */
   private static ControlOutcome replace(MachineLog log, LongFunction<ControlRun> replacing) {
     ControlOutcome first = log.decide(replacing.apply(0));
@@ -68,7 +71,7 @@ final class SnapshotLease {
     return log.whenRoom(() -> log.replica.appends().append(PRODUCER, registration, sequence, body));
   }
 
-  /** Makes a complete snapshot the newest one. */
+  /** Commits the fully written snapshot at {@code offset}, which makes it the newest snapshot. */
   void commit(long offset) {
     done(log.decide(new ControlRun.Position(SubscriptionId.SNAPSHOT, claim.inForce(), offset)));
   }

@@ -10,19 +10,23 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Streams a snapshot into the log. Owned by the background thread.
+ * Streams a snapshot into the log as a series of records, called parts. Used only by the background
+ * thread.
  *
- * <p>Its window of bytes in flight equals the bytes of other records that were committed during one
- * part's round trip. So the snapshot and the commands share the log evenly, and neither queues
- * behind the other.
+ * <p>The bytes in flight are limited to the bytes of other records that were committed during one
+ * part's round trip. The snapshot and the commands therefore share the log's throughput evenly, and
+ * neither queues behind the other.
  */
 final class SnapshotOutput extends OutputStream {
-  /** Small, so that commands of other nodes do not queue up behind a snapshot. */
+  /**
+   * The maximum size of a part. It is small so that commands of other nodes do not queue up behind
+   * a snapshot.
+   */
   private static final int MAX_PART_BYTES = 64 << 10;
 
   private static final int MIN_PARTS_IN_FLIGHT = 2;
 
-  /** The parts in flight take at most a quarter of the log's limit. */
+  /** The parts in flight may use at most a quarter of the log's {@code maxInFlightBytes}. */
   private static final int IN_FLIGHT_SHARES = 4;
 
   /**
@@ -39,7 +43,10 @@ final class SnapshotOutput extends OutputStream {
   private long windowParts = MIN_PARTS_IN_FLIGHT;
   private volatile long length;
 
-  /** The log's failure; kept, because the application may have caught it. */
+  /**
+   * The exception from appending to the log, if any. It is kept so that it can be rethrown, because
+   * the application's {@code save} may have caught it.
+   */
   private @Nullable RuntimeException failure;
 
   SnapshotOutput(MachineLog log, Function<Signal, CompletableFuture<?>> sink) {
@@ -49,7 +56,10 @@ final class SnapshotOutput extends OutputStream {
     this.part = ByteBuffer.allocate(Math.min(MAX_PART_BYTES, log.config.maxBatchBytes() / 2));
   }
 
-  /** Writes a state and the end mark, and returns the length when all is committed. */
+  /**
+   * Writes a state followed by the END signal, waits until all parts are committed, and returns the
+   * snapshot's length in bytes.
+   */
   long save(MachineState<?> state) throws IOException {
     try {
       state.save(this);
@@ -119,7 +129,8 @@ final class SnapshotOutput extends OutputStream {
     log.await(oldest.append());
     long others = appliedBytes() - oldest.logBytes();
     long most = log.config.maxInFlightBytes() / IN_FLIGHT_SHARES;
-    // Commits come in bursts, so one quiet round trip must not close the window.
+    // Shrink the window by at most one part at a time. Commits come in bursts, so one round trip
+    // without other records does not mean that the load has ended.
     long wanted = Math.max(windowParts - 1, Math.min(others, most) / part.capacity());
     windowParts = Math.max(MIN_PARTS_IN_FLIGHT, wanted);
   }

@@ -11,8 +11,8 @@ import java.util.Set;
 /**
  * Decides when this node writes a snapshot. When one is due, the followers take turns in the order
  * of their ids, and the leader comes last. A node skips its turn while it sees another node
- * writing. After each failed attempt the backoff doubles, and a different node goes first. Owned by
- * the state machine's thread.
+ * writing. After each failed attempt the backoff doubles, and a different node goes first. Used
+ * only by the apply thread.
  */
 final class SnapshotSchedule {
   /**
@@ -21,16 +21,22 @@ final class SnapshotSchedule {
    */
   private static final int RECORD_BYTES = 64;
 
-  /** Election timeouts from one node's turn to the next one's. */
+  /** The time, in election timeouts, from one node's turn to the next node's turn. */
   private static final int TURN_TIMEOUTS = 2;
 
-  /** A writer that is silent for this many election timeouts has given up. */
+  /**
+   * The time, in election timeouts, after which a snapshot writer that appends no signals is
+   * assumed to have given up.
+   */
   private static final int SILENT_TIMEOUTS = 6;
 
   /** The longest backoff after failed attempts, in election timeouts. */
   private static final int MAX_BACKOFF_TIMEOUTS = 96;
 
-  /** On a full disk, a snapshot is due when it frees this many bytes of commands. */
+  /**
+   * When a disk is full, a snapshot is due as soon as it would allow this many bytes of commands to
+   * be trimmed.
+   */
   private static final long FULL_DISK_BYTES = 64 << 10;
 
   private final MachineLog log;
@@ -41,15 +47,23 @@ final class SnapshotSchedule {
 
   private long snapshotBytes;
 
-  /** The snapshot that was begun last and is not known to be committed; -1 for none. */
+  /**
+   * The offset of the most recently begun snapshot, if it is not known to be committed, and
+   * otherwise -1.
+   */
   private long beginOffset = -1;
 
   private long bytesBeforeBegin;
 
-  /** The length of that snapshot; 0 until it has ended. */
+  /**
+   * The length of the snapshot at {@link #beginOffset}, or 0 until its END signal has been read.
+   */
   private long length;
 
-  /** A snapshot is due until there is one after this offset, regardless of the bytes. */
+  /**
+   * Snapshots at or before this offset must be replaced. A new snapshot is then due, however few
+   * bytes have been appended.
+   */
   private long outdatedOffset = -1;
 
   /** The failed attempts since the newest snapshot, and the nodes whose saves have hung. */
@@ -57,7 +71,10 @@ final class SnapshotSchedule {
 
   private final Set<String> hung = new HashSet<>();
 
-  /** Whether this node waits for its turn, and since when it has seen no writer. */
+  /**
+   * Whether this node is waiting for its turn, and the time since which it has seen no other node
+   * writing a snapshot.
+   */
   private boolean isWaiting;
 
   private long quietNanos;
@@ -80,7 +97,8 @@ final class SnapshotSchedule {
         length = 0;
       }
       case END -> length = signal.number();
-      // A new snapshot keeps each restart from first failing at the skipped command.
+      // Write a new snapshot, or every restart would first fail at the skipped command before it
+      // reads the skip.
       case SKIP -> replaceUpTo(offset);
       case SAVE_FAILED -> failures++;
       case SAVE_HANGS -> hung.add(signal.text());
@@ -93,7 +111,7 @@ final class SnapshotSchedule {
     quietNanos = log.ports.nowNanos();
   }
 
-  /** Makes a snapshot due until there is one after an offset. */
+  /** Makes a new snapshot due, unless one has been committed after {@code offset}. */
   void replaceUpTo(long offset) {
     outdatedOffset = offset;
   }
@@ -116,8 +134,8 @@ final class SnapshotSchedule {
   }
 
   /**
-   * Whether a snapshot would help to free a full disk. It may use at most half of the free space,
-   * since a snapshot that fails would only exhaust the disks.
+   * Whether a snapshot would help to free a full disk. The snapshot may use at most half of the
+   * free space, since a snapshot that fails would only exhaust the disks.
    */
   private boolean freesFullDisk(LogStatus status) {
     Optional<DiskSpace> disk = status.disk();
@@ -150,8 +168,8 @@ final class SnapshotSchedule {
   }
 
   /**
-   * Whether saves have hung on all other nodes. This node must then not risk the last running state
-   * machine.
+   * Whether {@code save} has hung on all other nodes. This node must then not start a snapshot,
+   * because its state machine is the last one running and could hang too.
    */
   private boolean isLastToRun() {
     return hung.size() > 1

@@ -11,20 +11,20 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes this node's snapshots. A background job appends a begin mark. When the state machine's
- * thread reaches the mark, it hands over the state, and applies nothing until the job has ended.
- * Owned by the state machine's thread.
+ * Writes this node's snapshots. A background job first appends a {@link Signal.Kind#BEGIN} signal.
+ * When the apply thread reaches that signal, it passes the state to the job, and applies nothing
+ * until the job has ended. Used only by the apply thread.
  */
 final class SnapshotWriter {
   /**
-   * Election timeouts for which a node leaves snapshots to the others after its own snapshot has
-   * failed.
+   * The time, in election timeouts, for which a node leaves snapshots to the other nodes after its
+   * own snapshot has failed.
    */
   private static final int PAUSE_TIMEOUTS = 30;
 
   /**
-   * Election timeouts for which a save may write nothing before it counts as hung. The limit grows
-   * if a save turns out to need longer.
+   * The initial time, in election timeouts, for which a save may write nothing before it counts as
+   * hung. The limit grows if a save turns out to need longer.
    */
   private static final int QUIET_TIMEOUTS = 20;
 
@@ -33,7 +33,10 @@ final class SnapshotWriter {
   /** What went wrong with the snapshot at an offset, on any node. */
   private record Problem(long offset, String text, boolean wasThrown) {}
 
-  /** One attempt. Its background thread uses the final fields and {@link #output}. */
+  /**
+   * One attempt to write a snapshot. The background thread uses only the final fields and {@link
+   * #output}.
+   */
   private final class Job {
     final long nonce = log.ports.nonce();
     final CompletableFuture<Frozen> frozen = new CompletableFuture<>();
@@ -41,7 +44,10 @@ final class SnapshotWriter {
     final CompletableFuture<Long> result;
     volatile @Nullable SnapshotOutput output;
 
-    /** The last progress that the state machine's thread saw, and when. */
+    /**
+     * The number of written bytes that the apply thread last saw, and the time at which it saw that
+     * number change.
+     */
     long writtenBytes;
 
     long writtenNanos;
@@ -58,8 +64,9 @@ final class SnapshotWriter {
       log.await(lease.append(new Signal(Signal.Kind.BEGIN, nonce)));
       Frozen frozen = log.await(this.frozen);
       if (needsTrial) {
-        // Do a dry run first. No trim frees the parts of failed attempts, so they must not
-        // accumulate.
+        // The last attempt threw, so first do a dry run that discards its output. The parts of
+        // failed attempts cannot be trimmed until a snapshot succeeds, so they must not accumulate
+        // in the log.
         save(frozen, new SnapshotOutput(log, part -> CompletableFuture.completedFuture(true)));
       }
       long bytes = save(frozen, new SnapshotOutput(log, lease::append));
@@ -107,14 +114,14 @@ final class SnapshotWriter {
     return job == null && requests.isEmpty();
   }
 
-  /** Whether the background thread has the state. */
+  /** Whether the background thread is saving the state, so that no record may be applied. */
   boolean isSaving() {
     return job != null && job.frozen.isDone();
   }
 
   /**
-   * Begins a snapshot if one was requested, or if it is this node's turn. All nodes load the
-   * snapshot of a rebuilt state.
+   * Begins a snapshot if one was requested, or if it is this node's turn. If {@code isRebuilt} is
+   * true, the snapshot is followed by a RELOAD signal, which makes all nodes load it.
    */
   void maybeBegin(boolean isTurn, boolean isRebuilt, long nowNanos) {
     if (job == null && (!requests.isEmpty() || (isTurn && nowNanos - pausedUntilNanos >= 0))) {
@@ -171,7 +178,10 @@ final class SnapshotWriter {
     }
   }
 
-  /** Lets another node take over when the save writes nothing. */
+  /**
+   * Detects a save that has written nothing for too long, and reports it in the log so that another
+   * node takes over.
+   */
   private void watch(Job saving, long nowNanos) {
     SnapshotOutput output = saving.output;
     if (output == null) {
@@ -180,8 +190,8 @@ final class SnapshotWriter {
     long written = output.writtenBytes();
     long quietNanos = nowNanos - saving.writtenNanos;
     if (written != saving.writtenBytes || saving.result.isDone()) {
-      // Raise the limit, or nodes whose saves are merely slow would take the lease from each other
-      // forever.
+      // Raise the time limit to twice the longest pause seen. Otherwise nodes whose saves are
+      // merely slow would take the lease from each other forever.
       longestQuietNanos = Math.max(longestQuietNanos, 2 * quietNanos);
       saving.writtenBytes = written;
       saving.writtenNanos = nowNanos;
@@ -226,8 +236,8 @@ final class SnapshotWriter {
   }
 
   /**
-   * Abandons the snapshot in progress, because the state is discarded. Its calls wait for the next
-   * one.
+   * Abandons the snapshot in progress, because the state is being discarded. Calls that waited for
+   * this snapshot now wait for the next snapshot.
    */
   void abandon() {
     if (job != null) {

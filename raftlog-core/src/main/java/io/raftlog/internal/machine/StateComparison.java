@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Compares the checksums of the nodes' states at agreed offsets. Owned by the state machine's
- * thread.
- */
+/** Compares the checksums of the nodes' states at agreed offsets. Used only by the apply thread. */
 final class StateComparison {
-  /** Election timeouts in which a majority may still settle a difference. */
+  /**
+   * The time, in election timeouts, to wait for a majority to agree on a checksum before a
+   * difference is reported as unresolved.
+   */
   private static final int SETTLE_TIMEOUTS = 2;
 
   private final MachineLog log;
@@ -23,14 +23,17 @@ final class StateComparison {
   private long comparedNanos;
   private boolean hasNewCommands;
 
-  /** The open comparison: its offset or -1, this node's checksum, and those that were reported. */
+  /**
+   * The comparison in progress: its offset (-1 if there is none), this node's checksum, and the
+   * checksums that the nodes have reported.
+   */
   private long offset = -1;
 
   private long own;
   private final Map<String, Long> checksums = new TreeMap<>();
   private @Nullable String difference;
 
-  /** Whether a checksum differs and no majority has decided, and since when. */
+  /** Whether the checksums differ and no majority agrees on one yet, and since when. */
   private boolean isUnsettled;
 
   private long unsettledNanos;
@@ -58,7 +61,8 @@ final class StateComparison {
     if (intervalNanos == 0 || !hasNewCommands) {
       return next;
     }
-    // A new comparison ends the open one, so give slow nodes time to respond first.
+    // A new comparison replaces the comparison in progress, so give slow nodes time to respond
+    // first.
     boolean isPrompt = leads && (offset < 0 || checksums.size() > log.peers().size());
     long pause = intervalNanos + (isPrompt ? 0 : (leads ? 2 : 4) * log.electionNanos());
     if (nowNanos - comparedNanos >= pause && signals.isIdle()) {
@@ -119,8 +123,8 @@ final class StateComparison {
   }
 
   /**
-   * Reports a difference that no majority has settled. No node knows whose state is right, so all
-   * continue.
+   * Reports that the checksums differ and no majority agrees on one. No node knows whose state is
+   * correct, so all nodes continue to run.
    */
   private void reportUnsettled() {
     if (isUnsettled) {

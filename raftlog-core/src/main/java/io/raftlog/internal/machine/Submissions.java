@@ -37,19 +37,19 @@ import org.jspecify.annotations.Nullable;
 final class Submissions {
   /** What happens to a command that has no outcome within the append timeout. */
   enum RetryPolicy {
-    /** It fails. */
+    /** The command fails. */
     TIMED,
-    /** It is resent with the same sequence number. */
+    /** The command is resent with the same sequence number. */
     UNTIL_ANSWERED
   }
 
-  /** Whether commands may go to the log. */
+  /** Whether commands may be appended to the log now. */
   enum Gate {
     /** The state is not ready, and no leader is known. Commands wait until their deadlines. */
     CUT_OFF,
     /**
-     * The state is not ready. Commands wait, because loading a snapshot or a skip could lose their
-     * results.
+     * The state is being restored. Commands wait, because their results could be lost if the state
+     * machine loaded a later snapshot or processed a skip.
      */
     RESTORING,
     OPEN
@@ -101,11 +101,12 @@ final class Submissions {
   private final Completions completions;
 
   /**
-   * Guards the fields up to {@link #lock}. Submitters do not take it, so it is hardly contended.
+   * Guards the fields declared between here and {@link #lock}. Submitting threads do not acquire
+   * this lock, so it is rarely contended.
    */
   private final ReentrantLock answering = new ReentrantLock();
 
-  /** The submissions that were collected, in order. */
+  /** The pending submissions, in order, once {@link #collect} has moved them here. */
   private final ArrayDeque<Submission> waiting = new ArrayDeque<>();
 
   private long releasedBytes;
@@ -124,7 +125,10 @@ final class Submissions {
   private long nextSequence;
   private @Nullable RuntimeException rejection;
 
-  /** Whether a new command goes to the log immediately, because no other waits to be sent. */
+  /**
+   * Whether the submitting thread may append a new command immediately, because no earlier command
+   * is waiting to be sent.
+   */
   private volatile boolean isDirect;
 
   Submissions(MachineLog log, RetryPolicy retryPolicy) {
@@ -155,7 +159,10 @@ final class Submissions {
     return refused == null ? submission.answer : CompletableFuture.failedFuture(refused);
   }
 
-  /** Returns why a command is rejected, or null. */
+  /**
+   * Accepts a command and returns null, or returns the exception with which the command is
+   * rejected.
+   */
   private @Nullable RuntimeException tryAdd(Submission submission, int length) {
     RuntimeException refused = log.closed() == null ? rejection : log.closed();
     if (refused != null) {
@@ -258,8 +265,9 @@ final class Submissions {
   }
 
   /**
-   * Delivers results, sends waiting commands, and fails the commands that can no longer get a
-   * result because they precede {@code nextOffset}. Returns whether any command is still pending.
+   * Delivers results and sends waiting commands. Also fails the commands that lie before {@code
+   * nextOffset} but have no result, which happens when a loaded snapshot covers them. Returns
+   * whether any command is still pending.
    */
   boolean work(long nextOffset, Gate ofState, long nowNanos) {
     Gate gate = ofState == Gate.OPEN && !log.mayAppend.getAsBoolean() ? Gate.CUT_OFF : ofState;
@@ -333,7 +341,8 @@ final class Submissions {
         cause instanceof UnknownProducerException
             || cause instanceof ProducerFencedException
             || (cause instanceof SequenceGapException && !repeats);
-    // With retries, a gap only means that an earlier command has failed.
+    // Under UNTIL_ANSWERED, a sequence gap only means that an earlier command has failed, so
+    // resending can succeed.
     boolean mayPass =
         cause instanceof NoLeaderException
             || cause instanceof AppendOutcomeUnknownException
@@ -352,8 +361,9 @@ final class Submissions {
   }
 
   /**
-   * Marks all failed commands for resending, but only once no attempt is in flight. Such an attempt
-   * would hit a sequence gap, and so would every command sent after it.
+   * Marks all failed commands for resending. Does nothing while an earlier attempt is still in
+   * flight, because that attempt would fail with a sequence gap, and so would every command sent
+   * after it.
    */
   private void sendAllAgain(boolean underNewId) {
     for (Iterator<Submission> newest = waiting.descendingIterator(); newest.hasNext(); ) {
@@ -380,9 +390,9 @@ final class Submissions {
   }
 
   /**
-   * Obtains a new producer id if needed, and returns whether one is ready. Retries need a
-   * registration. Without one, a log that has evicted the producer would accept its sequence 0 a
-   * second time.
+   * Obtains a new producer id if needed, and returns whether an id is ready. If commands are
+   * retried, the id must be registered. Otherwise a log that has evicted the producer would accept
+   * sequence number 0 a second time.
    */
   private boolean hasProducer() {
     if (producer == null && retryPolicy == RetryPolicy.TIMED) {
@@ -411,7 +421,10 @@ final class Submissions {
     nextSequence = 0;
   }
 
-  /** Sends the commands that are not in progress, in order. Returns whether none is left. */
+  /**
+   * Sends, in order, the waiting commands that have not been sent yet. Returns whether no unsent
+   * command remains.
+   */
   private boolean sendWaiting() {
     for (Iterator<Submission> all = waiting.iterator(); all.hasNext(); ) {
       Submission submission = all.next();

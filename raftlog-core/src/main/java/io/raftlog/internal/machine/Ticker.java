@@ -4,9 +4,9 @@ import io.raftlog.StateMachine;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Appends a record to an idle log when a timer is due. The leader's node does so immediately. The
- * others do so later, since the leader may have no running state machine. Owned by the state
- * machine's thread.
+ * Appends a {@link Signal.Kind#TICK} record to an idle log when a timer is due, because timers run
+ * only when a record is applied. The leader's node appends it immediately. The other nodes do so
+ * later, since the leader may have no running state machine. Used only by the apply thread.
  */
 final class Ticker {
   private final MachineLog log;
@@ -19,14 +19,18 @@ final class Ticker {
     this.signals = signals;
   }
 
-  /** To be called when all records are applied. Returns the nanoseconds until the next tick. */
+  /**
+   * Appends a tick if a timer is due. Call this only when all records have been applied. Returns
+   * the nanoseconds until the next tick may be due.
+   */
   long work(long wakeAt, boolean leads, long nowNanos) {
     long nowMillis =
         log.ports.wallMillis() - (leads ? 0 : TimeUnit.NANOSECONDS.toMillis(log.electionNanos()));
     if (wakeAt > nowMillis) {
       return TimeUnit.MILLISECONDS.toNanos(wakeAt - Math.max(0, nowMillis));
     }
-    // A tick has no effect if this node's clock is ahead of the leader's.
+    // The leader's clock sets a tick's timestamp, so the timer does not run if this node's clock is
+    // ahead. Repeat the tick after an election timeout.
     if (signals.isIdle()
         && (wakeAt != tickedFor || nowNanos - tickedNanos >= log.electionNanos())) {
       tickedFor = wakeAt;

@@ -1,7 +1,7 @@
 /**
  * Runs an application's state machine on a replica. Start at {@link
  * io.raftlog.internal.machine.ReplicatedMachine}; docs/design/state-machines.md has the protocol.
- * Deterministic if its ports are.
+ * The package is deterministic if its {@code MachinePorts} are, so the simulator can run it.
  */
 @NullMarked
 package io.raftlog.internal.machine;
