@@ -25,7 +25,7 @@ final class ArchiveWriter {
   private final List<Manifest.Log> logs = new ArrayList<>();
   private final List<LogBackup> contents = new ArrayList<>();
 
-  /** Never closes the stream. */
+  /** Creates a writer, which never closes {@code out}. */
   ArchiveWriter(OutputStream out) {
     zip = new ZipOutputStream(new BufferedOutputStream(out, BackupWriter.BUFFER_BYTES));
     zip.setLevel(Deflater.NO_COMPRESSION); // Leave the CPU to the running application.

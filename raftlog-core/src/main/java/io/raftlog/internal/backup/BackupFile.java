@@ -34,7 +34,7 @@ public final class BackupFile implements Closeable {
     T writeTo(OutputStream out) throws IOException;
   }
 
-  /** Writes and publishes a file. */
+  /** Writes a file under a temporary name, and then makes it durable under its final name. */
   public static <T> T write(Path path, Content<T> content) throws IOException {
     try (BackupFile file = new BackupFile(path)) {
       T result = content.writeTo(file.stream());
@@ -43,7 +43,7 @@ public final class BackupFile implements Closeable {
     }
   }
 
-  /** The temporary name. */
+  /** Returns the temporary path that the file has until it is published. */
   public Path partial() {
     return partial;
   }

@@ -5,8 +5,9 @@ import java.nio.ByteBuffer;
 /**
  * The header of an exported log, which precedes its entries.
  *
- * @param commitIndex the last entry that is known to be committed
- * @param lastIndex the file's last entry
- * @param checkpoint encoded, at any index up to the last; empty for none
+ * @param commitIndex the index of the last entry that is known to be committed
+ * @param lastIndex the index of the file's last entry
+ * @param checkpoint an encoded checkpoint at any index up to {@code lastIndex}, or an empty buffer
+ *     if there is none
  */
 record BackupHeader(String logId, long commitIndex, long lastIndex, ByteBuffer checkpoint) {}

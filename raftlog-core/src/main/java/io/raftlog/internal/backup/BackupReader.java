@@ -20,7 +20,7 @@ import java.util.Arrays;
 
 /** Reads the format of {@link BackupWriter}. Owned by one thread. */
 final class BackupReader {
-  /** Reads the entries and the checksum. */
+  /** An operation that reads all of a file's entries, and then its checksum. */
   interface Pass {
     LogBackup run(BackupReader reader) throws IOException;
   }
@@ -89,7 +89,7 @@ final class BackupReader {
     return ByteBuffer.wrap(bytes);
   }
 
-  /** Checks the checksum, which follows the last entry. */
+  /** Verifies the checksum, which follows the last entry, and returns the summary of the file. */
   LogBackup finish() throws IOException {
     byte[] computed = digest.digest();
     byte[] stored = new byte[computed.length];

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 
 /** Where an export goes: a file or a stream. */
 public interface BackupTarget {
-  /** Writes the export. The name is for log lines. */
+  /** Writes the export to a stream. The name identifies the target in log messages. */
   interface Content {
     LogBackup writeTo(String name, OutputStream out) throws IOException;
   }

@@ -17,14 +17,18 @@ import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
 
 /**
- * Reads a cluster's backup: a ZIP file with one file of {@link BackupWriter} for each log, and last
- * the {@link Manifest}, which has their checksums. Owned by one thread.
+ * Reads a cluster's backup. The backup is a ZIP file that contains one file in the format of {@link
+ * BackupWriter} for each log, followed by the {@link Manifest} with the checksums of those files.
+ * Owned by one thread.
  */
 public final class ClusterArchive implements Closeable {
   static final String MANIFEST = "manifest";
   static final String LOG_SUFFIX = ".backup";
 
-  /** Several times the size of the manifest of a cluster with the maximum number of logs. */
+  /**
+   * The maximum size of a manifest. It is several times the size needed for a cluster with the
+   * maximum number of logs.
+   */
   private static final int MAX_MANIFEST_BYTES = 16 << 20;
 
   final Manifest manifest;

@@ -46,8 +46,8 @@ public final class ClusterRestore {
   private final Map<String, Opened> opened = new HashMap<>();
 
   /**
-   * Part of each log's formation id, so that members with different backups cannot bootstrap a log
-   * together.
+   * A value derived from the backup's checksum. It becomes part of each log's formation id, so that
+   * members restored from different backups cannot bootstrap a log together.
    */
   private final long origin;
 
@@ -106,8 +106,8 @@ public final class ClusterRestore {
   }
 
   /**
-   * Returns the logs that are not restored yet, by storage id. Creates no log, if the storage can
-   * list its logs.
+   * Returns the logs that are not restored yet, by storage id, and throws if the storage contains
+   * other data. If the storage can list its logs, this check creates no log in it.
    */
   private Map<String, Manifest.Log> missing(Map<String, Manifest.Log> logs) {
     Map<String, Manifest.Log> missing = new LinkedHashMap<>(logs);
@@ -143,10 +143,16 @@ public final class ClusterRestore {
   }
 
   /**
-   * Removes the retention holds of unsettled dead-letter records. Otherwise a record could be lost:
-   * (1) the source log is backed up at its end, offset 7; (2) record 7 is appended and fails; (3)
-   * the dead-letter log is backed up with that record unsettled; (4) after the restore, a new
-   * record gets offset 7, and the consumer skips it to settle the dead-letter record.
+   * Removes the retention holds of unsettled dead-letter records. A hold is an internal
+   * subscription that marks a dead-letter record as unsettled until its consumer has moved past the
+   * failed record in the source log. Keeping the holds could lose a record:
+   * <ol>
+   * <li>The source log is backed up at its end, offset 7.
+   * <li>Record 7 is appended and fails.
+   * <li>The dead-letter log is backed up with that record unsettled.
+   * <li>After the restore, a new record gets offset 7, and the consumer skips it to settle the
+   * dead-letter record.
+   * </ol>
    */
   private static void dropDeadLetterHolds(ReplicatedTables tables) {
     PositionTable positions = tables.positions();

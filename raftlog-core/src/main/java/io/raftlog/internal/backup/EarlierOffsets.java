@@ -16,12 +16,14 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Computes the committed offsets that a backup stores for one log. They are the offsets of an
- * earlier checkpoint, because a later commit may depend on results that the backup's other logs
- * lack. Owned by one thread.
+ * Computes the committed offsets that a backup stores for one log. They come from a checkpoint
+ * taken before any log's end was chosen for the backup. A later commit may depend on records that
+ * the consumer appended to another log, and the backup of that log may lack them. Owned by one
+ * thread.
  *
- * <p>A later commit with results still counts: its results are in this log, and a lower offset
- * would duplicate them. The offsets of state machines are never changed.
+ * <p>The exception is a later commit that was appended atomically with the consumer's results. That
+ * commit is kept, because its results are in this same log, and a lower offset would duplicate
+ * them. The offsets of state machines are never changed.
  */
 final class EarlierOffsets {
   private final PositionTable table;
@@ -31,8 +33,8 @@ final class EarlierOffsets {
   private final Map<SubscriptionId, Long> offsets = new HashMap<>();
 
   /**
-   * A copy of the earlier table. Its {@code GroupMarks} are updated by later seeks, and are stored
-   * in the backup.
+   * A copy of the earlier table of committed offsets. Later seeks update only its {@code
+   * GroupMarks}, which the backup then stores.
    */
   private final PositionTable captured;
 
@@ -77,7 +79,11 @@ final class EarlierOffsets {
     }
   }
 
-  /** Applies a run to the captured progress of earlier slices, given the group's offsets so far. */
+  /**
+   * Updates the captured {@code GroupMarks}, which record how far a group's slices had come before
+   * its slice count changed, for a seek or a removal. {@code before} holds the group's offsets
+   * before the run.
+   */
   private void followMarks(ControlRun.OfSubscription run, Map<SubscriptionId, Long> before) {
     if (run instanceof ControlRun.Removal) {
       captured.marks().dropProgress(run.subscription());
@@ -96,7 +102,10 @@ final class EarlierOffsets {
     }
   }
 
-  /** Lowers the offsets in the later tables, and undoes the trims of records that they need. */
+  /**
+   * Lowers the committed offsets in the later tables to the computed offsets, and undoes any trim
+   * of records that consumers still need at those offsets.
+   */
   void rewind(ReplicatedTables later) {
     offsets.forEach(later.positions()::limit);
     for (SubscriptionId id : offsets.keySet()) {
@@ -110,8 +119,9 @@ final class EarlierOffsets {
   }
 
   /**
-   * Lowers a trim entry to the backup's start offset. A follower of the restored log that applied
-   * the original entry would otherwise drop the records that {@link #rewind} has kept.
+   * Lowers the start offset in a trim entry to the backup's start offset. A follower of the
+   * restored log that applied the original entry would otherwise delete the records that {@link
+   * #rewind} has kept.
    */
   static LogEntry limitTrim(LogEntry entry, long startOffset) {
     if (entry.header().kind() != EntryKind.TRIM || entry.trim().startOffset() <= startOffset) {

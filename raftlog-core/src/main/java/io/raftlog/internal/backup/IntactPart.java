@@ -9,14 +9,17 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of a stored log before the first one that cannot be read.
+ * The part of a stored log that precedes its first unreadable entry.
  *
- * @param header describes them as a whole log
- * @param omission what is left out, in words for an operator; null if nothing is
+ * @param header describes that part as if it were the whole log
+ * @param omission describes for an operator what is left out, or null if nothing is
  */
 record IntactPart(BackupHeader header, @Nullable String omission) {
 
-  /** Reads the log. Throws {@link StorageException} if its first entry cannot be read. */
+  /**
+   * Reads the log to find its intact part. Throws {@link StorageException} if its first entry
+   * cannot be read.
+   */
   static IntactPart of(LogCopies log) throws InterruptedIOException {
     BackupHeader whole = log.header();
     Checkpoint stored =

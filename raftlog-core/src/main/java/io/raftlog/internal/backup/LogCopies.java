@@ -17,14 +17,17 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Reads the newest of the copies of one log on several stopped nodes (§5.4.1). Replaces a corrupt
- * entry from another copy that has the same term at that index (§5.3). Owned by one thread.
+ * Reads one log from the storages of several stopped nodes, using the most up-to-date copy (Raft
+ * paper §5.4.1). A corrupt entry is read from another copy that has the same term at that index,
+ * and therefore the same entry (§5.3). Owned by one thread.
  */
 final class LogCopies {
   private static final int READ_BYTES = 1 << 20;
 
   private record Copy(LogStorage log, StoredState stored) {
-    /** The term of a stored entry; 0 for any other index. */
+    /**
+     * Returns the term of the entry at {@code index}, or 0 if this copy does not store that entry.
+     */
     long termAt(long index) {
       return index < stored.firstIndex() || index > stored.lastIndex()
           ? 0
@@ -45,7 +48,7 @@ final class LogCopies {
 
   private final String name;
 
-  /** The newest first. */
+  /** The copies of the log, the most up-to-date copy first. */
   private final List<Copy> copies = new ArrayList<>();
 
   LogCopies(String name, List<LogStorage> storages) throws IOException {
@@ -77,7 +80,7 @@ final class LogCopies {
             .reversed());
   }
 
-  /** Describes the whole log. */
+  /** Returns the header for an export of the whole log. */
   BackupHeader header() {
     StoredState stored = copies.get(0).stored();
     return new BackupHeader(
@@ -87,7 +90,10 @@ final class LogCopies {
         Objects.requireNonNullElse(stored.checkpoint(), ByteBuffer.allocate(0)));
   }
 
-  /** Reads one entry or more, and none after {@code lastIndex}. Throws if no copy has the first. */
+  /**
+   * Reads one or more entries, from {@code index} up to at most {@code lastIndex}. Throws if no
+   * copy has a readable entry at {@code index}.
+   */
   List<LogEntry> read(long index, long lastIndex) {
     Copy newest = copies.get(0);
     try {

@@ -28,7 +28,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes a checkpoint and the retained entries to a file, both as they are stored. */
+/**
+ * Exports a log: writes a checkpoint and the retained entries to a file, both in the format in
+ * which they are stored.
+ */
 public final class LogExport {
   private static final Logger LOG = LoggerFactory.getLogger(LogExport.class);
   static final int READ_BYTES = 1 << 20;
@@ -69,7 +72,10 @@ public final class LogExport {
     }
   }
 
-  /** Fetches a corrupted entry from another member, and then retries the read. */
+  /**
+   * Wraps a source of entries so that, if a read finds a corrupted entry, the entry is fetched from
+   * another member and the read is retried.
+   */
   static Entries repairing(
       Entries entries, ExportHolds holds, BooleanSupplier isRunning, String logId) {
     return index -> {

@@ -30,12 +30,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Imports a file as a log that has committed entries, but is not bootstrapped. Entries keep their
- * indexes, which identify registrations and claims. Owned by one thread.
+ * indexes, because producer registrations and subscription claims are identified by their entry's
+ * index. Owned by one thread.
  */
 public final class LogImport {
   private static final Logger LOG = LoggerFactory.getLogger(LogImport.class);
 
-  /** The bytes of entries per write. One write is in progress while the next is read. */
+  /**
+   * The bytes of entries per write. The next batch is read while the previous write is in progress.
+   */
   private static final int WRITE_BYTES = 4 << 20;
 
   private final BackupReader reader;
@@ -109,16 +112,21 @@ public final class LogImport {
     return new LogImport(reader, storage, waiter).run(0, tables -> {});
   }
 
-  /** The first 64 bits of a checksum. */
+  /**
+   * Returns the <i>origin</i> of a file or backup: the first 64 bits of its checksum. The origin
+   * becomes part of an imported log's formation id.
+   */
   static long origin(String checksum) {
     return HexFormat.fromHexDigitsToLong(checksum, 0, 16);
   }
 
   /**
-   * Stores the file.
+   * Stores the file's entries and final checkpoint.
    *
-   * @param ofBackup the origin of the cluster backup that contains the file, or 0
-   * @param adjust changes the tables, in the same way for every member
+   * @param ofBackup the {@linkplain #origin origin} of the cluster backup that contains the file,
+   *     or 0 for a single log's export
+   * @param adjust changes the tables before they are stored, and must make the same change on every
+   *     member
    */
   LogBackup run(long ofBackup, Consumer<ReplicatedTables> adjust) throws IOException {
     storage.write(new StorageWrite(++writeId, ImportState.incomplete(), 1, List.of(), null, 0));
@@ -136,8 +144,9 @@ public final class LogImport {
     Checkpoint end = scan.replay.finish();
     adjust.accept(end.tables());
     long ofFile = origin(backup.checksum()) ^ ofBackup;
-    // Mark a log with compressed entries. No older version can import such a file, so all members
-    // still compute the same origin.
+    // If the file has compressed entries, set the formation id's flag that allows compression. No
+    // version without that flag can import such a file, so all members still compute the same
+    // origin.
     long origin = scan.replay.hasCompressed() ? HardState.markMayCompress(ofFile) : ofFile;
     ByteBuffer hardState =
         ImportState.complete(end, backup.lastTerm(), origin, scan.replay.usedLevel());
@@ -158,7 +167,10 @@ public final class LogImport {
     return entries;
   }
 
-  /** Replaces a membership of the old cluster, which a new follower would reject, by a no-op. */
+  /**
+   * Replaces a membership entry of the old cluster with a no-op, because a follower in the new
+   * cluster would reject it. Returns other entries unchanged.
+   */
   private static LogEntry withoutMembership(LogEntry entry) {
     EntryHeader old = entry.header();
     if (old.kind() != EntryKind.MEMBERSHIP) {

@@ -11,12 +11,13 @@ import io.raftlog.internal.replica.log.TimeSteps;
 import java.nio.ByteBuffer;
 
 /**
- * Passes over a log's retained entries without a replica. Checks them, and computes the checkpoint
- * with which a new cluster continues the log. Owned by one thread.
+ * Replays a log's retained entries without a replica. It checks them, and computes the checkpoint
+ * from which a new cluster continues the log. Owned by one thread.
  *
- * <p>The imported log has no membership entries, which also hold the settings of the producer
- * table. So a follower must never compute its tables from the imported entries. The base is
- * therefore at least entry 1, which has no records: an empty follower then gets a snapshot.
+ * <p>A follower must never compute its tables from the imported entries, because the import removes
+ * the membership entries, which also hold the settings of the producer table. The import therefore
+ * always leaves out at least entry 1, which has no records. An empty follower then has to receive
+ * the checkpoint as a snapshot.
  */
 final class LogReplay {
   private final Checkpoint from;
@@ -65,7 +66,10 @@ final class LogReplay {
     last = last.after(header);
   }
 
-  /** The last entry that was added; at first the base. */
+  /**
+   * Returns the mark of the last entry that was added, or of the checkpoint's base if none was
+   * added yet.
+   */
   Mark last() {
     return last;
   }

@@ -73,7 +73,10 @@ record Manifest(String clusterId, List<Log> logs, List<String> omissions) {
         });
   }
 
-  /** Throws {@link MalformedEntryException} unless the bytes are exactly a manifest. */
+  /**
+   * Decodes a manifest. Throws {@link MalformedEntryException} if the bytes are invalid, or if
+   * extra bytes follow.
+   */
   static Manifest decode(byte[] bytes) {
     Manifest manifest = Fields.decode(ByteBuffer.wrap(bytes), Manifest::read);
     if (!Arrays.equals(manifest.encode(), bytes)) {

@@ -22,15 +22,15 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Writes all logs of a running node. Owned by one thread.
- *
+ * Writes a backup of all logs of a running node. Owned by one thread.
  * <ol>
- *   <li>Catch up with the catalog, and with each log's leader.
- *   <li>Capture the committed offsets of each log, and hold its records.
- *   <li>Catch up again. A consumer appends its results and dead-letter records before it commits,
- *       so this node now has everything that the captured offsets depend on.
- *   <li>Cut each log: hold it at its applied index.
- *   <li>Copy each log up to its cut, with the offsets of step 2; see {@link EarlierOffsets}.
+ * <li>Catch up with the catalog, and with each log's leader.
+ * <li>Capture the committed offsets of each log, and hold its entries so that they are not deleted.
+ * <li>Catch up again. A consumer appends its results and dead-letter records before it commits, so
+ * this node now has everything that the captured offsets depend on.
+ * <li>Choose each log's <i>cut</i>, the point at which its backup ends: hold the log again, at its
+ * applied index.
+ * <li>Copy each log up to its cut, with the offsets of step 2; see {@link EarlierOffsets}.
  * </ol>
  */
 public final class RunningBackup {
@@ -62,7 +62,8 @@ public final class RunningBackup {
   private final Map<String, Cut> cuts = new TreeMap<>();
 
   /**
-   * The holds of step 2. They are not keyed by name, since a log may be deleted and created again.
+   * The logs as they were held in step 2. The map is not keyed by name, since a log may be deleted
+   * and created again during the backup.
    */
   private final Map<ExportHolds, HeldLog> captured = new HashMap<>();
 
@@ -94,8 +95,9 @@ public final class RunningBackup {
   }
 
   private void cutAll() throws IOException {
-    // A wiped node learns from the statically configured logs that there is a catalog. It publishes
-    // that only at the end of the loop's round, so a second read must follow.
+    // Catch up twice. A node with a wiped disk learns from the statically configured logs that
+    // there is a catalog, but publishes this only at the end of the event loop's round. The second
+    // read waits for that.
     catchUp(logs.get());
     catchUp(logs.get());
     for (Source source : catchUpWithAll()) {
@@ -104,7 +106,7 @@ public final class RunningBackup {
     for (Source source : catchUpWithAll()) {
       cuts.put(source.log().id(), new Cut(source, source.hold()));
     }
-    // The cuts hold the same entries from now on.
+    // Release the holds of step 2, since the cuts now keep the same entries from being deleted.
     captured.values().forEach(HeldLog::close);
   }
 

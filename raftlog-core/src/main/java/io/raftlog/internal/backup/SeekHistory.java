@@ -21,11 +21,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Reads from a running log which records a consumer group's seeks have redelivered. Owned by the
- * calling thread.
+ * Determines from a running log which records were redelivered because of a consumer group's seeks.
+ * Used only by the calling thread.
  *
- * <p>Each seek names the index of the log's previous seek, so the search runs backwards. A seek
- * does not store the offset that it replaced; the group's last commits before the seek tell that.
+ * <p>Each seek stores the index of the log's previous seek, so the search runs backwards. A seek
+ * does not store the committed offset that it replaced, so that offset is taken from the group's
+ * last commits before the seek.
  */
 public final class SeekHistory {
   private static final int MAX_SEEK_ENTRIES = 1_000;
@@ -121,7 +122,8 @@ public final class SeekHistory {
     long end = seek.header().firstOffset();
     long reached =
         nextMoveIndex == 0 || from >= end ? end : committedOffset(seek.index(), nextMoveIndex);
-    // A trimmed record may have been trimmed before the group reached it.
+    // Count only retained records as certain, because a trimmed record may have been deleted before
+    // the group reached it.
     long retained = Math.max(from, now.tables().trim().startOffset());
     return new Pass(
         seek.header().timestamp(),
@@ -131,7 +133,10 @@ public final class SeekHistory {
         skipped);
   }
 
-  /** Returns the offset that all slices committed between two seeks, or 0 if none is found. */
+  /**
+   * Returns the offset that all of the group's slices had reached by their last commits between two
+   * seeks, or 0 if the search does not find a commit for every slice.
+   */
   private long committedOffset(long seekIndex, long nextSeekIndex) throws IOException {
     Map<SubscriptionId, Long> commits = new HashMap<>();
     for (long index = nextSeekIndex; index > seekIndex && commitEntriesLeft > 0; index--) {

@@ -24,12 +24,15 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Writes all logs of stopped nodes, each from its newest copy. Owned by one thread. */
+/**
+ * Writes a backup of all logs from the storages of stopped nodes, using the most up-to-date copy of
+ * each log. Owned by one thread.
+ */
 public final class StoppedBackup {
   /**
    * The storage of one node.
    *
-   * @param open is called at most once for each of the ids
+   * @param open opens a log by its storage id; called at most once for each id
    */
   public record Source(Set<String> storageIds, Function<String, LogStorage> open) {
     /** Creates the source for an open storage. */

@@ -67,7 +67,9 @@ public final class StoredLog {
     this.progress = progress;
   }
 
-  /** Looks the names up in the node's copy of the catalog. Leaves deleted logs out. */
+  /**
+   * Maps storage ids to log names, using the node's copy of the catalog. Leaves deleted logs out.
+   */
   public static Names names(Collection<String> storageIds, Function<String, LogStorage> open) {
     Map<String, String> names = new TreeMap<>();
     storageIds.forEach(id -> names.put(id, id));
@@ -141,7 +143,10 @@ public final class StoredLog {
         end.timestamp());
   }
 
-  /** Passes stored records from an offset on, each with whether it is known to be committed. */
+  /**
+   * Passes up to {@code limit} stored records, starting at offset {@code from}, to {@code action}.
+   * The action's second argument tells whether the record is known to be committed.
+   */
   public void forEach(long from, long limit, BiConsumer<LogRecord, Boolean> action) {
     LogStorage log = new ShiftedStorage(storage);
     StoredState stored = log.storedState();

@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The threads on which a node or a client calls its application, and its timer. Any thread. */
+/**
+ * Owns the threads on which a node or a client calls its application, and the timer thread. Any
+ * thread may call this class.
+ */
 final class ApiThreads {
   private static final Logger LOG = LoggerFactory.getLogger(ApiThreads.class);
 
@@ -73,7 +76,8 @@ final class ApiThreads {
   }
 
   /**
-   * Ends the subscriptions, then runs a task that may still complete futures, and ends the threads.
+   * Ends the subscriptions, then runs {@code lastCalls}, which may still complete futures, and
+   * finally shuts down the threads.
    */
   void release(NodeClosedException cause, Runnable lastCalls) {
     subscriptions.close(cause);

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Measures a log's backlog from the local replica, without blocking. Its reads are not reported to
- * observers. Any thread may call it; one measurement runs at a time and owns the other fields.
+ * observers. Any thread may call it. Only one measurement runs at a time, so the mutable fields
+ * need no lock.
  */
 public final class BacklogScanner {
   private static final int PAGE_RECORDS = 1_000;
@@ -39,7 +40,10 @@ public final class BacklogScanner {
       new AtomicReference<>();
   private final DeadLetterIndex index = new DeadLetterIndex();
 
-  /** The timestamps at the committed offsets, so that a stalled group costs no further reads. */
+  /**
+   * Caches the timestamp of the record at each committed offset, so that a consumer group that does
+   * not advance causes no further reads.
+   */
   private final Map<Long, Long> timestamps = new HashMap<>();
 
   private boolean isDeadLetterLog;
@@ -83,8 +87,8 @@ public final class BacklogScanner {
   /**
    * Determines whether this is a dead-letter log, so that ordinary logs are not scanned. A
    * dead-letter log is recognized by its producers or, since producer ids expire, by its first or
-   * last record. Writing a dead-letter record claims a subscription, so the result stays valid
-   * until the next claim.
+   * last record. Writing a dead-letter record claims a subscription, so the check needs to be
+   * repeated only after a subscription has been claimed.
    */
   private CompletableFuture<Void> detectDeadLetters(long end, Executor executor) {
     long changes = log.positions().ownerChanges();
@@ -104,8 +108,8 @@ public final class BacklogScanner {
   }
 
   /**
-   * Returns the log's producer ids, or an empty list if the log closes first, since its loop may
-   * then never run the task.
+   * Returns the log's producer ids, which are read on the event loop. Returns an empty list if the
+   * log closes first, since the loop may then never run that task.
    */
   private CompletableFuture<List<ProducerId>> producers() {
     CompletableFuture<List<ProducerId>> ids =

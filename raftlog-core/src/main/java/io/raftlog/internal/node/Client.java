@@ -46,7 +46,8 @@ public final class Client {
   private final CapacityWaiters room = new CapacityWaiters();
 
   /**
-   * The open logs, held weakly. The link keeps each log that is not dormant reachable, through the
+   * The open logs, referenced weakly so that a log can be garbage collected when it is dormant (not
+   * in use on the connection). While a log is not dormant, the link keeps it reachable through the
    * log's deletion callback.
    */
   private final WeakValues<String, Open> logs = new WeakValues<>();
@@ -56,7 +57,10 @@ public final class Client {
   private final AtomicBoolean isClosed = new AtomicBoolean();
   private final CountDownLatch released = new CountDownLatch(1);
 
-  /** Guards {@link #observed}. Observers may block, so no caller of {@link #log} waits for it. */
+  /**
+   * Guards {@link #observed}. Observers may block while this lock is held, so {@link #log} never
+   * acquires it.
+   */
   private final ReentrantLock observing = new ReentrantLock();
 
   private final Map<String, Open> observed = new HashMap<>();
@@ -120,8 +124,8 @@ public final class Client {
   }
 
   /**
-   * Finds an existing log. A log that is being served counts even if it is not listed, because the
-   * member's list may be slightly out of date.
+   * Finds an existing log. A log that is already open and bootstrapped is found even if the
+   * member's list of logs lacks it, because that list may be slightly out of date.
    */
   private Optional<NodeLog> find(String logId) {
     Open known = logs.get(logId);

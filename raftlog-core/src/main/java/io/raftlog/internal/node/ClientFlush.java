@@ -13,14 +13,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Flushes a closing client's records, and logs those that it abandons. Runs on the closing thread.
+ * Flushes a closing client's records, and logs a warning about any records that it has to abandon.
+ * Runs on the thread that closes the client.
  */
 record ClientFlush(NodeId id, MemberLink link, Duration timeout) {
   private static final Logger LOG = LoggerFactory.getLogger(ClientFlush.class);
 
   /**
-   * The time to wait for writes without records, such as commits. It is limited because subscribers
-   * may keep issuing new ones.
+   * The maximum extra time to wait for writes without records, such as offset commits. The wait is
+   * limited because subscribers may keep issuing new commits.
    */
   private static final long CONTROL_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 

@@ -14,19 +14,28 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Remembers the offsets of each consumer group's records in a dead-letter log, with at most one bit
- * for each group and retained offset. One thread at a time.
+ * Remembers the offsets of each consumer group's records in a dead-letter log, using at most one
+ * bit for each group and retained offset. Only one thread at a time may use it.
  */
 final class DeadLetterIndex {
   private static final int BLOCK_BITS = 4_096;
 
-  /** The subscription with which raftlog-admin marks an individually replayed record. */
+  /**
+   * Matches the name of a subscription with which raftlog-admin marks an individually replayed
+   * record. The groups are the record's offset and its {@code LOG/GROUP}.
+   */
   private static final Pattern REPLAYED = Pattern.compile("(?s)replay/@([0-9]{1,18})/(.+)");
 
-  /** The keys are {@code LOG/GROUP}, and then the first offset of a block. */
+  /**
+   * For each source, named {@code LOG/GROUP}, the offsets of its dead-letter records. They are
+   * stored in bit sets of {@link #BLOCK_BITS} offsets, keyed by each block's first offset.
+   */
   private final Map<String, NavigableMap<Long, BitSet>> sources = new HashMap<>();
 
-  /** The offset of the record that holds only the headers of the previous, large record. */
+  /**
+   * The offset of a record that must not be counted, because it holds only the headers of the large
+   * dead-letter record before it.
+   */
   private long headersOffset = -1;
 
   static boolean isWriter(String producer) {
@@ -54,7 +63,10 @@ final class DeadLetterIndex {
         .set((int) (offset % BLOCK_BITS));
   }
 
-  /** Forgets trimmed records, and counts the pending ones by source log and group. */
+  /**
+   * Forgets trimmed records, and counts the dead-letter records that have not been replayed, by
+   * source log and consumer group.
+   */
   Map<String, Map<String, Long>> pending(long startOffset, Map<String, Long> subscriptions) {
     Map<String, Set<Long>> replayed =
         subscriptions.keySet().stream()

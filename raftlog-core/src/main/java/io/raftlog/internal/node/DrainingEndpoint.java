@@ -5,7 +5,10 @@ import io.raftlog.internal.remote.server.Endpoint;
 import io.raftlog.internal.support.threads.NodeThreads;
 import java.util.concurrent.CompletableFuture;
 
-/** The application's view of an endpoint, which waits for its clients to leave. Any thread. */
+/**
+ * The {@link ClientEndpoint} that the application receives. Closing it first waits a limited time
+ * for the connected clients to fail over to other members. Any thread may call it.
+ */
 record DrainingEndpoint(Endpoint endpoint) implements ClientEndpoint {
   @Override
   public String address() {

@@ -58,8 +58,9 @@ public final class FrameRouter implements TransportListener {
   }
 
   /**
-   * Creates the frame for a consumer heartbeat of {@link Consumers}. Its envelope is a valid
-   * placeholder.
+   * Creates the frame for a consumer heartbeat of {@link Consumers}. The heartbeat is in the
+   * frame's body; the Raft envelope in the header is only a placeholder that the receiver can
+   * decode.
    */
   public static Frame reportFrame(WireCodec codec, NodeId from, NodeId to, ByteBuffer report) {
     Envelope envelope =

@@ -19,7 +19,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Calls whichever state machine is currently running on one of this node's logs. Any thread. */
+/**
+ * Forwards commands and queries to whichever state machine is currently running on one of this
+ * node's logs. Any thread may call it.
+ */
 record LocalCommands(LocalLog log) implements Commands, Host.Machine {
   @Override
   public CompletableFuture<Answer> submit(byte[] command) {

@@ -91,7 +91,7 @@ final class LocalLog {
 
   /**
    * Enables command validation if the instance turns out to be a typed state machine, even though
-   * it was started as an untyped one.
+   * it was started as an untyped state machine.
    */
   private <S extends StateMachine> S adoptCodec(S state) {
     if (state instanceof TypedStateMachine<?, ?> typed) {
@@ -103,8 +103,9 @@ final class LocalLog {
   }
 
   /**
-   * Whether the log has a state machine that this node has not started yet. There is no time limit,
-   * because one unchecked record can stop the state machine on every other member.
+   * Whether this node cannot validate commands yet, because the log has a state machine that has
+   * not started here and provided its codec. This condition has no time limit, because one
+   * unchecked record can stop the state machine on every other member.
    */
   boolean awaitsCodec() {
     return !isCodecKnown && replica.positions().hasMachine();
@@ -142,8 +143,8 @@ final class LocalLog {
   }
 
   /**
-   * Lets a closing node wait one election timeout for appends that are held for a new consumer
-   * group.
+   * Waits up to one election timeout, while the node closes, for appends that are held back until a
+   * new consumer group has been created. Logs a warning if any remain.
    */
   void awaitHeldAppends(long beganNanos) {
     NodeThreads.waitWhile(

@@ -55,11 +55,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens and drops the logs of a node, without asking other nodes. Any thread: lookups never block,
- * and changes run one at a time.
+ * Opens and deletes the logs of a node, without asking other nodes. Any thread may call this class.
+ * Lookups never block, and changes run one at a time.
  */
 final class LocalLogs implements LogHost {
-  /** The maximum bytes of entries in one message to a follower: 1 MiB, one fsync's worth. */
+  /**
+   * The maximum bytes of entries in one message to a follower: 1 MiB, about the amount to write in
+   * one fsync.
+   */
   private static final int MAX_APPEND_BYTES = 1 << 20;
 
   /** The maximum number of append requests in flight to one follower. */
@@ -100,8 +103,8 @@ final class LocalLogs implements LogHost {
   private final ReentrantLock changing = new ReentrantLock(true);
 
   /**
-   * Logs that were erased because the storage cannot delete them. The storage would refuse to open
-   * them a second time.
+   * The storage ids of logs whose contents were erased because the storage does not support
+   * deleting logs. They are remembered because the storage would refuse to open them a second time.
    */
   private final Set<String> erased = new HashSet<>();
 
@@ -144,7 +147,10 @@ final class LocalLogs implements LogHost {
             | new SecureRandom().nextInt(1 << SESSION_RANDOM_BITS);
   }
 
-  /** To be called when the storage is open, before the first change. */
+  /**
+   * Sets the storage's incarnation. Call this once the storage is open, before opening or deleting
+   * any log.
+   */
   void begin(UUID ofStorage) {
     incarnation = ofStorage;
   }
@@ -203,7 +209,7 @@ final class LocalLogs implements LogHost {
    * Recovers or creates a log, and gives it to the loop, which need not have started. Blocks.
    *
    * @param logId the name that users see
-   * @param storageId the name in the storage and on the wire; never that of a dropped log
+   * @param storageId the name in the storage and on the wire; must not be the id of a deleted log
    * @throws io.raftlog.NodeStartException when the stored log cannot be read or trusted
    * @throws NodeClosedException when the node is closed
    */
@@ -232,8 +238,8 @@ final class LocalLogs implements LogHost {
   }
 
   /**
-   * Whether a log was created at runtime, and so needs a new heap share. Statically configured logs
-   * have theirs from the start, and internal logs need none.
+   * Whether a log was created at runtime, and so needs its own share of the heap budget. Statically
+   * configured logs receive their shares at startup, and internal logs need none.
    */
   private static boolean isCreatedByUser(String logId, String storageId) {
     return !logId.equals(storageId);
@@ -364,7 +370,10 @@ final class LocalLogs implements LogHost {
     }
   }
 
-  /** Closes the replicas and the state machines, after a change that is in progress. Blocks. */
+  /**
+   * Closes the replicas and the state machines, after waiting for any log that is being opened or
+   * deleted. Blocks.
+   */
   @Override
   public void close() {
     changing.lock();
@@ -398,8 +407,9 @@ final class LocalLogs implements LogHost {
   }
 
   /**
-   * Returns pauses that block a pool's thread only while no task is queued. Otherwise a large
-   * number of readers would never catch up.
+   * Returns the {@link ReadPauses} for a pool of reader threads. A thread pauses only while no
+   * other read is queued in the pool, because otherwise a large number of readers would never catch
+   * up.
    */
   private static ReadPauses pauses(ThreadPoolExecutor reads) {
     return new ReadPauses() {

@@ -29,12 +29,14 @@ final class MachineThreads implements MachinePorts {
   private volatile @Nullable ReplicatedMachine<?> machine;
 
   /**
-   * When {@link #beginClose} was called, so that the timeouts of state machines that close together
-   * overlap.
+   * When {@link #beginClose} was called. The close timeout counts from this time, so that state
+   * machines that close together do not wait one after another.
    */
   private volatile @Nullable Long closedNanos;
 
-  /** Creates the threads. {@code onEnd} may be called twice. */
+  /**
+   * Creates the threads. {@code onEnd} is called when the state machine has ended, possibly twice.
+   */
   MachineThreads(String name, Consumer<MachineThreads> onEnd) {
     this.thread = new RoundThread(name, this::round);
     this.background = NodeThreads.snapshots(name);
@@ -68,8 +70,9 @@ final class MachineThreads implements MachinePorts {
   }
 
   /**
-   * Whether the state machine allows its node to be ready. One that is waiting for older members
-   * does, so that it cannot block their rolling update.
+   * Whether the state machine allows its node to be ready. That is so if the state machine is
+   * ready, or if it is waiting for older members to be updated, since it must not block their
+   * rolling update.
    */
   boolean letsNodeBeReady() {
     ReplicatedMachine<?> running = machine;

@@ -9,8 +9,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Watches a node's state machines with one timer task, and times out the calls of stuck ones. Also
- * holds the heap budget that they share. Any thread.
+ * Watches a node's state machines with one timer task, and times out the calls of any state machine
+ * that is stuck. Also holds the heap budget that they share for request ids. Any thread may call
+ * it.
  */
 final class MachineWatch {
   final RequestHeap requests = new RequestHeap(Runtime.getRuntime().maxMemory());

@@ -74,7 +74,9 @@ public final class Node {
   private final LocalLogs logs;
   private final ApiThreads threads;
 
-  /** The two threads of the cluster's agent. */
+  /**
+   * The two threads that run {@link ClusterAgent}: the cluster thread and the reconciler thread.
+   */
   private final RoundThread agentThread;
 
   private final RoundThread reconcilerThread;
@@ -84,9 +86,10 @@ public final class Node {
   private volatile boolean isFailureLogged;
 
   /**
-   * The transport and the storage, once this node has opened them. It closes only these. One that
-   * failed to open has closed itself. One that this node never tried to open may, by a mistake of
-   * the application, belong to another node, and must stay open.
+   * The transport and the storage, each added once this node has opened it. The node closes only
+   * what is in this set. A component that failed to open has already closed itself. A component
+   * that this node never tried to open must stay open, because the application may by mistake have
+   * given it to another node too.
    */
   private final Set<AutoCloseable> opened = Collections.newSetFromMap(new IdentityHashMap<>());
 
@@ -130,8 +133,9 @@ public final class Node {
   }
 
   /**
-   * Returns an empty storage to replace a corrupt one, if that is safe. With fewer than three
-   * members it is not, because the others are no majority that could readmit this node.
+   * Returns an empty storage to replace a corrupt storage, if that is safe. It is not safe with
+   * fewer than three members, because the other members would not form the majority needed to
+   * readmit this node.
    */
   private static Optional<NodeStorage> replacement(NodeConfig config, NodeStartException failure) {
     if (failure.reason() != NodeStartException.Reason.CORRUPTED || config.members().size() < 3) {

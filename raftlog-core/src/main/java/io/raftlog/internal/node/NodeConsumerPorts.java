@@ -20,7 +20,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Connects the consumers to a real node or client. Any thread. */
+/**
+ * Implements {@link ConsumerPorts} for a real node or client, as opposed to the simulator. Any
+ * thread may call it.
+ */
 record NodeConsumerPorts(
     NodeId self,
     DeliveryThreads threads,

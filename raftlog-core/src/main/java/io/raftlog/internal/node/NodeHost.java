@@ -14,7 +14,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.random.RandomGenerator;
 
-/** Connects the endpoint for clients to a real node. Any thread. */
+/**
+ * Gives the endpoint that serves clients access to a real node, as opposed to a simulated node. Any
+ * thread may call it.
+ */
 record NodeHost(
     NodeConfig config,
     Node node,

@@ -20,11 +20,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the rounds of a node's {@link Scheduler}, one at a time. If the transport <i>lends</i> the
- * thread that delivers frames, a wake-up runs a round on that thread, which has received most of
- * the work and sends the resulting messages. The loop's own thread sleeps until the next deadline.
- * It also runs the rounds when no thread is lent, or when the lent thread rejects, drops or fails a
- * round.
+ * Runs the rounds of a node's {@link Scheduler}, one at a time.
+ *
+ * <p>The transport may <i>lend</i> the thread on which it delivers frames. A wake-up then runs the
+ * round on that thread, which avoids thread switches: that thread has received most of the work,
+ * and also sends the resulting messages. The loop's own thread sleeps until the next timer
+ * deadline. It also runs the rounds when no thread is lent, or when the lent thread rejects, drops
+ * or fails a round.
  */
 public final class NodeLoop implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeLoop.class);
@@ -32,7 +34,7 @@ public final class NodeLoop implements Runnable {
 
   private final Thread thread;
 
-  /** Held by the thread that runs a round; it owns all replica state meanwhile. */
+  /** The lock held by the thread that runs a round. It guards the state of all replicas. */
   private final ReentrantLock turn = new ReentrantLock(true);
 
   public final Scheduler scheduler;
@@ -62,8 +64,8 @@ public final class NodeLoop implements Runnable {
   private long sleepsUntilNanos;
 
   /**
-   * Whether the loop's own thread has paused since the last successful round. Only the first pause
-   * is logged.
+   * Whether the loop's own thread has backed off after a failure since the last successful round.
+   * Only the first such failure is logged.
    */
   private boolean isPausing;
 
@@ -130,7 +132,10 @@ public final class NodeLoop implements Runnable {
     }
   }
 
-  /** Returns the permanent failure that the transport reports through its lent thread, if any. */
+  /**
+   * Checks whether the transport has failed permanently, by submitting an empty task to its lent
+   * thread. Returns the reason if it has.
+   */
   Optional<String> probeLentThread() {
     Executor lent = lentThread;
     try {
@@ -170,7 +175,8 @@ public final class NodeLoop implements Runnable {
       wakeOwnThread();
       return;
     }
-    // Set before trying the lock, or the other round could end in between and miss it.
+    // Set the flag before trying the lock. Otherwise the round in progress could end between the
+    // two steps, and would not resubmit this round.
     lentRoundMissed = true;
     if (turn.hasQueuedThreads() || !turn.tryLock()) {
       return;
@@ -206,7 +212,8 @@ public final class NodeLoop implements Runnable {
   private boolean runRoundOnOwnThread() {
     turn.lock();
     try {
-      // A round that the lent thread dropped must not block the next one.
+      // Clear the flag, because the lent thread may have dropped a submitted round, and no further
+      // round would ever be submitted.
       lentThreadAsked.set(false);
       woken = false;
       scheduler.runRound();
@@ -229,14 +236,14 @@ public final class NodeLoop implements Runnable {
       LockSupport.parkNanos(this, delay);
     }
     sleeping = false;
-    // Clears an interrupt, which has no meaning for this thread: with it, parking would return
-    // immediately.
+    // Clear the interrupt flag. An interrupt has no meaning for this thread, and would make every
+    // later park return immediately.
     boolean ignored = Thread.interrupted();
   }
 
   /**
-   * Pauses before the next round. Usually the node is out of memory, which may become free again.
-   * Callers still wait for results.
+   * Backs off after a failed round. The loop must keep running, because callers are still waiting
+   * for results and the usual cause, lack of memory, may be temporary.
    */
   private void pause(Throwable thrown) {
     boolean isNews = !isPausing;

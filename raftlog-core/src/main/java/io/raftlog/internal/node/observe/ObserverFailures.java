@@ -5,7 +5,10 @@ import io.raftlog.internal.support.RateLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs the exceptions of a node's observers, as often as the limit allows. Any thread. */
+/**
+ * Logs the exceptions that a node's observers throw, subject to a rate limit. Any thread may call
+ * it.
+ */
 record ObserverFailures(NodeId node, RateLimit warnings) {
   private static final Logger LOG = LoggerFactory.getLogger(ObserverFailures.class);
 

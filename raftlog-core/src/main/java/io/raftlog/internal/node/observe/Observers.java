@@ -18,8 +18,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects each observer of a node with each of its logs. Any thread except the loop thread,
- * because observers are opened, refreshed and closed under the lock.
+ * Connects each observer of a node with each of its logs. Any thread except the event loop may call
+ * this class. The event loop must not, because observers are opened, refreshed and closed under
+ * this class's lock, and may block.
  */
 public final class Observers {
   private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -49,7 +50,10 @@ public final class Observers {
         });
   }
 
-  /** Closes the observers of a log that the node no longer has, and releases its replica. */
+  /**
+   * Closes the observers of a log that the node no longer has, and drops the reference to its
+   * replica.
+   */
   public void removed(String logId) {
     locked(
         () -> {

@@ -5,17 +5,21 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Chooses which appends are timed: all appends of a quiet log, and a random sample of a busy log.
- * Any thread; a race changes only the sample size.
+ * Any thread may call it; a race affects only the sample size.
  *
- * <p>Timing one append of each batch would distort the result: slow batches are the large ones.
+ * <p>Simply timing one append per batch would distort the result, because slow batches contain more
+ * appends and would be underrepresented.
  */
 final class Sampler {
-  /** Up to this many appends in a period, all are timed. */
+  /**
+   * The desired number of timed appends per period. If a period has no more appends than this, all
+   * of them are timed.
+   */
   static final int TARGET = 500;
 
   /**
-   * The maximum {@link #stride}. A stall of 1,024 appends in flight still shows in about four
-   * samples.
+   * The maximum {@link #stride}. Even at this stride, a stall that delays 1,024 appends shows up in
+   * about four samples.
    */
   static final int MAX_STRIDE = 256;
 

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Limits how many logs of a node run an election concurrently. With a thousand concurrent
  * elections, the responses would arrive after the election timeout, and all elections would
- * restart. Owned by the loop thread.
+ * restart. Used only by the event loop.
  */
 final class Campaigns {
   private static final int MAX_IN_PROGRESS = 64;
@@ -18,8 +18,8 @@ final class Campaigns {
   private final Set<ScheduledLog> waiting = new LinkedHashSet<>();
 
   /**
-   * The elections in progress, each with the time at which it stops counting if it has found no
-   * leader.
+   * The elections in progress, each with the deadline after which it no longer counts toward the
+   * limit, even if no leader has been elected.
    */
   private final Map<ScheduledLog, Long> inProgress = new LinkedHashMap<>();
 

@@ -14,25 +14,26 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Balances leaders: transfers leaderships until all voters lead the same number of logs, give or
- * take one. Each node computes the same moves, and executes those that start from itself. Owned by
- * the loop thread.
+ * take one. Each node computes the same list of transfers, and executes those in which it is the
+ * current leader. Used only by the event loop.
  *
- * <p>A log whose leadership a node has deliberately given up (yielded) is never moved, and still
- * counts for that node. So a node that an operator has drained receives no other logs in exchange.
+ * <p>If a node has deliberately given up (yielded) a log's leadership, balancing never moves that
+ * log, and still counts it for the node that yielded it. A node that an operator has drained
+ * therefore receives no other logs in exchange.
  *
- * <p>A node with a failed link gives all its leaderships, yielded or not, to a peer that reaches
- * more nodes. Balancing moves no leadership to a peer on {@link Probation}.
+ * <p>A node with a failed network link transfers all its leaderships, yielded or not, to a peer
+ * that reaches more nodes. Balancing moves no leadership to a peer on {@link Probation}.
  */
 final class LeaderSpread {
   /**
-   * Election timeouts between two balancing steps. A leader and the set of eligible nodes must also
-   * have been stable for this long.
+   * The time, in election timeouts, between two balancing steps. Before a log is moved, its leader
+   * and the set of eligible nodes must also have been stable for this long.
    */
   private static final int STEP_TIMEOUTS = 2;
 
   /**
-   * Election timeouts before a failed transfer is retried. The wait is long because each attempt
-   * delays appends.
+   * The time, in election timeouts, before a failed transfer is retried. The wait is long because
+   * each attempt delays appends.
    */
   private static final int RETRY_TIMEOUTS = 60;
 
@@ -52,7 +53,7 @@ final class LeaderSpread {
     this.logs = logs;
   }
 
-  /** To be called with each heartbeat. */
+  /** Starts the leadership transfers that are due. Called at each node-level heartbeat. */
   void work(boolean isFitToLead, long nowNanos) {
     List<NodeId> fit = new ArrayList<>();
     if (isFitToLead) {
@@ -79,7 +80,7 @@ final class LeaderSpread {
     }
   }
 
-  /** Returns whether another step is needed. */
+  /** Performs one balancing step, and returns whether another step is needed. */
   private boolean step(long nowNanos) {
     Map<NodeId, Integer> counts = new TreeMap<>();
     List<ScheduledLog> movable = new ArrayList<>();
@@ -155,7 +156,10 @@ final class LeaderSpread {
     }
   }
 
-  /** Moves this node's leaderships, including the catalog's, to the peers that reach most nodes. */
+  /**
+   * Transfers this node's leaderships, including the catalog's, after one of its network links has
+   * failed. Prefers the peers that reach the most nodes.
+   */
   private void evacuate(long nowNanos) {
     List<NodeId> targets =
         links.all().stream()

@@ -10,15 +10,18 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The state of the node-level heartbeats between this node and one peer, including the idle tokens
- * that they exchange; see {@link ScheduledLog}. Owned by the loop thread.
+ * that they exchange; see {@link ScheduledLog}. Used only by the event loop.
  */
 final class PeerLink {
-  /** The age assigned to a missing confirmation. It exceeds every lease. */
+  /**
+   * The age assumed for the peer's confirmation if the peer has confirmed none of this node's
+   * heartbeats. It is longer than any lease.
+   */
   private static final long NEVER_NANOS = TimeUnit.DAYS.toNanos(1);
 
   final NodeId peer;
 
-  /** The number of logs that use node-level heartbeats and have this peer. */
+  /** The number of logs that use node-level heartbeats and have this peer as a member. */
   int logs;
 
   /** Whether the peer's last heartbeat is recent, and when it arrived. */
@@ -36,7 +39,10 @@ final class PeerLink {
   /** Whether heartbeats arrive in both directions. */
   boolean isTwoWay;
 
-  /** The peer's {@link NodeHeartbeat#reach}; 0 unless the link works in both directions. */
+  /**
+   * The number of nodes with which the peer can communicate, from {@link NodeHeartbeat#reach}; 0
+   * unless this link works in both directions.
+   */
   int reach;
 
   final Probation probation = new Probation();
@@ -74,8 +80,9 @@ final class PeerLink {
   }
 
   /**
-   * Builds the next heartbeat. It has no tokens if the peer is silent, so that both sides notice a
-   * link that works in only one direction.
+   * Builds the next heartbeat for the peer. If nothing has been heard from the peer recently, the
+   * heartbeat carries no idle tokens, so that the logs on both sides wake up when the link works in
+   * only one direction.
    */
   NodeHeartbeat nextHeartbeat(boolean isFitToLead, int ownReach, long nowNanos) {
     long digest = isAlive ? ourDigest : 0;
@@ -119,7 +126,8 @@ final class PeerLink {
     if (heartbeat.stampNanos().isEmpty()) {
       return arrivedNanos; // an older version echoes nothing
     }
-    // An echoed timestamp in the future comes from an earlier process.
+    // An echoed timestamp that lies in the future was sent before this node restarted, so it
+    // confirms nothing.
     long ageNanos = arrivedNanos - heartbeat.echoNanos().orElse(arrivedNanos + 1);
     return arrivedNanos - (ageNanos < 0 ? NEVER_NANOS : Math.min(ageNanos, NEVER_NANOS));
   }

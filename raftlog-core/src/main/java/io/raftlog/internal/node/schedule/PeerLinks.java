@@ -10,7 +10,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
-/** Exchanges heartbeats with the other nodes. Owned by the loop thread, except {@link #receive}. */
+/**
+ * Exchanges heartbeats with the other nodes. Used only by the event loop, except {@link #receive}.
+ */
 final class PeerLinks {
   private record Arrival(NodeHeartbeat heartbeat, long nanos) {}
 
@@ -30,10 +32,16 @@ final class PeerLinks {
   /** The number of peers whose links work in both directions, as of the last heartbeat. */
   int reach;
 
-  /** Whether a link of this node has failed, and a peer that may lead reaches more nodes. */
+  /**
+   * Whether one of this node's links has failed, and a peer that is eligible to lead reaches more
+   * nodes than this node does.
+   */
   boolean isOutreached;
 
-  /** Whether a leader or a token has changed since the leaders were last found to be balanced. */
+  /**
+   * Whether a log's leader or a peer's tokens (see {@link ScheduledLog}) have changed since the
+   * leaders were last found to be balanced.
+   */
   boolean hasPlacementChanged;
 
   /** The shortest heartbeat interval and election timeout of all logs. */
@@ -64,7 +72,10 @@ final class PeerLinks {
     logs.forEach(this::count);
   }
 
-  /** Whether logs can have different leaders, so that one failed link could affect two nodes. */
+  /**
+   * Whether this node has more than one application log. The logs can then have different leaders,
+   * so one failed link could affect leaders on two nodes.
+   */
   boolean hasSeveralLogs() {
     return userLogs > 1;
   }
@@ -77,7 +88,10 @@ final class PeerLinks {
     return links.values();
   }
 
-  /** A clock that excludes long pauses of this process, as log time requires. */
+  /**
+   * Returns the time on a clock that excludes long pauses of this process. Sleeping replicas
+   * advance their log time by this clock, since log time must not count such pauses.
+   */
   long runningNanos(long nowNanos) {
     return runningAtBeatNanos + Math.min(nowNanos - beatNanos, 2 * timeoutNanos);
   }
@@ -98,16 +112,17 @@ final class PeerLinks {
   }
 
   /**
-   * When the next heartbeat is due: at a multiple of the interval, like the heartbeats of logs that
-   * are awake.
+   * Returns when the next heartbeat is due. Heartbeats are aligned to multiples of the interval, as
+   * are the heartbeats of logs that are awake.
    */
   long nextBeatNanos() {
     return (Math.floorDiv(beatNanos, intervalNanos) + 1) * intervalNanos;
   }
 
   /**
-   * Sends the heartbeats. A peer is declared silent early enough for the woken replicas to meet
-   * their own timeouts.
+   * Detects silent peers, and sends the heartbeats. A peer is declared silent before a full
+   * election timeout has passed, so that the replicas woken by this can still act on their own
+   * timeouts in time.
    */
   void beat(boolean mayLead, long nowNanos) {
     // A pause of this process must not count as an outage of its peers.

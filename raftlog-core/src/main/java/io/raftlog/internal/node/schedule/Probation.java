@@ -2,25 +2,36 @@ package io.raftlog.internal.node.schedule;
 
 /**
  * Keeps leadership away from a peer that has repeated outages, because each outage of a leader
- * stalls appends. A single outage, such as a restart, has no penalty. Owned by the loop thread.
+ * stalls appends. A single outage, such as a restart, has no penalty. Used only by the event loop.
  */
 final class Probation {
-  /** Election timeouts of probation after the second outage. Each further outage doubles them. */
+  /**
+   * The length of the probation after the second outage, in election timeouts. Each further outage
+   * doubles it, up to {@link #MAX_DOUBLINGS} times.
+   */
   private static final int FIRST_TIMEOUTS = 120;
 
   private static final int MAX_DOUBLINGS = 3;
 
-  /** Election timeouts without an outage after which earlier outages no longer count. */
+  /**
+   * The time without an outage, in election timeouts, after which earlier outages no longer count.
+   */
   private static final int MEMORY_TIMEOUTS = 1_200;
 
-  /** Election timeouts after which a failed link to a third node counts as an outage. */
+  /**
+   * The time, in election timeouts, after which a failed link between the peer and a third node
+   * counts as an outage of the peer.
+   */
   private static final int LINK_TIMEOUTS = 4;
 
   private int outages;
   private long impairedNanos;
   private long healthyNanos;
 
-  /** Initially true, so that the time before the first contact is not counted. */
+  /**
+   * Whether the peer's current outage has already been counted. Initially true, so that the time
+   * before the first contact does not count as an outage.
+   */
   private boolean isInOutage = true;
 
   /**

@@ -14,17 +14,19 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one replica, and lets it sleep. Owned by the loop thread, except {@link #receive}.
+ * Runs one replica, and lets it sleep while it is idle. A sleeping replica sends no Raft
+ * heartbeats, and relies on the heartbeats between nodes instead. Used only by the event loop,
+ * except for {@link #receive}.
  *
  * <p>A replica that has been idle for a while has a <i>token</i>: a hash of its log, term and last
  * index. Node-level heartbeats carry a leader's token to its peers, and a follower's token to its
- * leader. A replica sleeps while those nodes send the same token. Anything that changes or stops a
- * replica withdraws its token, and so wakes the other side.
+ * leader. A replica sleeps as long as it receives its own token back from those nodes. Anything
+ * that changes or stops a replica withdraws its token, which wakes the replicas on the other nodes.
  */
 public final class ScheduledLog {
   /**
-   * For this many election timeouts after a change, each sleep lasts at most one timeout, because a
-   * trim may become due.
+   * The time after a change, in election timeouts, during which each sleep is limited to one
+   * election timeout, because a trim may become due.
    */
   private static final int SETTLING_TIMEOUTS = 2;
 
@@ -57,10 +59,16 @@ public final class ScheduledLog {
   /** The log's leader as of the last round. Null if it is unknown, or leaders are not balanced. */
   @Nullable NodeId leader;
 
-  /** When the leader last changed, or a transfer may be tried again. */
+  /**
+   * When the leader last changed. After a transfer attempt, this is set to a future time, to delay
+   * the next attempt.
+   */
   long placedNanos;
 
-  /** Limits the attempts to move this log away from a failed link; each attempt delays appends. */
+  /**
+   * Limits the attempts to transfer this log's leadership after a network link has failed, because
+   * each attempt delays appends.
+   */
   private final RateLimit evacuations;
 
   private List<NodeId> peers = List.of();
@@ -86,7 +94,10 @@ public final class ScheduledLog {
         replica.config().storageId().chars().asLongStream().reduce(0, ScheduledLog::mix);
   }
 
-  /** One step of SplitMix64. All nodes must compute the same tokens, or their logs stay awake. */
+  /**
+   * Mixes a value into a hash, with one step of SplitMix64. All nodes must use the same function,
+   * because a log sleeps only if its replicas compute the same token.
+   */
   private static long mix(long hash, long value) {
     long z = hash + value + 0x9e3779b97f4a7c15L;
     z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;
@@ -130,9 +141,10 @@ public final class ScheduledLog {
   }
 
   /**
-   * Passes the peers' node-level heartbeats to the core as contact. Returns true if no peer needs
-   * this log's own heartbeats. A node that is down needs none, and a leader without a quorum has
-   * already stepped down by then.
+   * Tells the core that it has heard from each peer whose node-level heartbeat carries this log's
+   * token. Returns true if no peer needs this log's own Raft heartbeats. A leader does not have to
+   * send any to a node that has been down for an election timeout; if that had cost it its quorum,
+   * it would already have stepped down.
    */
   boolean vouch(long nowNanos) {
     boolean isCovered = true;
@@ -150,7 +162,10 @@ public final class ScheduledLog {
     return isCovered;
   }
 
-  /** Lets node-level heartbeats confirm a sleeping leader, without running its replica. */
+  /**
+   * Uses node-level heartbeats to confirm that a sleeping leader is still the leader, without
+   * running its replica.
+   */
   void refreshTenure(long nowNanos) {
     if (isAsleep && leads()) {
       vouch(nowNanos);
@@ -159,8 +174,9 @@ public final class ScheduledLog {
   }
 
   /**
-   * Whether to attempt moving this leadership away from a failed link now. The election counts as
-   * an attempt, so that leadership does not bounce between two nodes.
+   * Whether to attempt now to transfer this log's leadership because a network link has failed.
+   * Attempts are rate-limited, and this node's own election counts as an attempt, so that
+   * leadership does not bounce between two nodes.
    */
   boolean tryEvacuate(long nowNanos) {
     Tenure tenure = core.tenure(nowNanos);

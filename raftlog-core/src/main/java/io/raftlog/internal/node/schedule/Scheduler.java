@@ -22,24 +22,25 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the replicas of a node that were woken or are due. Owned by the loop thread; methods that
- * other threads may call say so.
+ * Runs those replicas of a node that were woken or whose timers have expired. Used only by the
+ * event loop, except where a method says otherwise.
  */
 public final class Scheduler {
   /**
-   * A round starts no further replica after this time, so that the transport gets its thread back.
+   * The time after which a round starts no further replica, so that the transport's thread, which
+   * may be running the round, can return to network I/O.
    */
   private static final long MAX_ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   /**
-   * The maximum number of deferred replicas per round, so that the responses to their messages are
-   * handled before more are sent.
+   * The maximum number of replicas from {@link #deferred} that run in one round, so that the
+   * responses to their messages are handled before more messages are sent.
    */
   private static final int MAX_DEFERRED = 16;
 
   /**
-   * When a round has this many woken replicas, the loop counts as crowded for {@link
-   * #CROWDED_NANOS}.
+   * The number of woken replicas in one round at which the loop counts as crowded. The replicas are
+   * then told so for {@link #CROWDED_NANOS}; see {@code SleepPolicy.setCrowded}.
    */
   private static final int CROWD = 32;
 
@@ -54,12 +55,14 @@ public final class Scheduler {
   private static final int MEASURED_LOGS = 16;
 
   /**
-   * Idle replicas evict their stale entries each time 1/8 of the cache's capacity has been added.
+   * All replicas, including idle ones, evict old cache entries each time 1/8 of the cache's
+   * capacity has been added.
    */
   private static final int EVICTION_PARTS = 8;
 
   /**
-   * Election timeouts for which balancing moves no leadership to this node after its disk was slow.
+   * The time, in election timeouts, for which balancing moves no leadership to this node after its
+   * disk was slow.
    */
   private static final int SLOW_DISK_TIMEOUTS = 20;
 
@@ -79,7 +82,10 @@ public final class Scheduler {
    */
   private final Queue<ScheduledLog> deferred = new ArrayDeque<>();
 
-  /** The logs whose leaders renew leases. */
+  /**
+   * The logs whose leaders renew consumers' leases. Their leadership must be confirmed at each
+   * node-level heartbeat, even while they sleep.
+   */
   private final Set<ScheduledLog> watched = new LinkedHashSet<>();
 
   private final Campaigns campaigns = new Campaigns();
@@ -112,7 +118,7 @@ public final class Scheduler {
     this.spread = new LeaderSpread(self, links, logs);
   }
 
-  /** Begins to close all replicas; any thread. */
+  /** Creates the slot through which a new replica wakes the loop. Any thread may call this. */
   public Slot newSlot() {
     return new Slot(this);
   }
@@ -133,7 +139,10 @@ public final class Scheduler {
     }
   }
 
-  /** Stops a replica and frees its memory. Later it runs only to fail the calls that reach it. */
+  /**
+   * Stops a replica and frees its memory. Afterwards the replica runs only to fail any calls that
+   * still reach it.
+   */
   public void remove(Replica replica, LogDroppedException cause) {
     ScheduledLog log = Objects.requireNonNull(byStorageId.remove(replica.config().storageId()));
     log.isRemoved = true;
@@ -151,14 +160,14 @@ public final class Scheduler {
     }
   }
 
-  /** Begins to close all replicas; any thread. */
+  /** Returns the log with this storage id, or null if there is none. Any thread may call this. */
   public @Nullable ScheduledLog log(String storageId) {
     return byStorageId.get(storageId);
   }
 
   /**
-   * Queues a node-level heartbeat; any thread. If it has no news, the loop is not woken, and
-   * handles it with this node's next heartbeat.
+   * Queues a node-level heartbeat. Any thread may call this. If the heartbeat is not urgent, the
+   * loop is not woken, and handles it at the latest when this node sends its next heartbeat.
    */
   public void receive(NodeId from, NodeHeartbeat heartbeat) {
     links.receive(from, heartbeat, clock.getAsLong());
@@ -167,7 +176,7 @@ public final class Scheduler {
     }
   }
 
-  /** Begins to close all replicas; any thread. */
+  /** Tells all replicas that the connection to a peer was lost. Any thread may call this. */
   public void disconnected(NodeId peer) {
     byStorageId.values().forEach(log -> log.replica.disconnected(peer));
   }

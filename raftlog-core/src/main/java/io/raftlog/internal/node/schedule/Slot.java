@@ -4,8 +4,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The place of one replica in its node's loop. It exists before the replica, which needs it to wake
- * the loop. Any thread.
+ * The handle through which one replica asks its node's loop to run it. The slot is created first,
+ * because the replica's constructor needs it. Any thread may call it.
  */
 public final class Slot {
   final AtomicBoolean isQueued = new AtomicBoolean();

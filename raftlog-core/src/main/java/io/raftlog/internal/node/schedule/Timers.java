@@ -4,8 +4,9 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Orders logs by their deadlines. A busy log postpones its deadline with each round, so a timer is
- * moved only when it fires too early. Owned by the loop thread.
+ * Orders logs by their deadlines. A busy log postpones its deadline in every round, so a timer is
+ * not moved each time. It keeps its earlier time, and is moved to the actual deadline when it
+ * fires. Used only by the event loop.
  */
 final class Timers {
   /** The time at which a log's deadline is checked. {@code number} breaks ties. */
@@ -42,7 +43,10 @@ final class Timers {
     }
   }
 
-  /** Passes on the logs that are due. They have no timer until it is set again. */
+  /**
+   * Passes each log whose deadline has expired to {@code due}. Such a log has no timer until {@link
+   * #set} is called again.
+   */
   void fire(long nowNanos, Consumer<ScheduledLog> due) {
     while (!timers.isEmpty() && nowNanos - timers.first().nanos() >= 0) {
       ScheduledLog log = timers.first().log();
@@ -55,7 +59,10 @@ final class Timers {
     }
   }
 
-  /** The time of the first timer, or the given one if that is earlier. */
+  /**
+   * Returns the time of the earliest timer, or {@code otherwiseNanos} if that is earlier or there
+   * is no timer.
+   */
   long nextNanos(long otherwiseNanos) {
     return timers.isEmpty() || otherwiseNanos - timers.first().nanos() < 0
         ? otherwiseNanos
