@@ -50,14 +50,15 @@ final class CheckRun {
   }
 
   /**
-   * The JVM's default locale and zone during a run, and whether the run also takes snapshots before
-   * its last step.
+   * The JVM's default locale and time zone during a run, and whether the run takes snapshots
+   * between steps or only after its last step.
    */
   private record Setting(Locale locale, ZoneOffset zone, boolean savesOften) {}
 
   /**
-   * How a later run differs from the first run. The causes listed for {@code LATER} can affect all
-   * other variations too.
+   * How a later run differs from the first run, with the likely cause of a differing result. Every
+   * variation runs later than the first run, so the causes listed for {@code LATER} apply to all of
+   * them.
    */
   enum Variation {
     LATER(
@@ -88,21 +89,27 @@ final class CheckRun {
   private static final List<Locale> MORE_LOCALES =
       Stream.of("de-DE", "th-TH", "da-DK", "ar-EG").map(Locale::forLanguageTag).toList();
 
-  /** The two zones are 35:45 apart, so date, hour and minute always differ. */
+  /**
+   * The time zone of the first run. It is 35 hours and 45 minutes from {@link #OTHER_ZONE}, so the
+   * date, the hour and the minute always differ between the two.
+   */
   private static final ZoneOffset FIRST_ZONE = ZoneOffset.MIN;
 
   private static final ZoneOffset OTHER_ZONE = ZoneOffset.ofHoursMinutes(17, 45);
 
   /**
-   * The step between tested zones, which reaches every hour of the day and every quarter-hour
-   * offset of real zones.
+   * The distance between the additional time zones that are tested. Steps of 45 minutes reach every
+   * hour of the day, and every quarter-hour offset that real zones use.
    */
   private static final Duration ZONE_STEP = Duration.ofMinutes(45);
 
   private static final Duration DAY = Duration.ofDays(1);
   private static final int WEEK_DAYS = 7;
 
-  /** A run's initial budget for snapshot bytes. Each step adds {@link #STEP_BYTES}. */
+  /**
+   * The number of snapshot bytes that a run may write initially. Each step adds {@link
+   * #STEP_BYTES}, so a large state is saved less often.
+   */
   private static final int INITIAL_BYTES = 1 << 20;
 
   private static final int STEP_BYTES = 1 << 10;
@@ -141,9 +148,10 @@ final class CheckRun {
   }
 
   /**
-   * Repeats this run with each variation. Two settings may give the same result by chance, as for
-   * "is it lunch time?", so more locales and zones follow. To stay fast, those runs take a snapshot
-   * only at the end.
+   * Repeats this run with each variation. A single other locale or time zone may give the same
+   * result by chance, for example if the state machine only asks whether it is lunch time. Runs
+   * with more locales and zones therefore follow. To stay fast, those runs take a snapshot only at
+   * the end.
    */
   void repeatAll() {
     for (Variation other : Variation.values()) {

@@ -86,7 +86,7 @@ final class MemoryLog implements LogStorage {
       StorageListener told = listener;
       if (told != null) {
         store(write);
-        // Under the lock, so that close waits for it.
+        // Call the listener under the lock, so that close waits until the call has returned.
         told.onDurable(write.writeId());
       }
     } finally {

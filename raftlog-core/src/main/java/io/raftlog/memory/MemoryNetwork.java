@@ -29,9 +29,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MemoryNetwork {
   /**
-   * A started node. A thread calls the listener only while it holds the read lock; if it cannot get
-   * the lock immediately, it drops the call. Close takes the write lock and never releases it. So
-   * no call begins after close, and send never waits.
+   * A started node. A thread calls the node's listener only while it holds the read lock of {@code
+   * calls}, and drops the call if it cannot get that lock immediately. Closing the transport
+   * acquires the write lock and never releases it. No call therefore begins after the close, and a
+   * send never waits.
    */
   private record Endpoint(
       TransportContext context,
@@ -95,7 +96,7 @@ public final class MemoryNetwork {
   /**
    * Creates the acceptor with which one node serves clients in this network.
    *
-   * @return for {@link io.raftlog.RaftLogNode#serveClients}
+   * @return the acceptor to pass to {@link io.raftlog.RaftLogNode#serveClients}
    */
   public ClientAcceptor listen() {
     return clients.acceptor();
@@ -105,7 +106,7 @@ public final class MemoryNetwork {
    * Creates the transport of one client. {@link #isolate} and {@link #cut} also accept client ids.
    *
    * @param members the ids of the members to try, in this order; none for all, in any order
-   * @return for {@link io.raftlog.RaftLogClient.Builder#transport}
+   * @return the dialer to pass to {@link io.raftlog.RaftLogClient.Builder#transport}
    */
   public ClientDialer dial(String... members) {
     return clients.dialer(Stream.of(members).map(NodeId::new).toList());

@@ -51,7 +51,10 @@ public final class StateMachineCheck {
   /** The timestamp of commands before the first {@link #pass}: 2030-01-01, 00:00 UTC. */
   public static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
 
-  /** Longer than one step of a coarse system clock. */
+  /**
+   * The default for {@link #clockGap}. It is longer than one tick of a coarse system clock, so that
+   * later runs see a different time.
+   */
   private static final Duration DEFAULT_CLOCK_GAP = Duration.ofMillis(20);
 
   /** Keeps concurrent checks from restoring each other's locale and time zone. */
@@ -103,7 +106,7 @@ public final class StateMachineCheck {
   }
 
   /**
-   * Adds a command. Failures number the commands from 0.
+   * Adds a command. Failure messages identify a command by its number, starting at 0.
    *
    * @param command the encoded command; copied
    * @return this check
@@ -139,7 +142,8 @@ public final class StateMachineCheck {
 
   /**
    * Advances the log's time without waiting. Due timers run in one call of {@link
-   * StateMachine#onTime} at the end of that time. This occupies one offset, as it does in a log.
+   * StateMachine#onTime} at the end of that time. The step occupies one offset, like the internal
+   * record that triggers timers in a real log.
    *
    * @param time not negative; counts in whole milliseconds
    * @return this check
@@ -152,8 +156,8 @@ public final class StateMachineCheck {
   }
 
   /**
-   * Sets how long {@link #run} really waits after the first instance. A gap of one second finds a
-   * state machine that reads the wall clock in seconds.
+   * Sets how long {@link #run} waits, in real time, between the first instance and the other
+   * instances. A gap of one second detects a state machine that reads the wall clock in seconds.
    *
    * @param gap not negative; 20 ms by default
    * @return this check

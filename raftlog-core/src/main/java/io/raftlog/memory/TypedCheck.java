@@ -27,7 +27,7 @@ public final class TypedCheck<C, A> {
   }
 
   /**
-   * Adds a command. Failures number the commands from 0.
+   * Adds a command. Failure messages identify a command by its number, starting at 0.
    *
    * @param command encoded immediately
    * @return this check
@@ -54,7 +54,8 @@ public final class TypedCheck<C, A> {
   }
 
   /**
-   * Sets how long {@link #run} really waits; see {@link StateMachineCheck#clockGap}.
+   * Sets how long {@link #run} waits in real time between instances; see {@link
+   * StateMachineCheck#clockGap}.
    *
    * @param gap not negative
    * @return this check

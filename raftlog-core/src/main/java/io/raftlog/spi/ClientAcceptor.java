@@ -15,8 +15,8 @@ public interface ClientAcceptor extends Executor, AutoCloseable {
    * Begins to listen. Called once; blocks.
    *
    * @param member the node that serves the clients
-   * @param membersAreOpen whether any host that reaches the members' own port can act as a member;
-   *     see {@link Transport#admitsAnyHost}
+   * @param membersAreOpen whether any host that can connect to the port for traffic between members
+   *     can act as a member; see {@link Transport#admitsAnyHost}
    * @param receivers creates the receiver of each new connection
    * @return the address that it listens on
    * @throws io.raftlog.NodeStartException when it cannot listen; nothing is left open

@@ -30,7 +30,8 @@ public interface ClientChannel {
     default void onProgress() {}
 
     /**
-     * Called when sent frames no longer occupy memory.
+     * Called when frames that were sent have left the outbound queue, and so no longer occupy
+     * memory.
      *
      * @param bytes their total length, plus {@link #FRAME_OVERHEAD_BYTES} for each
      */
@@ -55,7 +56,8 @@ public interface ClientChannel {
 
   /**
    * Sets the maximum size of incoming frames. A larger frame closes the connection before memory is
-   * allocated for it. A dialed connection begins with {@link #MAX_FRAME_BYTES}.
+   * allocated for it. On the client's side of a connection, the initial limit is {@link
+   * #MAX_FRAME_BYTES}.
    *
    * @param maxBytes at most {@link #MAX_FRAME_BYTES}
    */

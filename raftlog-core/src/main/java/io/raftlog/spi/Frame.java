@@ -40,7 +40,7 @@ public record Frame(Priority priority, ByteBuffer header, List<ByteBuffer> body)
    *
    * <p>Use one ordered stream for each priority between two nodes, not one for each frame. The
    * order of frames with different priorities does not matter. Bulk frames should stay in order: a
-   * receiver rejects entries that overtake earlier ones, and they must be sent again.
+   * receiver rejects entries that overtake earlier entries, and the leader must then resend them.
    */
   public enum Priority {
     /**
@@ -49,7 +49,10 @@ public record Frame(Priority priority, ByteBuffer header, List<ByteBuffer> body)
      * follower that gets no heartbeats calls for an election.
      */
     CONTROL,
-    /** Frames with entries or appends, and frames without a body that should not overtake those. */
+    /**
+     * Frames that carry entries or forwarded appends, and frames without a body that should not
+     * overtake such frames.
+     */
     BULK
   }
 

@@ -11,8 +11,8 @@ import io.raftlog.ReadOptions;
  * except {@link #refresh} and {@link #closed}. The node catches whatever they throw, logs it, and
  * keeps calling. No method may append, or close the node.
  *
- * <p>Appends are the appends of records that were called on this node, including the commands of a
- * state machine. Commits of subscriptions are not among them.
+ * <p>The append events cover the record appends that were called on this node, including the
+ * commands of a state machine. They do not cover the offset commits of subscriptions.
  */
 public interface LogObserver {
   /**
@@ -20,7 +20,7 @@ public interface LogObserver {
    *
    * @param appends how many calls have added records
    * @param records how many records they have added
-   * @param bytes their size, as it counts towards {@code maxInFlightBytes}
+   * @param bytes the size of those records, as it counts towards {@code maxInFlightBytes}
    * @param duplicates how many other calls were deduplicated
    */
   default void appended(int appends, long records, long bytes, int duplicates) {}
@@ -35,7 +35,7 @@ public interface LogObserver {
 
   /**
    * Reports an attempt to append that was rejected or has failed. A {@link Producer} or a blocking
-   * call may try again, so the application does not see each failure.
+   * call may retry, so the application does not see every failure that is reported here.
    *
    * @param cause the reason
    */
@@ -57,7 +57,7 @@ public interface LogObserver {
   default void stored(long bytes, long uncompressedBytes) {}
 
   /**
-   * Reports a successful read of the application or of a subscription.
+   * Reports a successful read by the application or by a subscription.
    *
    * @param options the read's options
    * @param records how many records it has returned

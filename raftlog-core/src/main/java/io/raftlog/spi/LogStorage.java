@@ -36,13 +36,14 @@ public interface LogStorage {
    * durable, the storage calls {@link StorageListener#onDurable}. One call may report several
    * writes, with the id of the last. Writes of different logs need not wait for each other.
    *
-   * <p>After a write or an fsync has failed, the storage must report {@link
-   * StorageListener#onFailure} for it and for every later write. It must not retry the fsync. It
-   * must never again report a write as durable until it is reopened; {@link StoredState} says what
-   * it may trust then. A write that finds no space is such a failure; see {@link #space}. So is the
-   * loss of durable data, once the storage notices it; if no write is in progress then, the next
-   * one fails. If logs share the file or the fsync that failed, all of them fail. When raftlog has
-   * noticed the failure, it passes no more writes of that log.
+   * <p>After a write or an fsync has failed, the storage must call {@link
+   * StorageListener#onFailure} for that write and for every later write. It must not retry the
+   * fsync, and must not report any write as durable until it is reopened; {@link StoredState} says
+   * which data it may trust after reopening. Running out of disk space counts as such a failure;
+   * see {@link #space}. Noticing that durable data was lost also counts as a failure; if no write
+   * is in progress at that time, the next write fails. If logs share the file or the fsync that
+   * failed, all of them fail. When raftlog has noticed the failure, it passes no more writes of
+   * that log.
    *
    * <p>Raftlog stays correct however long a write takes. But a vote is also a write: if storages
    * are slower than the election timeout, elections take long. Raftlog limits the bytes of
@@ -57,10 +58,10 @@ public interface LogStorage {
 
   /**
    * Reads entries. Blocks; called from any thread. Entries that were reported durable, and neither
-   * truncated nor trimmed, must be found. Later entries may be found. Entries that a durable write
-   * has truncated or trimmed are not found. While a write is not durable, a read may see the state
-   * before it, the state after it, or a mixture. But each entry is returned whole, and at its own
-   * index.
+   * truncated nor trimmed, must be found. Entries that are not durable yet may also be found.
+   * Entries that a durable write has truncated or trimmed are not found. While a write is not
+   * durable, a read may see the state before it, the state after it, or a mixture. But each entry
+   * is returned whole, and at its own index.
    *
    * <p>Raftlog retries a read only after a {@link #repair}. Otherwise an exception, or an empty
    * result where an entry must be found, stops the replica. If a failure may be temporary, the
@@ -86,8 +87,8 @@ public interface LogStorage {
    *
    * @param offset a record's offset; any number
    * @return the index of the entry whose records include that offset, or 0 when there is none: it
-   *     was trimmed, is beyond the end or negative. {@link #read} says which entries must be found
-   *     and which may be
+   *     was trimmed, is beyond the end or negative. {@link #read} specifies which entries must be
+   *     found, and which are optional
    * @throws StorageException as in {@link #read}
    */
   long indexOf(long offset);
@@ -96,7 +97,7 @@ public interface LogStorage {
    * Returns the free disk space, so that raftlog can reject appends before a write fails. Called
    * very often, by the thread that calls {@link #write}, so it returns the last measurement and
    * never blocks. The storage measures while it is idle too, logs its own warnings, and accepts
-   * writes at every level. A wrapper around a storage should delegate this call.
+   * writes however little space is left. A wrapper around a storage should delegate this call.
    *
    * @return the last measurement; empty by default, in which case no append is rejected because of
    *     this disk

@@ -6,8 +6,8 @@ import java.util.OptionalLong;
  * The disk space and memory that a log uses on one node.
  *
  * @param retainedBytes the stored size of the committed entries that are not trimmed, without the
- *     storage's overhead. Empty while the log has entries of an older version that this node has
- *     not measured
+ *     storage's overhead. Empty while the log has entries that an older raftlog version wrote and
+ *     that this node has not measured yet
  * @param tailCacheBytes the newest entries in memory
  * @param readCacheBytes older entries that are kept in memory after a read
  * @param inFlightAppends the number of appends on this node that have not completed

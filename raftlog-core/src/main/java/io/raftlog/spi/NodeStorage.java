@@ -39,8 +39,8 @@ public interface NodeStorage extends AutoCloseable {
    * formats again. A storage that has other contents but no identity is corrupted, not empty.
    *
    * <p>While the storage is open, it holds a lock that keeps others from opening it. It should
-   * refuse to open if it is a copy. A storage that refused to open is closed: it holds no lock, and
-   * does not disturb the lock's holder.
+   * refuse to open if its data was copied from another storage. A storage that refused to open is
+   * closed: it holds no lock, and does not disturb the lock's holder.
    *
    * @param clusterId the cluster's name: 1 to 64 {@code char}s of any kind, which are at most 192
    *     bytes in UTF-8; case-sensitive
@@ -79,10 +79,10 @@ public interface NodeStorage extends AutoCloseable {
    * is durable. After a crash the log is either whole or gone. Does nothing if there is no such
    * log. Other logs may be written meanwhile.
    *
-   * <p>Raftlog passes no write of the log once it has called this method, but earlier writes may be
-   * in progress. They need not be reported. Reads of the deleted log find nothing, or fail with a
-   * {@link StorageException}. {@link #openLog} with the same name creates an empty log. A wrapper
-   * around a storage should delegate this call.
+   * <p>Raftlog starts no further write to the log once it has called this method, but earlier
+   * writes may still be in progress. Their outcome need not be reported. Reads of the deleted log
+   * find nothing, or fail with a {@link StorageException}. {@link #openLog} with the same name
+   * creates an empty log. A wrapper around a storage should delegate this call.
    *
    * @param logId the log's name
    * @return whether this storage can delete logs; by default false, and raftlog trims all entries
@@ -119,8 +119,8 @@ public interface NodeStorage extends AutoCloseable {
   /**
    * Returns the location of data that {@link #replaceDamaged} has set aside, during this or an
    * earlier startup. While such data exists, the node does not take part in bootstrapping a log,
-   * because members that were all corrupted would otherwise bootstrap an empty log. Called once,
-   * after {@link #open}.
+   * because if all members had set their data aside, they would otherwise bootstrap an empty log in
+   * its place. Called once, after {@link #open}.
    *
    * @return the location, for log messages; empty by default
    */

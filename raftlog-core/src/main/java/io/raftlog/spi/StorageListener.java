@@ -8,7 +8,7 @@ package io.raftlog.spi;
  */
 public interface StorageListener {
   /**
-   * Reports that every write up to this one is durable, and that reads find its entries.
+   * Reports that this write and all earlier writes are durable, and that reads find their entries.
    *
    * <p>The storage may report a write more than once. A call with a lower id than an earlier one
    * has no effect. An id above that of the last write stops the replica.

@@ -4,9 +4,10 @@ import java.nio.ByteBuffer;
 
 /**
  * One entry for a {@link LogStorage}: its bytes, and the values that a storage needs to find it.
- * The bytes have raftlog's own format and a checksum; a storage need not read them. Indexes and
- * offsets are the storage's own, without gaps: on a node that has skipped trimmed entries they are
- * lower than the log's.
+ * The bytes have raftlog's own format and a checksum; a storage need not read them. The indexes and
+ * offsets that a storage sees never have gaps. If a node never received some entries because they
+ * were already trimmed, raftlog shifts the later indexes and offsets down, so they can be lower
+ * than those in the log.
  *
  * @param index the entry's index, from 1
  * @param term the term of the leader that created the entry; never decreases along the log

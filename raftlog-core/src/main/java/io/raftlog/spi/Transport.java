@@ -13,8 +13,8 @@ import java.util.concurrent.Executor;
  *
  * <p><b>Lost frames.</b> A transport may drop, delay, reorder and duplicate frames: raftlog stays
  * correct, but becomes slower. Raftlog recovers from a lost frame after a heartbeat interval or, at
- * worst, about an election timeout. A frame may even reach its receiver after that has restarted.
- * But while old frames keep arriving, a leader that has died may seem alive.
+ * worst, about an election timeout. A frame may even arrive after its receiver has restarted. But
+ * while old frames keep arriving, a leader that has died may seem alive.
  *
  * <p><b>Integrity.</b> A transport must not deliver a frame whose bytes have changed. It checks a
  * CRC and drops frames that do not match; the checks of TLS or QUIC are sufficient. Raftlog has its
@@ -85,8 +85,8 @@ public interface Transport extends AutoCloseable {
    * within {@link TransportListener#onFrame} and while it holds locks of a storage. So the executor
    * must queue each task: it neither blocks nor runs the task within the call. A task takes
    * microseconds, or milliseconds after a burst. It waits for nothing, and calls {@link #send}. On
-   * a busy node the next task is ready when one ends, so the thread must serve connections in
-   * between.
+   * a busy node the next task is ready when one ends, so the thread must perform its network I/O
+   * between tasks.
    *
    * <p>The node also has a thread of its own. If the executor runs a task late or never, that
    * thread takes over, usually after a heartbeat interval. If the executor rejects a task, as after
@@ -132,7 +132,8 @@ public interface Transport extends AutoCloseable {
    * throws; may take effect a little later. A wrapper around a transport should delegate this call.
    *
    * @param addresses as in {@link TransportContext#addresses}, this node included, but up to 128
-   * @return whether the transport can do that; false by default, and then no node can be added
+   * @return whether the transport supports changing its members; false by default, in which case no
+   *     node can be added
    */
   default boolean setMembers(Map<NodeId, String> addresses) {
     return false;
@@ -152,10 +153,10 @@ public interface Transport extends AutoCloseable {
   default void introduce(NodeId to, String address, ByteBuffer note) {}
 
   /**
-   * Returns whether all nodes that this transport can reach are in this process, as in a test.
-   * Otherwise a node that is alone in its list of members listens for 1.5 seconds before it
-   * bootstraps a log, because its cluster may have grown. A wrapper around a transport should
-   * delegate this call.
+   * Returns whether all nodes that this transport can reach are in this process, as in a test. If
+   * not, a node that is configured as the only member waits 1.5 seconds before it bootstraps a log,
+   * in case its cluster has grown and another member contacts it. A wrapper around a transport
+   * should delegate this call.
    *
    * @return false by default
    */
@@ -164,9 +165,9 @@ public interface Transport extends AutoCloseable {
   }
 
   /**
-   * Returns whether any host that reaches this transport can act as a member. Access rules for
-   * clients then protect nothing, unless a firewall protects the members' port. Called after {@link
-   * #start}.
+   * Returns whether any host that can connect to this transport can act as a member, without
+   * authentication. Access rules for clients then protect nothing, unless a firewall protects the
+   * members' port. Called after {@link #start}.
    *
    * @return false if peers must authenticate, or only this host can connect
    */

@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 /**
  * Receives frames and lost connections from a transport. Implemented by raftlog. Every method may
  * be called from any thread, by several concurrently, and from within {@link Transport#start} and
- * {@link Transport#send}. The caller may hold locks, since the listener uses nothing of the
- * transport but the executor of {@link Transport#frameThread}. Each method returns quickly, never
+ * {@link Transport#send}. The caller may hold locks, since the listener never calls the transport,
+ * except for the executor from {@link Transport#frameThread}. Each method returns quickly, never
  * blocks and never throws.
  */
 public interface TransportListener {
@@ -26,16 +26,16 @@ public interface TransportListener {
 
   /**
    * Reports that the connection to a member was lost, for instance because its process died. This
-   * is only a hint: followers notice a dead leader sooner. A transport without connections never
-   * calls this method. There is no such call for a new connection, because the member's frames show
-   * it.
+   * is only a hint that lets followers notice a dead leader sooner. A transport without connections
+   * never calls this method. There is no corresponding call for a new connection, because the
+   * member's frames show that it is back.
    *
-   * <p>The call may come late, repeatedly and without cause. Only a follower reacts, if the peer
-   * leads its log and sends nothing for a heartbeat interval or more. It then asks the other
-   * members whether an election is due. Members that still hear the leader refuse. But if a
-   * majority gets this call without cause, a healthy leader may be replaced. So call this method
-   * when a member's last connection is gone, not for each of several connections, and not when a
-   * new connection replaces an old one.
+   * <p>The call may come late, repeatedly, or spuriously. A replica reacts only if the peer is its
+   * leader and then sends nothing for a heartbeat interval or more. The replica then starts a
+   * pre-vote, which members that still hear from the leader reject. But if a majority gets a
+   * spurious call, a healthy leader may be replaced. So call this method when a member's last
+   * connection is gone, not for each of several connections, and not when a new connection replaces
+   * an old one.
    *
    * @param peer the member at the other end; never this node
    */

@@ -28,7 +28,8 @@
  * after that it sends and writes. A closing node hands over leadership, stops sending and writing,
  * closes the transport, and then closes the storage, which may still be read until then. When a
  * start fails, the node closes what it has opened. It does not close a storage or transport that
- * refused to open, nor one that it has not tried to open: that may belong to another node.
+ * refused to open. Nor does it close one that it has not tried to open, because that object may
+ * belong to another node.
  *
  * <p><b>Exceptions.</b> During a start, any exception of a called method fails the start, even one
  * that the method does not declare. The application gets it unchanged, except that a {@link

@@ -51,7 +51,10 @@ public final class Certificates {
   private final String name;
   private final Supplier<TlsKeys> source;
 
-  /** Held for a whole check, which reads the source, and guards changes of the next two fields. */
+  /**
+   * Held for a whole check, including the read from the source. Guards changes to the next two
+   * fields.
+   */
   private final ReentrantLock checking = new ReentrantLock();
 
   private volatile @Nullable String refusal;
@@ -166,9 +169,9 @@ public final class Certificates {
   }
 
   /**
-   * Returns an error if the configured CAs accept the current certificate but not the renewed one.
-   * If they accept neither, that is fine: the trust store may hold only the other members'
-   * certificates.
+   * Returns an error if the configured CAs accept the current certificate but not the renewed
+   * certificate. It is not an error if they accept neither, because the trust store may hold only
+   * the other members' certificates.
    */
   private Optional<String> lostTrust(Inspection next) {
     return next.distrust

@@ -12,7 +12,10 @@ import java.util.List;
  * around its lines. Thread-safe.
  */
 public final class CredentialFiles {
-  /** 32 KiB: enough for the longest token that a member accepts, in UTF-32. */
+  /**
+   * The maximum size of a token file: 32 KiB, which is enough for the longest token that a member
+   * accepts, even in UTF-32.
+   */
   private static final int MAX_TOKEN_FILE_BYTES = 32 << 10;
 
   private CredentialFiles() {}

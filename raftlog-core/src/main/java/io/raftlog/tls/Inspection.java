@@ -81,9 +81,13 @@ final class Inspection {
     distrust = trusted == null ? Optional.empty() : handshakeFailure(keys, null, true);
   }
 
-  /** Returns why every peer would reject these keys now, regardless of the CAs that it trusts. */
+  /**
+   * Returns why every peer would reject these keys at the given time, whichever CAs it trusts.
+   * Returns empty if the keys have no such fault.
+   */
   Optional<String> fault(Instant now) {
-    // A key store may still hold an old certificate beside the one that is used.
+    // One valid certificate is enough, because a key store may still hold an expired certificate
+    // beside the one in use.
     if (own.stream().noneMatch(certificate -> isValid(certificate, now))) {
       X509Certificate first = own.get(0);
       return Optional.of(

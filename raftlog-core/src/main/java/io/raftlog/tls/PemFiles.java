@@ -87,7 +87,8 @@ final class PemFiles implements Supplier<TlsKeys> {
   }
 
   /**
-   * The store stays in memory, so JKS suffices. PKCS12 would spend 100 ms on the empty password.
+   * Creates an empty key store. It stays in memory, so the JKS format suffices; PKCS12 would spend
+   * 100 ms on the empty password.
    */
   private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
     KeyStore store = KeyStore.getInstance("JKS");

@@ -17,7 +17,10 @@ import java.util.stream.Collectors;
 
 /** The contents of a PEM file, without the lines that are commented out with {@code #}. */
 record PemText(Path file, String text) {
-  /** 4 MiB: eight times the public CA certificates of a Linux distribution, in UTF-16. */
+  /**
+   * The maximum size of a PEM file: 4 MiB, which is eight times the size of a Linux distribution's
+   * public CA certificates in UTF-16.
+   */
   private static final int MAX_FILE_BYTES = 4 << 20;
 
   private static final Pattern BLOCK =
@@ -61,7 +64,7 @@ record PemText(Path file, String text) {
     return blocks;
   }
 
-  /** Returns at least one certificate. */
+  /** Returns the file's certificates, and throws if there is none. */
   List<X509Certificate> certificates() {
     List<X509Certificate> certificates = new ArrayList<>();
     for (Block block : blocks(CERTIFICATE_LABELS)) {
@@ -86,7 +89,7 @@ record PemText(Path file, String text) {
     return List.copyOf(certificates);
   }
 
-  /** Omits the text, which may be a private key. */
+  /** Returns only the file's path, because the text may be a private key. */
   @Override
   public String toString() {
     return file.toString();

@@ -46,9 +46,9 @@ public final class Client {
   private final CapacityWaiters room = new CapacityWaiters();
 
   /**
-   * The open logs, referenced weakly so that a log can be garbage collected when it is dormant (not
-   * in use on the connection). While a log is not dormant, the link keeps it reachable through the
-   * log's deletion callback.
+   * The open logs, referenced weakly so that a dormant log can be garbage collected. A log is
+   * dormant if it does not exist on the cluster and is not in use. The link keeps every other log
+   * reachable, through the log's deletion callback.
    */
   private final WeakValues<String, Open> logs = new WeakValues<>();
 

@@ -39,8 +39,9 @@ public final class Scheduler {
   private static final int MAX_DEFERRED = 16;
 
   /**
-   * The number of woken replicas in one round at which the loop counts as crowded. The replicas are
-   * then told so for {@link #CROWDED_NANOS}; see {@code SleepPolicy.setCrowded}.
+   * The number of woken replicas in one round at which the loop counts as crowded, for the next
+   * {@link #CROWDED_NANOS}. On a crowded loop, replicas collect their appends into fewer, larger
+   * entries.
    */
   private static final int CROWD = 32;
 
