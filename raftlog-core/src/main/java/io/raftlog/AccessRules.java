@@ -164,7 +164,8 @@ final class AccessRules {
   private Set<String> names(String written) {
     Set<String> names = new LinkedHashSet<>(items(written));
     if (ClientRights.isNamePattern(written)) {
-      // "eu,*" is the prefix "eu,". Reading it as a list would allow every name.
+      // Do not read a value such as "eu,*" as a list, because its item "*" would allow every name.
+      // Treat it only as a pattern with the prefix "eu,".
       if (names.contains("*")) {
         names.clear();
       }

@@ -15,12 +15,13 @@ public record AppendResult(long offset, long timestamp, Outcome outcome) {
   /** The offset of a duplicate whose offset the log no longer remembers. */
   public static final long OFFSET_UNKNOWN = -1;
 
-  /** Whether this call or an earlier one appended the record. Both are successes. */
+  /** Whether this call or an earlier call appended the record. Both outcomes are successes. */
   public enum Outcome {
     /**
-     * This call appended the record. If the node had to resend the append, because a response was
-     * late or the leader was lost, a duplicate is also reported this way, since that may be the
-     * node's own first attempt. The record is in the log once in any case.
+     * This call appended the record. This outcome is also reported for a duplicate if the node
+     * itself had to resend the append, because a response was late or the leader was lost: the
+     * stored record may then come from the node's own first attempt. In either case, the record is
+     * in the log exactly once.
      */
     APPENDED,
     /**

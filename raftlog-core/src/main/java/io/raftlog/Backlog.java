@@ -22,7 +22,8 @@ public final class Backlog {
    * Returns each subscription's lag as a time: the age of the first retained record at or after its
    * committed offset, or zero if it has caught up.
    *
-   * @return the lag by subscription name, without replay bookmarks
+   * @return the lag by subscription name, without the subscriptions that only track the replay of
+   *     dead-letter records ({@link DeadLetter#isReplayBookmark})
    */
   public Map<String, Duration> lagTimes() {
     return lagTimes;

@@ -45,16 +45,18 @@ public interface Batch extends List<LogRecord> {
   int slices();
 
   /**
-   * Returns the offset after the slice's previous record, or the offset at which this owner began
-   * to read. The slice has no unhandled record between that offset and this batch.
+   * Returns the offset from which this batch continues its slice: the offset after the slice's
+   * previous record, or the offset at which this consumer began to read the slice. The slice has no
+   * unhandled record between that offset and this batch.
    *
    * @return at most the offset of the first record
    */
   long from();
 
   /**
-   * Returns the slice's confirmed offset. If the {@link ExternalStore} has a lower offset for this
-   * slice, it has lost commits.
+   * Returns the slice's confirmed offset, which is the offset after the last record that the
+   * handler has successfully processed. If the {@link ExternalStore} has a lower offset for this
+   * slice, the store has lost commits.
    *
    * @return 0 if the store has confirmed nothing; empty if the log does not track this slice
    */

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 final class Blocking {
   private Blocking() {}
 
-  /** The methods of a log, blocking. */
+  /** The blocking view of a log. */
   record OverLog(RaftLog log) implements BlockingRaftLog {
     @Override
     public AppendResult append(String producerId, long sequence, byte[] payload)
@@ -67,7 +67,7 @@ final class Blocking {
     }
   }
 
-  /** The methods of a producer, blocking. */
+  /** The blocking view of a producer. */
   record OverProducer(Producer producer) implements BlockingProducer {
     @Override
     public String id() {
@@ -116,8 +116,9 @@ final class Blocking {
   }
 
   /**
-   * Waits for a producer's append. The append is made even if the thread was already interrupted,
-   * so a caller that gets an {@link InterruptedException} can rely on it.
+   * Waits for a producer's append. The append is started even if the thread was already
+   * interrupted, so a caller that gets an {@link InterruptedException} knows that the append is in
+   * progress.
    */
   private static AppendResult awaitAppend(Supplier<CompletableFuture<AppendResult>> call)
       throws InterruptedException {

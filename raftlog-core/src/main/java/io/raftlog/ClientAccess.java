@@ -25,10 +25,11 @@ public interface ClientAccess {
   Optional<ClientRights> authenticate(String token);
 
   /**
-   * Lists the permissions of all principals, so that a principal with a broad pattern such as
-   * {@code *} does not evict the producer ids that another principal's longer prefix matches.
-   * {@link #ofFile} lists the principals of its file. Override this method if the patterns of your
-   * own principals overlap. It is called often, on a network thread, and must not block or throw.
+   * Lists the permissions of all principals. The member uses the list to decide which principal a
+   * producer id belongs to when patterns overlap, so that a principal with a broad pattern such as
+   * {@code *} does not evict the ids that another principal's longer prefix matches. {@link
+   * #ofFile} lists the principals of its file. Override this method if the patterns of your own
+   * principals overlap. It is called often, on a network thread, and must not block or throw.
    *
    * @return the principals; empty by default
    */

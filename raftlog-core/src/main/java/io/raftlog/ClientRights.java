@@ -38,7 +38,9 @@ public final class ClientRights {
      * Appending with a matching producer id, and committing results with a matching subscription.
      */
     APPEND,
-    /** Claiming, consuming, moving and removing a durable subscription. Needs {@link #READ} too. */
+    /**
+     * Claiming, consuming, seeking and removing a durable subscription. Needs {@link #READ} too.
+     */
     SUBSCRIBE,
     /** Submitting commands. On a state machine's log, {@link #APPEND} needs this too. */
     SUBMIT,
@@ -262,8 +264,8 @@ public final class ClientRights {
   }
 
   /**
-   * Returns how specific the best rule is that allows an action for a name. A producer id belongs
-   * to the principal with the highest value; see {@link #withMaxProducers}.
+   * Returns how closely the most specific rule that allows an action matches a name. A producer id
+   * belongs to the principal with the highest value; see {@link #withMaxProducers}.
    *
    * @param action the action
    * @param logId the log

@@ -50,10 +50,11 @@ public record ClusterBackup(
    * Backs up a running cluster, including everything that was acknowledged before the call. Every
    * log needs a leader. Appends and trims continue during the backup.
    *
-   * <p>Committed offsets are captured before the end of any log. The file therefore contains the
-   * results and dead-letter records that a consumer appended to other logs before those commits.
-   * Records handled during the backup may be redelivered after a restore, except that an offset is
-   * never restored below a {@link Subscription#commit(long, List)} whose results are in the file.
+   * <p>The backup captures the committed offsets first, and only then determines where each log
+   * ends. The file therefore contains the results and dead-letter records that a consumer appended
+   * to other logs before those commits. Records handled during the backup may be redelivered after
+   * a restore, except that an offset is never restored below a {@link Subscription#commit(long,
+   * List)} whose results are in the file.
    *
    * @param node any member
    * @param file the file to create, which must not exist; it appears only when it is complete and
@@ -150,7 +151,8 @@ public record ClusterBackup(
    * builders that the old cluster had. Logs created at runtime are opened automatically.
    *
    * <p><b>Offsets will be reused:</b> new records get the offsets of any records appended after the
-   * backup. Lower offsets that are stored outside raftlog to {@link LogBackup#committedOffset}.
+   * backup. If you store offsets outside raftlog, reduce them to at most {@link
+   * LogBackup#committedOffset}.
    *
    * <p>A node refuses to start on an interrupted restore. Repeating the call completes it, and
    * changes nothing if it was complete.

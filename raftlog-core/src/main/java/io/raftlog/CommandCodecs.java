@@ -16,8 +16,8 @@ record CommandCodecs<C, A>(Codec<C> commands, Codec<A> answers) {
   }
 
   /**
-   * Decodes the response of a submitted command. Unlike a dependent stage, the result fails with
-   * the original exception and not a CompletionException.
+   * Decodes the response of a submitted command. The returned future fails with the original
+   * exception, whereas a dependent stage would wrap it in a {@code CompletionException}.
    */
   CompletableFuture<TypedAnswer<A>> decoded(CompletableFuture<Answer> submitted) {
     CompletableFuture<TypedAnswer<A>> typed = new CompletableFuture<>();

@@ -20,8 +20,8 @@ public enum Compression {
   ON,
 
   /**
-   * Stores new records uncompressed. Existing records are not changed. The offset commits of
-   * consumer groups are not packed either, so they occupy more space.
+   * Stores new records uncompressed. Existing records are not changed. This also turns off the
+   * compact encoding of consumer groups' offset commits, so the commits occupy more space.
    */
   OFF
 }

@@ -135,9 +135,9 @@ public final class ConsumeOptions {
 
   /**
    * Sets the maximum number of delivery attempts before a record goes to the dead-letter log.
-   * Without such a log, the record is retried indefinitely. The count is passed on when the slice
-   * is handed over. A record that keeps crashing its process is counted too, once the first crashes
-   * have identified it.
+   * Without such a log, the record is retried indefinitely. When a slice moves to another consumer,
+   * the new owner continues the count. If a record keeps crashing the process, the crashes count as
+   * attempts too, once the first crashes have identified that record as the cause.
    *
    * @param newAttempts at least 1; 5 by default
    * @return the changed options
@@ -284,8 +284,9 @@ public final class ConsumeOptions {
   }
 
   /**
-   * Sets whether the log starts to remember what the group's database has confirmed. This option
-   * has no effect on a consumer without a {@linkplain #withStore store}.
+   * Sets whether the log starts to store the offsets that the group's database has confirmed, which
+   * lets the consumer detect lost database commits; see {@link ExternalStore}. This option has no
+   * effect on a consumer without a {@linkplain #withStore store}.
    *
    * @param newTracking by default {@link StoreTracking#AUTO}, which tracks only a new group
    * @return the changed options

@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
  *
  * <p>A dead-letter record has the key, payload and headers of the failed record, followed by {@link
  * #LOG}, {@link #SUBSCRIPTION}, {@link #OFFSET}, {@link #EXCEPTION}, {@link #ROOT_CAUSE} and {@link
- * #INSTANCE}. If these headers would exceed the size limit, the first four are stored in an empty
- * record that follows it.
+ * #INSTANCE}. If these headers would make the record exceed the size limit, the first four of them
+ * are instead stored in a second record, which has no payload and directly follows the first.
  *
  * <p>A replayed copy has a new offset, and {@link RaftLog#consume} delivers it only to the consumer
  * group that failed. It has the headers {@link #REPLAY_OFFSET}, {@link #REPLAY_LOG} and {@link
@@ -32,7 +32,10 @@ public final class DeadLetter {
   /** The header with the class and message of the last exception, truncated to 1,000 characters. */
   public static final String EXCEPTION = "raftlog-exception";
 
-  /** Like {@link #EXCEPTION}, for that exception's innermost cause, or itself if it has none. */
+  /**
+   * The header with the class and message of the last exception's innermost cause, or of the
+   * exception itself if it has no cause; see {@link #EXCEPTION}.
+   */
   public static final String ROOT_CAUSE = "raftlog-root-cause";
 
   /** The header that names the member or client on which the last attempt failed. */

@@ -15,9 +15,9 @@ public record DiskSpace(Level level, long freeBytes, long totalBytes) {
     /** Free space is low, and an operator should free some. All writes are still accepted. */
     LOW,
     /**
-     * Only a reserve is left. While this node leads, or a majority needs it, new appends of records
-     * fail with {@link BackpressureException}. Elections, trims, checkpoints, committed offsets and
-     * the snapshots of state machines are still written.
+     * Only the storage's reserve of free space is left. While this node is the leader, or is needed
+     * for a majority, new appends of records fail with {@link BackpressureException}. Elections,
+     * trims, checkpoints, committed offsets and the snapshots of state machines are still written.
      */
     FULL,
     /**

@@ -28,8 +28,8 @@ public interface ExternalStore {
    * @return a random id that is kept in the store. The first id is stored with the group, and a
    *     consumer whose store returns another id blocks
    * @throws RetryLaterException to block all slices of this consumer until a later check passes
-   * @throws Exception if the store cannot be checked. Only newly claimed slices wait then, and
-   *     after ten seconds they move to another instance if there is one
+   * @throws Exception if the store cannot be checked. In that case only newly claimed slices wait,
+   *     and after ten seconds they move to another instance if there is one
    */
   UUID check(Expected expected) throws Exception;
 
@@ -39,7 +39,7 @@ public interface ExternalStore {
      * Returns the id of the group's store. A seek removes the id, so that a group can move to
      * another store.
      *
-     * @return empty if no check has passed since the group was created or moved
+     * @return empty if no check has passed since the group was created, or since its last seek
      */
     Optional<UUID> storeId();
 

@@ -94,8 +94,9 @@ public final class Failure {
     if (cause instanceof UnreadableAnswerException) {
       return Effect.CERTAIN;
     }
-    // raftlog throws exactly this class, synchronously, when it rejects arguments. A subclass, or
-    // an exception from a future, may come from the caller's own code after the call succeeded.
+    // When raftlog rejects arguments, it throws exactly this class, and does so synchronously. A
+    // subclass, or an exception that came through a future, may instead come from the caller's own
+    // code after the call has succeeded.
     boolean isRefused = cause.getClass() == IllegalArgumentException.class && !wasWrapped;
     return isRefused
             || cause instanceof CommandSkippedException

@@ -92,8 +92,8 @@ public final class LogOptions {
   private static final long MOST_IN_FLIGHT_BYTES = 1L << 40;
 
   /**
-   * The longest time that can be configured. 100 years: the sum of two still fits into 64 bits of
-   * nanoseconds.
+   * The longest duration that can be configured: 100 years, so that the sum of two durations in
+   * nanoseconds still fits into a {@code long}.
    */
   private static final Duration LONGEST_TIME = Duration.ofDays(36_500);
 
@@ -103,7 +103,10 @@ public final class LogOptions {
    */
   private static final int MOST_PRODUCERS = 150_000;
 
-  /** The bytes that a batch needs beside one payload of maximum length. */
+  /**
+   * The bytes by which the maximum batch size must exceed the maximum payload size, to leave space
+   * for the batch's framing.
+   */
   private static final int BATCH_OVERHEAD_BYTES = 1024;
 
   /** The default options. */
@@ -116,8 +119,8 @@ public final class LogOptions {
   }
 
   /**
-   * Returns the usual default, reduced to a share of a small heap but never below the largest
-   * batch.
+   * Returns a default size: {@code usualBytes}, reduced to {@code shareBytes} on a small heap, but
+   * never below the largest possible batch.
    */
   static long fitting(long usualBytes, long shareBytes) {
     return Math.max(LARGEST_BATCH_BYTES, Math.min(usualBytes, shareBytes));
@@ -339,8 +342,8 @@ public final class LogOptions {
     }
 
     /**
-     * Sets how many bytes of appends may be in flight. The part above the default is added to the
-     * limit that all logs of the node share.
+     * Sets how many bytes of appends may be in flight. If the value exceeds the default, the limit
+     * that all logs of the node share grows by the difference.
      *
      * @param bytes at least one batch, at most 1 TiB
      * @return this builder
@@ -373,8 +376,8 @@ public final class LogOptions {
     }
 
     /**
-     * Sets how many bytes of entries are cached. The part above the default is added to the cache
-     * that all logs of the node share.
+     * Sets how many bytes of entries are cached. If the value exceeds the default, the cache that
+     * all logs of the node share grows by the difference.
      *
      * @param bytes at least 0
      * @return this builder

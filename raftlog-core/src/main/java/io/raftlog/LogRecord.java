@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  *     and timers of a {@link StateMachine}
  * @param timestamp when the leader appended the record, by its wall clock, in milliseconds since
  *     1970. Does not decrease along the log while the nodes' clocks differ by less than 10 seconds.
- *     After a leader whose clock was further ahead, timestamps return to the correct time
+ *     If a leader's clock was further ahead than that, timestamps jump back to the correct time
+ *     under the next leader
  * @param producerId the id of the producer that appended the record; for a result of {@link
  *     Subscription#commit(long, List)}, the subscription's name
  * @param sequence the record's sequence number; {@link #NO_SEQUENCE} for a result appended with a

@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The state of a log's replica on one node, for operators and health checks. A snapshot: all values
- * except the offsets, the peers and the disk are from the same moment. The offsets are never older
- * than the result of a read or an append on this node.
+ * The state of a log's replica on one node, for operators and health checks. The status is a
+ * snapshot: all values except the offsets, the peers and the disk are from the same moment. The
+ * offsets are never older than the result of a read or an append on this node.
  *
  * @param role the replica's current role
  * @param term the Raft term

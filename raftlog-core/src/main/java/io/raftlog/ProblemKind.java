@@ -17,8 +17,8 @@ public final class ProblemKind {
   public static final ProblemKind DELAYED = new ProblemKind("DELAYED");
 
   /**
-   * A slice's previous owner vanished, so its records are delivered one at a time, in case one of
-   * them crashes the process.
+   * A slice's previous owner stopped without handing the slice over. The slice's records are
+   * therefore delivered one at a time, in case one of them crashes the process.
    */
   public static final ProblemKind EXAMINING = new ProblemKind("EXAMINING");
 
@@ -40,7 +40,10 @@ public final class ProblemKind {
    */
   public static final ProblemKind ENVIRONMENT = new ProblemKind("ENVIRONMENT");
 
-  /** This instance is unfit, so its slices move to other instances if one of them is fit. */
+  /**
+   * This instance cannot handle records, for a reason that concerns only itself; see {@link
+   * UnfitInstanceException}. Its slices move to another instance if one can handle them.
+   */
   public static final ProblemKind INSTANCE = new ProblemKind("INSTANCE");
 
   /** Any other problem, such as a missing dead-letter log, permission or leader. */

@@ -207,9 +207,9 @@ public interface RaftLog {
 
   /**
    * Finds the first offset whose record was appended at or after a time, to begin reading there.
-   * Compares the log's timestamps ({@link LogRecord#timestamp}) of the records that this node knows
-   * to be committed. If all are older, the result is their end. May read from the disk; fails as
-   * {@link #read(long)} does.
+   * Searches the timestamps ({@link LogRecord#timestamp}) of the records that this node knows to be
+   * committed. If all of these records are older, the result is their end offset. May read from the
+   * disk; fails as {@link #read(long)} does.
    *
    * <p>If a leader's clock was wrong, timestamps may decrease somewhere along the log. The result
    * may then be an earlier offset than necessary, never a later one: no record before it has a
@@ -433,8 +433,8 @@ public interface RaftLog {
   }
 
   /**
-   * Removes a durable subscription with all its slices, if it exists. A consumer that still runs
-   * creates it again, at its {@linkplain ConsumeOptions#withStart start}.
+   * Removes a durable subscription with all its slices, if it exists. A consumer that is still
+   * running creates the subscription again, at its {@linkplain ConsumeOptions#withStart start}.
    *
    * @param name the subscription's name
    * @return completes when the removal is committed
@@ -485,9 +485,9 @@ public interface RaftLog {
   }
 
   /**
-   * Deletes all records before an offset, permanently and on every node. Neither the {@link
-   * Retention} nor a durable subscription keeps them. Record offsets, producers and committed
-   * offsets do not change. Thread-safe and non-blocking.
+   * Deletes all records before an offset, permanently and on every node. The records are deleted
+   * even if the {@link Retention} or a durable subscription would keep them. Record offsets,
+   * producers and committed offsets do not change. Thread-safe and non-blocking.
    *
    * <p>The future completes when the trim is committed, and applied on this node. It fails with
    * {@link OffsetOutOfRangeException} when the offset is beyond the log's end, with {@link
@@ -539,7 +539,7 @@ public interface RaftLog {
    * {@link NoLeaderException} when no candidate leads after four election timeouts. Calling again
    * is always safe.
    *
-   * <p>A member configured with{@link RaftLogNode.Builder#leadsOnlyIfItMust} is chosen last. If it
+   * <p>A member configured with {@link RaftLogNode.Builder#leadsOnlyIfItMust} is chosen last. If it
    * is named here and takes over, it keeps the leadership as any other member would.
    *
    * @param candidates the ids of the members that may take over; none for any other member

@@ -413,10 +413,10 @@ public final class RaftLogNode implements RaftLogs {
    * default, {@code OrderedReady}, the first pod waits for the others, which are never started.
    *
    * <p>Once one log is bootstrapped, logs that are not yet bootstrapped are ignored. Such a log is
-   * being added by a rolling update, which would never finish if it waited for the log. The log is
-   * not ignored once a member has shown that it has the log, or during the first six election
-   * timeouts of a node that started empty. For the state of a single log, see {@link
-   * LogStatus#isReady}.
+   * being added by a rolling update, which would never finish if it waited for the log. Such a log
+   * is not ignored if another member is known to have bootstrapped it, or during the first six
+   * election timeouts of a node that started with empty storage. For the state of a single log, see
+   * {@link LogStatus#isReady}.
    *
    * @return whether the node is ready
    */
@@ -619,8 +619,8 @@ public final class RaftLogNode implements RaftLogs {
      *
      * <p>After each failed handover the node waits twice as long, up to 128 election timeouts. It
      * does not hand a log back to the node that transferred it away, unless that node restarts. A
-     * leader of a version without this option may choose this node, which then passes the log on
-     * even if it was named.
+     * leader that runs a version without this option may choose this node as its successor. This
+     * node then passes the leadership on, even if the transfer named it explicitly.
      *
      * @param onlyIfItMust false by default; may differ from node to node and from start to start
      * @return this builder

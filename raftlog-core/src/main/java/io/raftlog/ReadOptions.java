@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  *     needed
  * @param consistency which records the read must see
  * @param timeout how long a read may wait until a leader has confirmed what the read must see, and
- *     this node has applied it. For linearizable reads and those with a maxStaleness
+ *     this node has applied it. Applies to linearizable reads, and to reads with a {@code
+ *     maxStaleness}
  * @param waitFor how long a read at the end of the log waits for a record; zero to return
  *     immediately
  * @param atLeast the end offset up to which this node must know the log; 0 for no minimum
@@ -105,8 +106,8 @@ public record ReadOptions(
 
   /**
    * Returns a copy that makes a read wait until this node knows the log up to an end offset. Use it
-   * to read your own writes on another node: pass {@code appended.offset() + 1} of an append there,
-   * or the {@code nextOffset} of a result from there. The read fails with {@link
+   * to read your own writes on another node: pass {@code appended.offset() + 1} from an append on
+   * the first node, or the {@code nextOffset} of a read on that node. The read fails with {@link
    * StaleReadException} when that takes longer than {@code waitFor}, or than the log's append
    * timeout if there is no {@code waitFor}.
    *

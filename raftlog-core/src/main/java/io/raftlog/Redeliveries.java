@@ -7,7 +7,8 @@ import java.util.function.Function;
 
 /**
  * Tells which dead-letter records need no replay, because a later {@link RaftLog#seek} redelivered
- * their source records. Compares the timestamps of the seek and the dead-letter record. Immutable.
+ * their source records. Whether a seek is later is decided by comparing its timestamp with that of
+ * the dead-letter record. Immutable.
  */
 public final class Redeliveries {
   private final List<SeekHistory.Pass> passes;

@@ -64,7 +64,8 @@ public record Retention(Duration age, long bytes, long heldBytes, long maxBytes)
       throw new IllegalArgumentException(
           "minBytes and heldBytes must not be negative, but were " + bytes + " and " + heldBytes);
     }
-    // Settings and JSON that are bound by reflection pass 0 for a missing component.
+    // Treat 0 as no limit, because frameworks that bind settings or JSON by reflection pass 0 for a
+    // missing component.
     maxBytes = maxBytes == 0 ? Long.MAX_VALUE : positive(maxBytes);
     if (bytes > maxBytes && bytes < Long.MAX_VALUE) {
       throw new IllegalArgumentException(

@@ -6,7 +6,10 @@ package io.raftlog;
  * downgraded below that level afterwards. A tracked group stays tracked until it is removed.
  */
 public enum StoreTracking {
-  /** Tracks a group that a consumer with a store creates. An existing group is not changed. */
+  /**
+   * Tracks a group if it is created by a consumer that has a store. An existing group is not
+   * changed.
+   */
   AUTO,
   /** Also starts to track an existing group. */
   ON,

@@ -6,8 +6,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Thrown by a consumer's handler when this instance cannot process records but another instance
  * might, for example because it gets no database connection. Like any {@link RetryLaterException},
- * it uses no attempt. In addition, the consumer is unfit until a call succeeds, or for 30 seconds:
- * its slices move to other instances if one of them is fit, and otherwise it keeps trying.
+ * it does not count as a delivery attempt. In addition, the consumer is marked as unfit until a
+ * handler call succeeds, or for 30 seconds. The slices of an unfit consumer move to another
+ * instance if one is fit; otherwise the consumer keeps retrying.
  */
 public class UnfitInstanceException extends RetryLaterException {
   private static final long serialVersionUID = 1L;
