@@ -146,12 +146,13 @@ public final class ClusterRestore {
    * Removes the retention holds of unsettled dead-letter records. A hold is an internal
    * subscription that marks a dead-letter record as unsettled until its consumer has moved past the
    * failed record in the source log. Keeping the holds could lose a record:
+   *
    * <ol>
-   * <li>The source log is backed up at its end, offset 7.
-   * <li>Record 7 is appended and fails.
-   * <li>The dead-letter log is backed up with that record unsettled.
-   * <li>After the restore, a new record gets offset 7, and the consumer skips it to settle the
-   * dead-letter record.
+   *   <li>The source log is backed up at its end, offset 7.
+   *   <li>Record 7 is appended and fails.
+   *   <li>The dead-letter log is backed up with that record unsettled.
+   *   <li>After the restore, a new record gets offset 7, and the consumer skips it to settle the
+   *       dead-letter record.
    * </ol>
    */
   private static void dropDeadLetterHolds(ReplicatedTables tables) {

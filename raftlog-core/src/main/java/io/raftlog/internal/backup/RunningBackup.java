@@ -23,14 +23,16 @@ import java.util.function.Supplier;
 
 /**
  * Writes a backup of all logs of a running node. Owned by one thread.
+ *
  * <ol>
- * <li>Catch up with the catalog, and with each log's leader.
- * <li>Capture the committed offsets of each log, and hold its entries so that they are not deleted.
- * <li>Catch up again. A consumer appends its results and dead-letter records before it commits, so
- * this node now has everything that the captured offsets depend on.
- * <li>Choose each log's <i>cut</i>, the point at which its backup ends: hold the log again, at its
- * applied index.
- * <li>Copy each log up to its cut, with the offsets of step 2; see {@link EarlierOffsets}.
+ *   <li>Catch up with the catalog, and with each log's leader.
+ *   <li>Capture the committed offsets of each log, and hold its entries so that they are not
+ *       deleted.
+ *   <li>Catch up again. A consumer appends its results and dead-letter records before it commits,
+ *       so this node now has everything that the captured offsets depend on.
+ *   <li>Choose each log's <i>cut</i>, the point at which its backup ends: hold the log again, at
+ *       its applied index.
+ *   <li>Copy each log up to its cut, with the offsets of step 2; see {@link EarlierOffsets}.
  * </ol>
  */
 public final class RunningBackup {

@@ -27,15 +27,16 @@ import org.slf4j.LoggerFactory;
 /**
  * Creates and deletes logs. Any thread may call this class. Creating a log has the following steps,
  * and deleting a log has only steps 1, 4 and 5.
+ *
  * <ol>
- * <li>Cluster thread: wait until this node has the catalog, see {@link CatalogLog}.
- * <li>Catalog's apply thread: apply everything that the catalog has committed so far.
- * <li>Cluster thread: check that no member has configured a log with that name, and use the
- * catalog's voters as the log's first voters.
- * <li>Catalog's apply thread, on every node: accept or reject the command. If the voters have
- * changed, repeat from step 3.
- * <li>Reconciler thread, on every node: store the new state, then open or delete the log.
- * <li>Cluster thread: wait until the log has a leader.
+ *   <li>Cluster thread: wait until this node has the catalog, see {@link CatalogLog}.
+ *   <li>Catalog's apply thread: apply everything that the catalog has committed so far.
+ *   <li>Cluster thread: check that no member has configured a log with that name, and use the
+ *       catalog's voters as the log's first voters.
+ *   <li>Catalog's apply thread, on every node: accept or reject the command. If the voters have
+ *       changed, repeat from step 3.
+ *   <li>Reconciler thread, on every node: store the new state, then open or delete the log.
+ *   <li>Cluster thread: wait until the log has a leader.
  * </ol>
  */
 public final class LogCalls {

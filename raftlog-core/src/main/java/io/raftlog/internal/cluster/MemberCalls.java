@@ -18,13 +18,14 @@ import java.util.function.Predicate;
 /**
  * Implements {@link Members}. Any thread may call this class. A membership change has the following
  * steps, and after step 2 it continues even if the calling node stops.
+ *
  * <ol>
- * <li>Cluster thread: wait until this node has the catalog, see {@link CatalogLog}.
- * <li>Catalog's apply thread, on every node: apply the command, which produces a new roster.
- * <li>Reconciler thread, on every node: store the roster, and give its plan to all replicas.
- * <li>Cluster thread, on every node: end the roster's phase when it is done, see {@link
- * ChangeDriver}. Each new phase repeats steps 2 and 3.
- * <li>Cluster thread: wait until this node's roster has the requested roles.
+ *   <li>Cluster thread: wait until this node has the catalog, see {@link CatalogLog}.
+ *   <li>Catalog's apply thread, on every node: apply the command, which produces a new roster.
+ *   <li>Reconciler thread, on every node: store the roster, and give its plan to all replicas.
+ *   <li>Cluster thread, on every node: end the roster's phase when it is done, see {@link
+ *       ChangeDriver}. Each new phase repeats steps 2 and 3.
+ *   <li>Cluster thread: wait until this node's roster has the requested roles.
  * </ol>
  */
 final class MemberCalls implements Members {

@@ -13,13 +13,16 @@ import org.slf4j.LoggerFactory;
 /**
  * Adds a backup's runtime-created logs to the new cluster's catalog, in the following steps. Used
  * only by the cluster thread.
+ *
  * <ol>
- * <li>The restore stores the logs on every node, and lists them in the node's copy of the catalog.
- * <li>The members bootstrap each log by a first election, which proves that all members have the
- * same backup.
- * <li>The members bootstrap the catalog; see {@link CatalogLog}.
- * <li>Every member submits its list of logs, and the catalog accepts the first list. Until then the
- * node is not ready, its calls to the catalog wait, and it ignores the catalog's list of logs.
+ *   <li>The restore stores the logs on every node, and lists them in the node's copy of the
+ *       catalog.
+ *   <li>The members bootstrap each log by a first election, which proves that all members have the
+ *       same backup.
+ *   <li>The members bootstrap the catalog; see {@link CatalogLog}.
+ *   <li>Every member submits its list of logs, and the catalog accepts the first list. Until then
+ *       the node is not ready, its calls to the catalog wait, and it ignores the catalog's list of
+ *       logs.
  * </ol>
  */
 final class RestoredLogs {

@@ -12,14 +12,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Carries out one call of {@link io.raftlog.Replicated#rebuildFrom}. Used only by the apply thread.
+ *
  * <ol>
- * <li>A background job searches the log for the snapshot to start from, and for skipped commands.
- * <li>This node's commands in flight get their results; new commands wait.
- * <li>{@link MachineFeed} loads that snapshot, and applies all commands after it. No caller sees
- * the resulting state.
- * <li>{@link SnapshotWriter} saves the state, and appends {@link Signal.Kind#RELOAD} before it
- * commits the snapshot.
- * <li>Every state machine that reads this signal loads the new snapshot, including this node's.
+ *   <li>A background job searches the log for the snapshot to start from, and for skipped commands.
+ *   <li>This node's commands in flight get their results; new commands wait.
+ *   <li>{@link MachineFeed} loads that snapshot, and applies all commands after it. No caller sees
+ *       the resulting state.
+ *   <li>{@link SnapshotWriter} saves the state, and appends {@link Signal.Kind#RELOAD} before it
+ *       commits the snapshot.
+ *   <li>Every state machine that reads this signal loads the new snapshot, including this node's.
  * </ol>
  *
  * <p>After a failure in step 3 or 4, the state is restored from the newest snapshot.

@@ -16,11 +16,12 @@ import java.util.function.Supplier;
  *
  * <p>The restore first waits until this replica has applied everything that the cluster has
  * committed. Otherwise this could happen:
+ *
  * <ol>
- * <li>A release of the application drops support for a command, after a snapshot has covered its
- * last use.
- * <li>A node that was down or wiped starts with that release, and does not know of that snapshot.
- * <li>The node applies the old commands with the new code, and ends up with a wrong state.
+ *   <li>A release of the application drops support for a command, after a snapshot has covered its
+ *       last use.
+ *   <li>A node that was down or wiped starts with that release, and does not know of that snapshot.
+ *   <li>The node applies the old commands with the new code, and ends up with a wrong state.
  * </ol>
  *
  * <p>The wait is also needed after a crash, because the replica may no longer know that a command

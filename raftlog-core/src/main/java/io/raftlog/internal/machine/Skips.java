@@ -13,12 +13,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Carries out the calls of {@link io.raftlog.Replicated#skip}. Used only by the apply thread.
+ *
  * <ol>
- * <li>A background job acquires the {@link SnapshotLease}, checks that the newest snapshot precedes
- * the command, and appends a {@link Signal.Kind#SKIP_INTENT}.
- * <li>Each member confirms the skip, or objects by acquiring the lease itself ({@link SkipVote}).
- * <li>When all members have confirmed or are overruled by the caller, the job checks the {@link
- * AppliedMark}, and appends the skip under the lease.
+ *   <li>A background job acquires the {@link SnapshotLease}, checks that the newest snapshot
+ *       precedes the command, and appends a {@link Signal.Kind#SKIP_INTENT}.
+ *   <li>Each member confirms the skip, or objects by acquiring the lease itself ({@link SkipVote}).
+ *   <li>When all members have confirmed or are overruled by the caller, the job checks the {@link
+ *       AppliedMark}, and appends the skip under the lease.
  * </ol>
  *
  * <p>As a result, no snapshot between a command and its skip is ever committed, and every state
