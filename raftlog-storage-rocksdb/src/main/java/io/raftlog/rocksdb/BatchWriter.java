@@ -77,7 +77,10 @@ final class BatchWriter implements Runnable {
   private final String node;
   private final Path directory;
 
-  /** Reported to the tasks when there is not even memory to create an exception with the cause. */
+  /**
+   * A preallocated exception that is reported to the tasks when there is too little memory to
+   * create an exception with the real cause.
+   */
   private final StorageException abandoned;
 
   private final Committer committer;
@@ -98,8 +101,9 @@ final class BatchWriter implements Runnable {
   private boolean ended;
 
   /**
-   * The error that killed the thread or exhausted the heap. Set without allocating memory, because
-   * reporting it to the logs may fail too.
+   * The error that killed the writer thread or exhausted the heap, or null. It is kept here because
+   * setting this field allocates no memory, whereas reporting the error to the logs may itself run
+   * out of memory.
    */
   private volatile @Nullable Throwable fatal;
 
@@ -352,7 +356,10 @@ final class BatchWriter implements Runnable {
             : "; check the disk and the limits of this process (ulimit -a), and restart the node");
   }
 
-  /** Returns why the thread has died or a write ran out of memory. Any thread may call this. */
+  /**
+   * Returns a description of the error that killed the writer thread or exhausted the heap, or
+   * empty if there was none. Any thread may call this.
+   */
   Optional<String> permanentFailure() {
     return Optional.ofNullable(fatal).map(this::explained);
   }

@@ -24,8 +24,8 @@ interface Committer {
   boolean isMarkDirty();
 
   /**
-   * Syncs the {@link DurableMark}. Called when nothing has been written for a while, and at the
-   * end.
+   * Syncs the {@link DurableMark}. Called when nothing has been written for a while, and when the
+   * writer thread ends.
    */
   void syncMark() throws IOException;
 }

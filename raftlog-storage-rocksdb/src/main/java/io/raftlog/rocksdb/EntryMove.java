@@ -11,16 +11,18 @@ import java.util.concurrent.CompletableFuture;
 import org.rocksdb.RocksDBException;
 
 /**
- * Copies consecutive entries of a log to the end of the write-ahead log, so that their old files
- * can be deleted. Queued for the writer thread; the reclaimer waits for it. Immutable.
+ * A task that copies consecutive entries of a log to the end of the write-ahead log, so that their
+ * old files can be deleted. This is called a move. The writer thread runs the task, and the
+ * {@link SpaceReclaimer} waits for it. Immutable.
  *
  * <p>A move is one write-ahead log record, so a crash leaves all entries in their old locations or
- * all in the new ones. It writes nothing if one of them was truncated or trimmed since it was read:
- * that entry would reappear, or overwrite the entry that replaced it.
+ * all in the new ones. The move writes nothing if any of its entries was truncated or trimmed after
+ * it was read, because that entry would reappear, or overwrite the entry that replaced it.
  */
 final class EntryMove implements Task {
   /**
-   * The maximum bytes of a move with more than one entry. Other writes have to wait behind a move.
+   * The maximum size of a move, in bytes, unless it consists of a single entry. The size is limited
+   * because other writes have to wait behind a move.
    */
   static final int MAX_BYTES = 8 << 20;
 
@@ -35,7 +37,10 @@ final class EntryMove implements Task {
   private final long bytes;
   private final CompletableFuture<Void> done = new CompletableFuture<>();
 
-  /** Creates a move. {@code locations} starts with the current locations of {@code entries}. */
+  /**
+   * Creates a move. {@code locations} holds the current location of each of the {@code entries}, in
+   * the same order; any further locations are ignored.
+   */
   EntryMove(
       Database database,
       int log,
@@ -50,7 +55,10 @@ final class EntryMove implements Task {
     this.bytes = entries.stream().mapToLong(ByteBuffer::remaining).sum();
   }
 
-  /** Completes when the move is durable, or was dropped. */
+  /**
+   * Returns a future that completes when the move is durable, or was skipped because its entries
+   * have changed.
+   */
   CompletableFuture<Void> done() {
     return done;
   }
@@ -76,8 +84,8 @@ final class EntryMove implements Task {
   }
 
   /**
-   * A large move gets its own file. If it shared one with a busy log, its entries would have to be
-   * moved again after that log's next trims.
+   * Returns true for a large move. If the moved entries shared a file with a busy log, that log's
+   * next trims would leave the file mostly unused, and the entries would have to be moved again.
    */
   @Override
   public boolean needsOwnFile() {
@@ -99,7 +107,9 @@ final class EntryMove implements Task {
     for (int i = 0; i < entries.size(); i++) {
       batch.putEntry(database.entries(), log, fromIndex + i, entries.get(i));
     }
-    // These entries are in the newest file now, so they continue the run before them.
+    // A run is an index range in which the file number never decreases (see UsedFiles). The moved
+    // entries are now in the newest file, so they extend the preceding run, and a new run starts
+    // after them.
     runStarts.subSet(fromIndex, toIndex()).clear();
     runStarts.add(toIndex());
     byte[] key = Layout.metadataKey(log, Layout.KIND_RUN_STARTS);

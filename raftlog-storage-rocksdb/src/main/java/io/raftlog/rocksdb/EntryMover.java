@@ -21,9 +21,13 @@ import org.slf4j.LoggerFactory;
 final class EntryMover {
   /** The result of a step. */
   enum Step {
-    /** No move is worth its cost, or the disk has too little free space for it. */
+    /**
+     * Nothing was moved, because no move is worth its cost or the disk has too little free space.
+     */
     NOTHING,
-    /** RocksDB must first flush the new layout version to its tables. */
+    /**
+     * Nothing was moved, because RocksDB must first flush the raised layout version to its tables.
+     */
     NEEDS_TABLES,
     /**
      * Entries were moved or a corrupt file was excluded, so another step may follow immediately.
@@ -94,7 +98,8 @@ final class EntryMover {
     List<EntryLocation> locations =
         UsedFiles.read(database, first.log, used -> used.locations(first.fromIndex, to, maxBytes));
     if (locations.isEmpty() || locations.get(0).length() > availableBytes) {
-      // no locations: the entries were trimmed or truncated, which wakes the reclaimer again
+      // An empty list means that the entries were trimmed or truncated in the meantime. That change
+      // wakes the reclaimer again, so there is no need to retry here.
       return Step.NOTHING;
     }
     EntryMove move;
@@ -127,9 +132,10 @@ final class EntryMover {
   }
 
   /**
-   * Raises the layout version before the first move, and returns whether RocksDB has flushed it. An
-   * older release that does not support moved entries would delete live files, and it checks the
-   * version before it replays any record.
+   * Raises the stored layout version to the one that allows moved entries, and returns whether
+   * RocksDB has flushed the new version. No entry may be moved before that flush. An older release,
+   * which does not support moved entries, would delete live files, and it reads the version from
+   * the flushed tables before it replays the write-ahead log.
    */
   private boolean raiseVersion() {
     byte[] key = Layout.metadataKey(Layout.NODE, Layout.KIND_VERSION);

@@ -19,8 +19,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks which entries are live (neither trimmed nor truncated) in each finished file of the
- * write-ahead log, and chooses the entries that are worth moving. Owned by the reclaimer thread.
+ * Tracks which entries are live (neither trimmed nor truncated) in each finished (no longer written) file of the write-ahead log, and chooses the entries that are worth moving. Owned by the reclaimer thread.
  * Must not be used after an exception.
  *
  * <p>A finished file never gains an entry, so stale information may keep a file for too long, but
@@ -41,18 +40,19 @@ final class FileUsage {
   private static final double SPARSE = 0.5;
 
   /**
-   * Replaces {@link #SPARSE} for a file from which entries were removed. It must not apply to other
-   * files: record headers alone make a file of small entries look sparse, so they would be moved
-   * forever.
+   * The threshold that is used instead of {@link #SPARSE} for a file from which entries were
+   * removed. Other files keep the lower threshold: record headers alone can push a file of small
+   * entries below this one, so its entries would be moved again and again.
    */
   private static final double SPARSE_AFTER_LOSS = 0.8;
 
-  /** Replaces {@link #SPARSE_AFTER_LOSS} while disk space is low. */
+  /** The threshold that is used instead of {@link #SPARSE_AFTER_LOSS} while disk space is low. */
   private static final double SPARSE_WHEN_SHORT = 0.95;
 
   /**
-   * The tolerated waste in sparse files, as a fraction of the total file size. It is multiplied by
-   * the live fraction of the sparsest file.
+   * Determines how much unused space in sparse files is tolerated before entries are moved. The
+   * tolerated amount is this factor, times the live fraction of the sparsest file, times the total
+   * size of the files with live entries.
    */
   private static final double ACCEPTED_WASTE = 0.25;
 
@@ -65,7 +65,10 @@ final class FileUsage {
     final List<Span> spans = new ArrayList<>();
     long neededBytes = UNKNOWN;
 
-    /** The log whose entries fill at least half of the file, or {@link Layout#NODE}. */
+    /**
+     * The number of the log whose entries fill at least half of the file, or {@link Layout#NODE} if
+     * no log does.
+     */
     int mainLog;
 
     boolean isDamaged;
@@ -97,7 +100,10 @@ final class FileUsage {
   private final BooleanSupplier isCancelled;
   private final NavigableMap<Long, Usage> files = new TreeMap<>();
 
-  /** The first file that was not added yet; 0 before the first call of {@link #addBefore}. */
+  /**
+   * The number of the first file that is not tracked yet; 0 before the first call of
+   * {@link #addBefore}.
+   */
   private long nextFile;
 
   FileUsage(Database database, WalDirectory directory, BooleanSupplier isCancelled) {
@@ -175,7 +181,7 @@ final class FileUsage {
 
   /** Marks all sparse files and {@code file} for compaction, even if they waste little space. */
   void eraseSparseFilesAnd(long file) {
-    // the corrupt entry may have been repaired
+    // Consider files with a corrupt entry again, because the entry may have been repaired.
     files.values().forEach(usage -> usage.isDamaged = false);
     movable(usage -> usage.neededShare() < SPARSE_AFTER_LOSS || usage.equals(files.get(file)))
         .forEach(usage -> usage.isToErase = true);
@@ -252,9 +258,9 @@ final class FileUsage {
   }
 
   /**
-   * Chooses a range that starts at the log's oldest entries in a sparse file, and ends at the next
-   * file that mostly holds this log. This gathers the scattered entries of a quiet log in index
-   * order.
+   * Chooses the index range of a log to move. The range starts at the log's oldest entry in any
+   * sparse file, and ends at the log's next entry in a file that this log fills at least half. The
+   * move thereby collects the scattered entries of a rarely written log in index order.
    */
   private Choice choose(int log, List<Usage> sparse) {
     Span first =

@@ -11,7 +11,8 @@ import org.rocksdb.RocksIterator;
 /** Maps log ids to the numbers that identify the logs in RocksDB's keys. Stateless. */
 final class LogRegistry {
   /**
-   * A reserved log id that stores the highest number of any deleted log, so that it is not reused.
+   * A reserved log id that belongs to no log. Its value is the highest number of any deleted log,
+   * which prevents that number from being reused.
    */
   static final String DELETED = "";
 
@@ -33,12 +34,15 @@ final class LogRegistry {
     return false;
   }
 
-  /** The number for the next new log: one more than the highest that a log has. */
+  /**
+   * Returns the number for the next new log: one more than the highest number of any existing or
+   * deleted log.
+   */
   static int nextNumber(Database database) throws RocksDBException {
     return numbers(database).values().stream().reduce(Layout.NODE, Math::max) + 1;
   }
 
-  /** The number of each log, and of {@link #DELETED}. */
+  /** Returns the number of each log by log id, including the reserved id {@link #DELETED}. */
   static Map<String, Integer> numbers(Database database) throws RocksDBException {
     Map<String, Integer> numbers = new TreeMap<>();
     try (RocksIterator iterator = database.iterator(database.metadata())) {

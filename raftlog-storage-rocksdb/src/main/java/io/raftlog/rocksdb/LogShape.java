@@ -28,7 +28,10 @@ final class LogShape {
     this.terms = new ArrayList<>(terms);
   }
 
-  /** Returns the first retained index of each term that still has entries. */
+  /**
+   * Returns each term that still has entries, with the index of its first entry that has not been
+   * trimmed.
+   */
   List<TermStart> retainedTerms() {
     List<TermStart> retained = new ArrayList<>(terms);
     if (!retained.isEmpty() && retained.get(0).index() < firstIndex) {

@@ -15,7 +15,10 @@ import org.rocksdb.RocksDBException;
  * @param change the changes to the log's keys
  */
 record LogWrite(RocksDbLog log, StorageWrite write, LogKeyChange change) implements Task {
-  /** Estimate for the keys of an entry and its value in {@code offsets}, in bytes. */
+  /**
+   * The estimated bytes that each entry adds to a batch besides its content: its keys, and its
+   * value in the {@code offsets} column family.
+   */
   private static final int OVERHEAD_BYTES = 64;
 
   @Override
@@ -43,7 +46,10 @@ record LogWrite(RocksDbLog log, StorageWrite write, LogKeyChange change) impleme
     return change.truncates() || change.trims();
   }
 
-  /** A large checkpoint gets its own file, which can be deleted as soon as RocksDB has flushed. */
+  /**
+   * Returns true for a write with a large checkpoint. A file that holds only the checkpoint can be
+   * deleted as soon as RocksDB has flushed the checkpoint.
+   */
   @Override
   public boolean needsOwnFile() {
     return remaining(write.checkpoint()) >= OWN_FILE_BYTES;

@@ -18,9 +18,9 @@ import org.rocksdb.RocksIterator;
 /** Turns the writes of one log into keys and values. Owned by the writer thread. */
 final class LogWriter {
   /**
-   * Up to this many truncated entries are deleted one by one, more of them by a range tombstone.
-   * Every reader of the column family pays for a range tombstone until it is compacted away, and
-   * most truncations are of a few entries.
+   * The maximum number of truncated entries that are deleted one by one; a longer truncation uses a
+   * range tombstone. A range tombstone slows every reader of the column family until a compaction
+   * removes it, and most truncations remove only a few entries.
    */
   static final int SINGLE_DELETES = 256;
 
@@ -30,7 +30,8 @@ final class LogWriter {
   private final LongConsumer truncationListener;
 
   /**
-   * The exclusive end of the indexes that trim tombstones have covered since the log was opened.
+   * The index up to which (exclusive) trims have written range tombstones since the log was opened.
+   * The next trim's tombstone starts here.
    */
   private long trimmedIndex;
 
@@ -81,7 +82,10 @@ final class LogWriter {
     }
   }
 
-  /** Called when the added write is durable. Only now may the reclaimer delete files. */
+  /**
+   * Called when the added writes are durable. Reports their truncation and trim to the reclaimer,
+   * which must not delete files any earlier.
+   */
   void committed() {
     if (truncatedFrom > 0) {
       truncationListener.accept(truncatedFrom);
@@ -102,8 +106,8 @@ final class LogWriter {
   }
 
   /**
-   * Deletes truncated entries and the offsets of all of them. An entry that the write itself
-   * overwrites needs no tombstone.
+   * Deletes truncated entries, and their keys in the {@code offsets} column family. An entry below
+   * {@code overwrittenTo} is replaced by the same write, so only its offset key is deleted.
    */
   private void truncate(Batch batch, LogKeyChange change, long overwrittenTo)
       throws RocksDBException {
@@ -142,12 +146,13 @@ final class LogWriter {
   }
 
   /**
-   * Deletes trimmed entries and their offsets with range tombstones. Those of successive trims do
-   * not overlap, because each overlap would slow every reader.
+   * Deletes trimmed entries and their offset keys with range tombstones. Each tombstone begins
+   * where the previous trim's tombstone ended, because overlapping tombstones would slow every
+   * reader.
    *
-   * <p>Only the first range after opening begins at 0. RocksDB may have deleted a table with an
-   * earlier tombstone, while an older table, which other logs share, still has the deleted keys.
-   * The new tombstone covers them again.
+   * <p>The first tombstone after the log is opened begins at 0, which deletes again any trimmed
+   * keys that have reappeared. Keys reappear when RocksDB deletes the table with their tombstone,
+   * while an older table, shared with other logs, still contains them.
    */
   private void trim(Batch batch, LogKeyChange change, List<StoredEntry> added)
       throws RocksDBException {
@@ -184,8 +189,8 @@ final class LogWriter {
   }
 
   /**
-   * Returns the first offset of the last stored entry plus one, or {@code trimmedOffset} if there
-   * is no entry.
+   * Returns an exclusive upper bound for the log's keys in {@code offsets}: the first offset of the
+   * last stored entry plus one, or {@code trimmedOffset} if there is no entry.
    */
   private long endOffset(RocksIterator iterator) throws RocksDBException {
     iterator.seekForPrev(Layout.key(number, -1));
@@ -194,9 +199,9 @@ final class LogWriter {
   }
 
   /**
-   * The first offset of the first entry with this index or a later one, or {@code end} when there
-   * is none. Offsets grow with the indexes, so this is a binary search, with about one seek for
-   * each bit of an offset.
+   * Returns the offset of the first record in the entries at or after {@code index}, or {@code end}
+   * if there is none. Offsets grow with the indexes, so this is a binary search, with about one
+   * seek for each bit of an offset.
    */
   private long firstOffsetFrom(RocksIterator iterator, long index, long end)
       throws RocksDBException {

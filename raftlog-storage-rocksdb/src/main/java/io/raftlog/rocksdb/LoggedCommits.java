@@ -24,13 +24,16 @@ final class LoggedCommits implements Committer, AutoCloseable {
   private static final long CHECK_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /**
-   * The interval between checks for a failed flush or compaction. The delay is safe, because the
-   * write-ahead log holds every batch. A check before each batch would cost 2% of the CPU time of
-   * single appends.
+   * The interval between checks for a failed RocksDB flush or compaction. Noticing a failure late
+   * is safe, because the write-ahead log holds every batch. A check before each batch would cost 2%
+   * of the CPU time of single appends.
    */
   private static final long ERROR_CHECK_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /** Free disk space is measured after this many bytes, and at each check of the directory. */
+  /**
+   * Free disk space is measured whenever this many bytes have been written, and at each check of
+   * the directory.
+   */
   private static final long MEASURE_BYTES = 1 << 20;
 
   /** An operation on RocksDB. */
@@ -91,7 +94,7 @@ final class LoggedCommits implements Committer, AutoCloseable {
     }
     if ((isFinished || inOwnFile) && log.hasRecordInFile()) {
       beginFile();
-      if (isFinished) { // otherwise the next batch starts another file, and flushes then
+      if (isFinished) { // otherwise this batch gets its own file; the next one flushes
         withDatabase(database::flush);
       }
       fileListener.accept(log.fileNumber());
@@ -116,7 +119,8 @@ final class LoggedCommits implements Committer, AutoCloseable {
 
   @Override
   public void commit(Batch batch) throws IOException, RocksDBException {
-    // Cheaper before the sync: the processor's caches are cold after it.
+    // Add the record number before the sync. It would cost more afterwards, because the processor's
+    // caches are cold after a sync.
     database.addRecordNumber(batch.batch(), log.lastRecord() + 1);
     mark.advanceTo(log.append(batch.record()));
     withDatabase(() -> database.apply(batch.batch()));

@@ -43,9 +43,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs an open storage: owns its lock, its write-ahead log, its database and its threads.
- * Thread-safe: {@code opening} guards the set of open logs and the next log number, and keeps
- * entries from being moved; all else is final.
+ * Runs an open storage: owns its directory lock, its write-ahead log, its database and its threads.
+ * Thread-safe: the lock {@code opening} guards the set of open logs and the next log number, and no
+ * entries are moved between files while another thread holds it. All other fields are final.
  */
 final class OpenStorage {
   private static final Logger LOG = LoggerFactory.getLogger(OpenStorage.class);
@@ -264,7 +264,10 @@ final class OpenStorage {
     }
   }
 
-  /** Starts the threads, and counts this start in the database, which shows that writing works. */
+  /**
+   * Starts the threads, and increments the stored count of starts. That write proves that the
+   * storage is writable.
+   */
   private void start() throws RocksDBException {
     byte[] key = Layout.metadataKey(Layout.NODE, Layout.KIND_OPENED);
     byte[] opened = database.metadata(key);
@@ -420,7 +423,10 @@ final class OpenStorage {
     }
   }
 
-  /** Closes everything: the last action of the writer thread. */
+  /**
+   * Closes the database, the files and the directory lock. This is the last action of the writer
+   * thread.
+   */
   private void release() {
     try {
       reclaimer.end();

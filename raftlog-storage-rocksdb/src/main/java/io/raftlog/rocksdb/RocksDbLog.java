@@ -188,9 +188,9 @@ final class RocksDbLog implements LogStorage {
   }
 
   /**
-   * Throws when an entry other than the first one is missing. The first one may have been trimmed
-   * meanwhile. A read that begins at a gap cannot distinguish corruption from a trim, so the read
-   * that reaches the gap from before gets the exception.
+   * Throws if a read has found a gap after its first entry, which means corruption. A gap at the
+   * first entry is not reported, because that entry may just have been trimmed. Corruption is
+   * therefore reported only to a read that starts before the gap.
    */
   private void checkGap(long fromIndex, long missing, long found) {
     if (missing > fromIndex) {

@@ -45,8 +45,8 @@ final class SpaceReclaimer implements Runnable {
   private static final long COMPACT_FROM_BYTES = 16L << 20;
 
   /**
-   * The bytes freed in each deletion step, multiplied by the number of unused files so that a
-   * backlog is deleted faster.
+   * The base size of a step in which {@link GradualDeletion} shrinks a file, in bytes. It is
+   * multiplied by the number of unused files, so that a backlog is deleted faster.
    */
   private static final long DELETION_STEP_BYTES = 1L << 20;
 
@@ -59,8 +59,9 @@ final class SpaceReclaimer implements Runnable {
   private static final long RETRY_PAUSE_MILLIS = 1000;
 
   /**
-   * Divides the erasure delay after startup. The time of the last trim is not stored, so a node
-   * that restarts often would otherwise never erase.
+   * The factor by which the delay before erasing trimmed entries is shortened after startup. The
+   * time of the last trim is not stored, so a node that restarts often would otherwise never erase
+   * them.
    */
   private static final int SOONER_AFTER_START = 60;
 
@@ -83,7 +84,10 @@ final class SpaceReclaimer implements Runnable {
   private final TableFlushes flushes = new TableFlushes(System.nanoTime());
   private final Semaphore wakeUps = new Semaphore(0);
 
-  /** The last trim and the lowest truncated index that were not handled yet, by log number. */
+  /**
+   * The work that the reclaimer has not handled yet, by log number: here each log's latest trim,
+   * and in {@code truncations} its lowest truncated index.
+   */
   private final Map<Integer, Trim> trims = new ConcurrentHashMap<>();
 
   private final Map<Integer, Long> truncations = new ConcurrentHashMap<>();
@@ -91,7 +95,8 @@ final class SpaceReclaimer implements Runnable {
   private volatile boolean ended;
 
   /**
-   * The live entries of each file. Null before the first pass and after a failure, to be rebuilt.
+   * Tracks the live entries of each file. Null before the first pass and after a failure; the next
+   * pass then rebuilds it.
    */
   private @Nullable FileUsage knownUsage;
 
@@ -101,7 +106,10 @@ final class SpaceReclaimer implements Runnable {
    */
   private boolean isAnyTrimmed;
 
-  /** All records up to the end of this file are in RocksDB's tables. */
+  /**
+   * The number of a write-ahead log file up to whose end RocksDB is known to have flushed all
+   * records.
+   */
   private long persistedFile;
 
   /** When trimmed entries are next erased; empty if no erasure is pending. */
@@ -188,8 +196,8 @@ final class SpaceReclaimer implements Runnable {
   }
 
   /**
-   * Starts a scheduled flush, unless the disk is full: a failed flush is fatal, and this one is
-   * optional.
+   * Starts a RocksDB flush if {@link TableFlushes} says that one is due. Does nothing while the
+   * disk is full, because this flush is optional and a failed flush stops the storage.
    */
   private void flushIfDue() {
     if (gauge.space().filter(space -> space.level().isFull()).isPresent()) {

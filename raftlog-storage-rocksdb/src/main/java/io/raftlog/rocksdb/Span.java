@@ -34,9 +34,10 @@ final class Span {
   }
 
   /**
-   * Returns the size of the entries on disk, which is computed once. A long span is estimated from
-   * its first entries. The size is exact for a span that one move wrote, so that the span is not
-   * moved again and again.
+   * Returns the size of the entries on disk, which is computed once. The size of a long span is
+   * estimated from its first entries. The size is exact for a span that one {@link EntryMove}
+   * wrote, because an underestimate could make its file look sparse, and the span would be moved
+   * again and again.
    */
   long bytes(Database database) {
     if (bytes < 0) {

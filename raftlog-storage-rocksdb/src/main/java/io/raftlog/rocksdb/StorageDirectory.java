@@ -49,10 +49,7 @@ import org.slf4j.LoggerFactory;
  * formatted again. A log or database without {@code identity} in any other state was not left by a
  * crash, and is rejected.
  *
- * <p>Two files show whether the directory is a copy. {@code identity} never changes, so a tool that
- * restores a backup over the directory may skip it while it rolls back everything else. {@code
- * durable} is never recreated either, but every startup writes to it, so such a restore replaces it
- * with a new file.
+ * <p>A copied directory is detected by the {@link FileFingerprint}s of {@code identity} and {@code durable}, two files that a running node never recreates. Checking {@code identity} alone is not enough: its content never changes, so a tool that restores a backup over the directory may skip it while it rolls back everything else. Every startup writes to {@code durable}, so such a restore replaces that file with a new one.
  */
 final class StorageDirectory {
   private static final Logger LOG = LoggerFactory.getLogger(StorageDirectory.class);
@@ -95,7 +92,10 @@ final class StorageDirectory {
     return path.resolve("accept-copy");
   }
 
-  /** Creates the directory if it is missing, and makes its name durable in any case. */
+  /**
+   * Creates the directory if it is missing. Syncs its parent even if the directory already existed,
+   * so that the directory survives a power failure.
+   */
   void create() throws IOException {
     DurableFiles.createDirectories(path);
     Path parent = path.toAbsolutePath().getParent();
@@ -128,7 +128,8 @@ final class StorageDirectory {
       }
       return format(clusterId, nodeId, held);
     }
-    // The process that renamed the file may have died before the new name was durable.
+    // Sync the directory, because the process that renamed identity.new to identity may have died
+    // before the rename was durable.
     DurableFiles.syncDirectory(path);
     DirectoryIdentity identity = readIdentity();
     check("cluster", Reason.WRONG_CLUSTER, identity.clusterId(), clusterId);
@@ -149,7 +150,10 @@ final class StorageDirectory {
     }
   }
 
-  /** Whether a crash has interrupted the formatting: the durable mark is still 0, or missing. */
+  /**
+   * Whether a crash has interrupted the formatting: {@code identity.new} exists, and the durable
+   * mark is still 0 or missing.
+   */
   private boolean wasBeingFormatted() throws IOException {
     if (!DurableFiles.exists(newIdentity())) {
       return false;

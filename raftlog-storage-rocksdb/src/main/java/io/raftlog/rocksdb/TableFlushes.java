@@ -12,25 +12,32 @@ final class TableFlushes {
   private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
-   * A flush is due when a record has been unflushed for this long. This is also the shortest
-   * average time between two flushes, since every fourth one causes a compaction of some MiB.
+   * The time that a record may stay unflushed before a flush is due. This is also the minimum
+   * average time between two flushes, because every fourth flush causes a compaction of several
+   * MiB.
    */
   private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /** The number of flushes that may run in a burst, less than the interval apart. */
+  /** The number of flushes that may follow each other less than {@link #INTERVAL_NANOS} apart. */
   private static final int BURST = 4;
 
-  /** The last record at the last call, and when it was first seen. */
+  /**
+   * The newest record that {@link #isDue} has seen; {@code seenNanos} is when it first saw that
+   * record. Used to detect that writing has paused.
+   */
   private long seenRecord;
 
   private long seenNanos;
 
-  /** An unflushed record, and when it was first seen. */
+  /**
+   * The record that was newest when {@link #isDue} started its current wait for a flush;
+   * {@code unflushedSinceNanos} is when that wait started.
+   */
   private long unflushedRecord;
 
   private long unflushedSinceNanos;
 
-  /** Before this time no flush is due. */
+  /** The earliest time at which the rate limit allows the next flush. */
   private long allowedNanos;
 
   TableFlushes(long nowNanos) {

@@ -9,8 +9,8 @@ interface Task {
   int OWN_FILE_BYTES = 2 << 20;
 
   /**
-   * The owner of the task. Of an owner's tasks in one batch, {@link #durable} is called for the
-   * last one only.
+   * Returns the object by which tasks are grouped, such as the log that is written. If a batch has
+   * several tasks of the same owner, {@link #durable} is called only for the last of them.
    */
   Object owner();
 
@@ -24,8 +24,8 @@ interface Task {
   boolean readsBeforeItWrites();
 
   /**
-   * Whether the task gets a file of the write-ahead log for itself, because its bytes are needed
-   * for a much shorter or longer time than the entries around it.
+   * Whether the task needs a write-ahead log file to itself, because its bytes are needed for a
+   * much shorter or longer time than the entries around it.
    */
   default boolean needsOwnFile() {
     return false;

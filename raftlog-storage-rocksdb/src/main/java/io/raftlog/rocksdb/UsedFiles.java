@@ -16,8 +16,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
 /**
- * Finds the write-ahead log files that hold a log's entries. A log consists of runs: index ranges
- * in which the file number never decreases. Only an {@link EntryMove} starts a new run. Within a
+ * Finds the write-ahead log files that hold a log's entries. In this module, a run is an index range of a log in which the file number never decreases. Only an {@link EntryMove} starts a new run. Within a
  * run, a binary search finds the next file without reading every location. Used by one thread,
  * while the database cannot be closed and no entry is moved.
  *
@@ -133,10 +132,9 @@ final class UsedFiles implements AutoCloseable {
   }
 
   /**
-   * Moves the iterator to the run's first entry in {@code file} or a later file, or past the run if
-   * there is none.
+   * Moves the iterator to the first entry from {@code fromIndex} on that is stored in {@code file} or a later file, or to {@code toIndex} if there is none. The index range must lie within one run.
    *
-   * @return the index after the entries in earlier files
+   * @return the index that follows the range's last entry in an earlier file
    */
   private long seek(long file, long fromIndex, long toIndex) throws RocksDBException {
     long low = fromIndex;

@@ -15,7 +15,8 @@ import org.rocksdb.WriteBatch;
  */
 final class WalReplay implements WalRecovery.Replay, WalRecord.Operations, AutoCloseable {
   /**
-   * The payload bytes after which a batch is written. Any size that spans many records would do.
+   * A RocksDB batch is written once it holds this many payload bytes. The exact value does not
+   * matter, as long as a batch spans many records.
    */
   private static final int BATCH_BYTES = 1 << 20;
 

@@ -5,9 +5,9 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Sets the files of a corrupt data directory aside, in its folder {@code damaged}, so that it is
- * formatted again. They are collected in {@code damaged.new} first: a start after a crash finishes
- * the move. Stateless.
+ * Moves the files of a corrupt data directory into its subfolder {@code damaged}, so that the
+ * directory is formatted again. The files are first collected in {@code damaged.new}, whose
+ * presence tells a start after a crash to finish the move. Stateless.
  */
 public final class DamagedFiles {
   private static final String COMPLETE = "damaged";
@@ -15,7 +15,10 @@ public final class DamagedFiles {
 
   private DamagedFiles() {}
 
-  /** The folder with the files that were set aside, if any were. */
+  /**
+   * Returns the path of the folder for the corrupt files. The folder exists only if files were set
+   * aside.
+   */
   public static Path folder(Path directory) {
     return directory.resolve(COMPLETE);
   }

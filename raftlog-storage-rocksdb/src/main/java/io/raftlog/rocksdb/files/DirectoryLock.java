@@ -43,9 +43,9 @@ public final class DirectoryLock implements AutoCloseable {
   private static final int MAX_PID_BYTES = 32;
 
   /**
-   * The locked range begins here, well past the process id that the file contains, because Windows
-   * lets no other process read a locked range. It overlaps the range of earlier builds, which lock
-   * the whole file.
+   * The file position at which the locked range begins. It lies well past the process id at the
+   * start of the file, because Windows does not let other processes read a locked range. The range
+   * still conflicts with the lock of earlier builds, which lock the whole file.
    */
   private static final long LOCKED_FROM = 1 << 20;
 
@@ -65,7 +65,10 @@ public final class DirectoryLock implements AutoCloseable {
   private final FileChannel inProcess;
   private final FileChannel acrossProcesses;
 
-  /** Identifies the locked file while it is open; null where the file system has no such key. */
+  /**
+   * The file key (such as the inode) of the locked file, used to detect that the file was replaced.
+   * Null if the file system has no file keys.
+   */
   private final @Nullable Object key;
 
   private DirectoryLock(Path directory, FileChannel inProcess, FileChannel acrossProcesses)
@@ -101,8 +104,7 @@ public final class DirectoryLock implements AutoCloseable {
   }
 
   /**
-   * Takes a shared lock, which keeps storages out without writing anything. A copy that lacks the
-   * lock files is not locked.
+   * Takes a shared lock, which keeps storages out without writing anything. Missing lock files are skipped, so a copy of a data directory without these files is not locked.
    *
    * @param opened gets the channels, which the caller closes in reverse order, also after a failure
    * @throws NodeStartException when a storage has the lock

@@ -49,8 +49,8 @@ public final class DiskGauge {
   }
 
   /**
-   * The size at which a file of the write-ahead log is full. A trim cannot free the current file,
-   * so that file must be a small part of the disk.
+   * Returns the size at which a write-ahead log file is full: the configured size, capped at 1/32
+   * of the disk, but at least 1 MiB. The cap is needed because a trim cannot free the current file.
    */
   public long fileBytes() {
     long total = space.map(DiskSpace::totalBytes).orElse(Long.MAX_VALUE);
@@ -92,8 +92,8 @@ public final class DiskGauge {
   }
 
   /**
-   * Whether free space is low enough for a level. To leave a level, free space must rise an eighth
-   * above its threshold, so that the level does not flap.
+   * Whether free space is low enough for the level {@code other}. Once a level has been reached, it
+   * applies until free space is an eighth above its threshold, so that the level does not flap.
    */
   private boolean reaches(Level other, long threshold, long free) {
     return free - threshold < (level.compareTo(other) >= 0 ? threshold / 8 : 0);

@@ -24,19 +24,20 @@ public record FileFingerprint(long inode, long birthMillis) {
   private static final FileTime LONG_AGO = FileTime.fromMillis(1000);
 
   /**
-   * Prepares a file for {@link #of} by setting its modification time to a sentinel. If the creation
-   * time is unknown, Java returns the modification time instead, so equal times then mean that the
-   * creation time is unknown.
+   * Prepares a file for {@link #of} by setting its modification time to a sentinel. Where the
+   * creation time is unknown, Java returns the modification time instead. The sentinel makes that
+   * case detectable, because the two times are then equal only if the creation time is unknown.
    */
   public static void prepare(Path file) throws IOException {
     Files.setLastModifiedTime(file, LONG_AGO);
   }
 
   /**
-   * Opens a file for writing, after which its fingerprint is final. On an overlay file system, as
-   * used by containers, a file of a lower layer becomes a new file when it is first opened for
-   * writing. That happens when a container starts with a directory out of its image. Every other
-   * container of that image has the same directory, so it counts as a copy.
+   * Opens a file for writing and closes it, so that its fingerprint no longer changes. This is
+   * needed on an overlay file system, as used by containers, where a file of a lower layer becomes
+   * a new file when it is first opened for writing. A data directory that comes from a container
+   * image is thus detected as a copy, which is right, because every container of that image has the
+   * same directory.
    */
   public static void settle(Path file) throws IOException {
     FileChannel.open(file, StandardOpenOption.WRITE).close();
@@ -52,9 +53,10 @@ public record FileFingerprint(long inode, long birthMillis) {
   }
 
   /**
-   * The fingerprint of a file that will be renamed. Windows gives a renamed file the creation time
-   * of a file that had the new name up to 15 seconds before ("tunneling"). So the fingerprint is
-   * unknown there, and matches every file.
+   * Returns the fingerprint to store for a file that is about to be renamed. On Windows the result
+   * is the unknown fingerprint, which matches every file, because a rename can change the creation
+   * time there: the file inherits the time of any file that had the new name up to 15 seconds
+   * earlier ("tunneling").
    */
   public static FileFingerprint beforeRename(Path file) throws IOException {
     return DurableFiles.isUnix(file) ? of(file) : new FileFingerprint(0, 0);

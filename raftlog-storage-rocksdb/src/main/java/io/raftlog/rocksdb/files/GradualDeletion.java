@@ -44,7 +44,8 @@ public final class GradualDeletion {
   }
 
   /**
-   * Whether the file has no other hard link. A file that a backup links to must keep its content.
+   * Whether the file is known to have no other hard link. A file with another link, as in a backup,
+   * must not be truncated, because the backup would lose its content.
    */
   private static boolean isOnlyName(Path file) throws IOException {
     return DurableFiles.isUnix(file)

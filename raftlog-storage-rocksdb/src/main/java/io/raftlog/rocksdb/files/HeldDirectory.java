@@ -117,7 +117,10 @@ public final class HeldDirectory implements AutoCloseable {
     return path;
   }
 
-  /** Replaces the descriptor's path in a message by the path that the operator knows. */
+  /**
+   * Replaces each {@code /proc/self/fd} path in a message with the directory path that the operator
+   * configured.
+   */
   public static String readable(@Nullable String message, Path directory) {
     return HELD.matcher(String.valueOf(message))
         .replaceAll(Matcher.quoteReplacement(directory.toString()));

@@ -33,8 +33,8 @@ public record StorageSettings(
   public static final Duration ERASE_AFTER = Duration.ofHours(1);
 
   /**
-   * The lower bound of the default reserve, except on small disks. Half of it holds the default
-   * {@code maxInFlightBytes} and the largest checkpoint.
+   * The minimum of the default disk reserve, except on small disks. Half of this reserve is enough
+   * for the default {@code maxInFlightBytes} plus the largest checkpoint.
    */
   private static final long SMALL_RESERVE_BYTES = 256L << 20;
 

@@ -83,13 +83,16 @@ public final class Database implements AutoCloseable {
     }
   }
 
-  /** Opens the database, which owns the options from now on, and closes them if it fails. */
+  /**
+   * Opens the database. The database takes ownership of the options, and closes them even if
+   * opening fails.
+   */
   public static Database open(Path directory, DatabaseOptions options) throws RocksDBException {
     return open(directory, directory, options);
   }
 
   /**
-   * Opens the database, which owns the options from now on, and closes them if it fails.
+   * Opens the database. The database takes ownership of the options, and closes them even if opening fails.
    *
    * @param directory the database's directory, for messages
    * @param held the same directory, reached through the {@link HeldDirectory}
@@ -179,7 +182,7 @@ public final class Database implements AutoCloseable {
     return families.get(2);
   }
 
-  /** The column family with this code in the records of the write-ahead log. */
+  /** Returns the column family that a write-ahead log record refers to by {@code code}. */
   public Family family(byte code) {
     return families.get(code);
   }
@@ -190,7 +193,10 @@ public final class Database implements AutoCloseable {
     return number == null ? 0 : Layout.u64(number);
   }
 
-  /** The number up to which all records are in synced tables, or 0. Called by the reclaimer. */
+  /**
+   * Returns the number of the last write-ahead log record that RocksDB has flushed to its tables,
+   * or 0. Called by the reclaimer.
+   */
   public long persistedRecord() throws RocksDBException {
     byte[] number = persistedMetadata(APPLIED);
     return number == null ? 0 : Layout.u64(number);
@@ -215,8 +221,7 @@ public final class Database implements AutoCloseable {
   }
 
   /**
-   * Applies a batch to RocksDB. The batch must contain its record number, and both stay in memory
-   * until the next flush. All column families are flushed atomically, so the tables always hold
+   * Applies a batch to RocksDB. The batch must contain the number of its write-ahead log record (see {@link #addRecordNumber}), and stays in memory until the next flush. All column families are flushed atomically, so the tables always hold
    * exactly the records up to some number. Called by the thread that owns the database. Blocks
    * while RocksDB stalls writes to flush its memtables.
    *
@@ -251,7 +256,9 @@ public final class Database implements AutoCloseable {
     rocks.flush(flush, handles);
   }
 
-  /** Calls {@link #flush} unless RocksDB is writing tables already; returns whether it did. */
+  /**
+   * Starts a {@link #flush} unless one is already in progress, and returns whether it started one.
+   */
   public boolean maybeFlush() throws RocksDBException {
     boolean isIdle = rocks.getLongProperty("rocksdb.num-immutable-mem-table") == 0;
     if (isIdle) {
@@ -261,9 +268,10 @@ public final class Database implements AutoCloseable {
   }
 
   /**
-   * Calls {@link #maybeFlush} when the flushed tables may be tiny. RocksDB never merges tables that
-   * do not overlap, so each flush would leave two more files forever. The deletion of a key that is
-   * lower than all others, and never exists, makes the tables overlap. Called by the reclaimer.
+   * Like {@link #maybeFlush}, for a flush that may produce tiny tables. RocksDB never merges tables
+   * whose key ranges do not overlap, so each such flush would leave two more files forever. To make
+   * the tables overlap, this method first deletes a key that is lower than all others and never
+   * exists. Called by the reclaimer.
    */
   public boolean maybeFlushSmall() throws RocksDBException {
     byte[] lowest = Layout.key(Layout.NODE, 0);
@@ -336,7 +344,8 @@ public final class Database implements AutoCloseable {
   }
 
   /**
-   * The cause of a background error, or null. RocksDB reports it only to a write, and not always.
+   * Returns the cause of a failed flush or compaction, or null if it is unknown. RocksDB reveals
+   * the cause only by failing a write, and not always, so this method tries an empty write.
    */
   private @Nullable RocksDBException backgroundError() {
     try (WriteBatch nothing = new WriteBatch()) {
@@ -375,7 +384,8 @@ public final class Database implements AutoCloseable {
   }
 
   /**
-   * Rewrites the tables that hold keys of trimmed entries among others. Called by the reclaimer.
+   * Compacts the tables that hold both keys of trimmed entries and other keys. Called by the
+   * reclaimer.
    */
   public void compactTrimmed(Trim trim, CompactRangeOptions compaction) throws RocksDBException {
     compact(entries(), trim.logNumber(), trim.firstIndex(), compaction);

@@ -22,8 +22,7 @@ import org.rocksdb.RocksObject;
  * thread that opens the storage; closed after the database.
  *
  * <p>Such keys make compaction cheap: with one log, every table moves down the levels unchanged.
- * The number of tables in level 0 never stops a write, because that would stop the log. Only memory
- * does, when all {@value #WRITE_BUFFERS} write buffers of a column family are full and the disk is
+ * The number of tables in level 0 never stops a write, because that would stop the log. Writes stop only for lack of memory, when all {@value #WRITE_BUFFERS} write buffers of a column family are full and the disk is
  * too slow.
  */
 public final class DatabaseOptions implements AutoCloseable {
@@ -46,9 +45,9 @@ public final class DatabaseOptions implements AutoCloseable {
   private static final int RANGE_TOMBSTONES = 1000;
 
   /**
-   * The target size of the first level. With several logs, each new table overlaps all older ones,
-   * and a compaction rewrites the level below it. With RocksDB's defaults (256 MiB, and 64 MiB per
-   * table), that level would be the whole index.
+   * The target size of RocksDB's first level, kept small to make compactions cheap. With several
+   * logs, each new table overlaps all older ones, so a compaction rewrites the whole first level.
+   * With RocksDB's defaults (256 MiB, and 64 MiB per table), that level would be the whole index.
    */
   private static final long FIRST_LEVEL_BYTES = 4L << 20;
 
@@ -114,11 +113,13 @@ public final class DatabaseOptions implements AutoCloseable {
   }
 
   /**
-   * RocksDB's own write-ahead log stays empty, because {@link WriteAheadLog} replaces it. So the
-   * tables of all column families must be written as one change, and closing must not wait for
-   * them. RocksDB's option reuse_manifest_on_open, which its Java side lacks, must stay off. Then
-   * opening writes a new manifest and syncs it, so its list of tables is durable before the storage
-   * relies on it.
+   * Returns the database-wide options. RocksDB's own write-ahead log stays empty, because
+   * {@link WriteAheadLog} replaces it. All column families must therefore be flushed atomically,
+   * and closing need not wait for a flush.
+   *
+   * <p>RocksDB's option reuse_manifest_on_open, which its Java API lacks, must stay off. With the
+   * option off, opening writes a new manifest and syncs it, so the list of tables is durable before
+   * the storage relies on it.
    */
   private static DBOptions database(StorageSettings settings) {
     return new DBOptions()
@@ -140,8 +141,8 @@ public final class DatabaseOptions implements AutoCloseable {
   }
 
   /**
-   * Returns the options for metadata. Only a compaction removes replaced checkpoints, so compaction
-   * starts at two tables instead of four.
+   * Returns the options for the metadata column family. Compaction starts at two tables instead of
+   * the default four, because only a compaction frees the space of replaced checkpoints.
    */
   private ColumnFamilyOptions metadata(Cache cache) {
     return family(cache)

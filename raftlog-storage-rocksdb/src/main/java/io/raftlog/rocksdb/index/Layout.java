@@ -30,15 +30,17 @@ import java.util.TreeSet;
  * }</pre>
  *
  * <p>Only entries with records are in {@code offsets}. A log's last index is the one in its last
- * key in {@code entries}, or the first index less one without such a key. The term of the first
- * entry may have begun before the first index, and its term start stays there. An entry is in the
+ * key in {@code entries}, or the first index less one without such a key. A trim does not move a TERM_START key, so the key for the first entry's term may have an index below the first index. An entry is in the
  * same file as the entry before it or in a later one, unless its index is one of the run starts.
  */
 public final class Layout {
   /** The version of this layout. */
   public static final int VERSION = 2;
 
-  /** The version of a database in which entries may have been moved; it adds the run starts. */
+  /**
+   * The layout version of a database in which entries may have been moved between files. It adds
+   * the RUN_STARTS keys.
+   */
   public static final int VERSION_WITH_RUNS = 3;
 
   /**
@@ -71,7 +73,10 @@ public final class Layout {
 
   private Layout() {}
 
-  /** A key of {@code entries} (number is the index) or {@code offsets} (the first offset). */
+  /**
+   * Encodes a key of the column family {@code entries}, where {@code number} is an entry's index,
+   * or of {@code offsets}, where it is an entry's first offset.
+   */
   public static byte[] key(int logNumber, long number) {
     return ByteBuffer.allocate(KEY_BYTES).putInt(logNumber).putLong(number).array();
   }

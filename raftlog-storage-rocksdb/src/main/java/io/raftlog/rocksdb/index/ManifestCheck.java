@@ -18,8 +18,7 @@ import java.nio.file.Path;
  *
  * <ul>
  *   <li>a manifest that ends within a record, or in zeros;
- *   <li>a record header of zeros in the last block, although other records follow. The tables of
- *       all column families are one change, but a record each, and these are synced together. So a
+ *   <li>a record header of zeros in the last block, although other records follow. An atomic flush writes one manifest record for each column family, and syncs these records together. So a
  *       power failure may lose the first of them and keep a later one.
  * </ul>
  *
@@ -72,8 +71,9 @@ public final class ManifestCheck {
   }
 
   /**
-   * Whether a crash has cut off a record at the end of the file. Then no intact record follows, and
-   * the record's type is known, or cut off too. With a corrupt length, intact records follow.
+   * Whether a record that extends past the end of the file was cut off by a crash, as opposed to
+   * having a corrupt length. After a crash, no intact record follows, and the record's type is
+   * either valid or cut off too. After a corrupt length, intact records follow.
    */
   private static boolean isCutOffByCrash(RecordFile file, long position) throws IOException {
     file.load(position - position % RecordFile.BLOCK_BYTES);

@@ -20,10 +20,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads RocksDB's native library. RocksDB unpacks it to a file, and deletes the file when the JVM
- * exits normally; each process that is killed would leave 15 MB behind. So the file is deleted as
- * soon as it is loaded. Windows deletes no loaded library, not even at exit; there a later process
- * deletes it.
+ * Loads RocksDB's native library. RocksDB unpacks the library to a file, and deletes the file only
+ * when the JVM exits normally, so each killed process would leave 15 MB behind. This class
+ * therefore deletes the file as soon as it is loaded. Windows cannot delete a loaded library, not
+ * even at exit, so there a later process deletes it.
  */
 public final class NativeLibrary {
   /**
@@ -35,8 +35,8 @@ public final class NativeLibrary {
   private static final String PREFIX = "raftlog-rocksdb";
 
   /**
-   * A library unpacked more recently than this is kept, because another process may be about to
-   * load it.
+   * The minimum age at which a library that another process has unpacked is deleted. A newer file
+   * is kept, because that process may be about to load it.
    */
   private static final Duration LOAD_TIME = Duration.ofMinutes(10);
 
@@ -81,7 +81,7 @@ public final class NativeLibrary {
 
   private static void unpackAndLoad() throws IOException {
     Path directory = Files.createTempDirectory(PREFIX);
-    // runs after the loader has deleted its file in this directory
+    // At exit, this deletion runs after RocksDB's loader has deleted its file in the directory.
     directory.toFile().deleteOnExit();
     try {
       NativeLibraryLoader.getInstance().loadLibrary(directory.toString());

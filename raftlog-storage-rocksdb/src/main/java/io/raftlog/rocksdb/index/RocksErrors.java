@@ -40,8 +40,9 @@ public final class RocksErrors {
   }
 
   /**
-   * Whether a file is missing. Of the sub-codes of I/O errors, RocksDB's Java side lacks only this
-   * one, "path not found", and returns {@code Undefined} for it.
+   * Whether a status means that a file is missing. RocksDB's Java API has no constant for the
+   * sub-code "path not found", and returns {@code Undefined} instead. All other sub-codes of I/O
+   * errors have a constant, so the test is unambiguous.
    */
   private static boolean isMissingFile(@Nullable Status status) {
     return status != null
@@ -80,8 +81,8 @@ public final class RocksErrors {
   }
 
   /**
-   * The exception for an error of RocksDB while a storage is read; {@code why} is the message for
-   * the operator.
+   * Converts a RocksDB error during a read into a {@link StorageException}; {@code why} describes
+   * the error for the operator.
    */
   static StorageException whileReading(
       String what, Path directory, String why, RocksDBException e) {

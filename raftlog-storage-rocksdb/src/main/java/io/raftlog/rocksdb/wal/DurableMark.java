@@ -41,8 +41,8 @@ public final class DurableMark implements AutoCloseable {
   private final FileChannel file;
 
   /**
-   * A direct buffer: to write from the heap, Java would need direct memory, which may be scarce by
-   * then.
+   * The buffer for reading and writing a slot. It is a direct buffer, because Java would otherwise
+   * have to allocate direct memory for a write, and that memory may be exhausted by then.
    */
   private final ByteBuffer slot = ByteBuffer.allocateDirect(SLOT_BYTES);
 

@@ -13,9 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads entries from the files of the write-ahead log. Each read has a reader of its own, used by
- * one thread. The reader opens the files itself, and not as channels: an interrupted thread would
- * close a shared channel for all other threads. Windows deletes no file while it is open in this
- * way, so a reader must not be kept after its read; the reclaimer tries again.
+ * one thread. The reader opens its own {@code RandomAccessFile}s instead of sharing channels,
+ * because an interrupted thread would close a shared channel for all other threads. Close the
+ * reader after its read: Windows cannot delete a file that is open in this way, so the reclaimer
+ * has to retry until it is closed.
  */
 public final class EntryReader implements AutoCloseable {
   /** The maximum size of one read that covers several small entries, in bytes. */
@@ -63,7 +64,10 @@ public final class EntryReader implements AutoCloseable {
     return entries;
   }
 
-  /** Reads the first entry; if it is small, also the bytes of the next ones, into the window. */
+  /**
+   * Reads the entry at the first location. If that entry is small, the same disk read also fetches
+   * the nearby following entries into the read-ahead buffer {@code window}.
+   */
   private ByteBuffer readFirst(List<EntryLocation> locations) {
     EntryLocation location = locations.get(0);
     try {
@@ -131,8 +135,8 @@ public final class EntryReader implements AutoCloseable {
   }
 
   /**
-   * How many bytes to read at once from the first location on: those of all entries that are close
-   * together and fit into the window.
+   * Returns the length of one disk read that starts at the first location, and covers the following
+   * entries as long as they are close together and fit into the read-ahead buffer.
    */
   private static int bytesTogether(List<EntryLocation> locations) {
     EntryLocation first = locations.get(0);

@@ -67,7 +67,8 @@ public final class WalDirectory {
   }
 
   /**
-   * Makes the files' names durable, since the process that created the files may have died before.
+   * Syncs the directory, because the process that created its files may have died before their
+   * names were durable.
    */
   void sync() throws IOException {
     if (DurableFiles.exists(path)) {
@@ -98,8 +99,9 @@ public final class WalDirectory {
   }
 
   /**
-   * The number of the last file that begins with this record or an earlier one. All files from that
-   * one to {@code lastFile} must exist, as they do for a record that RocksDB's tables lack.
+   * Returns the number of the file that holds a record, or will hold it: the last file whose first
+   * record is not after {@code record}. All files from that file to {@code lastFile} must exist,
+   * which is the case if RocksDB has not flushed the record yet.
    */
   public long fileOf(long record, long lastFile) throws IOException {
     for (long number = lastFile; ; number--) {

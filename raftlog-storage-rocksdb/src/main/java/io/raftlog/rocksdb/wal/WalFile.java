@@ -25,7 +25,7 @@ import java.util.zip.CRC32C;
  * <p>After a small record, the file is extended with zeros to preallocate space. The next syncs are
  * then cheap, because they write only data and no file metadata. Nothing is preallocated after a
  * large record: the metadata update costs relatively little, and each byte is written only once.
- * The same applies to a small record among large ones, which would overwrite the zeros immediately.
+ * Nor is space preallocated after a small record among large ones, because the next large record would use it up immediately.
  * Records are written by a {@link BlockWriter}; all other I/O here uses the page cache.
  */
 public final class WalFile implements AutoCloseable {
@@ -37,7 +37,10 @@ public final class WalFile implements AutoCloseable {
 
   private static final int ALIGNMENT = 8;
 
-  /** A record with a payload of this many bytes or more is large. */
+  /**
+   * The payload size, in bytes, from which a record counts as large, so that no space is
+   * preallocated after it.
+   */
   private static final int LARGE_BYTES = 64 << 10;
 
   private static final int RECENT_RECORDS = 8;
@@ -52,8 +55,8 @@ public final class WalFile implements AutoCloseable {
   private static final int MIN_ZEROS = 256 << 10;
 
   /**
-   * The length of what a record's header checksum covers: incarnation, file number, position and
-   * header.
+   * The number of bytes that a record's header checksum covers: incarnation, file number, position
+   * and header.
    */
   private static final int CHECKSUM_INPUT_BYTES = 16 + 8 + 8 + 16;
 
@@ -83,8 +86,8 @@ public final class WalFile implements AutoCloseable {
   }
 
   /**
-   * Creates a new file. After a crash the file is complete or missing. Takes no direct memory,
-   * which a running node may not get.
+   * Creates a new file atomically, so that a crash leaves it complete or missing. Uses no direct
+   * memory, because a running node may have none left.
    */
   static WalFile create(Path path, WalHeader header) throws IOException {
     Path unfinished = path.resolveSibling(path.getFileName() + WalDirectory.UNFINISHED);
@@ -93,7 +96,7 @@ public final class WalFile implements AutoCloseable {
       created.write(header.encode().array());
       created.getChannel().force(true);
     }
-    // Windows renames no file that a RandomAccessFile has open.
+    // Rename only after closing: Windows cannot rename a file that a RandomAccessFile has open.
     DurableFiles.rename(unfinished, path);
     return new WalFile(path, openChannel(path), header, 0);
   }
@@ -177,9 +180,7 @@ public final class WalFile implements AutoCloseable {
   }
 
   /**
-   * Writes the header and a range of bytes again, unchanged, and syncs them. After a failed sync
-   * the operating system may have bytes in memory that are not on the disk, but treat them as
-   * written:
+   * Writes the header and a range of bytes again, unchanged, and syncs them. A sync alone is not enough, because after a failed sync the operating system may treat cached bytes as written although they are not on the disk:
    *
    * <ol>
    *   <li>A sync fails, its pages are marked as clean, and the process ends.
@@ -199,7 +200,10 @@ public final class WalFile implements AutoCloseable {
     channel.force(false);
   }
 
-  /** Where the next record begins. */
+  /**
+   * Returns the aligned position that follows a record at {@code position} with a payload of
+   * {@code length} bytes.
+   */
   static long end(long position, int length) {
     long end = position + RECORD_HEADER_BYTES + length;
     return end + (-end & (ALIGNMENT - 1));

@@ -58,10 +58,7 @@ final class WalReader {
   }
 
   /**
-   * Searches for the header of any record with a higher number, from a position on. If there is
-   * one, the record before it had been synced when it was written. A header is accepted only if
-   * that many records fit in between: the search may pass many old bytes, and a checksum among them
-   * may match by chance.
+   * Searches from position {@code from} for the header of any record with a number above {@code number}. Such a header proves that the preceding record was synced. A header is accepted only if the records with the numbers in between would fit into the skipped bytes, because the search may pass many old bytes, in which a checksum may match by chance.
    *
    * @return the position of the header, or -1 when there is none
    */

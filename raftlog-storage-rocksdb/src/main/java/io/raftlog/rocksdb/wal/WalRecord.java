@@ -24,15 +24,18 @@ public final class WalRecord {
   public static final int OPERATION_BYTES = 8;
 
   /**
-   * A batch accepts no further task when it has this many bytes. In a larger batch the sync costs
-   * little compared with the transfer, so the batch would use more memory without a gain.
+   * The size, in bytes, at which a batch accepts no further task. At this size the sync already
+   * costs little compared with writing the data, so a larger batch would only use more memory.
    */
   public static final long MAX_BATCH_BYTES = 16L << 20;
 
-  /** A value of this many bytes or more is not copied. */
+  /** The size, in bytes, from which the record refers to a value instead of copying it. */
   static final int LARGE_BYTES = 4 << 10;
 
-  /** Everything else is copied into chunks of this size, in bytes. */
+  /**
+   * The size, in bytes, of the buffers (chunks) into which operation headers, keys and small values
+   * are copied.
+   */
   private static final int CHUNK_BYTES = 256 << 10;
 
   /** How many chunks are kept for the next record: 4 MiB. */
@@ -40,7 +43,10 @@ public final class WalRecord {
 
   private final List<ByteBuffer> chunks = new ArrayList<>();
 
-  /** Parts of the chunks, and large values, in order; without the end of the current chunk. */
+  /**
+   * The payload so far, in order: slices of the chunks, and large values. The current chunk's bytes
+   * from {@code start} on are not included yet.
+   */
   private final List<ByteBuffer> pieces = new ArrayList<>();
 
   private int current;

@@ -116,8 +116,8 @@ public final class WalRecovery {
   private WriteAheadLog run(long fileBytes, long applied) throws IOException, RocksDBException {
     openFiles(applied, true);
     WalFile last = checkFiles(applied);
-    // The last record may be in memory only. It must be durable before tables or anything else rely
-    // on it.
+    // The last record may so far be only in the page cache. Make it durable before RocksDB's tables
+    // or anything else rely on it.
     last.rewrite(lastPosition, position);
     replay(next - 1, applied);
     WalFile.closeAll(files.subList(0, files.size() - 1));
@@ -176,10 +176,7 @@ public final class WalRecovery {
     }
   }
 
-  /**
-   * Opens the last file that begins with the first needed record or an earlier one, and all later
-   * files.
-   */
+  /** Opens the file that holds the first record after {@code applied}, and all later files. */
   private void openFiles(long applied, boolean writable) throws IOException {
     List<Path> paths = directory.files();
     for (int i = paths.size() - 1; i >= 0; i--) {

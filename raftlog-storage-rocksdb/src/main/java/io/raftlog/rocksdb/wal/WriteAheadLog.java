@@ -123,8 +123,8 @@ public final class WriteAheadLog implements AutoCloseable {
   }
 
   /**
-   * A {@link DiskFullException} if the disk lacks space for this many bytes and the zeros after
-   * them, else the given exception.
+   * Returns a {@link DiskFullException} if the disk lacks space for {@code bytes} plus the
+   * preallocation that follows a record. Otherwise returns the given exception.
    */
   private IOException explained(IOException e, int bytes) {
     try {
