@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("FutureReturnValueIgnored")
 final class ClientConnection extends ChannelInboundHandlerAdapter implements ClientChannel {
   /**
-   * The maximum size of a socket buffer. Larger frames need a reservation in {@link LargeFrames}.
+   * The maximum size of a buffer for one socket read or write. A larger incoming frame must first
+   * reserve its memory in {@link LargeFrames}.
    */
   static final int CHUNK_BYTES = 64 << 10;
 
@@ -163,7 +164,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
 
   private void written(long bytes, @Nullable Throwable failure) {
     if (failure != null) {
-      // deferred, because a failed handshake fails the writes before it reports its cause
+      // Handle the failure in a later task. A failed TLS handshake fails the pending writes first
+      // and only then reports its cause, which is the more useful error.
       loop.execute(() -> failed(failure));
     } else if (receiver != null) {
       receiver.onWritten(bytes);
@@ -251,8 +253,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
   }
 
   /**
-   * Explains an invalid frame length. It may be the start of a TLS record: a type from 20 to 23,
-   * then version 3.
+   * Returns the error message for an invalid frame length. The four length bytes may really be the
+   * start of a TLS record (a type from 20 to 23, then version 3), in which case the message says
+   * so.
    */
   private String describeBadLength() {
     int type = length >>> 24;
@@ -270,7 +273,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     onAuthenticated.run();
   }
 
-  /** Sets a task for {@link #limitFrames}, which a member calls only after it accepts the token. */
+  /**
+   * Sets the task to run when the client has authenticated. The task runs in {@link #limitFrames},
+   * because a member calls that method only after it has accepted the client's token.
+   */
   void onAuthenticated(Runnable task) {
     onAuthenticated = task;
   }

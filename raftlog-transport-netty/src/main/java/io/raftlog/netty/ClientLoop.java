@@ -44,8 +44,8 @@ final class ClientLoop implements Executor {
   }
 
   /**
-   * Configures a socket. Each connection gets at most two reads of 64 KiB per turn, so that it
-   * cannot starve the others.
+   * Configures a socket. In each iteration of the event loop, a connection gets at most two reads
+   * of 64 KiB, so that it cannot starve the other connections.
    */
   static void configure(SocketChannel channel) {
     channel
@@ -94,19 +94,26 @@ final class ClientLoop implements Executor {
     }
   }
 
-  /** Returns why the thread has died, unless this loop is closed. */
+  /**
+   * Returns why the event loop's thread has died, or empty if the thread is alive or this loop was
+   * closed.
+   */
   Optional<String> permanentFailure() {
     return threads.findEnded().filter(reason -> !isClosed.get());
   }
 
-  /** Closes a socket whose event loop has died, so that {@link Channel#close} has no effect. */
+  /**
+   * Closes a socket directly, bypassing its event loop. This is needed after the loop's thread has
+   * died, because {@link Channel#close} then has no effect.
+   */
   static void closeForcibly(@Nullable Channel socket) {
     try {
       if (socket != null && socket.isOpen()) {
         socket.unsafe().closeForcibly();
       }
     } catch (RuntimeException | AssertionError e) {
-      // With assertions enabled, Netty rejects other threads. The other end then times out.
+      // With assertions enabled, Netty rejects this call from outside the event loop. The socket
+      // then stays open until the other end times out.
     }
   }
 }

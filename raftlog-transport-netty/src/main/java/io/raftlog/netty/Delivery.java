@@ -37,7 +37,8 @@ final class Delivery {
     try {
       call.run();
     } catch (Throwable t) {
-      // The connection is intact, and the event loop serves other peers too.
+      // Only log the exception, because the connection is intact and the event loop also serves
+      // other peers.
       log.limitedError(
           "listener|" + method, () -> "listener threw method=" + method + " peer=" + peer, t);
     }

@@ -24,18 +24,19 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.X509KeyManager;
 
 /**
- * Registers the hosts that clients have dialed, so that {@link Certificates} rejects a renewal that
- * would lock these clients out. A host stays registered after its clients have left, because they
- * return in a failover. Thread-safe.
+ * Registers with {@link Certificates} the host names that clients use to reach this member, so that
+ * a renewed certificate is rejected if it is not valid for one of these names. A host stays
+ * registered after its clients have disconnected, because they may return in a failover.
+ * Thread-safe.
  */
 final class DialedHosts {
   /**
-   * The limit on registered hosts. Clients choose the names, and each name costs two test
-   * handshakes per renewal.
+   * The maximum number of registered hosts. A limit is needed because clients choose the names, and
+   * each name costs two test handshakes per certificate renewal.
    */
   private static final int MAX_HOSTS = 32;
 
-  /** The types dNSName and iPAddress of RFC 5280. */
+  /** The subject alternative name types that identify a host: dNSName and iPAddress of RFC 5280. */
   private static final Set<Object> HOST_NAME_TYPES = Set.of(2, 7);
 
   private final Certificates certificates;
@@ -68,7 +69,10 @@ final class DialedHosts {
     }
   }
 
-  /** Returns the DNS names and IP addresses of a certificate, with an example for each wildcard. */
+  /**
+   * Returns the DNS names and IP addresses for which a certificate is valid. A wildcard is replaced
+   * with an example label, so {@code *.example.org} becomes {@code any.example.org}.
+   */
   private static List<String> hostsOf(X509Certificate certificate) {
     try {
       return Stream.ofNullable(certificate.getSubjectAlternativeNames())

@@ -25,8 +25,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 @SuppressWarnings("FutureReturnValueIgnored")
 final class FrameSender extends ChannelInboundHandlerAdapter {
   /**
-   * How much one drain packs before the event loop's other connections get a turn: 1 MiB, less than
-   * a millisecond of work.
+   * The maximum bytes that one drain task writes before the event loop serves its other
+   * connections: 1 MiB, which is less than a millisecond of work.
    */
   private static final int DRAIN_BYTES = 1 << 20;
 
@@ -64,10 +64,13 @@ final class FrameSender extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Handles the result of a write. A write that succeeds during a drain only shows that the socket
-   * buffer had space. One that succeeds later shows that the peer has received data. If a write
-   * fails, for instance because TLS had no memory, its bytes are lost. The peer could not decode
-   * the bytes after them, so the connection is closed.
+   * Handles the result of a write. A write that completes after its drain task has ended had to
+   * wait for socket buffer space, so it proves that the peer is receiving data, and is reported to
+   * {@link Liveness}. A write that completes during the drain proves only that the socket buffer
+   * had space.
+   *
+   * <p>A failed write, for instance because TLS had no memory, closes the connection. Its bytes are
+   * lost, so the peer could not decode the bytes after them.
    */
   private void written(ChannelFuture written, Liveness liveness) {
     if (!written.isSuccess()) {
@@ -100,7 +103,8 @@ final class FrameSender extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-    // Also called during a drain's flush; the drain itself checks whether the channel is writable.
+    // The flush inside a drain also triggers this event. Ignore it then, because the running drain
+    // checks for itself whether the channel is writable.
     if (phase == Phase.IDLE && drainDue.get() && channel.isWritable()) {
       drain();
     }
@@ -118,7 +122,8 @@ final class FrameSender extends ChannelInboundHandlerAdapter {
       waitForBuffers(e);
       return;
     } catch (Throwable e) {
-      // A frame may be half sent; the peer could not decode the bytes after it.
+      // Close the connection. A frame may have been sent only in part, so the peer could not decode
+      // any further bytes.
       log.limitedError("send|" + channel.remoteAddress(), () -> "cannot send, closing", e);
       channel.close();
     } finally {
@@ -126,7 +131,8 @@ final class FrameSender extends ChannelInboundHandlerAdapter {
     }
     if (packer.isIdle()) {
       drainDue.set(false);
-      // A frame that was offered between the two lines above has not requested a drain.
+      // Check again: a frame that was queued just before drainDue was cleared did not request a
+      // drain of its own.
       if (!packer.isIdle()) {
         requestDrain();
       }
@@ -161,7 +167,8 @@ final class FrameSender extends ChannelInboundHandlerAdapter {
       bytes += packets.readableBytes();
       unflushed += packets.readableBytes();
       channel.write(packets).addListener(onWritten);
-      // TLS holds bytes that are not encrypted yet, and the channel's writability ignores those.
+      // Also flush by byte count, because the channel's writability ignores the bytes that the TLS
+      // handler is holding and has not encrypted yet.
       if (!channel.isWritable() || unflushed >= RunningTransport.HIGH_WATER_BYTES) {
         channel.flush();
         unflushed = 0;

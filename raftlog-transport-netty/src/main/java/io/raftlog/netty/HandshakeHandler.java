@@ -116,7 +116,7 @@ abstract class HandshakeHandler extends ByteToMessageDecoder {
 
   /**
    * Logs a TLS failure. Does not close the connection, because the TLS handler does so after it has
-   * sent its alert.
+   * sent its TLS alert to the other end.
    */
   private void tlsFailed(ChannelHandlerContext ctx, Throwable cause) {
     if (state == State.OVER) {
@@ -134,8 +134,8 @@ abstract class HandshakeHandler extends ByteToMessageDecoder {
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     SSLException tlsFailure = Tls.failureIn(cause);
     if (tlsFailure != null) {
-      // This may happen after the TLS handshake, because only then does the dialing end learn that
-      // its certificate was rejected.
+      // A TLS failure can also arrive after the TLS handshake, because the dialing end may learn
+      // only then that its certificate was rejected.
       tlsFailed(ctx, tlsFailure);
       ctx.close();
     } else if (cause instanceof IOException) {

@@ -27,15 +27,14 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Magic, version, length and CRC have the same place in every version of the protocol, so that
- * nodes of two versions can at least tell each other that they do not match. The content has the
- * layout of this version.
+ * nodes of two versions can at least tell each other that they do not match. The layout of the content may differ between versions.
  *
  * @param kind a hello or a response
  * @param clusterId the sender's cluster
  * @param from the sender
  * @param to the node that the sender expects at the other end
  * @param incarnation the sender's incarnation
- * @param session the sender's session
+ * @param session the random id that the sender's transport created when it started
  * @param detail the reason of a rejection, in words; otherwise empty
  */
 record HandshakeMessage(
@@ -54,7 +53,8 @@ record HandshakeMessage(
   static final int CRC_BYTES = 4;
 
   /**
-   * The longest content, in bytes: the longest cluster id, two node ids, and space for the detail.
+   * The maximum length of a greeting's content, in bytes. It is enough for the longest cluster id,
+   * two node ids and the detail text.
    */
   static final int MAX_CONTENT_BYTES = 1_024;
 

@@ -106,8 +106,8 @@ final class InboundHandshake extends HandshakeHandler {
   @Override
   void greetedInOtherVersion(
       ChannelHandlerContext ctx, HandshakeMessage.UnsupportedVersionException version) {
-    // The dialing node's id is in the content, which this version cannot read. This node's id
-    // replaces it.
+    // The response needs a recipient id, but the dialing node's id is in a greeting that this
+    // version cannot parse. Use this node's own id as a placeholder.
     Rejection rejection =
         new Rejection(Kind.UNSUPPORTED_VERSION, String.valueOf(version.getMessage()));
     sendRejection(ctx, node().identity().node(), rejection);

@@ -34,7 +34,9 @@ final class LargeFrames {
    */
   boolean tryHold(ClientConnection connection, int bytes) {
     if (!holders.containsKey(connection) && !waiters.containsKey(connection)) {
-      // Small frames may exceed the capacity by half, so that slow uploads do not delay them.
+      // Once the capacity is used up, still admit a frame that needs at most 1/16 of what is left
+      // of an extra 50% of the capacity. Slow uploads of large frames then do not delay smaller
+      // frames.
       if (heldBytes < capacityBytes
           || 16L * bytes <= capacityBytes / 2 - (heldBytes - capacityBytes)) {
         hold(connection, bytes);

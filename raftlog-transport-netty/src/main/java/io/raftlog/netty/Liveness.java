@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
  * firewall forgot the connection, or the process hangs. Owned by the connection's event loop.
  *
  * <p>After an interval without a received byte, a ping is sent, which the other end answers.
- * Without a response within the limit, the connection is closed. But a slow network or a slow peer
- * is not a dead one, and megabytes of frames may be sent before the ping. The timeout therefore
+ * Without a response within the limit, the connection is closed. However, the ping may be queued behind megabytes of frames, and a slow network or peer must not be mistaken for a dead one. The timeout therefore
  * restarts whenever a full socket buffer accepts bytes again, which shows that the peer has
  * received earlier ones. Other successful writes prove nothing, because the operating system
  * buffers megabytes for a dead peer too.
@@ -110,8 +109,8 @@ final class Liveness extends ChannelInboundHandlerAdapter {
   private void tick(ChannelHandlerContext ctx) {
     long now = System.nanoTime();
     if (now - lastTickNanos > 2 * intervalNanos) {
-      // This process was stalled, not the peer: the response may have arrived, but was not read
-      // yet.
+      // This timer is late, so this process was stalled. Restart the timeout, because the peer's
+      // response may have arrived without having been read yet.
       waitingSinceNanos = now;
     }
     lastTickNanos = now;
@@ -142,7 +141,8 @@ final class Liveness extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Answers a ping, unless the channel is full: then the waiting bytes show that this end is alive.
+   * Responds to a ping, unless the channel's outbound buffer is full. No response is needed then,
+   * because the buffered bytes will show the peer that this end is alive.
    */
   static void answerPing(ChannelHandlerContext ctx) {
     if (ctx.channel().isWritable()) {

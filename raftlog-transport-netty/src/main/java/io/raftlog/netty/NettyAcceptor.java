@@ -66,7 +66,7 @@ public final class NettyAcceptor implements ClientAcceptor {
    * Enables TLS with certificates that are reloaded without a restart. You can use the same
    * certificates as between the members.
    *
-   * @param renewed must name the hosts that clients dial
+   * @param renewed the certificates, which must be valid for the hosts that clients connect to
    * @return this acceptor
    */
   public NettyAcceptor tls(Certificates renewed) {
@@ -76,7 +76,7 @@ public final class NettyAcceptor implements ClientAcceptor {
   /**
    * Enables TLS with reloadable certificates and additional TLS options.
    *
-   * @param renewed must name the hosts that clients dial
+   * @param renewed the certificates, which must be valid for the hosts that clients connect to
    * @param options sets protocols, ciphers or the provider; called again for each renewal
    * @return this acceptor
    */
@@ -115,8 +115,7 @@ public final class NettyAcceptor implements ClientAcceptor {
   }
 
   /**
-   * Declares that a firewall keeps clients away from the members' replication port, which allows
-   * serving clients although that port does not use TLS.
+   * Declares that a firewall keeps clients away from the members' replication port. The member can then serve clients even though the replication port does not use TLS.
    *
    * @return this acceptor
    */

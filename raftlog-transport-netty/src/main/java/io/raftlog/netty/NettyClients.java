@@ -24,7 +24,7 @@ public final class NettyClients {
    * Creates the acceptor with which a member listens for clients.
    *
    * @param address {@code host:port} to listen on; port 0 selects a free port
-   * @return for {@link io.raftlog.RaftLogNode#serveClients}
+   * @return the acceptor to pass to {@link io.raftlog.RaftLogNode#serveClients}
    * @throws IllegalArgumentException when the address is malformed
    */
   public static NettyAcceptor listen(String address) {
@@ -40,7 +40,7 @@ public final class NettyClients {
    * the lookup fails or takes more than 500 ms, the name's last known addresses are used.
    *
    * @param addresses one or more of {@code host:port}; each may also be a comma-separated list
-   * @return for {@link io.raftlog.RaftLogClient.Builder#transport}
+   * @return the transport to pass to {@link io.raftlog.RaftLogClient.Builder#transport}
    * @throws IllegalArgumentException when there is no address, or one is malformed
    */
   public static NettyDialer dial(String... addresses) {

@@ -42,7 +42,10 @@ import org.slf4j.LoggerFactory;
 public final class NettyDialer implements ClientDialer {
   private static final Logger LOG = LoggerFactory.getLogger(NettyDialer.class);
 
-  /** How long to wait for DNS if earlier addresses are known; a client allows 2 s to connect. */
+  /**
+   * How long to wait for a DNS lookup before using the name's last known addresses, if there are
+   * any. It is well below the 2 s that a client allows for connecting.
+   */
   private static final long LOOKUP_MILLIS = 500;
 
   private record Running(
@@ -129,7 +132,8 @@ public final class NettyDialer implements ClientDialer {
         task -> loop().loop.schedule(task, LOOKUP_MILLIS, TimeUnit.MILLISECONDS);
     LastKnownHosts hosts = new LastKnownHosts(UncachedLookup.ofJdk(), lookups, afterTimeout);
     running.set(new Running(client, loop, lookups, hosts));
-    // Resolve every name now: DNS may be down by the time the client first fails over.
+    // Resolve every name now, so that its addresses are known even if DNS is down when the client
+    // first fails over.
     addresses.stream()
         .filter(address -> !address.isLiteral())
         .forEach(address -> hosts.resolve(address.host()));

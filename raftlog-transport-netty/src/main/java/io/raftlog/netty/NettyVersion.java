@@ -44,7 +44,7 @@ final class NettyVersion {
    * Checks the versions of Netty's jars on the class path. A jar that does not declare its version,
    * as after repackaging, passes: if it lacks a class or method, the error appears on first use.
    *
-   * @throws NodeStartException when the versions cannot work; names them, and those that can
+   * @throws NodeStartException when the versions are unsupported; the message names the versions found and the supported ones
    */
   static void check() {
     String problem = problemOf(found());
@@ -107,7 +107,10 @@ final class NettyVersion {
         : null;
   }
 
-  /** The version that all jars have, or else the version of each jar. */
+  /**
+   * Describes the versions for a message: a single version if all jars agree, otherwise the version
+   * of each jar.
+   */
   private static String described(Map<String, String> versions) {
     Collection<String> distinct = new TreeSet<>(versions.values());
     return distinct.size() == 1

@@ -27,9 +27,9 @@ final class NodeLogger {
   static final Duration INTERVAL = Duration.ofMinutes(1);
 
   /**
-   * How many keys are remembered: 256. When that many have caused lines within one interval, as in
-   * a scan from many addresses, further keys are not logged until the interval of one of them is
-   * over.
+   * The maximum number of rate-limit keys that are tracked. If this many keys have been logged
+   * within one interval, as in a port scan from many addresses, messages with a new key are dropped
+   * until the oldest key's interval ends.
    */
   static final int MAX_KEYS = 256;
 
@@ -77,7 +77,8 @@ final class NodeLogger {
   }
 
   /**
-   * Logs at INFO that a peer has connected or disconnected, unless the interval had ten such lines.
+   * Logs at INFO that a peer has connected or disconnected, at most {@link #CHANGES} times per peer
+   * and interval.
    */
   void peerChange(NodeId peer, String what) {
     String suffix = tryAcquire("peer|" + peer, CHANGES);
@@ -86,7 +87,7 @@ final class NodeLogger {
     }
   }
 
-  /** Logs a line at INFO, unless the key had one within the last interval. */
+  /** Logs a line at INFO, unless a line with the same key was logged within the last interval. */
   void limitedInfo(String key, Supplier<String> text) {
     String suffix = tryAcquire(key, 1);
     if (suffix != null) {
@@ -94,7 +95,7 @@ final class NodeLogger {
     }
   }
 
-  /** Logs a line at WARN, unless the key had one within the last interval. */
+  /** Logs a line at WARN, unless a line with the same key was logged within the last interval. */
   void limitedWarn(String key, Supplier<String> text) {
     String suffix = tryAcquire(key, 1);
     if (suffix != null) {
@@ -102,7 +103,10 @@ final class NodeLogger {
     }
   }
 
-  /** Logs a line with a stack trace at ERROR, unless the key had one within the last interval. */
+  /**
+   * Logs a line with a stack trace at ERROR, unless a line with the same key was logged within the
+   * last interval.
+   */
   void limitedError(String key, Supplier<String> text, Throwable cause) {
     String suffix = tryAcquire(key, 1);
     if (suffix != null) {
@@ -111,7 +115,8 @@ final class NodeLogger {
   }
 
   /**
-   * Applies the rate limit. Returns a suffix for the message, or null if the message is suppressed.
+   * Applies the rate limit to a message. Returns null if the message must be suppressed. Otherwise
+   * returns a suffix with the number of suppressed messages, which is empty if there were none.
    */
   private @Nullable String tryAcquire(String key, int maxLines) {
     long now = nanoClock.getAsLong();
@@ -129,7 +134,8 @@ final class NodeLogger {
       if (window == null && windows.size() >= MAX_KEYS && !removeEldest(now)) {
         return null;
       }
-      // Removed first, so that the map stays in the order of the windows' starts.
+      // Remove the key before putting it, so that the map stays ordered by the windows' start
+      // times.
       windows.remove(key);
       windows.put(key, new Window(now));
       return window == null || window.suppressed == 0 ? "" : " suppressed=" + window.suppressed;

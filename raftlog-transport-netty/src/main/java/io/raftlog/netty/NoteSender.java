@@ -124,7 +124,8 @@ final class NoteSender {
               if (done.isSuccess()) {
                 write(connection.channel());
               } else if (!node.delivery().isStopped()) {
-                // Without a free file descriptor this listener runs on another thread.
+                // Switch to the event loop. If no file descriptor was available for the socket,
+                // Netty calls this listener on another thread.
                 loop.execute(() -> connect(candidates));
               }
             });

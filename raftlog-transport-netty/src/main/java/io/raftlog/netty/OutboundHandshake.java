@@ -49,7 +49,8 @@ final class OutboundHandshake extends HandshakeHandler {
         proceed(ctx, peer);
       }
       case WRONG_CLUSTER, UNKNOWN_NODE, WRONG_TARGET, UNSUPPORTED_VERSION, NODE_ID_IN_USE -> {
-        // A new node is rejected until it is added.
+        // Do not log UNKNOWN_NODE at first, because every new node gets that rejection until it is
+        // added to the cluster.
         if (answer.kind() != Kind.UNKNOWN_NODE || dialer.isOverdue()) {
           logRejection(ctx, answer.kind().name(), "refused, " + NodeLogger.quoted(answer.detail()));
         }
@@ -93,7 +94,10 @@ final class OutboundHandshake extends HandshakeHandler {
     }
   }
 
-  /** A possible reason why the connection was closed; the other end's log has the real one. */
+  /**
+   * Returns a likely reason why the peer closed the connection, as a suffix for a log message. Only
+   * the peer's log has the real reason.
+   */
   private String guess(ChannelHandlerContext ctx) {
     if (node().settings().tls() == null) {
       return ", perhaps because the peer uses TLS and this node does not";

@@ -35,12 +35,15 @@ final class PeerChannels {
    * A connection that the member dialed.
    *
    * @param incarnation the member's incarnation
-   * @param session the member's session
+   * @param session the random id that the member's transport created when it started
    * @param channel the connection
    * @param liveness checks that the other end is alive
    */
   record Inbound(UUID incarnation, UUID session, Channel channel, Liveness liveness) {
-    /** Whether another process of the same incarnation is still connected here. */
+    /**
+     * Whether this connection is still open and comes from a different process than {@code newer},
+     * although both have the same incarnation.
+     */
     boolean isRivalOf(Inbound newer) {
       return channel.isActive()
           && incarnation.equals(newer.incarnation)
@@ -68,13 +71,15 @@ final class PeerChannels {
   }
 
   /**
-   * Makes a connection the member's inbound one after its hello, and closes an older one.
+   * Registers a connection whose hello has arrived as the member's inbound connection, and closes
+   * the previous inbound connection.
    *
-   * <p>Returns false when another process of the same incarnation is connected: it runs with a
-   * copied data directory, or two hosts share one directory. But that process may have died without
-   * closing its connection, and its successor must not be locked out. So it gets a ping. If its
-   * host is back without the process, the host answers with a reset, which closes the old
-   * connection immediately. If the host is gone, the ping times out and closes the old connection.
+   * <p>Returns false if another process with the same incarnation is still connected, which
+   * suggests a copied data directory, or two hosts that share one directory. That process may also
+   * have died without closing its connection, and must not lock out its successor, so the old
+   * connection is pinged. If the host has restarted without the process, it responds with a TCP
+   * reset, which closes the old connection immediately. If the host is gone, the ping times out and
+   * closes the old connection.
    *
    * <p>A process that reconnects has the same session id as its older connection, and replaces that
    * connection immediately. So does a process of another incarnation: it counts as a different
@@ -158,7 +163,7 @@ final class PeerChannels {
     }
   }
 
-  /** Counts a connection from the end of its handshake until it is closed. */
+  /** Counts a connection as open until it is closed. Called when its handshake has succeeded. */
   void opened(Channel channel) {
     if (open.getAndIncrement() == 0) {
       log.peerChange(peer, "connected");

@@ -43,8 +43,9 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("FutureReturnValueIgnored")
 final class PeerDialer {
   /**
-   * How long the configured address is tried before the address from which the member has dialed,
-   * which may be only a gateway. A working address responds within this time.
+   * How long the dialer keeps trying the configured address after the member has dialed this node,
+   * before it tries that connection's source address instead. The source address comes second
+   * because it may be only a gateway. A working address responds within this time.
    */
   private static final long HEAD_START_MILLIS = 200;
 
@@ -72,7 +73,10 @@ final class PeerDialer {
   private volatile @Nullable String problem;
   private Phase phase = Phase.PAUSING;
 
-  /** The number of the current attempt, by which the results of earlier attempts are ignored. */
+  /**
+   * The number of the current connection attempt. Callbacks compare it with their own number, so
+   * that results of earlier attempts are ignored.
+   */
   private long attempt;
 
   /** The IP address of the current attempt. */
@@ -84,7 +88,7 @@ final class PeerDialer {
   /** The channel of the latest attempt, in any phase. */
   private @Nullable Channel latest;
 
-  /** The attempt during which the member last dialed this node. */
+  /** The value of {@code attempt} when the member last dialed this node. */
   private long dialedInAttempt;
 
   private volatile boolean onAnotherHost;
@@ -194,7 +198,7 @@ final class PeerDialer {
     return sender != null;
   }
 
-  /** Whether it waits before the next attempt; for tests. */
+  /** Whether the dialer is waiting for its backoff before the next attempt; for tests. */
   boolean isRetrying() {
     return retrying != null;
   }
@@ -273,7 +277,9 @@ final class PeerDialer {
   }
 
   /**
-   * Tries the IP address from which the member dialed, unless another address has worked meanwhile.
+   * Abandons the current attempt or backoff, and connects to the IP address from which the member
+   * dialed this node. Does nothing if a connection has been established in the meantime, or that
+   * address is already being tried.
    */
   private void dialWhereSeen() {
     InetAddress there = seenAt;
@@ -327,8 +333,9 @@ final class PeerDialer {
   }
 
   /**
-   * The addresses to try: those of the name, and the one from which the member dialed. That one
-   * comes first if the member was reached there last.
+   * Returns the IP addresses to try: those that the name resolves to, plus the address from which
+   * the member dialed this node. The latter comes first if the last successful connection used it,
+   * and last otherwise.
    */
   private List<InetAddress> candidates(List<InetAddress> found) {
     InetAddress seen = seenAt;
@@ -356,8 +363,8 @@ final class PeerDialer {
             if (loop.inEventLoop()) {
               connected(done, next, current);
             } else {
-              // Without a free file descriptor the channel has no event loop, and this runs on
-              // another thread.
+              // Switch to the event loop. If no file descriptor was available, the channel has no
+              // event loop, and Netty calls this listener on another thread.
               loop.execute(() -> connected(done, next, current));
             }
           });
@@ -424,7 +431,8 @@ final class PeerDialer {
     if (!established) {
       failures++;
       if (dialedInAttempt == attempt) {
-        // The member may have added this node just after it sent its rejection.
+        // The member dialed this node during the failed attempt. It may have added this node to its
+        // members just after rejecting it, so retry without a backoff.
         dial();
         return;
       }

@@ -120,7 +120,10 @@ final class Peers {
     }
   }
 
-  /** For a node that listens on loopback: warns of members that cannot dial it. */
+  /**
+   * Warns about members that seem to be on another host, and therefore cannot connect to this node.
+   * Called only if this node listens on loopback.
+   */
   void warnOfOtherHosts() {
     dialers.forEach(
         (peer, dialer) -> {

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("FutureReturnValueIgnored")
 final class PendingHandshakes {
   /**
-   * The limit is far above the number of members that reconnect together. Each connection buffers
-   * at most one greeting or gossip message. With TLS it also has a TLS engine, and up to 64 KiB of
-   * an incomplete record.
+   * The maximum number of incomplete handshakes, far above the number of members that reconnect
+   * together. Each such connection buffers at most one greeting or gossip message. With TLS it also
+   * has a TLS engine, and up to 64 KiB of an incomplete record.
    */
   static final int CAPACITY = 64;
 

@@ -56,20 +56,22 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("FutureReturnValueIgnored")
 final class RunningTransport {
   /**
-   * Netty's outbound buffer is filled again when it has less than this: 64 KiB, so that the
-   * operating system never runs out of bytes in between.
+   * The low water mark of Netty's outbound buffer: 64 KiB. Refilling starts below it, early enough
+   * that the operating system never runs out of bytes to send.
    */
   private static final int LOW_WATER_BYTES = 64 << 10;
 
   /**
-   * Netty's outbound buffer is filled up to this: 256 KiB, two of the largest packets, written by
-   * one system call. Control frames cannot overtake the bytes in it.
+   * The high water mark of Netty's outbound buffer: 256 KiB, which is two of the largest packets,
+   * written by one system call. It is kept small because control frames cannot overtake the bytes
+   * in that buffer.
    */
   static final int HIGH_WATER_BYTES = 256 << 10;
 
   /**
-   * The first read of a connection: 2 KiB, more than the longest greeting. Together with the
-   * greeting's own limit it bounds the memory that an unknown client can take up.
+   * The buffer size for a connection's first read: 2 KiB, which is more than the longest greeting.
+   * This size and the limit on the greeting's length bound the memory that an unknown client can
+   * use.
    */
   private static final int FIRST_READ_BYTES = 2 << 10;
 
@@ -97,9 +99,10 @@ final class RunningTransport {
   private static final int PAGE_BYTES = 8 << 10;
 
   /**
-   * Direct memory is taken in chunks of 8 KiB << 8 = 2 MiB. Each event loop takes its first chunk
-   * at the start and keeps it. That is enough for the buffers of several peers, so that they are
-   * served whatever the rest of the process does with its direct memory.
+   * Sets the size of the chunks in which direct memory is allocated: the page size times 2 to the
+   * power of this number, or 2 MiB. Each event loop allocates its first chunk at startup and keeps
+   * it. One chunk holds the buffers of several peers, so they are served even if the rest of the
+   * process exhausts direct memory.
    */
   private static final int CHUNK_ORDER = 8;
 
@@ -124,7 +127,8 @@ final class RunningTransport {
   private final HostResolver resolver;
 
   /**
-   * One page of each event loop's first chunk, which keeps the allocator from freeing the chunk.
+   * One page allocated from each event loop's first chunk of direct memory. Holding the page keeps
+   * the allocator from freeing the chunk.
    */
   private final List<ByteBuf> reserved = new CopyOnWriteArrayList<>();
 
@@ -135,7 +139,10 @@ final class RunningTransport {
   private final NoteSender notes;
   private final AtomicBoolean closing = new AtomicBoolean();
 
-  /** Whether the node listens on loopback by default, and has not warned about it at startup. */
+  /**
+   * Whether the node listens on loopback without a configured {@code bindAddress}, and logged no
+   * warning about it at startup. If so, a membership change checks for members on other hosts.
+   */
   private volatile boolean loopbackOnly;
 
   private volatile boolean isOnLoopback;
@@ -336,7 +343,8 @@ final class RunningTransport {
   }
 
   private NodeStartException cannotBind(Address bind, Throwable cause) {
-    // Both backends pass on the operating system's message, and neither has a type for each error.
+    // Match on the operating system's message, because neither I/O backend has an exception type
+    // for each error.
     String message = String.valueOf(cause.getMessage());
     if (message.contains("ermission denied")) {
       return new NodeStartException(
@@ -418,7 +426,7 @@ final class RunningTransport {
     dialer.send(frame);
   }
 
-  /** Runs tasks on one of the threads that serve the connections. */
+  /** Returns an executor that runs tasks on one of the threads that serve the connections. */
   Executor lentThread() {
     Executor loop = new EventLoopExecutor(loops.next());
     return task -> {
@@ -452,7 +460,8 @@ final class RunningTransport {
       node.log().info("closing");
       release();
     } else {
-      // Closing a socket again, after its event loop has ended, would wait forever.
+      // Already closing, so only wait. Closing the sockets again would wait forever if their event
+      // loop has ended.
       awaitEnd(System.nanoTime() + CLOSE_NANOS);
     }
   }
@@ -466,10 +475,10 @@ final class RunningTransport {
     if (use != null) {
       use.close();
     }
-    // The sockets are closed before the event loops end. Otherwise: 1. An event loop is told to end
-    // while it runs tasks. 2. It ends after them, without closing its sockets, which it does only
-    // when it notices the end between waiting and running tasks. 3. The sockets stay open forever,
-    // and the port stays taken. The group also closes sockets that are added later.
+    // Close the sockets before shutting down the event loops. An event loop closes its own sockets
+    // only if it notices the shutdown between waiting for I/O and running tasks. If it is shut down
+    // while it runs tasks, it ends without closing them, and the port stays taken forever. The
+    // channel group also closes any sockets that are added later.
     ChannelGroupFuture closed = channels.close();
     if (!threads.isCurrent()) {
       closed.awaitUninterruptibly(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);

@@ -20,18 +20,22 @@ record Timing(
     Duration maxBackoff,
     Duration unreachableWarning) {
   /**
-   * A handshake takes one round trip, so exceeding this timeout indicates a stalled peer or a
-   * client of another protocol.
+   * The default handshake timeout. A handshake takes one round trip, so exceeding this timeout
+   * indicates a stalled peer or a client of another protocol.
    */
   static final Duration DEFAULT_HANDSHAKE = Duration.ofSeconds(5);
 
-  /** At this ping interval, an idle connection carries two packets of 28 bytes per second. */
+  /**
+   * The default ping interval. With it, an idle connection carries two packets of 28 bytes per
+   * second.
+   */
   static final Duration DEFAULT_PING_INTERVAL = Duration.ofSeconds(1);
 
   /**
-   * 4 s: with the ping interval, a half-open connection is closed after about 5 s. A node that was
-   * restarted elsewhere may have to wait that long until its old connection is closed. The limit is
-   * longer than a bad garbage collection pause, so that a pause does not cost a reconnect.
+   * The default time to wait for the response to a ping. Together with the ping interval, it closes
+   * a half-open connection after about 5 s, so a node that was restarted on another host may have
+   * to wait that long to be accepted. The limit exceeds a long garbage collection pause, so that
+   * such a pause does not cause a reconnect.
    */
   static final Duration DEFAULT_SILENCE_LIMIT = Duration.ofSeconds(4);
 
@@ -41,12 +45,15 @@ record Timing(
   static final Duration DEFAULT_MIN_BACKOFF = Duration.ofMillis(50);
 
   /**
-   * 2 s: a peer that comes back after a long time is reached within this time. An attempt costs one
-   * SYN.
+   * The default maximum backoff. A peer that returns after a long outage is reached within this
+   * time, and each attempt costs only one SYN.
    */
   static final Duration DEFAULT_MAX_BACKOFF = Duration.ofSeconds(2);
 
-  /** 10 s: members that are started or restarted together find each other within this time. */
+  /**
+   * The default delay before a warning about an unreachable member. Members that are started or
+   * restarted together find each other within this time.
+   */
   static final Duration DEFAULT_UNREACHABLE_WARNING = Duration.ofSeconds(10);
 
   static final Timing DEFAULT =

@@ -39,13 +39,16 @@ final class Tls {
   private static final int MAX_REASON_CHARS = 400;
 
   /**
-   * Whether contexts check the host names of certificates unless the application has turned that
-   * off. Those of Netty 4.2 do. Those of Netty 4.1 check them only on request, and do not say
-   * whether the application has turned that off.
+   * Whether Netty's TLS contexts verify a certificate's host name by default, which is true for
+   * Netty 4.2. Netty 4.1 verifies it only on request, and does not reveal whether the application
+   * has deliberately turned verification off.
    */
   private static final boolean NETTY_CHECKS_HOSTS = nettyChecksHosts();
 
-  /** Null when the contexts are the application's, which never change. */
+  /**
+   * The reloadable certificates. Null if the application provides its own contexts, which never
+   * change.
+   */
   private final @Nullable Certificates certificates;
 
   private final Consumer<SslContextBuilder> options;
@@ -63,7 +66,8 @@ final class Tls {
      */
     static Contexts of(TlsKeys keys, Consumer<SslContextBuilder> options) {
       if (keys.trusted() == null) {
-        // Otherwise anyone with a certificate from a public CA could be a member.
+        // Without a trust store, the JDK's default CAs would apply, and anyone with a certificate
+        // from a public CA could be a member.
         throw new IllegalArgumentException(
             "TLS requires CA certificates to verify the other members; configure a trust store");
       }
@@ -125,7 +129,8 @@ final class Tls {
   }
 
   static void dial(Channel channel, Address peer, SslContext context) {
-    // Without host and port, the context could not check whose certificate it gets.
+    // Pass the host and port, which the context needs to verify that the certificate belongs to the
+    // peer.
     SslHandler handler = context.newHandler(channel.alloc(), peer.host(), peer.port());
     if (!NETTY_CHECKS_HOSTS) {
       checkHost(handler.engine());
@@ -154,7 +159,8 @@ final class Tls {
   /** Adds TLS to a connection that was accepted, before all other handlers. */
   void accept(Channel channel) {
     SslHandler handler = contexts.forAccepting().newHandler(channel.alloc());
-    // A client without a certificate must not get as far as its hello, whatever the context says.
+    // Always require a client certificate, whatever the context is configured with, so that a peer
+    // without one is rejected before its hello is read.
     handler.engine().setNeedClientAuth(true);
     add(channel, handler);
   }
@@ -192,8 +198,8 @@ final class Tls {
       if (ctx.channel().isActive()) {
         handler.closeOutbound();
       }
-      // The close begins at the TLS handler's neighbour towards the socket, so that TLS cannot
-      // delay it.
+      // Close from the TLS handler's context, which skips the TLS handler, so that it cannot delay
+      // the close.
       ChannelHandlerContext tls = ctx.pipeline().context(handler);
       (tls == null ? ctx : tls).close(promise);
     }
@@ -208,8 +214,8 @@ final class Tls {
   }
 
   /**
-   * The failure of TLS in an exception of the pipeline, or null when the exception has another
-   * cause.
+   * Extracts the TLS failure from an exception that the pipeline has caught, or returns null if the
+   * exception has another cause.
    */
   static @Nullable SSLException failureIn(Throwable caught) {
     Throwable cause = caught instanceof DecoderException ? caught.getCause() : caught;
@@ -219,7 +225,7 @@ final class Tls {
   /** The reason why TLS failed, in one line: the messages of the provider and the trust manager. */
   static String reason(Throwable failure) {
     if (failure instanceof NotSslRecordException) {
-      // The exception's message has all received bytes, in hexadecimal.
+      // Do not use the exception's message, which is a hex dump of all received bytes.
       return "the other end does not speak TLS";
     }
     StringBuilder reason = new StringBuilder();

@@ -19,7 +19,10 @@ import java.util.concurrent.atomic.AtomicInteger;
  * each lookup in progress, and none when addresses are IP literals.
  */
 public final class HostResolver implements AutoCloseable {
-  /** How long an idle thread stays, in seconds: a little longer than the longest backoff. */
+  /**
+   * How long an idle lookup thread is kept, in seconds. This is a little longer than the longest
+   * backoff between connection attempts.
+   */
   private static final long THREAD_IDLE_SECONDS = 5;
 
   /**

@@ -54,7 +54,8 @@ public final class LastKnownHosts {
   }
 
   /**
-   * Sorts the addresses, because a name server may shuffle them and the client tries each in turn.
+   * Resolves a host, and remembers its addresses. They are sorted because a name server may shuffle
+   * them, and the client needs a stable order to try each in turn.
    */
   private List<InetAddress> lookUp(String host) {
     try {

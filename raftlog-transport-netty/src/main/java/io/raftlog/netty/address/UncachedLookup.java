@@ -19,8 +19,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves names with the JDK's resolver, but avoids its cached answers, which point to replaced
- * pods for 30 s. Thread-safe.
+ * Resolves names with the JDK's resolver, but bypasses its cache, which can return the address of a replaced Kubernetes pod for 30 s. Thread-safe.
  *
  * <p>The JDK has no API to refresh one name. However, its cache is case-sensitive and host names
  * are not, so a different capitalization reaches the operating system. If that lookup fails, the
@@ -30,17 +29,24 @@ import org.jspecify.annotations.Nullable;
  * spelling to DNS, which may return a different address. So {@code localhost} and the names in that
  * file keep their spelling.
  *
- * <p>A short name has few spellings. They are spread evenly over the cache's lifetime, so that a
- * burst of reconnects cannot fill all of them with the same outdated answer.
+ * <p>A short name has only a few capitalizations (spellings). Their use is spread evenly over the cache's lifetime, so that a burst of reconnects cannot cache the same outdated result for all of them.
  */
 public final class UncachedLookup implements HostLookup {
-  /** All clients of a process share one answer for at least this long. */
+  /**
+   * The minimum time for which one capitalization of a name is used, so that all clients of the
+   * process share one cached result.
+   */
   private static final long ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** A spelling is not reused for this long, which is slightly longer than the JDK caches it. */
+  /**
+   * The time before the same capitalization of a name is used again. It is slightly longer than the
+   * JDK caches a result.
+   */
   private static final long REUSE_NANOS = TimeUnit.SECONDS.toNanos(32);
 
-  /** Limits the entries in the JDK's cache. */
+  /**
+   * The maximum number of capitalizations of one name, which limits the entries in the JDK's cache.
+   */
   private static final int MAX_SPELLINGS = 127;
 
   private static final Pattern LOCALHOST = Pattern.compile("(?i)(.+\\.)?localhost\\.?");
@@ -117,7 +123,10 @@ public final class UncachedLookup implements HostLookup {
     return c <= 'z' && Character.isLetter(c);
   }
 
-  /** Inverts the case of the letters that the bits of the current spelling select. */
+  /**
+   * Returns the host name in its current capitalization. Each bit of {@code Spelling.bits} says
+   * whether to invert the case of one letter.
+   */
   private String respell(String host) {
     int bits = spellings.compute(host, this::currentSpelling).bits();
     char[] name = host.toCharArray();
@@ -133,7 +142,10 @@ public final class UncachedLookup implements HostLookup {
     return new String(name);
   }
 
-  /** Returns a name's addresses in a hosts file, whose comments may be in any encoding. */
+  /**
+   * Returns a name's addresses in a hosts file. The file is read as ISO 8859-1, because its
+   * comments may be in any encoding.
+   */
   private static List<InetAddress> read(Path file, String host) throws IOException {
     List<InetAddress> found = new ArrayList<>();
     for (String line : Files.readAllLines(file, StandardCharsets.ISO_8859_1)) {

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  * frame of 32 MiB to a slow peer costs no more direct memory than a small one.
  */
 public final class FramePacker {
-  /** A piece of a large frame that is shorter than this waits for the next buffer: 1 KiB. */
+  /**
+   * The minimum size of a piece of a large frame: 1 KiB. If the current buffer has less space left,
+   * the frame continues in the next buffer.
+   */
   private static final int MIN_PIECE_BYTES = 1 << 10;
 
   /** Thrown when there is no memory for a buffer now. Nothing was packed, and nothing is lost. */
@@ -54,9 +57,9 @@ public final class FramePacker {
     if (frame == null) {
       return null;
     }
-    // No larger than the queued bytes: otherwise each small write to a slow peer would occupy a
-    // whole buffer. A frame's queue overhead exceeds the packet header, so the buffer always fits
-    // one packet.
+    // Allocate no more than the queued bytes, or each small write to a slow peer would occupy a
+    // full-size buffer. The buffer still fits at least one packet, because the queue counts an
+    // overhead for each frame that exceeds the packet header.
     long wanted = Math.min(PacketHeader.MAX_PACKET_BYTES, queue.bytes());
     ByteBuf out = allocate((int) wanted);
     try {

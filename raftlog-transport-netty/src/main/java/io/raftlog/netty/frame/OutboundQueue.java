@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OutboundQueue {
   /**
-   * The part of the limit that only control frames may use: a sixteenth. Otherwise a follower that
-   * cannot keep up with entries would get no heartbeats, and start an election.
+   * One sixteenth of the queue's limit is reserved for control frames. Otherwise a follower that
+   * cannot keep up with the entries would get no heartbeats, and would start an election.
    */
   static final int CONTROL_SHARE = 16;
 

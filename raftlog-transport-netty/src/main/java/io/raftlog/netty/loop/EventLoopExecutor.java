@@ -46,8 +46,8 @@ public final class EventLoopExecutor implements Executor {
     task.run();
     boolean isFirst = nanosInARow == 0;
     nanosInARow += System.nanoTime() - begin;
-    // A loop that runs out of tasks polls its connections anyway, so reset the time after each
-    // iteration.
+    // Reset the accumulated time at the end of this event loop iteration, because the loop then
+    // polls its connections anyway.
     if (isFirst && loop instanceof SingleThreadEventLoop single && !loop.isShuttingDown()) {
       single.executeAfterEventLoopIteration(() -> nanosInARow = 0);
     }
