@@ -6,7 +6,10 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
-/** A command. picocli sets its fields; the main thread owns them. */
+/**
+ * The base class of all commands. picocli sets a command's fields from the arguments, and only the
+ * main thread uses them.
+ */
 abstract class Action implements Callable<Integer> {
   @CommandLine.Spec CommandLine.Model.@Nullable CommandSpec spec;
 
@@ -18,7 +21,10 @@ abstract class Action implements Callable<Integer> {
     }
   }
 
-  /** Prints what a command will do. Without {@code --yes}, ends the command instead. */
+  /**
+   * Prints what a command is about to do. If {@code --yes} was not given, fails with a usage error
+   * that contains the same text, so that nothing is changed.
+   */
   static void announce(boolean yes, String consequence, Terminal terminal) {
     confirm(yes, consequence + ". Nothing was changed");
     terminal.note(consequence);

@@ -28,8 +28,8 @@ import picocli.CommandLine.Parameters;
 @Command(name = "append", description = "Append arguments, a file, or the lines of standard input.")
 final class AppendCommand extends Action {
   /**
-   * The size at which a batch is sent. Even if its last payload has the default maximum size, the
-   * batch's JSON fits into one request.
+   * The total payload size at which a batch is sent. It is low enough that the batch's JSON fits
+   * into one request, even if its last payload has the default maximum size.
    */
   private static final int BATCH_BYTES = 256 << 10;
 
@@ -144,7 +144,10 @@ final class AppendCommand extends Action {
     return new HeaderView(parts[0], new Bytes(parts[1], null));
   }
 
-  /** The payloads that are available without waiting, but at least one; empty at the end. */
+  /**
+   * Returns the next batch of payloads. Waits for the first payload, and then adds those that are
+   * available without waiting. Returns an empty list at the end of the input.
+   */
   private List<Bytes> nextBatch(@Nullable InputLines lines) throws IOException {
     List<Bytes> batch = new ArrayList<>();
     int bytes = 0;

@@ -15,12 +15,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Describes blocked consumers and abandoned retention holds, each with the command that fixes it.
+ * Describes blocked consumers and abandoned retention holds, each with the command that fixes it. A
+ * retention hold is a subscription that keeps a dead-letter log from being trimmed while a consumer
+ * writes a dead letter; see {@link LetterHold}.
  */
 final class Blockages {
   /**
-   * Problems that are ordinary waits unless they block a consumer. They end by themselves, or when
-   * the record goes to the dead-letter log.
+   * The problem kinds that need no warning while the consumer is not BLOCKED: a delay, or the
+   * backoff after a failed record. They end by themselves, or when the record goes to the
+   * dead-letter log.
    */
   private static final Set<ProblemKind> WAITS = Set.of(ProblemKind.DELAYED, ProblemKind.RECORD);
 
@@ -36,7 +39,10 @@ final class Blockages {
         .toList();
   }
 
-  /** Describes the problems of consumers that are not blocked, except for ordinary waits. */
+  /**
+   * Describes the problems of consumers that are neither blocked nor paused, except for the kinds
+   * in {@link #WAITS}.
+   */
   static List<String> warnings(Collection<NodeView> nodes, BiPredicate<String, String> isPaused) {
     return summarize(
         reports(nodes)
@@ -82,7 +88,8 @@ final class Blockages {
   }
 
   /**
-   * Prefers the status from the node that runs the consumer, because others may have a stale copy.
+   * Returns the consumers that the nodes report. If the node that runs a consumer has responded,
+   * only its report is used, because other nodes may have an outdated copy.
    */
   private static Stream<Report> reports(Collection<NodeView> nodes) {
     Set<String> asked = nodes.stream().map(NodeView::node).collect(Collectors.toSet());
@@ -98,8 +105,9 @@ final class Blockages {
   }
 
   /**
-   * Describes the retention holds whose group has no consumer. The view must contain all logs. An
-   * older node reports no consumers, so its holds are ignored.
+   * Describes the retention holds whose consumer group has no running consumer, so that nothing
+   * will remove them. {@code node} must list all of the node's logs. Returns nothing for an older
+   * node, which does not report consumers.
    */
   static List<String> ofHolds(NodeView node) {
     List<String> problems = new ArrayList<>();
@@ -167,7 +175,10 @@ final class Blockages {
         : "Fix the cause, or drop the record: " + command;
   }
 
-  /** Whether a batch handler hangs. The consumer then reports no offset to skip. */
+  /**
+   * Whether a consumer's batch handler hangs. Such a consumer reports no blocked offset, because
+   * any record of the batch may be the cause.
+   */
   static boolean hangsInBatch(NodeView.Consumer consumer) {
     return consumer.problemKind().equals(ProblemKind.HUNG_HANDLER)
         && consumer.blockedOffset() == null;

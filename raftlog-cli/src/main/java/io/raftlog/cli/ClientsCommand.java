@@ -68,7 +68,10 @@ final class ClientsCommand extends Action {
     }
   }
 
-  /** Several nodes may report the same quota. Keeps the report that is closest to its limit. */
+  /**
+   * Returns one report for each quota. If several nodes report the same quota, keeps the report
+   * that is closest to its limit.
+   */
   private static Collection<ClientsView.Quota> highestUse(List<ClientsView> views) {
     Map<ClientsView.Quota, ClientsView.Quota> highest =
         new TreeMap<>(

@@ -31,8 +31,8 @@ final class Cluster {
   }
 
   /**
-   * Makes a call on the first available node. A call that is safe to retry also goes to the next
-   * node when its outcome is unknown.
+   * Makes a call on the first available node. If {@code isRepeatable} says that the call is safe to
+   * retry, it is also retried on the next node when its outcome is unknown.
    */
   <T> T any(boolean isRepeatable, Function<Endpoint, T> call) {
     boolean isUnknown = false;

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 /** Calls the admin endpoint of one node. Immutable. */
 final class Endpoint {
   /**
-   * Extra read time, so that the node times out first, because its error message is more specific.
+   * The time that is added to the socket's read timeout. It lets the node's own timeout expire
+   * first, because the node's error message is more specific.
    */
   private static final int GRACE_MILLIS = 2_000;
 
@@ -119,7 +120,8 @@ final class Endpoint {
       http.setReadTimeout(timeoutMillis + GRACE_MILLIS);
       http.setRequestProperty("Authorization", "Bearer " + token);
       http.setRequestProperty("Content-Type", "application/json");
-      // A new connection shows that a node is down before a change is sent to it.
+      // Use a new connection for each request. A node that is down then fails the connect, before a
+      // change is sent and its outcome becomes unknown.
       http.setRequestProperty("Connection", "close");
       http.setRequestMethod(isPost ? "POST" : "GET");
       http.setDoOutput(isPost);

@@ -9,7 +9,9 @@ enum Exit {
   OUTCOME_UNKNOWN(4),
   PROBLEM_FOUND(5),
   DENIED(6),
-  /** What a shell reports for SIGPIPE. */
+  /**
+   * Standard output was closed by its reader. This is the code that a shell reports for SIGPIPE.
+   */
   PIPE_CLOSED(141);
 
   final int code;

@@ -43,7 +43,10 @@ final class GroupReport {
     return new GroupReport(new GroupsView(List.of(), List.of(), List.of()), gaps);
   }
 
-  /** Prints why the report is empty, for example because the nodes run an older version. */
+  /**
+   * Prints why the groups could not be fetched, for example because the nodes run an older version.
+   * Prints nothing if they were fetched.
+   */
   void printGaps(Terminal terminal) {
     gaps.forEach(terminal::note);
   }
@@ -137,7 +140,8 @@ final class GroupReport {
                   Values.word(group.name())));
     }
     if (group.name().startsWith("connect/")) {
-      // A connector is not listed as a consumer, and lags until Connect has stored its offsets.
+      // A Kafka connector is not listed as a consumer, and always lags until Connect has stored its
+      // offsets. So warn only if the lag is older than CONNECTOR_LAG.
       return Optional.ofNullable(group.lagMillis())
           .filter(millis -> millis > CONNECTOR_LAG.toMillis())
           .map(

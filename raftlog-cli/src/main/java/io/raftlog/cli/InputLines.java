@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 final class InputLines {
-  /** UTF-8's byte order mark, decoded as one character for each byte. */
+  /**
+   * UTF-8's byte order mark as it appears in input that is decoded as ISO 8859-1, with one
+   * character for each byte.
+   */
   private static final String MARK = new String("\uFEFF".getBytes(UTF_8), ISO_8859_1);
 
   /** Matches the beginning of Latin text in UTF-16 that has no byte order mark. */
@@ -33,8 +36,8 @@ final class InputLines {
   private final boolean isWide;
 
   /**
-   * Returns one character for each byte, unless a byte order mark names an encoding other than
-   * UTF-8.
+   * The input. It is decoded as ISO 8859-1, which preserves each byte as one character, unless a
+   * byte order mark names an encoding other than UTF-8.
    */
   private final BufferedReader in;
 

@@ -80,7 +80,7 @@ final class LogsCommand {
                   .with("log", log)
                   .with("keepMillis", age == null ? null : positive("--keep-for", age.toMillis()))
                   .with("noCompression", noCompression ? "true" : null)
-                  // Older nodes know minBytes only by this name.
+                  // Send the minimum size as keepBytes, the only name that older nodes accept.
                   .with(
                       "keepBytes",
                       minSize == null ? null : positive("--min-size", Values.bytes(minSize)))

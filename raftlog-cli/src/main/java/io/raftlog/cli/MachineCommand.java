@@ -151,11 +151,15 @@ final class MachineCommand {
     @Parameters(index = "0", paramLabel = "LOG", description = "The name of the log.")
     String log = "";
 
-    /** Returns the nodes whose state machine can accept the call. */
+    /**
+     * Returns the nodes whose state machine satisfies {@code fits}, and fails if there is none.
+     * {@code condition} describes the requirement in the error message.
+     */
     final Cluster choose(String condition, Predicate<NodeView.Machine> fits, Terminal terminal)
         throws IOException {
       Cluster.Survey survey = connection.open(terminal).survey(log);
-      // Rejecting a skip takes 10 s by default, so the usual timeout would hide the reason.
+      // Use the maximum timeout unless --timeout is given. The cluster takes 10 s by default to
+      // reject a skip, so the usual timeout would expire before the reason is reported.
       Duration timeout =
           Objects.requireNonNull(spec).commandLine().getParseResult().hasMatchedOption("--timeout")
               ? connection.timeout

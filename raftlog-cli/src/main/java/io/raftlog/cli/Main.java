@@ -90,7 +90,7 @@ public final class Main {
         .forEach(
             (name, value) ->
                 System.getProperties().putIfAbsent("org.slf4j.simpleLogger." + name, value));
-    // Not System.out, which hides a closed pipe and a full disk.
+    // Do not use System.out, because it swallows write errors such as a closed pipe or a full disk.
     OutputStream out = new FileOutputStream(FileDescriptor.out);
     System.exit(run(new Terminal(System.in, out, System.err, System.getenv()), args));
   }

@@ -36,7 +36,10 @@ final class MembersCommand {
 
   @Command(name = "list", description = "List the members and any change in progress (default).")
   static final class Show extends Subcommand {
-    /** Has no effect, but scripts may pass it to every subcommand. */
+    /**
+     * An option that has no effect here. It is accepted so that scripts can pass it to every
+     * subcommand.
+     */
     @Option(names = "--wait", hidden = true)
     @Nullable Duration maxWait;
 
@@ -184,7 +187,10 @@ final class MembersCommand {
     }
   }
 
-  /** Adds why connected members cannot catch up, which only the leader of each log knows. */
+  /**
+   * Returns the view with the reasons why connected members cannot catch up. Only a log's leader
+   * knows these reasons, so all nodes are queried if a connected member is behind.
+   */
   private static MembersView explained(MembersView view, Cluster cluster) {
     if (view.members().stream().allMatch(m -> !m.connected() || Objects.equals(m.behind(), 0L))) {
       return view;

@@ -6,7 +6,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.TypeConversionException;
 
-/** An offset that an operator has specified, and the log's status when it was resolved. */
+/**
+ * A place in a log that an operator has specified, for example as an offset or a time. Holds the
+ * resulting offset, and the log's status at the time when the place was resolved.
+ */
 record Place(NodeView.Log log, long offset) {
   static final String FORMS =
       "start, end, an offset, an age such as 1h30m, or a time such as 2026-01-31 or 2026-01-31T12:00Z";

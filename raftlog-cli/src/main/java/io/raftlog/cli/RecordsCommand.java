@@ -36,8 +36,8 @@ abstract class RecordsCommand extends Action {
   }
 
   /**
-   * Prints matching records, up to a count and an exclusive timestamp. Without {@code --follow} it
-   * stops at the end offset that the first page reports.
+   * Prints at most {@code limit} matching records whose timestamps are before {@code untilMillis}.
+   * Without {@code --follow}, stops at the end offset that the first page reports.
    */
   final Exit print(Endpoint.Query first, long limit, long untilMillis, Terminal terminal)
       throws IOException, InterruptedException {
@@ -48,7 +48,8 @@ abstract class RecordsCommand extends Action {
     while (true) {
       for (RecordView record : page.records()) {
         if (record.timestamp() >= untilMillis) {
-          // A timestamp in the future comes from a wrong clock, and earlier timestamps may follow.
+          // Stop at this record, unless its timestamp is in the future. Such a timestamp comes from
+          // a wrong clock, so records with earlier timestamps may follow.
           if (record.timestamp() <= System.currentTimeMillis()) {
             end = Math.min(end, record.offset());
           }

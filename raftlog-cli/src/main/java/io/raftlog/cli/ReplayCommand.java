@@ -72,7 +72,8 @@ final class ReplayCommand extends GroupCommand {
     }
     ReplaySelection selection =
         new ReplaySelection(includeRedelivered ? List.of() : plan.pending());
-    // Without dead letters, a replay still moves its bookmark, and finishes an interrupted replay.
+    // A bookmark is the subscription that stores a replay's progress. If one exists, the replay
+    // must run even without dead letters, to move the bookmark and to finish an interrupted replay.
     boolean hasBookmark =
         deadLetterLog.subscriptions().stream()
             .anyMatch(
@@ -140,7 +141,10 @@ final class ReplayCommand extends GroupCommand {
     return Exit.OK;
   }
 
-  /** Reads all pages of the plan. A replay to all groups gets only the counts. */
+  /**
+   * Fetches the pending dead letters between two offsets, page by page. With {@code --all-groups},
+   * the node returns only their counts.
+   */
   private ReplayPlan plan(Cluster cluster, long first, long until, Terminal terminal) {
     List<ReplayPlan.Pending> pending = new ArrayList<>();
     LongFunction<NodeView.Replayed> readPage =
@@ -225,7 +229,10 @@ final class ReplayCommand extends GroupCommand {
     return sum;
   }
 
-  /** Prints the replay bookmarks in a table of their own, since they have no consumers or lag. */
+  /**
+   * Prints the replay bookmarks, which are the subscriptions that store the progress of dead-letter
+   * replays. They get their own table, because consumers and lag do not apply to them.
+   */
   static void printBookmarks(Collection<NodeView.Log> logs, Terminal terminal) {
     List<List<?>> rows = new ArrayList<>();
     for (NodeView.Log log : logs) {

@@ -8,11 +8,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Chooses the dead-letter records to replay, so that a consumer group handles each source record
- * once. After a seek backwards, a record has either succeeded or been dead-lettered again.
+ * Chooses which dead-letter records to replay, so that a consumer group handles each source record
+ * once. A dead letter is skipped if a backward seek has since redelivered its source record,
+ * because that record has then either succeeded or produced a newer dead letter.
  */
 final class ReplaySelection {
-  /** Consecutive records of the dead-letter log, up to an exclusive offset. */
+  /**
+   * A range of the dead-letter log that is either replayed or skipped. It starts where the previous
+   * range ends, and ends before offset {@code until}.
+   */
   record Range(long until, boolean isSkipped) {}
 
   private final List<ReplayPlan.Pending> pending;
@@ -22,9 +26,10 @@ final class ReplaySelection {
     this.pending = pending;
     for (List<ReplayPlan.Pending> failures :
         pending.stream().collect(Collectors.groupingBy(ReplayPlan.Pending::origin)).values()) {
-      // A lagging clock can make the last failure look older than the seek that caused it. A record
-      // therefore counts as handled only if it also has more deliveries, including the first, than
-      // failures.
+      // Skip all dead letters of this source record if it has succeeded since, and otherwise all
+      // but the newest. It has succeeded if it was redelivered after its last failure. A lagging
+      // clock can make that failure look older than the seek that caused it, so also require more
+      // deliveries, counting the first, than failures.
       boolean isSettled =
           failures.get(failures.size() - 1).redeliveries() > 0
               && failures.get(0).redeliveries() >= failures.size();
@@ -38,7 +43,10 @@ final class ReplaySelection {
     return skipped.contains(offset);
   }
 
-  /** Counts the records that are replayed although the group may have handled them since. */
+  /**
+   * Counts the dead letters that will be replayed although a seek may already have redelivered
+   * their source records.
+   */
   long uncertainCount() {
     return pending.stream()
         .filter(letter -> letter.maybeRedelivered() && !skipped.contains(letter.offset()))
@@ -49,7 +57,10 @@ final class ReplaySelection {
     return skipped.size();
   }
 
-  /** Divides the dead-letter log up to an exclusive offset. Returns at least one range. */
+  /**
+   * Splits the dead-letter records before offset {@code until} into alternating ranges to replay
+   * and to skip. Returns at least one range.
+   */
   List<Range> ranges(long until) {
     List<Range> ranges = new ArrayList<>();
     boolean isSkipped = !pending.isEmpty() && skipped.contains(pending.get(0).offset());

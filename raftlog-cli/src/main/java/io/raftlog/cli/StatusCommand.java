@@ -101,8 +101,9 @@ final class StatusCommand extends Action {
                 .distinct()
                 .forEach(all::add);
           }
-          // --wait ignores the problems that a rolling update may fix, because that update calls it
-          // after each node and must be able to continue.
+          // With --wait, only the problems from diagnose() make the cluster unhealthy. A rolling
+          // update runs this command after each node, and must not be stopped by the other
+          // problems, which the update itself may fix.
           boolean healthy = (maxWait.isZero() ? all : problems).isEmpty();
           return new Health(healthy, all, survey.nodes());
         }

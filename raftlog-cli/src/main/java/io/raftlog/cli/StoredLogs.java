@@ -18,7 +18,9 @@ final class StoredLogs implements Closeable {
   private final Terminal terminal;
   private final StoredLog.Names names;
 
-  /** The extent of a log in a directory or a file; see {@link LogBackup}. */
+  /**
+   * The offsets and the last entry of a log in a data directory or a file; see {@link LogBackup}.
+   */
   record Summary(
       String log,
       long startOffset,

@@ -9,7 +9,10 @@ import picocli.CommandLine.Option;
 abstract class Subcommand extends Action {
   @Mixin final Connection connection = new Connection();
 
-  /** Every subcommand accepts this option, so that scripts can always pass it. */
+  /**
+   * Confirms a destructive change. Every subcommand accepts this option, so that scripts can always
+   * pass it.
+   */
   @Option(names = "--yes", description = "Confirm a change that deletes, skips or repeats data.")
   boolean yes;
 

@@ -8,7 +8,7 @@ import picocli.CommandLine;
 /**
  * Moves a subcommand directly after its command, where picocli expects it. This lets options
  * precede the subcommand, as in {@code logs --keep-for 7d create orders}. If the arguments name no
- * subcommand, the command's first one is the default.
+ * subcommand, the command's first subcommand is inserted as the default.
  */
 final class SubcommandOrder {
   private SubcommandOrder() {}
@@ -29,7 +29,10 @@ final class SubcommandOrder {
     return words.toArray(String[]::new);
   }
 
-  /** Skips the options of the given commands, with their values. */
+  /**
+   * Returns the index of the first word from {@code from} on that is neither an option nor an
+   * option's value. The option definitions of {@code commands} tell which options have a value.
+   */
   private static int nextOperand(List<String> words, int from, Collection<CommandLine> commands) {
     int at = from;
     while (at < words.size() && words.get(at).startsWith("-")) {

@@ -182,7 +182,9 @@ final class SubscriptionsCommand {
     }
 
     private void skipRecord(Cluster cluster, NodeView.Log view, long position, Terminal terminal) {
-      // Only a blocked consumer reveals the offset of a slice that is ahead of the slowest one.
+      // The subscription's position is that of its slowest slice. An offset beyond it can be
+      // skipped only if a consumer reports being blocked there, because nothing else here reveals
+      // the offsets of the other slices.
       List<NodeView.Consumer> blocked =
           consumers(view, name).stream()
               .filter(each -> Objects.equals(each.blockedOffset(), offset))

@@ -29,7 +29,7 @@ import picocli.CommandLine.ScopeType;
 final class Terminal {
   private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  /** The pause before an unchanged line is printed again. */
+  /** The minimum time before an unchanged progress line is printed again. */
   private static final long REMINDER_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   @Option(
@@ -137,7 +137,10 @@ final class Terminal {
     err.println("raftlog: " + escape(line));
   }
 
-  /** Prints a remark at most every two seconds, and not during the first two. */
+  /**
+   * Prints a progress line to standard error, at most every two seconds, and not during the
+   * command's first two seconds. An unchanged line is repeated only every 30 seconds.
+   */
   void progress(String line) {
     if (System.nanoTime() - progressNanos
         >= (line.equals(lastProgress) ? REMINDER_NANOS : PROGRESS_NANOS)) {

@@ -126,8 +126,8 @@ final class Values {
   }
 
   /**
-   * Parses a size that decides what is deleted, and therefore rejects a small number without a
-   * unit.
+   * Parses a retention size. Rejects a small number without a unit, because a size that was
+   * mistakenly given in bytes would delete records.
    */
   static long limit(String option, String size) {
     if (lacksUnit(size)) {
