@@ -110,7 +110,7 @@ final class AdminRequest {
         return number;
       }
     } catch (NumberFormatException e) {
-      // Rejected below, with the same message as a number out of range.
+      // Continue to the exception below, which also covers numbers that are out of range.
     }
     throw new IllegalArgumentException(
         "%s must be a number from %s to %s, but was %s".formatted(name, min, max, required(name)));
@@ -155,7 +155,10 @@ final class AdminRequest {
     return Duration.ofNanos(Math.max(1, timeout.toNanos() - (System.nanoTime() - startNanos)));
   }
 
-  /** Waits for a call that changes no data. */
+  /**
+   * Waits for a call that changes no data, until the request's deadline. A timeout is reported as
+   * {@code UNAVAILABLE}.
+   */
   <T> T await(CompletableFuture<T> call) throws InterruptedIOException {
     return await(call, Problem.Kind.UNAVAILABLE);
   }
@@ -178,7 +181,10 @@ final class AdminRequest {
     }
   }
 
-  /** Waits for a call that may still take effect after the deadline. */
+  /**
+   * Waits for a call that changes data, until the request's deadline. A timeout is reported as
+   * {@code OUTCOME_UNKNOWN}, because the change may still take effect.
+   */
   <T> T awaitChange(CompletableFuture<T> call) throws InterruptedIOException {
     return await(call, Problem.Kind.OUTCOME_UNKNOWN);
   }
@@ -233,7 +239,8 @@ final class AdminRequest {
       throws IOException {
     exchange.getResponseHeaders().set("Content-Type", type);
     exchange.getResponseHeaders().set(Protocol.VERSION_HEADER, "1");
-    // Without this header the JDK's client reuses a connection that it has asked to be closed.
+    // Confirm that the connection will be closed. Without this response header, the JDK's client
+    // reuses the connection even though its own request said "Connection: close".
     exchange.getResponseHeaders().set("Connection", "close");
     exchange.getResponseHeaders().set("Cache-Control", "no-store");
     exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");

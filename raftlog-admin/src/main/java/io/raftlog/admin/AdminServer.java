@@ -69,7 +69,8 @@ public final class AdminServer implements AutoCloseable {
     http.createContext(
         "/",
         new RequestHandler(node, token, readOnly, workers, new Operations(node, own), callers));
-    // The server's thread is a daemon only if a daemon starts it.
+    // Start the server from a worker thread. The server's own thread inherits the daemon flag from
+    // the thread that starts it.
     CompletableFuture.runAsync(http::start, workers).join();
     if (relay != null) {
       relay.start(http.getAddress());

@@ -27,7 +27,10 @@ import java.util.function.IntFunction;
 final class Appender {
   private final String sharedId;
 
-  /** Held while the shared id is in use: a second registration would fence the first. */
+  /**
+   * Held while a request uses the shared producer id, because a concurrent registration of that id
+   * would fence the request's producer.
+   */
   private final ReentrantLock sharing = new ReentrantLock(true);
 
   Appender(NodeId node) {
@@ -35,8 +38,8 @@ final class Appender {
   }
 
   Appends.Outcome append(RaftLog log, Appends appends, AdminRequest request) throws IOException {
-    // Read first, so that a request without a majority fails while it is still certain that nothing
-    // was appended.
+    // Do a linearizable read first. If the log has no quorum, the request then fails here, where it
+    // is certain that nothing was appended.
     request.await(log.endOffset(Consistency.LINEARIZABLE));
     String id = appends.producer();
     if (id != null) {
@@ -70,8 +73,9 @@ final class Appender {
     int count = appends.payloads().size();
     try {
       while (stored.size() < count) {
-        // Append one record at a time until a record is not a duplicate. Otherwise the end of a
-        // longer, different input would be appended although its beginning reuses sequence numbers.
+        // Send one record at a time until one is not a duplicate, then send the rest together. If a
+        // different, longer input reuses sequence numbers by mistake, it then stops at its first
+        // rejected record. Sent all together, its end would still be appended.
         int from = stored.size();
         int to = from == 0 || stored.get(from - 1).duplicate() ? from + 1 : count;
         for (CompletableFuture<AppendResult> call : start(from, to, append)) {
@@ -88,9 +92,10 @@ final class Appender {
   }
 
   /**
-   * Starts appends until one is rejected. An append that fails with backpressure while earlier
-   * appends are in flight is left for the next round, because those appends may be using the
-   * capacity.
+   * Starts the appends from index {@code from} to {@code to}, exclusive, and stops at the first one
+   * that fails immediately. A backpressure failure is left out of the result if earlier appends
+   * were started, because they may be what is using the capacity. The caller retries that append
+   * when they have completed.
    */
   private static List<CompletableFuture<AppendResult>> start(
       int from, int to, IntFunction<CompletableFuture<AppendResult>> append) {

@@ -75,13 +75,15 @@ final class Operations {
       case "POST /v1/subscriptions" ->
           request.respond(Repairs.subscription(node, log(request), request));
       case "GET /v1/groups" -> request.respond(Groups.view(node, request));
-      // A separate route, because an older node reports an unknown route as a version problem, but
-      // an unknown action as a bad request.
+      // Pause and resume have their own route instead of being actions of /v1/subscriptions. An
+      // older node then responds with "no such operation", which the command line reports as a
+      // version problem, instead of with a bad request.
       case "POST /v1/groups" -> request.respond(Repairs.pauseOrResume(log(request), request));
       case "GET /v1/replay" -> request.respond(replay(ALL_GROUPS, request).plan(null).counts());
       case "POST /v1/replay" -> request.respond(replay(ALL_GROUPS, request).step(false));
       case "POST /v1/replay/skip" -> request.respond(replay(ALL_GROUPS, request).step(true));
-      // Separate routes, because an older node would ignore a parameter and replay to all groups.
+      // Replays to one group have their own routes instead of a parameter, because an older node
+      // would ignore the parameter and replay to all groups.
       case "GET /v1/replay/group" ->
           request.respond(replay(FAILED_GROUP, request).plan(redeliveries(request)));
       case "POST /v1/replay/group" -> request.respond(replay(FAILED_GROUP, request).step(false));

@@ -19,7 +19,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Changes a log's start, retention, subscriptions and state machine. Thread-safe. */
+/**
+ * Executes the requests that trim a log, or change its retention, subscriptions or state machine.
+ * Thread-safe.
+ */
 final class Repairs {
   private static final long UNLIMITED = Long.MAX_VALUE;
 
@@ -42,8 +45,9 @@ final class Repairs {
   }
 
   /**
-   * Applies the request's options to a retention; omitted options keep their values. A log that has
-   * kept every record has no limit on held bytes, so it gets the default limit when an age is first
+   * Applies the request's options to a retention; omitted options keep their values. There is one
+   * exception. A log that keeps every record has no limit on the bytes retained for lagging
+   * subscriptions ({@code heldBytes}), so it gets the default limit when a retention age is first
    * set.
    */
   private static Retention changed(NodeView.Limits old, AdminRequest request) {
@@ -108,7 +112,7 @@ final class Repairs {
   }
 
   /**
-   * Removes the {@linkplain LetterHold retention holds} of deleted logs and consumer groups. A
+   * Removes the {@linkplain LetterHold retention holds} that deleted logs or consumer groups have left in dead-letter logs. A
    * leftover hold would keep its dead-letter log from being trimmed. It would also make a new group
    * with the same name skip the record at the last dead letter's source offset.
    */

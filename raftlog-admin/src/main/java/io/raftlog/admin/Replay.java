@@ -38,12 +38,10 @@ import org.jspecify.annotations.Nullable;
  * Copies the dead letters of one consumer group back to their source log, each exactly once. Owned
  * by a request's thread.
  *
- * <p>No append is atomic across two logs, so the progress is stored in two subscriptions of the
- * dead-letter log: the cursor (the bookmark), and the end of the current window. Replaying a window
- * of dead letters takes five steps:
+ * <p>The dead-letter log is replayed in windows of consecutive offsets. No write is atomic across two logs, so the progress is stored in two subscriptions of the dead-letter log. The cursor, also called the bookmark, holds the offset at which the current window begins, and a second subscription holds the offset at which it ends. Replaying a window takes five steps:
  *
  * <ol>
- *   <li>Claim the window's end. If an earlier attempt has left an end, keep its offset.
+ *   <li>Claim the subscription for the window's end. If an earlier attempt has left that subscription behind, keep its offset.
  *   <li>Claim the cursor, where the window begins.
  *   <li>Append the window's dead letters, with a producer id derived from its first offset.
  *   <li>Commit the cursor at the window's end.
@@ -103,8 +101,9 @@ final class Replay {
   }
 
   /**
-   * A dead-letter record, and the record whose headers name its source. They are the same record
-   * unless the dead letter was too large for those headers.
+   * A dead-letter record ({@code content}), and the record whose headers name its source
+   * ({@code description}). They are the same record unless the dead letter was too large to carry
+   * those headers, in which case the next record carries them.
    */
   private record Letter(LogRecord content, LogRecord description) {}
 
@@ -164,10 +163,14 @@ final class Replay {
             Objects.hashCode(content.key()));
   }
 
-  /** Returns the offset of the original record, even if a replayed copy of it has failed. */
+  /**
+   * Returns the source-log offset of the record that failed first. If the dead letter comes from a
+   * replayed copy that failed again, this is the offset of the original, not of the copy.
+   */
   private Optional<String> originalOffset(Letter letter) {
     LogRecord content = letter.content();
-    // A handler may have forwarded these headers from a copy in another log, or for another group.
+    // Use the replay headers only if they name this log and group. A handler may have forwarded
+    // them from a copy that was replayed to another log, or for another group.
     boolean isOwnCopy =
         DeadLetter.header(content, DeadLetter.REPLAY_LOG).stream().allMatch(source.log()::equals)
             && DeadLetter.header(content, DeadLetter.REPLAY_SUBSCRIPTION).stream()
@@ -178,9 +181,9 @@ final class Replay {
   }
 
   /**
-   * Whether a dead letter differs from the source log's record at its source offset, as happens
-   * when a log is deleted and created again. Comparing formation ids would not do, because a
-   * restore changes the id too.
+   * Whether a dead letter is a stray, which means that the source log has a different record, or
+   * none, at the dead letter's source offset. This happens when a log is deleted and created again.
+   * Comparing formation ids would not work, because a restore from a backup also changes the id.
    */
   private boolean isStray(Letter letter, long logEnd) throws IOException {
     Optional<Long> offset =
@@ -200,8 +203,9 @@ final class Replay {
   }
 
   /**
-   * Replays the next window, or skips to {@link #until}. If {@code until} lies within a window that
-   * an earlier attempt has begun, a skip replays that whole window.
+   * Replays the next window of dead letters or, if {@code isSkip} is true, moves the cursor to
+   * {@link #until} without replaying. If an earlier attempt has begun a window that extends beyond
+   * {@code until}, a skip replays that whole window instead.
    */
   NodeView.Replayed step(boolean isSkip) throws IOException {
     long position = position();
@@ -282,7 +286,8 @@ final class Replay {
             + from
             + "/"
             + cursorName;
-    // Consumers recognize a copy for one group by this id; see DeadLetter.isReplayForOtherGroup.
+    // The producer id of a copy for one group includes a hash of that group's name, by which other
+    // groups recognize and skip the copy; see DeadLetter.isReplayForOtherGroup.
     String group =
         receivers == Audience.ALL_GROUPS
             ? ""
@@ -321,7 +326,10 @@ final class Replay {
     return appendCopy(producer, 0, letter, Audience.FAILED_GROUP);
   }
 
-  /** Appends the copy with as many of the replay headers as fit within the log's limits. */
+  /**
+   * Appends a copy of a dead letter to the source log. A copy for one group gets as many of the
+   * replay headers as fit within the log's limits.
+   */
   private CompletableFuture<AppendResult> appendCopy(
       String producer, long sequence, Letter letter, Audience receivers) {
     List<Map.Entry<String, String>> headers = new ArrayList<>();
@@ -363,8 +371,9 @@ final class Replay {
     @Nullable Letter next() throws IOException {
       for (LogRecord record = peek(); record != null && record.offset() < to; record = peek()) {
         page.removeFirst();
-        // Skip records that have only headers. An empty dead letter looks the same as the separate
-        // headers of a large dead letter that was trimmed or is in the previous window.
+        // Skip records that have only the dead-letter headers. Such a record may carry the headers
+        // of a large dead letter that was trimmed or is in the previous window, and an empty dead
+        // letter cannot be told apart from it.
         if (isOnlyHeaders(record) || excluded.contains(record.offset())) {
           continue;
         }
@@ -378,7 +387,10 @@ final class Replay {
       return null;
     }
 
-    /** Looks one record beyond the range, which may have the headers of the last dead letter. */
+    /**
+     * Returns the next record without consuming it, or null. Reads past the end of the range,
+     * because the record that follows may hold the headers of the range's last dead letter.
+     */
     private @Nullable LogRecord peek() throws IOException {
       while (page.isEmpty()
           && nextOffset <= to

@@ -60,8 +60,8 @@ final class RequestHandler implements HttpHandler {
   }
 
   /**
-   * An {@link IOException} makes the server drop the connection, so that a partial response never
-   * looks complete.
+   * Handles one request. An {@link IOException} is passed on so that the server drops the
+   * connection, and a partial response never looks complete.
    */
   @Override
   public void handle(HttpExchange exchange) throws IOException {
@@ -81,7 +81,8 @@ final class RequestHandler implements HttpHandler {
   private void authenticate(HttpExchange exchange) {
     String header = exchange.getRequestHeaders().getFirst("Authorization");
     Matcher shown = BEARER.matcher(Objects.requireNonNullElse(header, ""));
-    // The time of this comparison depends only on the length of its first argument.
+    // The presented token is the first argument, because the time that isEqual takes depends only
+    // on that argument's length. The timing therefore reveals nothing about the real token.
     if (shown.matches() && MessageDigest.isEqual(shown.group(1).getBytes(UTF_8), token)) {
       return;
     }

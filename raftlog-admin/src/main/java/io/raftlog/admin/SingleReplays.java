@@ -13,8 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Marks the dead-letter records that are replayed on their own, ahead of the group's bookmark. The
- * marks are subscriptions of the dead-letter log. Owned by a request's thread.
+ * Tracks the dead-letter records that are replayed individually, before the group's replay bookmark has reached them. Each such record is marked by a subscription of the dead-letter log. Owned by a request's thread.
  *
  * <p>All attempts at a {@link Replay} window must agree on which records to leave out, so replaying
  * the record at offset N takes these steps:
@@ -22,15 +21,15 @@ import java.util.stream.Collectors;
  * <ol>
  *   <li>Claim {@code replay-end/@N/LOG/GROUP} at N.
  *   <li>Check that no window is open, and that the bookmark has not passed N.
- *   <li>Commit N + 1, which reserves the record. A window that opens earlier fences this commit.
+ *   <li>Commit N + 1, which reserves the record. If a window has opened in the meantime, it fences this commit.
  *   <li>Append the copy, with a producer id that depends on N.
  *   <li>Create {@code replay/@N/LOG/GROUP}, and remove the reservation.
  * </ol>
  */
 final class SingleReplays {
   /**
-   * The maximum number of individually replayed records. It leaves most of the log's 1,000
-   * subscriptions to the consumers that write dead-letter records.
+   * The maximum number of marks for individually replayed records. A log allows 1,000
+   * subscriptions, and most of them must remain for the consumers that write dead-letter records.
    */
   private static final int MAX_MARKS = 200;
 
@@ -69,7 +68,11 @@ final class SingleReplays {
     request.awaitChange(reservation.remove());
   }
 
-  /** Prevents further reservations in an open window, and returns the reserved offsets. */
+  /**
+   * Fences the unfinished single replays between two offsets, so that they can no longer reserve
+   * their records. Returns the offsets that were already reserved. Called when a replay window has
+   * been opened.
+   */
   Set<Long> fence(long from, long to) throws IOException {
     Set<Long> reserved = new HashSet<>();
     for (long offset : offsets(RESERVED)) {

@@ -30,13 +30,12 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The JDK's {@code HttpsServer} is not used. Before each handshake it asks the name service for
  * the caller's name ({@code getHostName()} in the constructor of {@code SSLStreams}), and no
- * setting turns that off. So the endpoint would fail with the name service, just when an operator
- * needs it.
+ * setting turns that off. The endpoint would therefore fail during a DNS outage, just when an operator needs it.
  */
 final class TlsRelay implements AutoCloseable {
   /**
-   * Exceeds the number of requests that {@link Workers} runs or queues, to allow for idle
-   * connections.
+   * The maximum number of open connections. It exceeds the number of requests that {@link Workers}
+   * runs or queues, to allow for idle connections.
    */
   static final int MAX_CONNECTIONS = 128;
 
@@ -205,8 +204,9 @@ final class TlsRelay implements AutoCloseable {
   }
 
   /**
-   * Call this after the HTTP server has stopped. Waits for the relay's threads, because the port is
-   * free only when the accepting thread has ended.
+   * Closes the listening socket and all connections. Call this after the HTTP server has stopped.
+   * Waits for the relay's threads, because the port is free only when the accepting thread has
+   * ended.
    */
   @Override
   public void close() {

@@ -15,7 +15,10 @@ public record Appends(
     @Nullable Bytes key,
     @Nullable List<HeaderView> headers,
     List<Bytes> payloads) {
-  /** A record that is in the log. The offset of a very old duplicate is -1. */
+  /**
+   * A record that is in the log. The offset is -1 for a duplicate that is so old that its offset is
+   * no longer known.
+   */
   public record Stored(long offset, boolean duplicate) {}
 
   /** The leading records that were stored, and the problem that stopped the remaining records. */

@@ -5,9 +5,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The log and consumer group that own a retention hold. A hold is a subscription of a dead-letter
- * log that exists while a consumer writes a dead letter. After a crash, the hold remains until the
- * next consumer removes it.
+ * The source log and consumer group that own a retention hold. A retention hold is a subscription
+ * of a dead-letter log that keeps that log from being trimmed while a consumer writes a dead
+ * letter. After a crash, the hold remains until the group's next consumer removes it.
  */
 public record LetterHold(String log, String subscription) {
   /**

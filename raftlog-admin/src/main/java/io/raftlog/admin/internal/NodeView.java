@@ -21,10 +21,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The status of a node and its logs.
  *
- * @param unconfigured the voters that the node's configured member list lacks; null from an earlier
- *     version
+ * @param unconfigured the voters that the node's configured member list lacks; null if the node runs an earlier version
  * @param certificates the certificates of the node's transport and of this endpoint, ordered by
- *     expiry; null from an earlier version
+ *     expiry; null if the node runs an earlier version
  */
 public record NodeView(
     String node,
@@ -56,10 +55,9 @@ public record NodeView(
    *
    * @param ready whether the replica is ready, regardless of its state machine, as earlier versions
    *     of the command line expect
-   * @param stateMachine null if the log has no state machine, and from an earlier version
-   * @param consumers the consumers of all nodes whose heartbeats reach this node; null from an
-   *     earlier version
-   * @param usedFeatureLevel see {@link RaftLogNode#usedFeatureLevel}; null from an earlier version
+   * @param stateMachine null if the log has no state machine, or the node runs an earlier version
+   * @param consumers the consumers of all nodes whose heartbeats reach this node; null if the node runs an earlier version
+   * @param usedFeatureLevel see {@link RaftLogNode#usedFeatureLevel}; null if the node runs an earlier version
    */
   public record Log(
       String log,
@@ -114,7 +112,7 @@ public record NodeView(
   }
 
   /**
-   * A log after its node has caught up with the leader.
+   * A log's status, taken after the node has caught up with the leader.
    *
    * @param offsetAtTime the first offset at or after the time that was asked for
    */
@@ -159,7 +157,7 @@ public record NodeView(
   public record Done(String log, @Nullable Long offset) {}
 
   /**
-   * The counts for one range of the dead-letter log, which ends before {@code nextOffset}.
+   * The numbers of dead letters that were replayed, or are waiting to be, in one range of the dead-letter log, which ends before {@code nextOffset}.
    *
    * @param strays the counted dead letters whose source log has a different record, or no record,
    *     at their source offset
@@ -171,7 +169,7 @@ public record NodeView(
       this(letters, duplicates, nextOffset, 0, 0);
     }
 
-    /** Adds the following page. */
+    /** Returns the sum of these counts and those of the following page. */
     public Replayed plus(Replayed page) {
       return new Replayed(
           letters + page.letters,
@@ -206,7 +204,7 @@ public record NodeView(
   /**
    * See {@link StateStatus}.
    *
-   * @param snapshotOffset null from an earlier version
+   * @param snapshotOffset null if the node runs an earlier version
    */
   public record Machine(
       StateStatus.Phase phase,
@@ -248,14 +246,15 @@ public record NodeView(
   public record Leader(String log, String leader) {}
 
   /**
-   * The response to creating or deleting a log, which says whether the queried node had the log
-   * before. The retention is absent after a deletion, and from versions that have no maximum size.
+   * The response to creating or deleting a log. {@code existed} says whether the queried node had
+   * the log before. {@code retention} is null after a deletion, or if the node runs an earlier
+   * version that does not support a maximum size.
    */
   public record LogChange(String log, boolean existed, @Nullable Kept retention) {}
 
   /**
-   * A {@link Retention}. {@code keepMillis} and {@code minBytes} are absent if only the maximum
-   * size limits it, and {@code maxBytes} is absent if it has no maximum size.
+   * A {@link Retention}. {@code keepMillis} and {@code minBytes} are null if the log keeps all
+   * records up to its maximum size, and {@code maxBytes} is null if it has no maximum size.
    */
   public record Kept(@Nullable Long keepMillis, @Nullable Long minBytes, @Nullable Long maxBytes) {
     public static Kept of(Retention retention) {

@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record Problem(Kind error, String message, @Nullable String unknownOperation)
     implements Serializable {
-  /** What the caller can conclude. */
+  /**
+   * The kind of failure, which tells the caller whether anything has changed and whether a retry
+   * may help.
+   */
   public enum Kind {
     BAD_REQUEST(400),
     UNAUTHORIZED(401),
@@ -41,7 +44,10 @@ public record Problem(Kind error, String message, @Nullable String unknownOperat
     return new Problem(Kind.NOT_FOUND, Protocol.NO_SUCH_OPERATION + route, route);
   }
 
-  /** Whether the node lacks the route. Older nodes say so only in the message. */
+  /**
+   * Whether the request failed because the node does not support its route. Older nodes report this
+   * only in the message text.
+   */
   public boolean isUnknownOperation() {
     return unknownOperation != null || message.startsWith(Protocol.NO_SUCH_OPERATION);
   }

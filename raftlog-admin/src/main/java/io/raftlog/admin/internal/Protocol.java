@@ -50,7 +50,10 @@ public final class Protocol {
     return stripped;
   }
 
-  /** Returns the name of a replay's bookmark, which is a subscription of the dead-letter log. */
+  /**
+   * Returns the name of a replay's bookmark, which is the subscription of the dead-letter log that
+   * stores how far a group's dead letters have been replayed.
+   */
   public static String replayCursor(String log, String subscription) {
     return "replay/" + log + "/" + subscription;
   }
