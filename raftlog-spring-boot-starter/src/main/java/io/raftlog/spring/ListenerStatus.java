@@ -14,8 +14,7 @@ package io.raftlog.spring;
  *     RaftLogListeners#skipped} counts skipped records of unknown types separately
  * @param failures the number of failed delivery attempts
  * @param deadLetters the number of records sent to the dead-letter log
- * @param problem why the listener is retrying, waiting or cannot receive records, or which records
- *     it has skipped without being configured to; otherwise empty
+ * @param problem why the listener is retrying, waiting or cannot receive records, or which records of unknown types it has skipped although no setting asked for that; otherwise empty
  */
 public record ListenerStatus(
     String name,
@@ -33,7 +32,10 @@ public record ListenerStatus(
      * paused, or the log has no leader.
      */
     STANDBY,
-    /** The listener is processing records, or waiting for the next record or for its delay. */
+    /**
+     * The listener is processing records, waiting for the next record, or waiting until that
+     * record's configured delay has passed.
+     */
     ACTIVE,
     /**
      * The listener is retrying a record or a log operation, is waiting for a missing log, or has

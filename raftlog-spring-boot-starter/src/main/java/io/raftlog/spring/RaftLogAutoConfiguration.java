@@ -175,7 +175,8 @@ public final class RaftLogAutoConfiguration {
       Environment environment,
       Observations observations) {
     boolean isClient = node instanceof RaftLogClient;
-    // Member ids cannot contain "@", so a client never fences the producer of a member on its host.
+    // A client's id gets the prefix "application@". Member ids cannot contain "@", so the client
+    // never fences the producer of a member that has the same id.
     String application =
         isClient ? environment.getProperty("spring.application.name", "client") + "@" : "";
     String producerId =

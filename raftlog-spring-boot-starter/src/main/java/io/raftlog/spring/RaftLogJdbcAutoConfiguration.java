@@ -51,7 +51,9 @@ public final class RaftLogJdbcAutoConfiguration {
       RaftLogProperties properties,
       AddedProperties added,
       ConfigurableListableBeanFactory beans) {
-    // Other contexts can share the log if the application has its own node, or serves clients.
+    // The log is private to this application context if it is in memory and no other context can
+    // reach it. Other contexts can reach it if the application defines its own node bean, or serves
+    // clients.
     boolean isLogPrivate =
         properties.inMemory()
             && beans.containsBeanDefinition("raftLogNode")

@@ -21,7 +21,7 @@ import java.lang.annotation.Target;
  * io.raftlog.LogRecord}, or both. Further parameters need {@link RaftLogKey} or {@link
  * RaftLogHeader}. It returns {@code void}, or a {@link java.util.concurrent.CompletionStage} that
  * the starter waits for. If the method fails, the record is redelivered. During an outage, throw
- * {@link io.raftlog.RetryLaterException}, which waits without using a delivery attempt.
+ * {@link io.raftlog.RetryLaterException}, which makes the listener wait and retry without counting a failed attempt.
  *
  * <p>For one listener with a method for each record type, annotate the class, and mark the methods
  * with {@link RaftLogHandler}. Methods of one bean that have the same log and subscription also
@@ -136,7 +136,7 @@ public @interface RaftLogListener {
    * Whether each call runs in a database transaction that also stores the listener's offset, so
    * that each record changes the database exactly once. {@code JdbcTemplate}, JPA,
    * {@code @Transactional} methods and the {@link RaftLogOutbox} join that transaction. During a
-   * database outage the listener waits, without using delivery attempts.
+   * database outage the listener waits, and the failures do not count as delivery attempts.
    *
    * <p>Requires a {@link #subscription}, a {@code void} method, and a {@code DataSource} for
    * PostgreSQL or H2 with its transaction manager.
@@ -150,11 +150,12 @@ public @interface RaftLogListener {
    */
   enum UnknownTypes {
     /**
-     * Uses {@code raftlog.listener.unknown-types}. If that is not set, a class with {@link
-     * RaftLogType} ignores the record, and a sealed type or a listener with a method for each type
-     * fails. Any other class receives the record if the JSON has more than half of the class's
-     * fields. Otherwise the record goes to the dead-letter log, or is skipped with a warning if
-     * there is no such log.
+     * Uses {@code raftlog.listener.unknown-types}. If that is not set, the result depends on the
+     * listener's payload parameter. If its class has {@link RaftLogType}, the record is ignored. If
+     * it is a sealed type, or the listener has a method for each type, the record is handled as
+     * with {@link #FAIL}. With any other class, the listener receives the record if the JSON has
+     * more than half of the class's fields. Otherwise the record goes to the dead-letter log, or is
+     * skipped with a warning if there is no such log.
      */
     DEFAULT,
     /**
@@ -165,9 +166,9 @@ public @interface RaftLogListener {
     /** Skips the record, and counts it in {@link RaftLogListeners#skipped}. */
     SKIP,
     /**
-     * Converts the payload to the parameter's class, even if fields are missing. A class with
-     * {@link RaftLogType} still ignores the record, and a sealed type or a listener with a method
-     * for each type still fails.
+     * Converts the payload to the parameter's class, even if fields are missing. As with
+     * {@link #DEFAULT}, the record is still ignored if that class has {@link RaftLogType}, and
+     * still fails for a sealed type or a listener with a method for each type.
      */
     CONVERT
   }

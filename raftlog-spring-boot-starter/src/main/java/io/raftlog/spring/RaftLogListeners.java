@@ -331,7 +331,8 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
           && node instanceof RaftLogNode
           && !starting.stream()
               .allMatch(loop -> properties.logs().contains(loop.listener().log()))) {
-        // A member calls its observers before the application can see a new log.
+        // A listener's log may be created later. Attach to it from an observer, which a member
+        // calls before the application can see the new log and append to it.
         newLogs =
             node.observe(
                 (log, usage) -> {

@@ -92,7 +92,10 @@ public final class RaftLogTemplate implements AutoCloseable {
     return node.equals(logs);
   }
 
-  /** Lets the listeners subscribe to a new log before the first record is appended to it. */
+  /**
+   * Sets an action that runs before each append. It lets the listeners subscribe to a new log
+   * before the first record is appended to that log.
+   */
   void beforeAppend(Consumer<RaftLog> action) {
     beforeAppend = action;
   }
@@ -177,8 +180,7 @@ public final class RaftLogTemplate implements AutoCloseable {
    * Appends a value with an explicit sequence number, so that a request that is retried on any
    * instance is stored once. The record carries the trace of the first attempt.
    *
-   * <p>A retry has different trace headers, so it is compared with the stored record. With tracing,
-   * a client therefore also needs the permission to read the log.
+   * <p>With tracing, a retry has different trace headers, so the log cannot recognize it as a duplicate. The template then reads the stored record and compares it with the retry, so a client also needs the permission to read the log.
    *
    * @param logId the name of the log
    * @param senderId the producer id of the request's sender
@@ -232,15 +234,15 @@ public final class RaftLogTemplate implements AutoCloseable {
     if (known != null && known.log().equals(log)) {
       return known;
     }
-    // Logs may be deleted, and created again under the same id.
+    // Drop the producers of logs that are no longer alive, because a log may have been deleted and
+    // created again under the same id.
     producers.values().removeIf(producer -> !producer.log().status().isAlive());
     return producers.computeIfAbsent(
         log.id(), id -> new LazyProducer(log, producerId, mayChangeId, failures));
   }
 
   /**
-   * Converts a value to a message without a type header. Prefer {@link #typedMessage}, unless
-   * callers may retry sequence numbers that were first appended without that header.
+   * Converts a value to a message without a type header. Prefer {@link #typedMessage}. Use this method if callers may retry an explicit sequence number whose record was first appended without that header, because a retry must equal the original.
    *
    * @param value a {@code String}, {@code byte[]}, {@code ByteBuffer}, {@link Message}, or an
    *     object for the {@link PayloadConverter}

@@ -33,7 +33,10 @@ final class StarterMeters implements SmartInitializingSingleton {
     this.listeners = listeners;
   }
 
-  /** Runs late, because the registry's meter binders may depend on a template. */
+  /**
+   * Registers the meters. This is done only after all singletons exist, because the registry's
+   * meter binders may themselves depend on a template.
+   */
   @Override
   public void afterSingletonsInstantiated() {
     failures = listeners.templates().stream().map(RaftLogTemplate::failures).toList();

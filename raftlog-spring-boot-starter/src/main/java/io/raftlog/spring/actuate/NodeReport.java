@@ -26,8 +26,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes a node or client with maps, lists, strings and numbers, which every JSON library writes
- * alike. Thread-safe; a report waits only for the backlog of an outbox.
+ * Describes a node or client for the health indicator and the actuator endpoint. A report consists
+ * of maps, lists, strings and numbers, which every JSON library writes in the same way.
+ * Thread-safe. Building a report blocks only to query the backlog of an outbox.
  */
 final class NodeReport {
   private final RaftLogs node;
@@ -51,7 +52,7 @@ final class NodeReport {
     this.listeners = listeners;
     this.outbox = outbox;
     if (!(node instanceof RaftLogNode)) {
-      var unused = node.observe((log, usage) -> opened(log)); // Closed with the client.
+      var unused = node.observe((log, usage) -> opened(log)); // The observer ends with the client.
     }
   }
 

@@ -90,8 +90,8 @@ public final class RaftLogActuatorAutoConfiguration {
     }
 
     /**
-     * For a registry without the actuator, which would bind the metrics. Binding twice does
-     * nothing.
+     * Binds the metrics to the registry in an application without the actuator, which would
+     * otherwise bind them. With the actuator, the second binding has no effect.
      */
     @Bean
     SmartInitializingSingleton raftLogMetricsBinding(

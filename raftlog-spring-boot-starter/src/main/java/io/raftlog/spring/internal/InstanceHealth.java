@@ -51,8 +51,8 @@ public final class InstanceHealth implements SmartInitializingSingleton {
   }
 
   /**
-   * Logs each new problem until the client is closed. Polls, because no event reports a missing
-   * log.
+   * Checks a client's logs once a second until the client is closed, and logs each problem that is
+   * not in {@code logged}. Polling is needed because no event reports a missing log.
    */
   private void watch(List<String> logged) {
     List<String> failed = failedLogs();
@@ -75,8 +75,8 @@ public final class InstanceHealth implements SmartInitializingSingleton {
   }
 
   /**
-   * A client reconnects to a cluster that was bootstrapped again or restored, but its RaftLog beans
-   * fail permanently.
+   * Describes the {@link RaftLog} beans that have failed permanently. This happens when the cluster
+   * is bootstrapped again or restored: the client reconnects, but its existing beans stay unusable.
    */
   private List<String> failedLogs() {
     return neededLogs.stream()
@@ -86,8 +86,8 @@ public final class InstanceHealth implements SmartInitializingSingleton {
   }
 
   /**
-   * A ready log exists even if it is not listed yet, because the member's list of logs may be
-   * stale.
+   * Describes the logs that a connected client needs but its member does not list. A log that is
+   * ready is not reported, because it must exist, and the member's list of logs may be outdated.
    */
   private List<String> missingLogs() {
     if (!(node instanceof RaftLogClient client) || client.member().isEmpty()) {
@@ -129,8 +129,7 @@ public final class InstanceHealth implements SmartInitializingSingleton {
   }
 
   /**
-   * {@return the node, or a view of the client that reports the liveness and readiness of this
-   * class}
+   * {@return the node or, on a client, a wrapper whose liveness and readiness come from this class}
    */
   public RaftLogs forMetrics() {
     return node instanceof RaftLogClient ? new ClientWithHealth() : node;

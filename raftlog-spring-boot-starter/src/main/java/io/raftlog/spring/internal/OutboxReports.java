@@ -28,7 +28,11 @@ public interface OutboxReports {
    */
   Report report(String logId);
 
-  /** {@return why the outbox table cannot be searched or has stranded rows, or an empty string} */
+  /**
+   * {@return a problem or warning about the outbox as a whole, or an empty string} For example, the
+   * outbox table cannot be searched, or has overdue rows of an outbox name that this application
+   * does not relay.
+   */
   String problem();
 
   /**

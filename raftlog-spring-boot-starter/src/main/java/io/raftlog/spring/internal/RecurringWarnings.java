@@ -15,12 +15,18 @@ import java.util.function.LongConsumer;
 public final class RecurringWarnings {
   private static final long INTERVAL_SECONDS = 10;
 
-  /** The number of events that are not logged yet, and the line for the latest event. */
+  /**
+   * The number of events that are not logged yet, and the action that writes the log line for the
+   * latest of them.
+   */
   private record Unlogged(long count, LongConsumer line) {}
 
   private final Executor afterInterval;
 
-  /** Holds only the kinds that were logged during the last interval. */
+  /**
+   * The unlogged events of each kind. Holds only the kinds that were logged during the last
+   * interval.
+   */
   private final Map<Object, Unlogged> kinds = new ConcurrentHashMap<>();
 
   public RecurringWarnings() {

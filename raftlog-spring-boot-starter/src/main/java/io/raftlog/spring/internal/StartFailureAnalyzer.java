@@ -26,7 +26,10 @@ public final class StartFailureAnalyzer implements FailureAnalyzer {
     return null;
   }
 
-  /** Joins the messages of all causes that say something new. */
+  /**
+   * Joins the messages of an exception and its causes, leaving out any message that an earlier one
+   * already contains.
+   */
   private static String describe(Throwable failure) {
     List<String> lines = new ArrayList<>();
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {

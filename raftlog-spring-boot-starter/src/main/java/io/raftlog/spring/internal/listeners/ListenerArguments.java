@@ -47,7 +47,10 @@ final class ListenerArguments {
   private int payloadIndex = -1;
   private int batchIndex = -1;
 
-  /** Throws {@link IllegalArgumentException} for parameters that no record can fill. */
+  /**
+   * Creates a reader for each parameter of a method. Throws {@link IllegalArgumentException} if a
+   * parameter cannot be filled from any record.
+   */
   ListenerArguments(
       Method method,
       Class<?> beanType,
@@ -172,7 +175,11 @@ final class ListenerArguments {
         : rows.get(0).toArray();
   }
 
-  /** Reads the payload first: a record of another type may lack the key or a header. */
+  /**
+   * Returns the parameter values for one record, or null if the listener does not receive that
+   * record. Reads the payload first, because a record of another type is to be ignored, and must
+   * not fail for lacking the key or a header.
+   */
   private @Nullable List<@Nullable Object> read(
       LogRecord record, List<PayloadReader.Skipped> skipped) throws UnconvertibleException {
     List<@Nullable Object> row = new ArrayList<>();

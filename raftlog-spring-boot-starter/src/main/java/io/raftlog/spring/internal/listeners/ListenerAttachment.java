@@ -9,8 +9,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Attaches a listener to its log. The first thread that sees the log does this, so that the
- * listener is attached before that thread can append. Thread-safe; never waits for the cluster.
+ * Attaches a listener to its log, which means starting its consumer or, without a subscription,
+ * fixing where it starts reading. Whichever thread sees the log first does this, so that the
+ * listener cannot miss a record that this thread appends next. Thread-safe; never waits for the
+ * cluster.
  */
 final class ListenerAttachment {
   /**
@@ -41,7 +43,10 @@ final class ListenerAttachment {
   private volatile @Nullable Attached current;
   private volatile boolean isOpen;
 
-  /** Whether an ended attachment to the same log may be replaced. False during a backoff. */
+  /**
+   * Whether the listener may attach to the same log again after its attachment has ended. False
+   * during the backoff after a failure.
+   */
   private volatile boolean mayRetry;
 
   ListenerAttachment(ListenerMethod listener, Function<RaftLog, ConsumerFeed> consume) {
@@ -58,7 +63,10 @@ final class ListenerAttachment {
     mayRetry = allowed;
   }
 
-  /** Does nothing if the listener is stopped or already attached, or if the log has stopped. */
+  /**
+   * Attaches the listener to a log. Does nothing if the listener is stopped or already attached, or
+   * if the log has stopped.
+   */
   void attach(RaftLog log) {
     if (!needs(log)) {
       return;

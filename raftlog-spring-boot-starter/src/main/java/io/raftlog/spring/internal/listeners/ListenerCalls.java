@@ -50,7 +50,10 @@ public final class ListenerCalls {
     handle(records, batch -> invoke(batch, ListenerTransactions.NONE));
   }
 
-  /** Handles records through a handler that wraps {@link #invoke}, perhaps on another thread. */
+  /**
+   * Passes records to {@code handler}, and counts a failure. The handler is a wrapper, such as a
+   * transaction, that calls {@link #invoke}, possibly on another thread.
+   */
   void handle(List<LogRecord> records, ConsumeHandler<List<LogRecord>> handler) throws Exception {
     try {
       asCaller(records, handler);
@@ -79,7 +82,8 @@ public final class ListenerCalls {
             }
           }
         });
-    // Count last, because a batch is redelivered if the method or its commit fails.
+    // Count the records only after the commit, because a batch is redelivered if the method or its
+    // commit fails, and would be counted twice.
     transactions.onCommit(
         () -> {
           unknown.forEach(this::skip);
@@ -116,8 +120,8 @@ public final class ListenerCalls {
   }
 
   /**
-   * Describes the records that were skipped although no setting asks for it; empty if there are
-   * none.
+   * Describes the records of unknown types that were skipped although no setting asks for skipping.
+   * Returns an empty string if there are none.
    */
   String skipProblem() {
     PayloadReader.Skipped last = lastUnconfiguredSkip;

@@ -52,22 +52,32 @@ public final class ListenerLoop implements Runnable {
   private static final Duration POLL = Duration.ofMillis(100);
   private static final long POLLS_PER_WARNING = 600;
 
-  /** Delays a client's first warning, because a client knows no logs until it has connected. */
+  /**
+   * The number of polls before a client first warns about a missing log. The delay is needed
+   * because a client knows no logs until it has connected.
+   */
   private static final long POLLS_TO_CONNECT = 100;
 
   /**
-   * Limits the wait for the last commit, so that an unavailable cluster cannot delay a shutdown.
+   * The maximum number of polls that wait for a stopped consumer's last offset commit, so that an
+   * unavailable cluster cannot delay a shutdown.
    */
   private static final int POLLS_FOR_LAST_COMMIT = 20;
 
-  /** Unwinds the thread after a stop. */
+  /** Thrown to leave the listener thread's current work after {@link #stop} was called. */
   private static final class Stopped extends Exception {
     private static final long serialVersionUID = 1;
   }
 
-  /** What a listener is doing. The kind is that of the consumer's problem, if it has a consumer. */
+  /**
+   * A listener's state and its current problem. If the listener has a consumer, {@code kind} is the
+   * kind of that consumer's problem.
+   */
   record Activity(State state, String problem, ProblemKind kind) {
-    /** The problems that hold up no record, or only as planned. */
+    /**
+     * The problem kinds that do not put the listener in the state RETRYING, because they delay no
+     * record, or delay records only as planned.
+     */
     private static final Set<ProblemKind> NOT_RETRYING =
         Set.of(
             ProblemKind.NONE,
@@ -90,7 +100,10 @@ public final class ListenerLoop implements Runnable {
       };
     }
 
-    /** Whether a report of skipped records matters more than this problem. */
+    /**
+     * Whether this problem is minor, so that the status shows a report of skipped records instead,
+     * if there is one.
+     */
     boolean isMinor() {
       return Set.of(ProblemKind.NONE, ProblemKind.WARNING, ProblemKind.DELAYED).contains(kind);
     }
@@ -135,7 +148,8 @@ public final class ListenerLoop implements Runnable {
             log, calls.methods(), options, records -> calls.invoke(records, transactions));
     return log.consumeBatches(
         listener.subscription(),
-        // The lambda below hides that the handler also checks the database for lost commits.
+        // A transactional handler is also an ExternalStore, which checks the database for lost
+        // commits. Register it explicitly, because the lambda below hides that interface.
         handler instanceof ExternalStore store ? options.withStore(store) : options,
         records -> {
           allAttached.get(); // This listener may append to the logs of the other listeners.
@@ -193,7 +207,11 @@ public final class ListenerLoop implements Runnable {
     return new Activity(Activity.stateOf(consumer), problem, consumer.problemKind());
   }
 
-  /** Allows another {@link #run} after the previous one has returned. */
+  /**
+   * Prepares the listener for a {@link #run}, after any previous run has returned. Its consumer
+   * handles no record until {@code attached} completes, which signals that all listeners have been
+   * attached.
+   */
   public void resume(CompletableFuture<?> attached) {
     allAttached = attached;
     startTime = Instant.now();
@@ -277,7 +295,11 @@ public final class ListenerLoop implements Runnable {
     }
   }
 
-  /** A log created at runtime is missing before its creation, and on a node with a wiped disk. */
+  /**
+   * Waits until the listener's log and dead-letter log exist, and returns the listener's
+   * attachment. A log that is created at runtime is missing before its creation, and at first on a
+   * node with a wiped disk.
+   */
   private ListenerAttachment.Attached awaitAttachment() throws Stopped {
     attachment.allowRetry(true);
     try {
@@ -301,9 +323,10 @@ public final class ListenerLoop implements Runnable {
   }
 
   /**
-   * Returns where a listener without a subscription starts with {@code LATEST}. Finding the end
-   * needs a leader, so records that were appended after the start may precede it. Their timestamps
-   * identify them, unless the log's clock is ahead of this host's.
+   * Returns the start offset of a listener that has {@code LATEST} and no subscription. Looking up
+   * {@code end} needs a leader and may take a while, so records that were appended after the
+   * listener started may lie before it. These records are found by their timestamps. If the log's
+   * clock is ahead of this host's, the timestamps are unusable, and {@code end} is returned.
    */
   private long latestOffset(RaftLog log, long end) throws Stopped {
     boolean isClockAhead = await(log.offsetAt(Instant.now().plusMillis(1))) < end;
@@ -420,7 +443,10 @@ public final class ListenerLoop implements Runnable {
     enter(State.ACTIVE);
   }
 
-  /** Returns the failure of one attempt, which continues while the method asks to retry later. */
+  /**
+   * Makes one delivery attempt, and returns its failure, or null on success. If the method throws
+   * {@link RetryLaterException}, it is called again as part of the same attempt.
+   */
   private @Nullable Throwable attempt(List<LogRecord> batch) throws Stopped {
     while (true) {
       checkRunning();

@@ -188,7 +188,10 @@ public record ListenerMethod(
     return isDurable() && log.equals(other.log) && subscription.equals(other.subscription);
   }
 
-  /** Whether the method's attributes come from its class. */
+  /**
+   * Whether the method has {@link RaftLogHandler}, so that its attributes come from the annotation
+   * on its class.
+   */
   boolean isHandler() {
     return AnnotatedElementUtils.hasAnnotation(method, RaftLogHandler.class);
   }

@@ -132,7 +132,10 @@ public final class ListenerRoutes {
     return runs;
   }
 
-  /** Returns null if the record is skipped, or is meant for another listener. */
+  /**
+   * Returns the method that handles a record, or null if the record is skipped or is meant for
+   * another listener.
+   */
   private @Nullable ListenerMethod methodFor(LogRecord record, List<PayloadReader.Skipped> skipped)
       throws UnconvertibleException {
     String type = TypeNames.in(record);

@@ -42,7 +42,7 @@ public final class ListenerSearch {
   private final MetadataReaderFactory classFiles;
   private final List<String> packages;
 
-  /** The classes that declare listeners, by the pattern of files that was searched. */
+  /** Caches the classes that declare listeners, by the class-file pattern that was searched. */
   private final Map<String, List<Class<?>>> listenerClasses = new HashMap<>();
 
   public ListenerSearch(ConfigurableListableBeanFactory beans) {
@@ -135,11 +135,16 @@ public final class ListenerSearch {
         || type.isAnnotated(RaftLogListener.class.getName());
   }
 
-  /** Before a lazy bean exists, Spring knows only the return type of its {@code @Bean} method. */
+  /**
+   * Whether a lazy bean may have listeners although its declared type has none. Before the bean
+   * exists, Spring knows only the return type of its {@code @Bean} method, so this searches the
+   * related packages for a subtype that declares listeners.
+   */
   private boolean mayHideListener(BeanDefinition definition, Class<?> declared) {
     Method factory =
         definition instanceof RootBeanDefinition root ? root.getResolvedFactoryMethod() : null;
-    // With lazy initialization, Spring Boot's own beans would cost a search of many packages.
+    // Skip Spring Boot's own beans. With lazy initialization, checking them would mean searching
+    // many packages.
     if (factory == null || contains("org.springframework.boot", factory.getDeclaringClass())) {
       return false;
     }

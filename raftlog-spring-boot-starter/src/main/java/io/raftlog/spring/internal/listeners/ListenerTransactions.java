@@ -11,7 +11,10 @@ import java.util.List;
  * Thread-safe.
  */
 public interface ListenerTransactions {
-  /** For an application without spring-jdbc, and for listeners without a subscription. */
+  /**
+   * An implementation that adds no transactions. Used in an application without spring-jdbc, and
+   * for listeners without a subscription.
+   */
   ListenerTransactions NONE = new ListenerTransactions() {};
 
   /** Rejects a method whose changes would not be part of the listener's transaction. */

@@ -34,7 +34,8 @@ import org.springframework.util.StringUtils;
 
 /**
  * Translates the properties into a client, and into a member's endpoint for clients. An empty token
- * or file counts as not set, so that both roles can share a file with placeholders.
+ * or token file property counts as not set, so that members and clients can share one configuration
+ * file with placeholders.
  */
 public final class ClientBuilders {
   private ClientBuilders() {}
@@ -84,7 +85,8 @@ public final class ClientBuilders {
   }
 
   /**
-   * Prefers the HOSTNAME variable of containers, because the JDK's lookup needs DNS and may fail.
+   * Returns this host's name as a valid client id. Prefers the HOSTNAME variable that containers
+   * set, because the JDK's lookup needs DNS and may fail.
    */
   private static String hostName(Environment environment) {
     String name = environment.getProperty("HOSTNAME", "").strip();
@@ -152,7 +154,10 @@ public final class ClientBuilders {
     return Stream.of(values).filter(StringUtils::hasText).count();
   }
 
-  /** The members' bundle is the default, so that TLS between members covers the clients too. */
+  /**
+   * Returns the name of the SSL bundle for client connections, if any. It defaults to the members'
+   * bundle, so that enabling TLS between members also enables it for clients.
+   */
   private static Optional<String> bundle(
       String prefix, @Nullable String own, boolean withoutTls, RaftLogProperties properties) {
     Assert.isTrue(
@@ -163,8 +168,8 @@ public final class ClientBuilders {
   }
 
   /**
-   * A token file is read immediately, so that a mistake fails the startup, and again at each call
-   * of the supplier.
+   * Returns a supplier of the configured token. A token file is read immediately, so that a mistake
+   * fails the startup, and again at each call of the supplier.
    */
   private static Supplier<String> token(
       String prefix, @Nullable String token, @Nullable String file) {

@@ -165,7 +165,7 @@ public final class NodeBuilders {
   }
 
   private static Retention retention(RaftLogProperties.Log.Retention configured) {
-    // Without any of these options, the log would retain nothing by accident.
+    // Require an age or a size. Without any of them, the log would accidentally retain nothing.
     boolean hasAgeOrMinimum = configured.age() != null || configured.minBytes() != null;
     Assert.isTrue(
         hasAgeOrMinimum || configured.maxBytes() != null,
@@ -213,7 +213,10 @@ public final class NodeBuilders {
     };
   }
 
-  /** A client may lack RocksDB, so no signature of this class names it. */
+  /**
+   * Builds the RocksDB storage. The return type is the interface because a client may not have
+   * RocksDB on its class path, so no method signature of this class may name its classes.
+   */
   private static NodeStorage storage(Path data, RaftLogProperties.Storage storage) {
     RocksDbStorage.Builder builder =
         RocksDbStorage.builder(data).replaceIfDamaged(storage.replaceIfDamaged());
@@ -225,7 +228,10 @@ public final class NodeBuilders {
     return builder.build();
   }
 
-  /** Spring's PropertyMapper treats null differently in Spring Boot 3 and 4. */
+  /**
+   * Calls the setter unless the value is null. This replaces Spring's PropertyMapper, which treats
+   * null differently in Spring Boot 3 and 4.
+   */
   private static <T> void set(@Nullable T value, Consumer<T> setter) {
     if (value != null) {
       setter.accept(value);

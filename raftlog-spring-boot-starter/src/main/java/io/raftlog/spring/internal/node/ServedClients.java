@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Serves clients while the context runs. Spring starts it when all singletons exist, so after the
- * state machines, and stops it before it closes them. Thread-safe.
+ * Serves clients while the application context runs. Spring starts this bean when all singletons
+ * exist, which is after the state machines have started, and stops it before closing them.
+ * Thread-safe.
  */
 public final class ServedClients implements ClientEndpoint, SmartLifecycle {
   private final RaftLogNode node;

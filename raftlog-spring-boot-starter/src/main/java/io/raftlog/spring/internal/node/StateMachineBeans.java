@@ -83,8 +83,8 @@ public final class StateMachineBeans implements BeanFactoryPostProcessor {
                 TypedReplicated.class, state, typed.getGeneric(0), typed.getGeneric(1))
             : ResolvableType.forClassWithGenerics(Replicated.class, state));
     definition.setInstanceSupplier(() -> start(beans, name, type));
-    // Spring cannot generate code for a supplier, so this class registers the bean again at run
-    // time.
+    // Exclude the bean from ahead-of-time processing, because Spring cannot generate code for an
+    // instance supplier. This class registers the bean again at run time.
     definition.setAttribute(BeanRegistrationAotProcessor.IGNORE_REGISTRATION_ATTRIBUTE, true);
     definition.setLazyInit(false); // Readiness and timers need it even if no bean injects it.
     return definition;

@@ -32,8 +32,8 @@ public final class MicrometerObservations implements Observations, SmartInitiali
   }
 
   /**
-   * Looks up the registry late, because it depends on meter binders, which may depend on the
-   * template.
+   * Looks up the registry. This is done only after all singletons exist, because the registry
+   * depends on meter binders, which may depend on the template.
    */
   @Override
   public void afterSingletonsInstantiated() {
@@ -72,7 +72,7 @@ public final class MicrometerObservations implements Observations, SmartInitiali
   @Override
   public <T> T add(String logId, Message message, Function<Message, T> insert) {
     Map<String, String> headers = new LinkedHashMap<>();
-    // The relay needs one header for the row's id.
+    // Leave one header free, which the outbox relay needs for the row's id.
     return Objects.requireNonNull(
         sending("raftlog.outbox.add", logId, headers)
             .observe(() -> insert.apply(withHeaders(message, headers, Message.MAX_HEADERS - 1))));
@@ -122,7 +122,10 @@ public final class MicrometerObservations implements Observations, SmartInitiali
         .observeChecked(call);
   }
 
-  /** A span has one parent, so a batch of several records begins a trace of its own. */
+  /**
+   * Returns a trace header of the only record of a call, or null. Returns null for a batch of
+   * several records, which starts a new trace because a span can have only one parent.
+   */
   private static @Nullable String header(List<LogRecord> records, String name) {
     ByteBuffer value = records.size() == 1 ? Payloads.header(records.get(0), name) : null;
     return value == null ? null : UTF_8.decode(value).toString();

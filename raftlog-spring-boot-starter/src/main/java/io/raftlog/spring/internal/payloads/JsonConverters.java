@@ -43,7 +43,10 @@ public final class JsonConverters {
     }
   }
 
-  /** Prefers a mapper that is a bean to a new one, and then Jackson 3 to Jackson 2. */
+  /**
+   * Returns the default converter. A Jackson mapper that is a bean is preferred to a newly created
+   * mapper, and otherwise Jackson 3 is preferred to Jackson 2.
+   */
   public static PayloadConverter find(ConfigurableListableBeanFactory beans) {
     boolean has3 =
         ClassUtils.isPresent("tools.jackson.databind.json.JsonMapper", beans.getBeanClassLoader());
@@ -129,7 +132,10 @@ public final class JsonConverters {
     }
   }
 
-  /** For an application without Jackson, which can still use text and bytes. */
+  /**
+   * The converter for an application without Jackson. It rejects every conversion, so only text and
+   * bytes can be used as payloads.
+   */
   public static final class Missing implements Json {
     private static final String REASON =
         "payloads other than String, byte[] and ByteBuffer need Jackson or a PayloadConverter bean";

@@ -26,8 +26,7 @@ import org.springframework.util.Assert;
  * chooses among the classes that the parameter permits; no class is loaded by name. Thread-safe.
  *
  * <p>If the header names a type that another listener on the log accepts, the record is ignored.
- * The exception is a parameter that may be a view of that type, because the record has all of its
- * fields. {@link UnknownTypes} describes what happens to all other types.
+ * The exception is a record that has every field of this parameter's class, which is then treated as a partial view of the record's type. {@link UnknownTypes} describes what happens to all other types.
  */
 public final class PayloadReader {
   /**
@@ -37,14 +36,17 @@ public final class PayloadReader {
   public static final Object OTHER_TYPE = new Object();
 
   /**
-   * The result for a skipped record of an unknown type. {@code isGuess} is true if no setting asked
-   * for the skip, and the record's fields did not fit the parameter.
+   * The result for a skipped record of an unknown type. {@code isGuess} is true if the record was
+   * skipped because its fields did not fit the parameter, and not because a setting asked for it.
    */
   public record Skipped(String type, long offset, boolean isGuess) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(PayloadReader.class);
 
-  /** Names come from records, so their number and length in log lines are limited. */
+  /**
+   * The maximum number of distinct type names that are logged. The names come from records, so both
+   * their number and their length are limited.
+   */
   private static final int MAX_REPORTED_NAMES = 100;
 
   private static final int MAX_NAME_CHARS = 100;
@@ -58,17 +60,24 @@ public final class PayloadReader {
   private final boolean isDeclared;
   private final boolean isReadable;
 
-  /** The subclasses of a sealed type by their names; empty if the converter chooses among them. */
+  /**
+   * The concrete classes of a sealed parameter type, by type name. Empty if the type is not sealed,
+   * or if the converter itself chooses the subclass.
+   */
   private final Map<String, Class<?>> subclasses = new TreeMap<>();
 
-  /** Null if the parameter's fields cannot be inspected. */
+  /**
+   * The fields of the parameter's class, used to judge whether a record of another type fits. Null
+   * if the fields cannot be inspected, or are not needed.
+   */
   private final @Nullable PayloadShape shape;
 
   private final Set<String> reported = ConcurrentHashMap.newKeySet();
 
   /**
-   * With {@code getsRecord}, the listener also receives the raw record, so even a mostly empty
-   * payload object is delivered.
+   * Creates a reader for a parameter type. {@code getsRecord} says that the listener also receives
+   * the raw record, in which case a record is delivered even if most fields of its payload object
+   * are missing.
    */
   public PayloadReader(Type type, PayloadConverter converter, boolean getsRecord, TypeRules rules) {
     this.rules = rules;
@@ -215,8 +224,8 @@ public final class PayloadReader {
   }
 
   /**
-   * Returns {@link #OTHER_TYPE} unless the record fits. The predicate receives null if the
-   * conversion failed.
+   * Converts a record and returns the value if {@code fits} accepts it, and otherwise
+   * {@link #OTHER_TYPE}. The predicate receives null if the conversion failed.
    */
   private @Nullable Object readIf(LogRecord record, String name, Predicate<@Nullable Object> fits)
       throws IOException {
@@ -224,7 +233,9 @@ public final class PayloadReader {
     try {
       value = Payloads.read(record, type, converter);
     } catch (IOException | RuntimeException e) {
-      // A constructor may reject a missing field, and Jackson 3 rejects a missing primitive.
+      // The failure may only mean that the record is of another type: a constructor may reject a
+      // missing field, and Jackson 3 rejects a missing primitive. Rethrow only if the record's
+      // fields fit.
       if (fits.test(null)) {
         throw e;
       }

@@ -77,7 +77,10 @@ record PayloadShape(Class<?> type, List<DataField> fields, PayloadConverter conv
         isJackson && field.isAnnotationPresent(JsonIgnore.class));
   }
 
-  /** Makes the names of all of Jackson's naming strategies equal. */
+  /**
+   * Normalizes field names by removing separators and case, so that they compare equal under all of
+   * Jackson's naming strategies.
+   */
   private static Set<String> normalized(Collection<?> names) {
     return names.stream()
         .map(name -> name.toString().replace("_", "").replace("-", "").replace(".", ""))
@@ -115,7 +118,7 @@ record PayloadShape(Class<?> type, List<DataField> fields, PayloadConverter conv
   }
 
   /**
-   * Whether a record provides every field. A class without fields is not a view of any other class.
+   * Whether a record provides every field of this class. Returns false for a class without fields, which would otherwise match every record.
    *
    * @param value what was read from the record; null if that failed
    * @param source the record's own class. Its fields count as provided, since a writer may omit

@@ -19,7 +19,9 @@ import org.springframework.util.Assert;
 
 /** Converts text and bytes, and leaves other types to a {@link PayloadConverter}. */
 public final class Payloads {
-  /** A record does not fit a parameter. The message quotes no payload. */
+  /**
+   * Thrown when a record does not fit a listener's parameter. The message never quotes the payload.
+   */
   public static final class MismatchException extends IOException {
     private static final long serialVersionUID = 1;
 
@@ -49,7 +51,10 @@ public final class Payloads {
     }
   }
 
-  /** Accepts only types with a stable encoding, because equal keys must reach the same slice. */
+  /**
+   * Encodes a record key. Accepts only types with a stable encoding, because equal keys must reach
+   * the same slice.
+   */
   public static byte[] writeKey(Object key) {
     if (key instanceof byte[] bytes) {
       return bytes;
@@ -87,7 +92,7 @@ public final class Payloads {
 
   private static boolean namesRecord(ResolvableType type, Set<Type> seen) {
     if (!seen.add(type.getType())) {
-      return false; // A bound such as T extends Comparable<T>.
+      return false; // Stops the recursion for T extends Comparable<T>.
     }
     return type.toClass() == LogRecord.class
         || type.toClass() == Message.class

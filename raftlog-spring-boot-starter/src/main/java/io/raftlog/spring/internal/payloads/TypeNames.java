@@ -15,7 +15,10 @@ import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.util.ClassUtils;
 
-/** The names of payload classes in the type header. They are stored, so the rules never change. */
+/**
+ * Derives the names under which payload classes appear in the type header. The names are stored in
+ * logs, so these rules must never change.
+ */
 public final class TypeNames {
   private static final ClassValue<List<String>> NAMES =
       new ClassValue<>() {

@@ -18,7 +18,10 @@ public final class UnconvertibleException extends Exception {
             : cause.getClass().getName();
   }
 
-  /** This text goes into a dead-letter header, which should name the converter's exception. */
+  /**
+   * Returns the cause's text, without this wrapper's class name. The text goes into a dead-letter
+   * header, which should name the converter's exception.
+   */
   @Override
   @SuppressWarnings("OverrideThrowableToString") // getMessage cannot drop this class's name.
   public String toString() {

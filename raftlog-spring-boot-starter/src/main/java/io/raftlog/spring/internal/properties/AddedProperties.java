@@ -76,7 +76,10 @@ public record AddedProperties(
     }
   }
 
-  /** Spring Boot 4 has its equivalent enum in an optional module. */
+  /**
+   * When to create missing tables. Spring Boot's equivalent enum is not used, because Spring Boot 4
+   * has it in an optional module.
+   */
   public enum InitializeSchema {
     EMBEDDED,
     ALWAYS,

@@ -68,8 +68,8 @@ public final class Conditions {
   }
 
   /**
-   * An in-memory node must not bind a fixed port, because Spring keeps several test contexts open
-   * concurrently.
+   * Matches unless an in-memory node would listen on a fixed port. That port would conflict,
+   * because Spring keeps several test contexts open concurrently.
    */
   private static ConditionOutcome mayListen(Binder properties, String address) {
     return isInMemory(properties) && !text(properties, address).endsWith(":0")

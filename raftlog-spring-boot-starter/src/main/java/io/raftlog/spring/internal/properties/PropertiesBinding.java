@@ -67,7 +67,8 @@ public final class PropertiesBinding extends AbstractBindHandler {
       }
       sources.warnings().forEach(LOG::warn);
     }
-    // Each record sees only its own properties, so that the other's are not rejected as unknown.
+    // Give RaftLogProperties and AddedProperties each only its own properties, so that the other's
+    // are not rejected as unknown.
     List<ConfigurationPropertyName> added = VariableNames.addedProperties();
     List<ConfigurationPropertySource> own =
         sources.prepared().stream()

@@ -139,7 +139,10 @@ final class PropertySources {
             new OriginTrackedMapPropertySource(VARIABLES, translated)));
   }
 
-  /** A file of variables that was saved on Windows leaves a carriage return in each value. */
+  /**
+   * Returns an environment variable's value without trailing line breaks. A file of variables that
+   * was saved on Windows leaves a carriage return in each value.
+   */
   private static String textOf(ConfigurationProperty variable, String property) {
     String text = variable.getValue().toString().replaceFirst("[\r\n]+$", "");
     // A deployment template with a missing value yields an empty variable, which must not silently
@@ -245,9 +248,10 @@ final class PropertySources {
   }
 
   /**
-   * Chooses between a retention keyword and nested options. Only an age or a minimum size may
-   * override the keyword: with a maximum size alone, a log that was to be kept forever would
-   * inherit the default age.
+   * Decides whether a retention keyword (forever or needed) or the nested retention options apply,
+   * and hides the other. Options override the keyword only if they include an age or a minimum
+   * size. With a maximum size alone, a log that was to be kept forever would inherit the default
+   * age.
    */
   private void resolveRetention(int position, ConfigurationPropertyName keyword) {
     List<ConfigurationProperty> options =

@@ -26,7 +26,7 @@ final class PropertyValues {
     return conversions;
   }
 
-  /** All units are powers of 1,024, as in Spring. */
+  /** Parses a size such as 500MB or 1.5G. All units are powers of 1,024, as in Spring. */
   private static DataSize size(String text) {
     Matcher parts = SIZE.matcher(text.strip().toUpperCase(Locale.ROOT));
     String notASize = "\"" + text + "\" is not a size such as 500MB, 10GiB or 1.5G";

@@ -23,7 +23,8 @@ public final class Retentions {
     if (defaults == null || defaults.equals(FOREVER)) {
       return own;
     }
-    // A maximum size alone retains everything that fits. Adding a minimum must not retain less.
+    // A default with only a maximum size retains everything that fits. If the log adds a minimum
+    // size, use an unlimited age, or adding that minimum would make the log retain less.
     boolean keepsAllThatFits =
         defaults.age() == null && defaults.minBytes() == null && defaults.maxBytes() != null;
     Duration defaultAge =

@@ -34,7 +34,10 @@ final class VariableNames {
   private static final Set<String> CLI_VARIABLES =
       Set.of("raftlog.nodes", "raftlog.token", "raftlog.token.file", "raftlog.ca", "raftlog.lib");
 
-  /** Kubernetes sets these for each service whose name begins with "raftlog". */
+  /**
+   * Matches the variables that Kubernetes sets for each service. They look like raftlog properties
+   * if the service's name begins with "raftlog".
+   */
   private static final Pattern KUBERNETES_VARIABLES =
       Pattern.compile(
           ".*\\.(service\\.(host|port(\\..*)?)|port\\.[0-9]+\\.(tcp|udp|sctp)(\\..*)?)");
@@ -85,7 +88,7 @@ final class VariableNames {
     }
   }
 
-  /** Whether Spring binds this name as it is. */
+  /** Whether the name is a raftlog property that Spring binds without any translation. */
   boolean isProperty(ConfigurationPropertyName name) {
     return isElement(name)
         || properties().stream()
@@ -128,7 +131,11 @@ final class VariableNames {
         .toUpperCase(Locale.ROOT);
   }
 
-  /** Returns the separator in this node's id, assuming that all member ids use the same one. */
+  /**
+   * Returns the separator ('-', '_' or '.') with which a member id is rebuilt from a variable's
+   * name. Uses the first separator in this node's id, assuming that all member ids use the same
+   * one.
+   */
   private String separator() {
     Matcher separator = Pattern.compile("[-_.]").matcher(nodeId);
     return separator.find() ? separator.group() : ".";

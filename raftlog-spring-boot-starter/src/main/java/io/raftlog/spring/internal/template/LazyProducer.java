@@ -50,10 +50,16 @@ import org.slf4j.LoggerFactory;
 public final class LazyProducer {
   private static final Logger LOG = LoggerFactory.getLogger(LazyProducer.class);
 
-  /** Equals a producer's in-flight limit, so that a producer can accept the whole queue. */
+  /**
+   * The maximum number of queued appends. It equals a producer's in-flight limit, so that a
+   * producer can accept the whole queue.
+   */
   public static final int MAX_QUEUED_APPENDS = 16_384;
 
-  /** Half of a log's smallest default in-flight limit, which also counts overhead per record. */
+  /**
+   * The maximum size of the queued appends. It is half of a log's smallest default in-flight limit,
+   * because that limit also counts an overhead for each record.
+   */
   public static final long MAX_QUEUED_BYTES = 8L << 20;
 
   private static final long RETRY_MILLIS = 100;
@@ -83,7 +89,10 @@ public final class LazyProducer {
   /** The number of appends that were passed to the producer and have not completed. */
   private int inFlight;
 
-  /** Whether a registration is in flight. Closing the template waits only for appends. */
+  /**
+   * Whether a producer registration is in flight. It is not counted in {@code inFlight}, because
+   * closing the template waits only for appends.
+   */
   private boolean isRegistering;
 
   /**
@@ -139,7 +148,8 @@ public final class LazyProducer {
   }
 
   private void expireAfter(Duration timeout, Append append) {
-    // Unlike a delayed executor, this timer releases the append as soon as it has an outcome.
+    // Use completeOnTimeout instead of a delayed executor. Its timer can be cancelled, which frees
+    // the append's memory as soon as the append has an outcome.
     CompletableFuture<Boolean> due =
         new CompletableFuture<Boolean>()
             .completeOnTimeout(true, TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
@@ -192,7 +202,8 @@ public final class LazyProducer {
   }
 
   /**
-   * Changes the state, starts what the new state allows, and then runs callbacks without the lock.
+   * Applies a state change under the lock, and starts any registration or append that has become
+   * possible. Then runs the resulting callbacks without the lock.
    */
   private void update(Runnable change) {
     List<Runnable> actions;
@@ -346,7 +357,8 @@ public final class LazyProducer {
   }
 
   /**
-   * Reports an append once, even if it fails again after its timeout, or its future was cancelled.
+   * Fails an append and reports the failure. The failure is reported exactly once, even if the
+   * append fails again after its timeout, or the caller has cancelled its future.
    */
   private void fail(Append append, Throwable failure, boolean isCountedByLog) {
     if (!append.isReported().getAndSet(true)) {

@@ -62,7 +62,8 @@ public record NumberedAppend(
               }
               Throwable cause = Failure.of(thrown).cause();
               if (cause instanceof OffsetTrimmedException) {
-                // The log gives the same result for a sequence number that is too old to compare.
+                // The stored record was trimmed, so report a duplicate with an unknown offset. The
+                // log does the same for a sequence number that is too old to compare.
                 return new AppendResult(
                     AppendResult.OFFSET_UNKNOWN, 0, AppendResult.Outcome.DUPLICATE);
               }
@@ -70,7 +71,10 @@ public record NumberedAppend(
             });
   }
 
-  /** Trace headers follow the message's own headers. */
+  /**
+   * Whether the stored record equals the message, apart from trace headers. Those come after the
+   * message's own headers, so only the leading headers are compared.
+   */
   private boolean matches(LogRecord stored) {
     List<Header> own = message.headers();
     return stored.payload().equals(message.payload())

@@ -55,7 +55,8 @@ public final class BundleCertificates {
 
   private Certificates watch(String name) {
     Certificates certificates = Certificates.of(name, keys(name));
-    // Without a handler Spring warns that the bundle's user may not support reloading.
+    // Check the certificates when Spring reports an update. Without a handler, Spring would also
+    // warn that the bundle's user may not support reloading.
     beans.getBean(SslBundles.class).addBundleUpdateHandler(name, bundle -> certificates.check());
     return certificates;
   }

@@ -37,7 +37,10 @@ final class BundleKeys implements Supplier<TlsKeys> {
   private final SslProperties.Bundles properties;
   private final ResourceLoader resources;
 
-  /** The bundle, or the contents of its files, from which the keys were made. */
+  /**
+   * The bundle, or the contents of its files, from which the current keys were loaded. Compared
+   * with the latest value to detect a change.
+   */
   private @Nullable Object version;
 
   private @Nullable TlsKeys keys;
@@ -94,7 +97,10 @@ final class BundleKeys implements Supplier<TlsKeys> {
     return List.of(read(jks.getKeystore().getLocation()), read(jks.getTruststore().getLocation()));
   }
 
-  /** Rejects a partly written certificate. Spring would skip it, and so stop trusting that CA. */
+  /**
+   * Returns the content of a store's certificate file, and rejects a file with a partly written
+   * certificate. Spring would skip that certificate, and so stop trusting its CA.
+   */
   private String certificatesIn(PemSslBundleProperties.Store store) {
     String text = read(store.getCertificate());
     long begun = BEGIN.matcher(text).results().count();

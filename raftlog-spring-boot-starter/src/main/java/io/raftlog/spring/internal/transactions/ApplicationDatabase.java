@@ -33,14 +33,16 @@ public final class ApplicationDatabase implements SmartInitializingSingleton {
   private final SingletonSupplier<Database> database = SingletonSupplier.of(this::initialize);
 
   /**
-   * With {@code isLogPrivate}, the rows in raftlog's tables get names that no other application
-   * context uses. They describe a log that begins and ends with this context, while the database
-   * may be shared with cached test contexts and with later runs.
+   * Creates the bean. {@code isLogPrivate} says that the logs are in memory and end with this
+   * application context. The rows in raftlog's tables then get a unique name suffix, because the
+   * database may be shared with cached test contexts and with later runs, which have different
+   * logs.
    */
   public ApplicationDatabase(
       DataSource dataSource, AddedProperties.Jdbc settings, boolean isLogPrivate) {
     nameSuffix = isLogPrivate ? "#" + UUID.randomUUID().toString().substring(0, 8) : "";
-    // Transaction managers bind their connection to the target of this proxy.
+    // Unwrap a TransactionAwareDataSourceProxy, because transaction managers bind their connection
+    // to its target.
     this.dataSource =
         dataSource instanceof TransactionAwareDataSourceProxy proxy
             ? Objects.requireNonNull(proxy.getTargetDataSource())
@@ -94,7 +96,7 @@ public final class ApplicationDatabase implements SmartInitializingSingleton {
     }
   }
 
-  /** Reads only metadata, so it works on any database. */
+  /** Whether the outbox table exists. Reads only JDBC metadata, so it works on any database. */
   boolean hasOutboxTable() throws SQLException {
     try (Connection connection = dataSource.getConnection()) {
       DatabaseMetaData metadata = connection.getMetaData();
@@ -118,7 +120,10 @@ public final class ApplicationDatabase implements SmartInitializingSingleton {
         .toList();
   }
 
-  /** Unlike GROUP BY, these queries skip over a backlog. */
+  /**
+   * Returns the first row of each outbox and log. Runs small queries that each seek to the next
+   * outbox or log, because a GROUP BY would have to scan the whole backlog.
+   */
   private List<FirstRow> allFirstRows() {
     JdbcTemplate jdbc = new JdbcTemplate(dataSource);
     String select =

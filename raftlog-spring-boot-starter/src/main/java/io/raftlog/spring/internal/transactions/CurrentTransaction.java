@@ -23,7 +23,10 @@ import org.springframework.util.Assert;
 
 /** Inserts outbox rows in the calling thread's Spring transaction. Thread-safe. */
 public final class CurrentTransaction {
-  /** Synchronizations form a set, so a transaction wakes each relay once. */
+  /**
+   * Wakes an outbox's relay after the commit. Spring keeps synchronizations in a set and this
+   * record compares by value, so a transaction wakes each relay only once.
+   */
   private record Wake(Outbox outbox) implements TransactionSynchronization {
     @Override
     public void afterCommit() {
@@ -35,8 +38,9 @@ public final class CurrentTransaction {
   private record Completed(Object connectionHolder) {}
 
   /**
-   * Sets the {@link Completed} mark before any other callback runs. The mark must not be set
-   * earlier, because JPA flushes inside the commit and its entity callbacks may add rows.
+   * Sets the {@link Completed} mark when a transaction ends, before any other after-commit or
+   * after-completion callback runs. The mark must not be set earlier, because JPA flushes inside
+   * the commit and its entity callbacks may add outbox rows.
    */
   private record MarkCompleted(TransactionExecution transaction, Completed mark)
       implements TransactionSynchronization, PriorityOrdered {
@@ -137,9 +141,11 @@ public final class CurrentTransaction {
   }
 
   /**
-   * A bound connection does not prove a transaction. In a transaction of another data source, a
-   * JdbcTemplate binds the connection that it has used, and nothing ever commits it. Spring flags
-   * such a connection as synchronized, which the JPA and Hibernate managers do not.
+   * Whether the thread's bound connection is in a transaction. Being bound is not enough: inside a
+   * transaction of another data source, a JdbcTemplate binds the connection that it has used, and
+   * nothing ever commits it. Spring flags such a connection as synchronized, whereas the JPA and
+   * Hibernate transaction managers do not flag theirs. A flagged connection therefore counts only
+   * if it has an active JDBC transaction.
    */
   private boolean isTransactional(@Nullable Object holder) {
     return holder instanceof ConnectionHolder connection

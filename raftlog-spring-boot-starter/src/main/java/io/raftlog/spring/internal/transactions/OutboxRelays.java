@@ -88,7 +88,7 @@ public final class OutboxRelays implements OutboxReports, SmartLifecycle, AutoCl
     database.open();
     isEnabled = true;
     if (isRunning()) {
-      start(); // The search has ended if the tables did not exist at startup.
+      start(); // Restart the search, which ends if the tables are missing at startup.
     }
   }
 
@@ -136,7 +136,9 @@ public final class OutboxRelays implements OutboxReports, SmartLifecycle, AutoCl
   }
 
   /**
-   * Returns false if the application does not use the outbox and its database has no outbox table.
+   * Searches the outbox table once, and opens a relay for each log that needs one. Returns false,
+   * which ends the searching, if the application does not use the outbox and its database has no
+   * outbox table.
    */
   private boolean search() {
     try {
@@ -189,7 +191,8 @@ public final class OutboxRelays implements OutboxReports, SmartLifecycle, AutoCl
             .filter(row -> row.outbox().equals(name))
             .map(FirstRow::log)
             .collect(Collectors.toCollection(TreeSet::new));
-    // A relay without rows must run too, or its consumer group would hold back retention.
+    // Also open the relays of logs that have no rows now but were relayed to before. Otherwise such
+    // a relay's consumer group would stop advancing, and keep the log from being trimmed.
     Set<String> used = new TreeSet<>(database.relayedLogs(name));
     used.addAll(waiting);
     for (String logId : used) {

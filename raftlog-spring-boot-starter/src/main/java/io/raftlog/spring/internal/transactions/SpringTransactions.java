@@ -43,7 +43,10 @@ public final class SpringTransactions implements ListenerTransactions {
           TransactionDefinition.PROPAGATION_NOT_SUPPORTED,
           TransactionDefinition.PROPAGATION_NEVER);
 
-  /** Unlike afterCommit, afterCompletion runs even if another callback has thrown. */
+  /**
+   * Runs an action if the transaction has committed. Uses afterCompletion, because afterCommit is
+   * skipped if another callback has thrown.
+   */
   private record OnCommit(Runnable action) implements TransactionSynchronization {
     @Override
     public void afterCompletion(int status) {
@@ -93,7 +96,7 @@ public final class SpringTransactions implements ListenerTransactions {
 
   @Override
   public ConsumeOptions configure(ConsumeOptions options) {
-    // Each transaction occupies a pooled connection.
+    // Limit the threads, because each transaction occupies a pooled connection.
     return options
         .withThreads(Math.min(options.threads(), settings.listenerThreads()))
         .withStoreTracking(settings.storeTracking());
@@ -117,7 +120,7 @@ public final class SpringTransactions implements ListenerTransactions {
               checkTimeLeft(timeoutSeconds);
               try {
                 handler.handle(records);
-                // JPA defers its statements, but the offset must be written last.
+                // Flush JPA's deferred statements now, because the offset must be written last.
                 new TransactionTemplate(manager).executeWithoutResult(TransactionStatus::flush);
               } catch (Exception e) {
                 throw SqlStates.addTo(e);
@@ -143,8 +146,9 @@ public final class SpringTransactions implements ListenerTransactions {
   }
 
   /**
-   * The transaction's timeout also runs while it waits for the slice's lock, which a previous owner
-   * may hold. That wait must not cost the record an attempt, so start a new transaction.
+   * Asks for a retry in a new transaction if more than half of the timeout has passed before the
+   * listener is called. The timeout also runs while the transaction waits for the slice's database
+   * lock, which a previous owner may hold, and that wait must not make a delivery attempt fail.
    */
   private void checkTimeLeft(int timeoutSeconds) {
     if (timeoutSeconds > 0
@@ -179,7 +183,8 @@ public final class SpringTransactions implements ListenerTransactions {
       commit(status);
     } catch (Exception | Error e) {
       if (isCommitted.get()) {
-        // The records are applied, so they must not become dead letters.
+        // The transaction has committed, so only log the failure. Throwing it could turn records
+        // that are already applied into dead letters.
         LOG.error("a callback failed after a listener's transaction had committed", e);
         return;
       }
@@ -206,7 +211,10 @@ public final class SpringTransactions implements ListenerTransactions {
     }
   }
 
-  /** A rollback fails if the connection is broken, which may also have caused the first failure. */
+  /**
+   * Rolls back the transaction, and adds a rollback failure to {@code failure} as suppressed. A
+   * rollback fails if the connection is broken, which may also have caused the original failure.
+   */
   private void rollBack(TransactionStatus status, Throwable failure) {
     try {
       if (!status.isCompleted()) {

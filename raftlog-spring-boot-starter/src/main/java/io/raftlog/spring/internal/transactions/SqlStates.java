@@ -13,8 +13,8 @@ import org.springframework.transaction.NestedTransactionNotSupportedException;
 import org.springframework.transaction.TransactionSystemException;
 
 /**
- * Expresses Spring's exceptions as SQL states. raftlog-jdbc then decides from the state whether a
- * failure uses a delivery attempt; the starter makes no such decision.
+ * Gives Spring's exceptions an SQL state. raftlog-jdbc then decides from the state whether a
+ * failure counts as a delivery attempt; the starter makes no such decision.
  */
 final class SqlStates {
   private static final String NO_CONNECTION = "08001";
@@ -23,7 +23,10 @@ final class SqlStates {
 
   private SqlStates() {}
 
-  /** Returns the failure itself, or an {@link SQLException} that has the failure as its cause. */
+  /**
+   * Returns an {@link SQLException} with a suitable SQL state and the failure as its cause, or the
+   * listener's own failure if no state needs to be added.
+   */
   static Exception addTo(Exception failure) {
     if (ListenerMethod.findRetryLater(failure).isPresent()) {
       return failure;
@@ -31,7 +34,8 @@ final class SqlStates {
     // The text omits the failure's message, which may contain data of the record.
     String text = failure.getClass().getName();
     if (ListenerMethod.causesOf(failure).anyMatch(SqlStates::isFailureToConnect)) {
-      // Even with a state of its own, such as a wrong password, this is not the record's fault.
+      // A failure to connect is never the record's fault, so override any SQL state that it has,
+      // such as the one for a wrong password.
       return new SQLTransientConnectionException(text, NO_CONNECTION, failure);
     }
     if (failure instanceof TransactionSystemException rollback
