@@ -7,11 +7,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 
-/** The gauges for each principal's connections to a member. Any thread. */
+/** The gauges for each principal's connections to a member. Thread-safe. */
 final class ClientMeters {
   /**
-   * The minimum time between refreshes. Every log triggers a refresh each second, but one is
-   * enough.
+   * The minimum time between refreshes. Each log triggers a refresh every second, but these gauges
+   * belong to the node, so one refresh is enough.
    */
   private static final long REFRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 

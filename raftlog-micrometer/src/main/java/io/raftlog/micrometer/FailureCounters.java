@@ -16,8 +16,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Counts failures by reason. Any thread. All counters exist from the start, since Prometheus cannot
- * see the first increase of a new one.
+ * Counts failures by reason. Thread-safe. All counters are registered at the start, because
+ * Prometheus cannot see the first increase of a counter that appears later.
  */
 final class FailureCounters {
   private static final Map<Class<?>, String> OF_APPENDS =

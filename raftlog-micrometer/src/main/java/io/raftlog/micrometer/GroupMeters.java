@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Publishes the pauses, slices and backlog of one log's consumer groups. One thread at a time. */
+/**
+ * Publishes the pauses, slices and backlog of one log's consumer groups. Only one thread at a time
+ * may use it.
+ */
 final class GroupMeters {
   private static final String GROUP = "subscription";
 
@@ -58,7 +61,8 @@ final class GroupMeters {
     showGroups(isCurrent ? log.groups() : List.of());
     if (node instanceof RaftLogNode member && (measurement == null || measurement.isDone())) {
       if (measurement == null || measurement.isCompletedExceptionally()) {
-        // Keep the dead-letter gauges, so that a failed read does not clear an alert.
+        // No measurement is available. Remove the lag times but keep the dead-letter gauges, so
+        // that a failed read does not clear an alert.
         lagTimes.show(Map.of());
       } else {
         showBacklog(member, measurement.join());

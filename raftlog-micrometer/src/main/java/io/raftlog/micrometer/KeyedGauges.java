@@ -8,8 +8,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * Keeps a gauge for each key of a changing map. One thread at a time; any thread reads the gauges.
- * Micrometer's {@code MultiGauge} replaces a gauge to change its value, and a scrape may miss it.
+ * Keeps a gauge for each key of a changing map. Only one thread at a time may update it, but any
+ * thread may read the gauges. Micrometer's {@code MultiGauge} is not used, because it replaces a
+ * gauge to change its value, and a scrape may miss the gauge in between.
  */
 final class KeyedGauges<K> {
   private record Row(MeterGroup meters, AtomicLong value) {}

@@ -7,8 +7,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Keeps the gauges of a log's state machine, while it has one. One thread at a time; any thread
- * reads the gauges.
+ * Keeps the gauges of a log's state machine, while the log has one. Only one thread at a time may
+ * update it, but any thread may read the gauges.
  */
 final class MachineMeters {
   private final Supplier<Optional<StateStatus>> status;

@@ -17,7 +17,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.DoubleStream;
 
-/** Registers meters with common tags, and removes them together. One thread at a time. */
+/**
+ * Registers meters with common tags, and removes them together. Only one thread at a time may use
+ * it.
+ */
 final class MeterGroup {
   /**
    * The bucket boundaries of all timers. Micrometer's default histogram has about 70 buckets, which

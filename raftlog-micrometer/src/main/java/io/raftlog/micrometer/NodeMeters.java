@@ -15,7 +15,8 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the meters that the logs of a node share, as they share its disk and threads. Any thread.
+ * Holds the meters that all logs of a node share, because the logs also share its disk and threads.
+ * Thread-safe.
  */
 final class NodeMeters {
   /** False on a client, which has no replica and no disk. */

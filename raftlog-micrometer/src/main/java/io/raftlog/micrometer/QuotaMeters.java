@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The gauges for the client quotas of one log. One thread at a time. */
+/** The gauges for the client quotas of one log. Only one thread at a time may use it. */
 final class QuotaMeters {
   private final KeyedGauges<Tags> used;
   private final KeyedGauges<Tags> limits;
