@@ -10,7 +10,8 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
- * Starts a test's cluster on demand and closes it. Stateless: the test's context has the cluster.
+ * Starts a test's cluster on demand, and closes it after the test. Stateless, because the cluster
+ * is stored in the test's extension context.
  */
 final class ClusterExtension implements ParameterResolver, AfterEachCallback {
   private static final ExtensionContext.Namespace NAMESPACE =

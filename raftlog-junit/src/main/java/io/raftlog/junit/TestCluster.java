@@ -92,7 +92,8 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * {@return a builder, for options that {@link RaftLogCluster} lacks, or other test frameworks}
+   * {@return a builder, for options that {@link RaftLogCluster} lacks, or for use with other test
+   * frameworks}
    */
   public static Builder builder() {
     return new Builder();
@@ -180,7 +181,10 @@ public final class TestCluster implements AutoCloseable {
     return records(firstLog);
   }
 
-  /** Reads all retained records of a log, including every append that was acknowledged before. */
+  /**
+   * Reads all retained records of a log, including every append that was acknowledged before this
+   * call.
+   */
   public List<LogRecord> records(String logId) {
     RaftLog log = log(logId);
     long end = log.status().endOffset();
@@ -199,8 +203,8 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * Runs an action on each running node now, and after each restart: to start a state machine, for
-   * example.
+   * Runs an action on each running node now, and on each node that is started or restarted later.
+   * Use it to start a state machine, for example.
    */
   public void onStart(Consumer<RaftLogNode> action) {
     nodes().forEach(action);
@@ -335,7 +339,10 @@ public final class TestCluster implements AutoCloseable {
     network.heal();
   }
 
-  /** Waits until each running node is ready, and has every record that was acknowledged before. */
+  /**
+   * Waits until each running node is ready, and has every record that was acknowledged before this
+   * call.
+   */
   public void await() {
     for (String logId : leader().logs()) {
       long end = log(logId).status().endOffset();
