@@ -18,7 +18,8 @@ import java.util.concurrent.TimeoutException;
  * Starts membership changes, which may take hours, and keeps their outcomes for callers that poll.
  * Thread-safe.
  *
- * <p>A caller polls with a ticket, which identifies its change. Polling by repeating the original request would restart a change that has been cancelled.
+ * <p>A caller polls with a ticket, which identifies its change. Polling by repeating the original
+ * request would restart a change that has been cancelled.
  */
 final class MemberChanges {
   private static final int MAX_TICKETS = 64;

@@ -112,9 +112,10 @@ final class Repairs {
   }
 
   /**
-   * Removes the {@linkplain LetterHold retention holds} that deleted logs or consumer groups have left in dead-letter logs. A
-   * leftover hold would keep its dead-letter log from being trimmed. It would also make a new group
-   * with the same name skip the record at the last dead letter's source offset.
+   * Removes the {@linkplain LetterHold retention holds} that deleted logs or consumer groups have
+   * left in dead-letter logs. A leftover hold would keep its dead-letter log from being trimmed. It
+   * would also make a new group with the same name skip the record at the last dead letter's source
+   * offset.
    */
   static CompletableFuture<Void> removeHolds(RaftLogNode node, Predicate<LetterHold> isGone) {
     return CompletableFuture.allOf(

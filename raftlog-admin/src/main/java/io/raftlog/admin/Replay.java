@@ -38,10 +38,14 @@ import org.jspecify.annotations.Nullable;
  * Copies the dead letters of one consumer group back to their source log, each exactly once. Owned
  * by a request's thread.
  *
- * <p>The dead-letter log is replayed in windows of consecutive offsets. No write is atomic across two logs, so the progress is stored in two subscriptions of the dead-letter log. The cursor, also called the bookmark, holds the offset at which the current window begins, and a second subscription holds the offset at which it ends. Replaying a window takes five steps:
+ * <p>The dead-letter log is replayed in windows of consecutive offsets. No write is atomic across
+ * two logs, so the progress is stored in two subscriptions of the dead-letter log. The cursor, also
+ * called the bookmark, holds the offset at which the current window begins, and a second
+ * subscription holds the offset at which it ends. Replaying a window takes five steps:
  *
  * <ol>
- *   <li>Claim the subscription for the window's end. If an earlier attempt has left that subscription behind, keep its offset.
+ *   <li>Claim the subscription for the window's end. If an earlier attempt has left that
+ *       subscription behind, keep its offset.
  *   <li>Claim the cursor, where the window begins.
  *   <li>Append the window's dead letters, with a producer id derived from its first offset.
  *   <li>Commit the cursor at the window's end.
@@ -101,9 +105,9 @@ final class Replay {
   }
 
   /**
-   * A dead-letter record ({@code content}), and the record whose headers name its source
-   * ({@code description}). They are the same record unless the dead letter was too large to carry
-   * those headers, in which case the next record carries them.
+   * A dead-letter record ({@code content}), and the record whose headers name its source ({@code
+   * description}). They are the same record unless the dead letter was too large to carry those
+   * headers, in which case the next record carries them.
    */
   private record Letter(LogRecord content, LogRecord description) {}
 

@@ -13,7 +13,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Tracks the dead-letter records that are replayed individually, before the group's replay bookmark has reached them. Each such record is marked by a subscription of the dead-letter log. Owned by a request's thread.
+ * Tracks the dead-letter records that are replayed individually, before the group's replay bookmark
+ * has reached them. Each such record is marked by a subscription of the dead-letter log. Owned by a
+ * request's thread.
  *
  * <p>All attempts at a {@link Replay} window must agree on which records to leave out, so replaying
  * the record at offset N takes these steps:
@@ -21,7 +23,8 @@ import java.util.stream.Collectors;
  * <ol>
  *   <li>Claim {@code replay-end/@N/LOG/GROUP} at N.
  *   <li>Check that no window is open, and that the bookmark has not passed N.
- *   <li>Commit N + 1, which reserves the record. If a window has opened in the meantime, it fences this commit.
+ *   <li>Commit N + 1, which reserves the record. If a window has opened in the meantime, it fences
+ *       this commit.
  *   <li>Append the copy, with a producer id that depends on N.
  *   <li>Create {@code replay/@N/LOG/GROUP}, and remove the reservation.
  * </ol>

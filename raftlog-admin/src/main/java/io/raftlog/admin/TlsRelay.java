@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The JDK's {@code HttpsServer} is not used. Before each handshake it asks the name service for
  * the caller's name ({@code getHostName()} in the constructor of {@code SSLStreams}), and no
- * setting turns that off. The endpoint would therefore fail during a DNS outage, just when an operator needs it.
+ * setting turns that off. The endpoint would therefore fail during a DNS outage, just when an
+ * operator needs it.
  */
 final class TlsRelay implements AutoCloseable {
   /**

@@ -89,9 +89,9 @@ final class Connection {
   }
 
   /**
-   * Turns an address into a URI with a scheme and a port. Plain HTTP is used only for
-   * {@code localhost} or a literal loopback address, and only without {@code --ca}; all other
-   * addresses use HTTPS.
+   * Turns an address into a URI with a scheme and a port. Plain HTTP is used only for {@code
+   * localhost} or a literal loopback address, and only without {@code --ca}; all other addresses
+   * use HTTPS.
    */
   static URI uri(String address, boolean hasAuthority) {
     try {

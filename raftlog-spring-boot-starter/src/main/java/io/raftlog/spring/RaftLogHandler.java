@@ -10,7 +10,10 @@ import java.lang.annotation.Target;
  * Marks the method for one record type in a class that is annotated with {@link RaftLogListener}.
  * The methods form one listener, so records of different types stay in order.
  *
- * <p>A record's {@linkplain RaftLogType type header} names a class, and the record goes to the method whose payload parameter has that class. At most one method may instead take a parameter without a type name, such as a {@link io.raftlog.LogRecord} or a {@code String}. That default method receives all other records.
+ * <p>A record's {@linkplain RaftLogType type header} names a class, and the record goes to the
+ * method whose payload parameter has that class. At most one method may instead take a parameter
+ * without a type name, such as a {@link io.raftlog.LogRecord} or a {@code String}. That default
+ * method receives all other records.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

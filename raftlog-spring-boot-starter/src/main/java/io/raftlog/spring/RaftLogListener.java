@@ -21,7 +21,8 @@ import java.lang.annotation.Target;
  * io.raftlog.LogRecord}, or both. Further parameters need {@link RaftLogKey} or {@link
  * RaftLogHeader}. It returns {@code void}, or a {@link java.util.concurrent.CompletionStage} that
  * the starter waits for. If the method fails, the record is redelivered. During an outage, throw
- * {@link io.raftlog.RetryLaterException}, which makes the listener wait and retry without counting a failed attempt.
+ * {@link io.raftlog.RetryLaterException}, which makes the listener wait and retry without counting
+ * a failed attempt.
  *
  * <p>For one listener with a method for each record type, annotate the class, and mark the methods
  * with {@link RaftLogHandler}. Methods of one bean that have the same log and subscription also
@@ -166,9 +167,9 @@ public @interface RaftLogListener {
     /** Skips the record, and counts it in {@link RaftLogListeners#skipped}. */
     SKIP,
     /**
-     * Converts the payload to the parameter's class, even if fields are missing. As with
-     * {@link #DEFAULT}, the record is still ignored if that class has {@link RaftLogType}, and
-     * still fails for a sealed type or a listener with a method for each type.
+     * Converts the payload to the parameter's class, even if fields are missing. As with {@link
+     * #DEFAULT}, the record is still ignored if that class has {@link RaftLogType}, and still fails
+     * for a sealed type or a listener with a method for each type.
      */
     CONVERT
   }

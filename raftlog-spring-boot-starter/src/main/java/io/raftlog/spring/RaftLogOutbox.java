@@ -63,7 +63,8 @@ public final class RaftLogOutbox {
   }
 
   /**
-   * Adds a message that is relayed at a later time, without delaying other messages; see {@link #add(String, Object)}.
+   * Adds a message that is relayed at a later time, without delaying other messages; see {@link
+   * #add(String, Object)}.
    *
    * @param logId the id of the log
    * @param value the value, which is converted as by {@link RaftLogTemplate#typedMessage}

@@ -180,7 +180,9 @@ public final class RaftLogTemplate implements AutoCloseable {
    * Appends a value with an explicit sequence number, so that a request that is retried on any
    * instance is stored once. The record carries the trace of the first attempt.
    *
-   * <p>With tracing, a retry has different trace headers, so the log cannot recognize it as a duplicate. The template then reads the stored record and compares it with the retry, so a client also needs the permission to read the log.
+   * <p>With tracing, a retry has different trace headers, so the log cannot recognize it as a
+   * duplicate. The template then reads the stored record and compares it with the retry, so a
+   * client also needs the permission to read the log.
    *
    * @param logId the name of the log
    * @param senderId the producer id of the request's sender
@@ -242,7 +244,9 @@ public final class RaftLogTemplate implements AutoCloseable {
   }
 
   /**
-   * Converts a value to a message without a type header. Prefer {@link #typedMessage}. Use this method if callers may retry an explicit sequence number whose record was first appended without that header, because a retry must equal the original.
+   * Converts a value to a message without a type header. Prefer {@link #typedMessage}. Use this
+   * method if callers may retry an explicit sequence number whose record was first appended without
+   * that header, because a retry must equal the original.
    *
    * @param value a {@code String}, {@code byte[]}, {@code ByteBuffer}, {@link Message}, or an
    *     object for the {@link PayloadConverter}

@@ -12,8 +12,8 @@ import org.rocksdb.RocksDBException;
 
 /**
  * A task that copies consecutive entries of a log to the end of the write-ahead log, so that their
- * old files can be deleted. This is called a move. The writer thread runs the task, and the
- * {@link SpaceReclaimer} waits for it. Immutable.
+ * old files can be deleted. This is called a move. The writer thread runs the task, and the {@link
+ * SpaceReclaimer} waits for it. Immutable.
  *
  * <p>A move is one write-ahead log record, so a crash leaves all entries in their old locations or
  * all in the new ones. The move writes nothing if any of its entries was truncated or trimmed after

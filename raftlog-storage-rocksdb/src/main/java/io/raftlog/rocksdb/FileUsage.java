@@ -19,8 +19,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks which entries are live (neither trimmed nor truncated) in each finished (no longer written) file of the write-ahead log, and chooses the entries that are worth moving. Owned by the reclaimer thread.
- * Must not be used after an exception.
+ * Tracks which entries are live (neither trimmed nor truncated) in each finished (no longer
+ * written) file of the write-ahead log, and chooses the entries that are worth moving. Owned by the
+ * reclaimer thread. Must not be used after an exception.
  *
  * <p>A finished file never gains an entry, so stale information may keep a file for too long, but
  * never causes a file with live entries to be deleted.
@@ -101,8 +102,8 @@ final class FileUsage {
   private final NavigableMap<Long, Usage> files = new TreeMap<>();
 
   /**
-   * The number of the first file that is not tracked yet; 0 before the first call of
-   * {@link #addBefore}.
+   * The number of the first file that is not tracked yet; 0 before the first call of {@link
+   * #addBefore}.
    */
   private long nextFile;
 

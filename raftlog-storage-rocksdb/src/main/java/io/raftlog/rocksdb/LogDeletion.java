@@ -13,7 +13,9 @@ import org.rocksdb.RocksIterator;
  * Deletes a log in one record, so a crash leaves all of it or nothing. Queued for the writer
  * thread; its caller waits for it.
  *
- * <p>Deleted entry locations can reappear in RocksDB (see {@link UsedFiles}). To keep such locations from being used, the log's number is never reused, and its first index is set beyond all entries.
+ * <p>Deleted entry locations can reappear in RocksDB (see {@link UsedFiles}). To keep such
+ * locations from being used, the log's number is never reused, and its first index is set beyond
+ * all entries.
  */
 record LogDeletion(Database database, String logId, int number, CompletableFuture<Void> done)
     implements Task {

@@ -229,10 +229,11 @@ public final class RocksDbStorage implements NodeStorage {
     }
 
     /**
-     * Sets whether a copied directory is accepted, once, as the original. The default is false, because two nodes with the same identity could vote twice in one term. Set it for one start, after you have moved the only copy
-     * to another file system, and made sure that the original will never be started again. An empty
-     * file {@code accept-copy} in the directory does the same without a change of the program; the
-     * next start removes it.
+     * Sets whether a copied directory is accepted, once, as the original. The default is false,
+     * because two nodes with the same identity could vote twice in one term. Set it for one start,
+     * after you have moved the only copy to another file system, and made sure that the original
+     * will never be started again. An empty file {@code accept-copy} in the directory does the same
+     * without a change of the program; the next start removes it.
      *
      * @param accept whether to accept it
      * @return this
@@ -308,8 +309,9 @@ public final class RocksDbStorage implements NodeStorage {
     /**
      * Sets the free space, in bytes, below which the disk is {@link
      * io.raftlog.DiskSpace.Level#FULL}. Below half of it the disk is {@link
-     * io.raftlog.DiskSpace.Level#EXHAUSTED}. Each half of this reserve should be large enough for the appends in flight and the checkpoints of all logs. Default: a 20th of the disk, from 256 MiB to 2 GiB, but at most a
-     * quarter of the disk.
+     * io.raftlog.DiskSpace.Level#EXHAUSTED}. Each half of this reserve should be large enough for
+     * the appends in flight and the checkpoints of all logs. Default: a 20th of the disk, from 256
+     * MiB to 2 GiB, but at most a quarter of the disk.
      *
      * @param bytes at least 0; with 0 no append is rejected, and the storage fails when the disk is
      *     full

@@ -49,7 +49,11 @@ import org.slf4j.LoggerFactory;
  * formatted again. A log or database without {@code identity} in any other state was not left by a
  * crash, and is rejected.
  *
- * <p>A copied directory is detected by the {@link FileFingerprint}s of {@code identity} and {@code durable}, two files that a running node never recreates. Checking {@code identity} alone is not enough: its content never changes, so a tool that restores a backup over the directory may skip it while it rolls back everything else. Every startup writes to {@code durable}, so such a restore replaces that file with a new one.
+ * <p>A copied directory is detected by the {@link FileFingerprint}s of {@code identity} and {@code
+ * durable}, two files that a running node never recreates. Checking {@code identity} alone is not
+ * enough: its content never changes, so a tool that restores a backup over the directory may skip
+ * it while it rolls back everything else. Every startup writes to {@code durable}, so such a
+ * restore replaces that file with a new one.
  */
 final class StorageDirectory {
   private static final Logger LOG = LoggerFactory.getLogger(StorageDirectory.class);

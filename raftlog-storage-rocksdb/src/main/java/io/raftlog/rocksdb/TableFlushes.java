@@ -30,8 +30,8 @@ final class TableFlushes {
   private long seenNanos;
 
   /**
-   * The record that was newest when {@link #isDue} started its current wait for a flush;
-   * {@code unflushedSinceNanos} is when that wait started.
+   * The record that was newest when {@link #isDue} started its current wait for a flush; {@code
+   * unflushedSinceNanos} is when that wait started.
    */
   private long unflushedRecord;
 

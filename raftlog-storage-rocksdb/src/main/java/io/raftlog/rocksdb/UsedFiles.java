@@ -16,9 +16,10 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
 /**
- * Finds the write-ahead log files that hold a log's entries. In this module, a run is an index range of a log in which the file number never decreases. Only an {@link EntryMove} starts a new run. Within a
- * run, a binary search finds the next file without reading every location. Used by one thread,
- * while the database cannot be closed and no entry is moved.
+ * Finds the write-ahead log files that hold a log's entries. In this module, a run is an index
+ * range of a log in which the file number never decreases. Only an {@link EntryMove} starts a new
+ * run. Within a run, a binary search finds the next file without reading every location. Used by
+ * one thread, while the database cannot be closed and no entry is moved.
  *
  * <p>Locations before the log's first index are ignored. They were trimmed, but reappear if RocksDB
  * deletes the table with the tombstone while an older table still contains them.
@@ -132,7 +133,9 @@ final class UsedFiles implements AutoCloseable {
   }
 
   /**
-   * Moves the iterator to the first entry from {@code fromIndex} on that is stored in {@code file} or a later file, or to {@code toIndex} if there is none. The index range must lie within one run.
+   * Moves the iterator to the first entry from {@code fromIndex} on that is stored in {@code file}
+   * or a later file, or to {@code toIndex} if there is none. The index range must lie within one
+   * run.
    *
    * @return the index that follows the range's last entry in an earlier file
    */

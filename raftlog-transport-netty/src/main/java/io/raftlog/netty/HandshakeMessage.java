@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Magic, version, length and CRC have the same place in every version of the protocol, so that
- * nodes of two versions can at least tell each other that they do not match. The layout of the content may differ between versions.
+ * nodes of two versions can at least tell each other that they do not match. The layout of the
+ * content may differ between versions.
  *
  * @param kind a hello or a response
  * @param clusterId the sender's cluster

@@ -15,10 +15,11 @@ import org.jspecify.annotations.Nullable;
  * firewall forgot the connection, or the process hangs. Owned by the connection's event loop.
  *
  * <p>After an interval without a received byte, a ping is sent, which the other end answers.
- * Without a response within the limit, the connection is closed. However, the ping may be queued behind megabytes of frames, and a slow network or peer must not be mistaken for a dead one. The timeout therefore
- * restarts whenever a full socket buffer accepts bytes again, which shows that the peer has
- * received earlier ones. Other successful writes prove nothing, because the operating system
- * buffers megabytes for a dead peer too.
+ * Without a response within the limit, the connection is closed. However, the ping may be queued
+ * behind megabytes of frames, and a slow network or peer must not be mistaken for a dead one. The
+ * timeout therefore restarts whenever a full socket buffer accepts bytes again, which shows that
+ * the peer has received earlier ones. Other successful writes prove nothing, because the operating
+ * system buffers megabytes for a dead peer too.
  */
 // Netty's futures can be ignored: a failure closes the connection, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")

@@ -115,7 +115,8 @@ public final class NettyAcceptor implements ClientAcceptor {
   }
 
   /**
-   * Declares that a firewall keeps clients away from the members' replication port. The member can then serve clients even though the replication port does not use TLS.
+   * Declares that a firewall keeps clients away from the members' replication port. The member can
+   * then serve clients even though the replication port does not use TLS.
    *
    * @return this acceptor
    */

@@ -35,7 +35,9 @@ import org.jspecify.annotations.Nullable;
  * n1.example.org:7400} or {@code [2001:db8::1]:7400}. Names are resolved again at each attempt to
  * connect. Each node dials each other member and retries indefinitely, with a jittered backoff of
  * 50 ms to 2 s. A peer that falls silent without closing its connection is noticed after about 5 s.
- * A member may come back under a new IP address while its name still resolves to the old one. As soon as that member has dialed this node, this node connects to it at the IP address from which it dialed, on its configured port.
+ * A member may come back under a new IP address while its name still resolves to the old one. As
+ * soon as that member has dialed this node, this node connects to it at the IP address from which
+ * it dialed, on its configured port.
  *
  * <p>In the handshake, both ends of a connection exchange protocol version, cluster, node ids and
  * incarnation. A peer that does not match is rejected, and the reason is logged once a minute. Of
@@ -132,7 +134,8 @@ public final class NettyTransport implements Transport {
    * its queue is full, the member is unknown, or this transport is not running.
    *
    * <p>Any thread may call this; it neither blocks nor throws. This transport's threads read the
-   * frame's buffers, which must not change until the frame was sent. The caller is not notified when that has happened.
+   * frame's buffers, which must not change until the frame was sent. The caller is not notified
+   * when that has happened.
    */
   @Override
   public void send(NodeId to, Frame frame) {
@@ -143,8 +146,8 @@ public final class NettyTransport implements Transport {
   }
 
   /**
-   * Returns an executor for the thread that serves the connections. With several
-   * {@link Builder#eventLoopThreads}, it uses one of them.
+   * Returns an executor for the thread that serves the connections. With several {@link
+   * Builder#eventLoopThreads}, it uses one of them.
    */
   @Override
   public Optional<Executor> frameThread() {
@@ -246,7 +249,8 @@ public final class NettyTransport implements Transport {
 
     /**
      * The default limit of a peer's outbound queue: 64 MiB, which is two frames of maximum size, or
-     * half a second on a 1 Gbit/s network. If a peer lags further, it is better to drop frames and send up-to-date ones later than to queue more.
+     * half a second on a 1 Gbit/s network. If a peer lags further, it is better to drop frames and
+     * send up-to-date ones later than to queue more.
      */
     public static final long DEFAULT_MAX_OUTBOUND_BYTES_PER_PEER = 64L << 20;
 
@@ -308,7 +312,8 @@ public final class NettyTransport implements Transport {
     }
 
     /**
-     * Sets how many bytes of frames may wait for one peer; further frames are dropped. Each frame counts as its length plus 160 bytes of overhead.
+     * Sets how many bytes of frames may wait for one peer; further frames are dropped. Each frame
+     * counts as its length plus 160 bytes of overhead.
      *
      * @param maxOutboundBytesPerPeer at least {@link #MIN_MAX_OUTBOUND_BYTES_PER_PEER}; default
      *     {@link #DEFAULT_MAX_OUTBOUND_BYTES_PER_PEER}

@@ -44,7 +44,8 @@ final class NettyVersion {
    * Checks the versions of Netty's jars on the class path. A jar that does not declare its version,
    * as after repackaging, passes: if it lacks a class or method, the error appears on first use.
    *
-   * @throws NodeStartException when the versions are unsupported; the message names the versions found and the supported ones
+   * @throws NodeStartException when the versions are unsupported; the message names the versions
+   *     found and the supported ones
    */
   static void check() {
     String problem = problemOf(found());

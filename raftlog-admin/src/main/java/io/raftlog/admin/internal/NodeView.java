@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The status of a node and its logs.
  *
- * @param unconfigured the voters that the node's configured member list lacks; null if the node runs an earlier version
+ * @param unconfigured the voters that the node's configured member list lacks; null if the node
+ *     runs an earlier version
  * @param certificates the certificates of the node's transport and of this endpoint, ordered by
  *     expiry; null if the node runs an earlier version
  */
@@ -56,8 +57,10 @@ public record NodeView(
    * @param ready whether the replica is ready, regardless of its state machine, as earlier versions
    *     of the command line expect
    * @param stateMachine null if the log has no state machine, or the node runs an earlier version
-   * @param consumers the consumers of all nodes whose heartbeats reach this node; null if the node runs an earlier version
-   * @param usedFeatureLevel see {@link RaftLogNode#usedFeatureLevel}; null if the node runs an earlier version
+   * @param consumers the consumers of all nodes whose heartbeats reach this node; null if the node
+   *     runs an earlier version
+   * @param usedFeatureLevel see {@link RaftLogNode#usedFeatureLevel}; null if the node runs an
+   *     earlier version
    */
   public record Log(
       String log,
@@ -157,7 +160,8 @@ public record NodeView(
   public record Done(String log, @Nullable Long offset) {}
 
   /**
-   * The numbers of dead letters that were replayed, or are waiting to be, in one range of the dead-letter log, which ends before {@code nextOffset}.
+   * The numbers of dead letters that were replayed, or are waiting to be, in one range of the
+   * dead-letter log, which ends before {@code nextOffset}.
    *
    * @param strays the counted dead letters whose source log has a different record, or no record,
    *     at their source offset

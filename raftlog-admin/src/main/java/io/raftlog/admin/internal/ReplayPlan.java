@@ -12,7 +12,8 @@ public record ReplayPlan(NodeView.Replayed counts, List<Pending> pending) {
    * One dead-letter record.
    *
    * @param offset its offset in the dead-letter log
-   * @param origin identifies the source record; it is the same for all failures of that record and of its replayed copies
+   * @param origin identifies the source record; it is the same for all failures of that record and
+   *     of its replayed copies
    * @param redeliveries how many later seeks are known to redeliver the source record
    * @param maybeRedelivered whether any later seek may have redelivered it
    */

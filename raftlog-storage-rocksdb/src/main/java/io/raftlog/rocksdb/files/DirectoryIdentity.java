@@ -20,7 +20,8 @@ import java.util.zip.CRC32C;
  * @param nodeId the node's id
  * @param incarnation a random id, made when the directory was formatted
  * @param witness the fingerprint of the identity file, which distinguishes the original from a copy
- * @param markWitness the fingerprint of the {@link DurableMark}'s file. A restore from a backup may skip the identity file, which never changes, but has to replace the mark's file
+ * @param markWitness the fingerprint of the {@link DurableMark}'s file. A restore from a backup may
+ *     skip the identity file, which never changes, but has to replace the mark's file
  */
 public record DirectoryIdentity(
     String clusterId,

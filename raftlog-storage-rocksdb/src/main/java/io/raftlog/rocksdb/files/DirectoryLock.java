@@ -104,7 +104,8 @@ public final class DirectoryLock implements AutoCloseable {
   }
 
   /**
-   * Takes a shared lock, which keeps storages out without writing anything. Missing lock files are skipped, so a copy of a data directory without these files is not locked.
+   * Takes a shared lock, which keeps storages out without writing anything. Missing lock files are
+   * skipped, so a copy of a data directory without these files is not locked.
    *
    * @param opened gets the channels, which the caller closes in reverse order, also after a failure
    * @throws NodeStartException when a storage has the lock

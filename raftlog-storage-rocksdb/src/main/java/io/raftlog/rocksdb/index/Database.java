@@ -92,7 +92,8 @@ public final class Database implements AutoCloseable {
   }
 
   /**
-   * Opens the database. The database takes ownership of the options, and closes them even if opening fails.
+   * Opens the database. The database takes ownership of the options, and closes them even if
+   * opening fails.
    *
    * @param directory the database's directory, for messages
    * @param held the same directory, reached through the {@link HeldDirectory}
@@ -221,9 +222,11 @@ public final class Database implements AutoCloseable {
   }
 
   /**
-   * Applies a batch to RocksDB. The batch must contain the number of its write-ahead log record (see {@link #addRecordNumber}), and stays in memory until the next flush. All column families are flushed atomically, so the tables always hold
-   * exactly the records up to some number. Called by the thread that owns the database. Blocks
-   * while RocksDB stalls writes to flush its memtables.
+   * Applies a batch to RocksDB. The batch must contain the number of its write-ahead log record
+   * (see {@link #addRecordNumber}), and stays in memory until the next flush. All column families
+   * are flushed atomically, so the tables always hold exactly the records up to some number. Called
+   * by the thread that owns the database. Blocks while RocksDB stalls writes to flush its
+   * memtables.
    *
    * @throws IOException when RocksDB cannot write its memory to the disk. RocksDB itself would wait
    *     forever when the disk is full

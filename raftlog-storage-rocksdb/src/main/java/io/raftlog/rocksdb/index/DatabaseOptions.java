@@ -22,8 +22,9 @@ import org.rocksdb.RocksObject;
  * thread that opens the storage; closed after the database.
  *
  * <p>Such keys make compaction cheap: with one log, every table moves down the levels unchanged.
- * The number of tables in level 0 never stops a write, because that would stop the log. Writes stop only for lack of memory, when all {@value #WRITE_BUFFERS} write buffers of a column family are full and the disk is
- * too slow.
+ * The number of tables in level 0 never stops a write, because that would stop the log. Writes stop
+ * only for lack of memory, when all {@value #WRITE_BUFFERS} write buffers of a column family are
+ * full and the disk is too slow.
  */
 public final class DatabaseOptions implements AutoCloseable {
   /** How many write buffers a column family has, the one that is being filled included. */
@@ -113,9 +114,9 @@ public final class DatabaseOptions implements AutoCloseable {
   }
 
   /**
-   * Returns the database-wide options. RocksDB's own write-ahead log stays empty, because
-   * {@link WriteAheadLog} replaces it. All column families must therefore be flushed atomically,
-   * and closing need not wait for a flush.
+   * Returns the database-wide options. RocksDB's own write-ahead log stays empty, because {@link
+   * WriteAheadLog} replaces it. All column families must therefore be flushed atomically, and
+   * closing need not wait for a flush.
    *
    * <p>RocksDB's option reuse_manifest_on_open, which its Java API lacks, must stay off. With the
    * option off, opening writes a new manifest and syncs it, so the list of tables is durable before

@@ -18,7 +18,8 @@ import java.nio.file.Path;
  *
  * <ul>
  *   <li>a manifest that ends within a record, or in zeros;
- *   <li>a record header of zeros in the last block, although other records follow. An atomic flush writes one manifest record for each column family, and syncs these records together. So a
+ *   <li>a record header of zeros in the last block, although other records follow. An atomic flush
+ *       writes one manifest record for each column family, and syncs these records together. So a
  *       power failure may lose the first of them and keep a later one.
  * </ul>
  *

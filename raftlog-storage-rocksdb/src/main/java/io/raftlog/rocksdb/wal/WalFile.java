@@ -25,8 +25,9 @@ import java.util.zip.CRC32C;
  * <p>After a small record, the file is extended with zeros to preallocate space. The next syncs are
  * then cheap, because they write only data and no file metadata. Nothing is preallocated after a
  * large record: the metadata update costs relatively little, and each byte is written only once.
- * Nor is space preallocated after a small record among large ones, because the next large record would use it up immediately.
- * Records are written by a {@link BlockWriter}; all other I/O here uses the page cache.
+ * Nor is space preallocated after a small record among large ones, because the next large record
+ * would use it up immediately. Records are written by a {@link BlockWriter}; all other I/O here
+ * uses the page cache.
  */
 public final class WalFile implements AutoCloseable {
   /** Where the first record begins. */
@@ -180,7 +181,9 @@ public final class WalFile implements AutoCloseable {
   }
 
   /**
-   * Writes the header and a range of bytes again, unchanged, and syncs them. A sync alone is not enough, because after a failed sync the operating system may treat cached bytes as written although they are not on the disk:
+   * Writes the header and a range of bytes again, unchanged, and syncs them. A sync alone is not
+   * enough, because after a failed sync the operating system may treat cached bytes as written
+   * although they are not on the disk:
    *
    * <ol>
    *   <li>A sync fails, its pages are marked as clean, and the process ends.
@@ -201,8 +204,8 @@ public final class WalFile implements AutoCloseable {
   }
 
   /**
-   * Returns the aligned position that follows a record at {@code position} with a payload of
-   * {@code length} bytes.
+   * Returns the aligned position that follows a record at {@code position} with a payload of {@code
+   * length} bytes.
    */
   static long end(long position, int length) {
     long end = position + RECORD_HEADER_BYTES + length;

@@ -58,7 +58,10 @@ final class WalReader {
   }
 
   /**
-   * Searches from position {@code from} for the header of any record with a number above {@code number}. Such a header proves that the preceding record was synced. A header is accepted only if the records with the numbers in between would fit into the skipped bytes, because the search may pass many old bytes, in which a checksum may match by chance.
+   * Searches from position {@code from} for the header of any record with a number above {@code
+   * number}. Such a header proves that the preceding record was synced. A header is accepted only
+   * if the records with the numbers in between would fit into the skipped bytes, because the search
+   * may pass many old bytes, in which a checksum may match by chance.
    *
    * @return the position of the header, or -1 when there is none
    */

@@ -19,7 +19,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves names with the JDK's resolver, but bypasses its cache, which can return the address of a replaced Kubernetes pod for 30 s. Thread-safe.
+ * Resolves names with the JDK's resolver, but bypasses its cache, which can return the address of a
+ * replaced Kubernetes pod for 30 s. Thread-safe.
  *
  * <p>The JDK has no API to refresh one name. However, its cache is case-sensitive and host names
  * are not, so a different capitalization reaches the operating system. If that lookup fails, the
@@ -29,7 +30,9 @@ import org.jspecify.annotations.Nullable;
  * spelling to DNS, which may return a different address. So {@code localhost} and the names in that
  * file keep their spelling.
  *
- * <p>A short name has only a few capitalizations (spellings). Their use is spread evenly over the cache's lifetime, so that a burst of reconnects cannot cache the same outdated result for all of them.
+ * <p>A short name has only a few capitalizations (spellings). Their use is spread evenly over the
+ * cache's lifetime, so that a burst of reconnects cannot cache the same outdated result for all of
+ * them.
  */
 public final class UncachedLookup implements HostLookup {
   /**

@@ -26,7 +26,9 @@ import org.springframework.util.Assert;
  * chooses among the classes that the parameter permits; no class is loaded by name. Thread-safe.
  *
  * <p>If the header names a type that another listener on the log accepts, the record is ignored.
- * The exception is a record that has every field of this parameter's class, which is then treated as a partial view of the record's type. {@link UnknownTypes} describes what happens to all other types.
+ * The exception is a record that has every field of this parameter's class, which is then treated
+ * as a partial view of the record's type. {@link UnknownTypes} describes what happens to all other
+ * types.
  */
 public final class PayloadReader {
   /**
@@ -224,8 +226,8 @@ public final class PayloadReader {
   }
 
   /**
-   * Converts a record and returns the value if {@code fits} accepts it, and otherwise
-   * {@link #OTHER_TYPE}. The predicate receives null if the conversion failed.
+   * Converts a record and returns the value if {@code fits} accepts it, and otherwise {@link
+   * #OTHER_TYPE}. The predicate receives null if the conversion failed.
    */
   private @Nullable Object readIf(LogRecord record, String name, Predicate<@Nullable Object> fits)
       throws IOException {

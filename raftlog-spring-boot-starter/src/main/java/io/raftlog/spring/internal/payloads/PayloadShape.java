@@ -118,7 +118,8 @@ record PayloadShape(Class<?> type, List<DataField> fields, PayloadConverter conv
   }
 
   /**
-   * Whether a record provides every field of this class. Returns false for a class without fields, which would otherwise match every record.
+   * Whether a record provides every field of this class. Returns false for a class without fields,
+   * which would otherwise match every record.
    *
    * @param value what was read from the record; null if that failed
    * @param source the record's own class. Its fields count as provided, since a writer may omit
