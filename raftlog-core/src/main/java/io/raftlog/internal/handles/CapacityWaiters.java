@@ -11,8 +11,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 /**
- * Blocks callers while their calls are rejected because too much is in flight. They wait in a FIFO
- * queue, and only the first one retries. Any thread.
+ * Blocks callers while their calls are rejected because too much data is in flight. The callers
+ * wait in a FIFO queue, and only the first caller retries. Thread-safe.
  */
 public final class CapacityWaiters {
   /**

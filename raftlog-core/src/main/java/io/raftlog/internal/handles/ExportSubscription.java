@@ -10,22 +10,30 @@ import io.raftlog.internal.replica.tables.Subscribed;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A subscription that follows an offset stored in another system. The Kafka Connect plugin, which
- * bundles this module, uses it. Any thread.
+ * A durable subscription that follows the offset that an exporter stores in another system (the
+ * external offset). The Kafka Connect plugin, which bundles this module, uses it. Thread-safe.
  *
- * <p>The external offset advances only when a record is exported. The subscription must also pass
- * snapshots and timers, or it would hold back retention on an idle log. After a trim, the exporter
- * must be able to tell such a gap from lost records. The claim's nonce therefore encodes the
- * external offset, which means: nothing from that offset to the committed offset needs exporting. A
- * seek, a skip or another owner replaces the nonce, and so withdraws that statement.
+ * <p>The external offset advances only when a record is exported. The subscription must also
+ * advance past internal records, such as snapshots and timers, or it would hold back retention on
+ * an idle log. It can therefore be ahead of the external offset. After a trim, the exporter must be
+ * able to tell this harmless gap from lost records.
+ *
+ * <p>For that purpose, the nonce of the subscription's claim encodes the external offset. Such a
+ * nonce certifies that no record between the external offset and the committed offset needs
+ * exporting. A seek, a skip or a claim by another owner replaces the nonce, which withdraws that
+ * guarantee.
  */
 public final class ExportSubscription {
   /**
-   * Combined with an offset to form a positive nonce. It is stored in logs, so it must not change.
+   * The mask that is XORed with an external offset to form a positive nonce. The nonces are stored
+   * in logs, so the mask must not change.
    */
   private static final long NONCE_MASK = 0x5a3c_96e1_7b2d_48f0L;
 
-  /** No claim or seek ever gets this generation. */
+  /**
+   * A generation that no claim or seek ever gets, so that a commit which carries it is always
+   * fenced.
+   */
   private static final long NO_GENERATION = Long.MAX_VALUE;
 
   private final NodeLog log;
@@ -45,7 +53,11 @@ public final class ExportSubscription {
     return log.writes.append(new ControlRun.Position(id, NO_GENERATION, 0));
   }
 
-  /** Returns the external offset, or a later offset if nothing in between needs exporting. */
+  /**
+   * Returns the offset at which the export resumes: the subscription's committed offset if that is
+   * later and its nonce certifies that nothing in between needs exporting, and otherwise the
+   * external offset.
+   */
   public long resumeOffset(long externalOffset) {
     Subscribed known = log.subscribed(id);
     return known != null && known.nonce() == nonceOf(externalOffset)
@@ -67,7 +79,8 @@ public final class ExportSubscription {
       return commit(known.generation(), known.position(), toOffset);
     }
     if (known != null && known.position() > toOffset) {
-      // Someone else has moved it ahead. A claim would declare the skipped records exported.
+      // Someone else has moved the subscription beyond toOffset. Seek back if possible, because a
+      // claim would certify that the skipped records need no export.
       return toOffset < log.status().startOffset()
           ? done()
           : log.seek(id.toString(), StartAt.offset(toOffset));

@@ -14,7 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** Sends an instance's records to a log through its {@link AppendGate}. Any thread. */
+/** Sends an instance's records to a log through its {@link AppendGate}. Thread-safe. */
 record GatedAppends(LogBackend log, AppendGate gate) {
   /** See {@link LogBackend#append(ProducerId, long, RecordBodies)}. */
   CompletableFuture<AppendResult> append(ProducerId producer, long sequence, RecordBodies records) {
@@ -61,8 +61,8 @@ record GatedAppends(LogBackend log, AppendGate gate) {
               }
 
               /**
-               * Wraps other errors, such as a rejected token, in an exception that makes the
-               * producer retry.
+               * Fails the queued append. A cause that is not a {@link RaftLogException}, such as a
+               * rejected token, is replaced by an exception that makes the producer retry.
                */
               @Override
               public void fail(Throwable cause) {

@@ -9,7 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Sends a client's commands through the log's {@link AppendGate}, since they become records too.
+ * Sends a client's state machine commands through the log's {@link AppendGate}, because commands
+ * become records, just as appends do.
  */
 public record GatedCommands(Commands machine, AppendGate gate, UnflushedRecords unflushed)
     implements Commands {

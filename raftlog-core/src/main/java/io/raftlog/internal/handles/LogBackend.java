@@ -20,12 +20,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@link NodeLog} needs from a member's replica, or from a client's connection. Any thread.
+ * What {@link NodeLog} needs from a member's replica, or from a client's connection. Thread-safe.
  */
 public interface LogBackend extends LogPort, AppendGate.Limits {
   /**
-   * What a log accepts: the maximum bytes of one record and of one list, and a check of the
-   * payloads.
+   * The limits that a log puts on appends: the maximum bytes of one record and of one list of
+   * records, and a check of the payloads.
    */
   record Sizes(int maxPayloadBytes, int maxBatchBytes, Consumer<RecordBodies> payloadCheck) {
     /** Accepts any payload within the limits. */
@@ -66,8 +66,8 @@ public interface LogBackend extends LogPort, AppendGate.Limits {
   Sizes sizes();
 
   /**
-   * Returns what a client's close must flush; null on a member, whose replica drains its own
-   * appends.
+   * Returns the counter of the records that a client must flush when it closes. Returns null on a
+   * member, where the replica itself waits for its pending appends.
    */
   default @Nullable UnflushedRecords unflushed() {
     return null;
@@ -80,7 +80,9 @@ public interface LogBackend extends LogPort, AppendGate.Limits {
     return !status().fullDisks().isEmpty();
   }
 
-  /** Appends records without a registration. */
+  /**
+   * Appends records with explicit sequence numbers, for a producer id that has no registration.
+   */
   CompletableFuture<AppendResult> append(
       ProducerId producer, long firstSequence, RecordBodies records);
 
@@ -96,8 +98,8 @@ public interface LogBackend extends LogPort, AppendGate.Limits {
       AppendCaller caller);
 
   /**
-   * Returns why an offset commit with result records is rejected now, regardless of its size, or
-   * null.
+   * Returns the exception with which an offset commit that also appends result records would be
+   * rejected now, whatever its size. Returns null if there is no such rejection.
    */
   @Nullable BackpressureException rejectionOfResults();
 
@@ -113,8 +115,9 @@ public interface LogBackend extends LogPort, AppendGate.Limits {
   long producerExpiryNanos();
 
   /**
-   * Sets a task to run each time the number of new producers reaches an eighth of the producer
-   * table's capacity.
+   * Sets a task to run each time new producers amounting to an eighth of the producer table's
+   * capacity have been added. Open producers use this to renew their registrations before they are
+   * evicted.
    */
   void onProducerTurnover(Runnable task);
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Passes the writes of a log's producers and subscriptions to its backend. Any thread. */
+/** Passes the writes of a log's producers and subscriptions to its backend. Thread-safe. */
 final class LogWrites implements ProducerLog {
   private static final Logger LOG = LoggerFactory.getLogger(LogWrites.class);
 

@@ -50,7 +50,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Implements the API of one log: checks arguments, then calls its backend. Any thread. */
+/** Implements the API of one log: checks arguments, then calls its backend. Thread-safe. */
 public final class NodeLog implements RaftLog {
   private final NodeId node;
   private final String id;
@@ -158,7 +158,9 @@ public final class NodeLog implements RaftLog {
     return log.rejectionOfResults();
   }
 
-  /** Ends the subscriptions, before the log is dropped. */
+  /**
+   * Ends all subscribers with the given failure. Called before the log is deleted or replaced.
+   */
   public void drop(RaftLogException failure) {
     dropped = failure;
     subscriptions.close(failure);
@@ -169,8 +171,8 @@ public final class NodeLog implements RaftLog {
   }
 
   /**
-   * Called when the backend is closed. Waiting producers send immediately, so that their appends
-   * fail.
+   * Called when the backend is closed. Producers that are in a backoff retry immediately, so that
+   * their appends fail without delay.
    */
   public void closed() {
     producers.close();
@@ -302,7 +304,10 @@ public final class NodeLog implements RaftLog {
         .toList();
   }
 
-  /** Changes a subscription, after an earlier {@code consume} on this instance has created it. */
+  /**
+   * Applies a change, such as a seek, to a subscription. The change first passes the append gate,
+   * so it waits until an earlier {@code consume} on this instance has created the subscription.
+   */
   private <T> CompletableFuture<T> change(
       String name, BiFunction<Seeks, SubscriptionId, CompletableFuture<T>> call) {
     SubscriptionId group = subscriptionId(name);
@@ -326,8 +331,8 @@ public final class NodeLog implements RaftLog {
   }
 
   /**
-   * The number of committed offsets from {@code position} on, not counting leading internal
-   * records.
+   * Returns the number of offsets from {@code position} to the end of the committed records.
+   * Internal records directly at {@code position} are not counted.
    */
   long lag(long position) {
     // Read the end first, since more internal records may be committed meanwhile.

@@ -12,11 +12,14 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Reads from a log, and reports the outcome to its observers. Any thread. */
+/** Reads from a log, and reports the outcome to its observers. Thread-safe. */
 public final class ObservedReads {
   private ObservedReads() {}
 
-  /** Returns the reader's own future, so that the caller can cancel the read. */
+  /**
+   * Starts a read. Returns the log's own future instead of a dependent stage, so that cancelling
+   * the future cancels the read.
+   */
   public static CompletableFuture<ReadResult> read(
       LogPort log,
       long offset,

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps the producers that are open on this node from expiring or being evicted. It checks them
  * four times per expiry period, and each time the number of new producers reaches an eighth of the
- * producer table. A producer that was idle between two checks renews its registration. Any thread.
+ * producer table. A producer that was idle between two checks renews its registration. Thread-safe.
  */
 final class OpenProducers {
   private static final int CHECKS_PER_EXPIRY = 4;
@@ -26,7 +26,10 @@ final class OpenProducers {
   private final TaskTimer timer;
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** Weak, so that a handle which the application drops without closing it expires. */
+  /**
+   * The open producers. The references are weak, so that a producer which the application drops
+   * without closing it is no longer renewed, and expires.
+   */
   private final Set<ProducerHandle> handles = Collections.newSetFromMap(new WeakHashMap<>());
 
   /** Cancels the periodic checks; null before the first producer is added. */

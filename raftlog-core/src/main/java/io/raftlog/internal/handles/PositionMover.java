@@ -12,11 +12,12 @@ import java.util.function.BiConsumer;
 
 /**
  * Advances the committed offsets of the subscriptions claimed on this node past internal records.
- * Subscribers never receive those records, so they would never commit them. Any thread.
+ * Subscribers never receive those records, so they would never commit them. Thread-safe.
  *
- * <p>The move is an ordinary commit by the subscription's owner, even if that owner is closed.
- * Another node must not make it, because a commit with results counts as appended if it finds its
- * offset already committed.
+ * <p>The offset is advanced by an ordinary commit through the handle that owns the subscription,
+ * even if that handle is closed. Another node must not make this commit. If the owner then sent a
+ * commit with result records for the same offset, the leader would treat it as a duplicate and drop
+ * the results.
  */
 final class PositionMover {
   private static final ReadOptions ONE_RECORD = ReadOptions.DEFAULT.withMaxRecords(1);
@@ -35,7 +36,10 @@ final class PositionMover {
   private final LogBackend log;
   private final BiConsumer<Object, Runnable> later;
 
-  /** The last owner of each subscription, until a claim or a move finds it fenced. */
+  /**
+   * The handle that last claimed each subscription on this node. An entry is removed when its
+   * handle turns out to be fenced.
+   */
   private final Map<SubscriptionId, Owner> owners = new ConcurrentHashMap<>();
 
   /**
@@ -79,8 +83,8 @@ final class PositionMover {
   }
 
   /**
-   * Schedules a check. Called when a committed offset or the log's end may have reached internal
-   * records.
+   * Schedules a check for subscriptions that can advance past internal records. Called when a
+   * committed offset or the log's end may have reached such records.
    */
   void moveSoon() {
     if (!owners.isEmpty() && log.positions().hasMachine() && log.status().isAlive()) {

@@ -69,12 +69,15 @@ final class ProducerHandle implements Producer {
   /** The renewal that has no outcome yet, or null. */
   private ControlRun.@Nullable Registration renewal;
 
-  /** The next sequence at the last call of {@link #renewIfIdle}; -1 before the first. */
+  /**
+   * The value of {@link #nextSequence} at the last call of {@link #renewIfIdle}, or -1 before the
+   * first call. If the value is unchanged at the next call, the producer was idle.
+   */
   private long checkedSequence = -1;
 
   /**
-   * Set by {@link #close}. If appends are waiting for a renewal, the close takes effect after the
-   * renewal.
+   * The exception for appends after {@link #close}, or null before the close. If appends are
+   * waiting for a renewal, the close takes effect after the renewal.
    */
   private volatile @Nullable RaftLogException closed;
 
@@ -102,7 +105,10 @@ final class ProducerHandle implements Producer {
     /** The append's records; null while it is in flight, when the log's batch has the only copy. */
     @Nullable Supplier<RecordBodies> records;
 
-    /** The last sequence that was known to be in the log when this append was sent. */
+    /**
+     * The producer's highest sequence number that was known to be in the log when this append was
+     * sent.
+     */
     long provenWhenSent;
 
     /** Whether an earlier attempt may have reached the log. */
@@ -252,7 +258,9 @@ final class ProducerHandle implements Producer {
     return append(RecordBodies.ofMessages(messages));
   }
 
-  /** Appends records whose arrays the caller may change after the call. */
+  /**
+   * Appends records. The records are copied, so the caller may change their arrays after the call.
+   */
   private CompletableFuture<AppendResult> append(RecordBodies records) {
     Unsettled append;
     RaftLogException rejection = null;
@@ -412,7 +420,8 @@ final class ProducerHandle implements Producer {
       return;
     }
     log.room().freed();
-    // First, so that a callback of this append cannot append more.
+    // End the producer before failing the future, so that the future's callback cannot append more
+    // records.
     end(
         thrown instanceof AccessRefusedException denial
             ? denial
@@ -421,9 +430,10 @@ final class ProducerHandle implements Producer {
   }
 
   /**
-   * Whether earlier appends were still in flight when this append was sent. A sequence gap is then
-   * normal, and the append is resent. The current state and the leader's expected sequence are
-   * ignored, because the rejection may be older than what this producer now knows.
+   * Whether earlier appends of this producer had no outcome yet when this append was sent. A
+   * rejection for a sequence gap is then normal, and the append is resent. Only the state at the
+   * time of sending counts, not the producer's current state or the sequence that the leader
+   * expected, because the rejection may have been delayed.
    */
   private static boolean wasBehindAnother(Unsettled append) {
     return append.sequence > append.provenWhenSent + 1;
@@ -491,8 +501,8 @@ final class ProducerHandle implements Producer {
   }
 
   /**
-   * The failure for an append that will not be resent. It reports an unknown outcome if any earlier
-   * attempt may have reached the log.
+   * Returns the exception for an append that will not be resent: an unknown outcome if any earlier
+   * attempt may have reached the log, and otherwise {@code cause}.
    */
   private Throwable verdict(Unsettled append, Throwable cause) {
     return append.doubtful
@@ -550,7 +560,8 @@ final class ProducerHandle implements Producer {
     try {
       closed = cause;
       if (renewal != null && !window.isEmpty()) {
-        // Close after the renewal, since only the renewal has kept these appends from being sent.
+        // Defer the close until the renewal has finished. These appends would already have been
+        // sent, had they not been waiting for the renewal.
         return;
       }
     } finally {
@@ -561,12 +572,12 @@ final class ProducerHandle implements Producer {
   }
 
   /**
-   * Marks a client's producer as closed in the log, so that a member may evict its id. The mark
-   * fences this handle, so it is sent only after all appends have succeeded. If the mark is lost,
-   * the id later counts as abandoned.
+   * Marks a client's producer as closed in the log, so that a member may evict its id. The mark is
+   * a registration that fences this handle, so it is sent only after all appends have succeeded. If
+   * the mark is lost, members later treat the id as abandoned by its client.
    *
    * @param isClientFlushed whether the client is closing and all its records have an outcome, even
-   *     if their callbacks have not run yet
+   * if their callbacks have not run yet
    */
   void release(boolean isClientFlushed) {
     ControlRun.Registration mark;

@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The log as a {@link ProducerHandle} uses it. Any thread. */
+/**
+ * The operations that a {@link ProducerHandle} needs from its log. Thread-safe.
+ */
 interface ProducerLog {
   /** Appends a control run; see {@link AppendAccumulator#append(ControlRun)}. */
   CompletableFuture<ControlOutcome> append(ControlRun run);
@@ -53,7 +55,9 @@ interface ProducerLog {
   /** The maximum bytes that a producer may buffer while the log is at its in-flight limit. */
   long maxWaitingBytes();
 
-  /** Where callers wait while too much is in flight. */
+  /**
+   * Returns the queue in which blocking callers wait while too much data is in flight.
+   */
   CapacityWaiters room();
 
   /** Runs a task that completes futures, on the thread for callbacks. */
@@ -63,8 +67,8 @@ interface ProducerLog {
   void completeAll(List<Runnable> tasks);
 
   /**
-   * Runs a sender's task after a backoff, or when the node closes. At most one task per sender is
-   * scheduled.
+   * Runs a retry task for a producer or subscription (the sender) after a backoff, or when the node
+   * closes. At most one task per sender is scheduled.
    */
   void sendLater(Object sender, Runnable send);
 }

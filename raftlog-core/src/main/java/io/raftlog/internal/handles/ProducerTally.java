@@ -5,8 +5,9 @@ import io.raftlog.internal.format.entry.ProducerId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts one producer's records for a client's flush, and logs those that a close abandons. Guarded
- * by the producer's lock.
+ * Counts one producer's unacknowledged records, so that a closing client can flush them. Also logs
+ * a warning with the number of records that failed because of a close. Guarded by the producer's
+ * lock.
  */
 final class ProducerTally {
   private final ProducerLog log;
@@ -23,7 +24,8 @@ final class ProducerTally {
   }
 
   /**
-   * Returns the given cause if there is one, or else the rejection of a closing client, or null.
+   * Returns the exception with which a new append must be rejected: {@code cause} if it is not
+   * null, or else the rejection of a closing client. Returns null if the append may proceed.
    */
   @Nullable RuntimeException rejection(@Nullable RuntimeException cause) {
     return cause != null || unflushed == null ? cause : unflushed.rejection();

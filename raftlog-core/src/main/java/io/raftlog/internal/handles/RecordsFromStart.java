@@ -7,13 +7,14 @@ import io.raftlog.internal.handles.subscription.RecordSource;
 import io.raftlog.internal.replica.memory.ReadLease;
 import java.util.concurrent.CompletableFuture;
 
-/** Reads a log's records for a subscriber, from a {@link StartAt} on. Any thread. */
+/** Reads a log's records for a subscriber, from a {@link StartAt} on. Thread-safe. */
 record RecordsFromStart(NodeLog log, StartAt start) implements RecordSource {
   @Override
   public CompletableFuture<Long> firstOffset() {
     CompletableFuture<Long> offset = log.offsets().of(start);
     if (start.kind() == StartAt.Kind.LATEST) {
-      // Hold back later appends, because a client must first ask its member for the end offset.
+      // Hold back later appends until the start offset is known. A client must ask its member for
+      // the end offset, and the subscriber would miss an append that overtook this request.
       log.gate().holdUntil(offset);
     }
     return offset;

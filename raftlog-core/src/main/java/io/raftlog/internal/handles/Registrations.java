@@ -6,7 +6,7 @@ import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.internal.replica.log.ControlOutcome;
 import java.util.concurrent.CompletableFuture;
 
-/** Creates the registrations that open, renew and close a producer. Any thread. */
+/** Creates the registrations that open, renew and close a producer. Thread-safe. */
 final class Registrations {
   private Registrations() {}
 
@@ -21,8 +21,8 @@ final class Registrations {
   }
 
   /**
-   * Replaces the producer's current registration. Retries when another registration wins, in which
-   * case the other writer has made progress.
+   * Registers a producer in place of its current registration. Retries without a limit if a
+   * competing registration wins, because each retry means that another writer has made progress.
    */
   static CompletableFuture<ControlOutcome> takeOver(ProducerLog log, ProducerId producer) {
     return attempt(log, open(log, producer, 0));

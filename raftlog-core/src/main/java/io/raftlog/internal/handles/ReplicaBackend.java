@@ -36,7 +36,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A member's replica as a {@link LogBackend}. Any thread. */
+/** A member's replica as a {@link LogBackend}. Thread-safe. */
 public final class ReplicaBackend implements LogBackend {
   private final Replica replica;
   private final LogOptions options;
@@ -136,8 +136,8 @@ public final class ReplicaBackend implements LogBackend {
   }
 
   /**
-   * Whether the log already contains a seek of this kind, which proves that all members support it,
-   * even those that are down.
+   * Whether the log already contains a seek entry that needs the same feature level. Such an entry
+   * proves that all members support the level, even members that are down.
    */
   private boolean isInUse(ControlRun.Seek seek) {
     return FeatureLevels.of(seek) == FeatureLevels.SEEKS

@@ -35,7 +35,10 @@ final class StatusFeed implements Feed {
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** The queued statuses. The first is being delivered. */
+  /**
+   * The statuses to deliver, in order. The first status stays in the queue while it is being
+   * delivered.
+   */
   private final ArrayDeque<LogStatus> waiting = new ArrayDeque<>();
 
   private @Nullable LogStatus newest;

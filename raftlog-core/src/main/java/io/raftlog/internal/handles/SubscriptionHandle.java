@@ -36,13 +36,15 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements a claimed subscription. At most one commit is in flight. Calls that arrive meanwhile
- * are merged into the next commit, or into several if their results exceed a batch. Guarded by its
- * lock, except futures, which complete outside of it.
+ * Implements a durable subscription that the application has claimed. At most one commit is in
+ * flight. Commit calls that arrive meanwhile are merged into the next commit, or into several
+ * commits if their results exceed the maximum batch size. Guarded by its lock, except that futures
+ * complete outside of the lock.
  *
- * <p>A commit with results is retried unchanged until it has an outcome, and no later commit is
- * sent until it has succeeded. So if the committed offset has reached the commit's offset in this
- * generation, its records must be in the log, and the leader drops every further copy.
+ * <p>Results are records that are appended atomically with a commit. A commit with results is
+ * retried unchanged until it has an outcome, and no later commit is sent until it has succeeded. If
+ * the committed offset has reached that commit's offset under the same owner, the results must
+ * therefore be in the log, and the leader drops further copies of the commit as duplicates.
  */
 final class SubscriptionHandle implements Subscription, RecordSource {
   /**
@@ -76,12 +78,14 @@ final class SubscriptionHandle implements Subscription, RecordSource {
   private int waitingCalls;
   private long waitingBytes;
 
-  /** The highest offset of an accepted call. */
+  /**
+   * The highest offset of any commit call that has been queued so far.
+   */
   private long acceptedOffset;
 
   /**
-   * The offsets of rejected commits with results. No commit may pass such an offset until that
-   * commit is retried.
+   * The offsets of the commits with results that were rejected and have not been retried yet. No
+   * other commit may pass such an offset, because the results would be lost.
    */
   private final TreeSet<Long> rejectedOffsets = new TreeSet<>();
 
@@ -109,7 +113,10 @@ final class SubscriptionHandle implements Subscription, RecordSource {
     return claim(log, id, log.writes.nonce(), generation(log, id), start, options);
   }
 
-  /** The generation that this node knows of, 0 for none. */
+  /**
+   * Returns the subscription's generation as this node knows it, or 0 if the subscription does not
+   * exist.
+   */
   private static long generation(NodeLog log, SubscriptionId id) {
     Subscribed known = log.subscribed(id);
     return known == null ? 0 : known.generation();
@@ -153,7 +160,11 @@ final class SubscriptionHandle implements Subscription, RecordSource {
                 });
   }
 
-  /** Moves a new subscription to the earliest record, if a trim has overtaken its claim. */
+  /**
+   * Finishes a successful claim, and returns this handle. If the subscription is new and starts at
+   * the earliest record, first commits the log's current start offset, because a trim may have
+   * advanced it during the claim.
+   */
   private CompletableFuture<Subscription> begin(boolean isNew, RecordSource start) {
     log.positions().claimed(id, this);
     return isNew && start.beginsAtEarliest()
@@ -247,7 +258,8 @@ final class SubscriptionHandle implements Subscription, RecordSource {
                 "subscription \"%s\": results for offset %s come after a commit of %s; this call has appended nothing"
                     .formatted(id, nextOffset, acceptedOffset)));
       }
-      // Counts as rejected until it is queued, in case the code below throws.
+      // Record the offset as rejected in case the code below throws. Queuing the commit removes the
+      // offset again.
       rejectedOffsets.add(nextOffset);
       records = RecordBodies.ofMessages(results);
       log.writes.checkLimits(id.name(), 0, records);
@@ -300,7 +312,10 @@ final class SubscriptionHandle implements Subscription, RecordSource {
     return told;
   }
 
-  /** The subscription as this node knows it; null when it has another owner, or was removed. */
+  /**
+   * Returns the subscription's state as this node knows it, or null if the subscription now has
+   * another owner or was removed.
+   */
   @Nullable Subscribed owned() {
     Subscribed known = log.subscribed(id);
     return known != null && known.generation() == generation ? known : null;

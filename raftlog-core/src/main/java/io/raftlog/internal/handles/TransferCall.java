@@ -12,14 +12,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ObjLongConsumer;
 
 /**
- * One call of {@link io.raftlog.RaftLog#transferLeadership}. Polls the status, so the loop keeps no
- * state for it. Immutable; any thread.
+ * Implements one call of {@link io.raftlog.RaftLog#transferLeadership}. It polls the replica's
+ * status for the outcome, so the event loop needs no state for the call. Immutable and thread-safe.
  */
 public final class TransferCall {
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   /**
-   * The election timeouts to wait: one for the target to catch up, and the rest for its election.
+   * The timeout of a transfer, in election timeouts: one for the target to catch up, and the rest
+   * for the target's election.
    */
   private static final int ELECTION_TIMEOUTS = 4;
 

@@ -12,13 +12,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Counts the records that a client has accepted from its application and that have no outcome yet,
  * so that {@code close} can flush them and report the rest. Records are counted at the API, so it
- * does not matter in which queue they wait. Any thread.
+ * does not matter in which queue they wait. Thread-safe.
  */
 public final class UnflushedRecords {
   private final AtomicLong pending = new AtomicLong();
 
   /**
-   * The part of {@link #pending} that is acknowledged, and only waits for the callback executor.
+   * The number of {@link #pending} records that are already acknowledged, and whose callbacks are
+   * only waiting for the callback executor.
    */
   private final AtomicLong acknowledged = new AtomicLong();
 
@@ -28,7 +29,10 @@ public final class UnflushedRecords {
   private volatile boolean isClosing;
   private volatile @Nullable RaftLogException rejection;
 
-  /** Makes a call and counts its records, unless the client no longer accepts any. */
+  /**
+   * Makes a call, and counts its records as pending until it completes. Fails without making the
+   * call if the closing client no longer accepts records.
+   */
   public <T> CompletableFuture<T> track(int records, Supplier<CompletableFuture<T>> call) {
     RaftLogException closed = rejection;
     return closed == null ? watch(records, call.get()) : CompletableFuture.failedFuture(closed);
@@ -46,7 +50,10 @@ public final class UnflushedRecords {
     return Futures.unwrapped(call.whenComplete((value, thrown) -> remove(records, thrown)));
   }
 
-  /** Counts a producer's registration until its dependent stages, which may append, have run. */
+  /**
+   * Counts a producer's registration as pending until the stages that depend on it have run. Those
+   * stages may append records, which a close must also flush.
+   */
   <T> CompletableFuture<T> watchRegistration(CompletableFuture<T> call) {
     if (isClosing) {
       return call;
@@ -80,8 +87,8 @@ public final class UnflushedRecords {
   }
 
   /**
-   * Counts records as flushed although their callback has not run: {@code close} may occupy the
-   * callback thread.
+   * Counts acknowledged records as flushed before their callback has run. A {@code close} that runs
+   * on the callback thread would otherwise wait for callbacks that are queued behind it.
    *
    * @return the task to run in place of the callback
    */
@@ -95,7 +102,9 @@ public final class UnflushedRecords {
     return task;
   }
 
-  /** Counts failed records from now on. */
+  /**
+   * Marks the client as closing. Records that fail from now on are counted in {@link #failed()}.
+   */
   public void beginClose() {
     isClosing = true;
   }

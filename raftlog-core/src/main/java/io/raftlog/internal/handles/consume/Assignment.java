@@ -3,8 +3,8 @@ package io.raftlog.internal.handles.consume;
 import java.util.BitSet;
 
 /**
- * The slices that the leader has assigned to a consumer, and their lease. Owned by the consumer's
- * serial tasks; any thread may read the lease.
+ * The slices that the leader has assigned to a consumer, and their lease. Used only by the serial
+ * tasks of its {@link GroupConsumer}, except that any thread may read the lease.
  */
 final class Assignment {
   private final ConsumeCall call;

@@ -1,8 +1,8 @@
 package io.raftlog.internal.handles.consume;
 
 /**
- * An attempt marker (a "note"): the delivery state of the record at a slice's committed offset,
- * which the slice's owner stores in the log for the next owner.
+ * The delivery state of the record at a slice's committed offset: its number of attempts, and any
+ * wait before the next attempt. The slice's owner stores this note in the log for the next owner.
  *
  * <p>The note is stored in the nonce of a claim, which every version treats as a random number. The
  * note is therefore fenced like a claim, a seek erases it, and it needs no feature level. From the
@@ -39,7 +39,10 @@ record AttemptNote(Kind kind, int attempts, long dueMillis) {
    */
   private static final long MAX_WAIT_UNITS = 256;
 
-  /** What the owner was doing. The code is stored. */
+  /**
+   * What the slice's owner was doing when it wrote the note. The numeric codes are stored in logs,
+   * so they must not change.
+   */
   enum Kind {
     /** The owner had no record to handle, or released the slice cleanly. */
     CLEAN(1),
@@ -72,8 +75,9 @@ record AttemptNote(Kind kind, int attempts, long dueMillis) {
   }
 
   /**
-   * Returns the note for a new owner's claim. It never describes a wait, because competing claims
-   * need all 30 random bits.
+   * Returns the note that a new owner stores with its claim, given that this note is the previous
+   * owner's. The result never describes a wait, because a wait leaves only 10 random bits in the
+   * nonce, and competing claims need all 30.
    */
   AttemptNote afterClaim(boolean hasBacklog, long nowMillis) {
     if (kind != Kind.CLEAN && !isWait()) {
@@ -94,7 +98,10 @@ record AttemptNote(Kind kind, int attempts, long dueMillis) {
         | rest;
   }
 
-  /** Rounds the due time up, so that a handover never shortens a wait. */
+  /**
+   * Encodes a wait's kind, time unit and due time as bits of the nonce. The due time is rounded up,
+   * so that a change of the owner never shortens a wait.
+   */
   private long encodeWait(long nowMillis) {
     long unit = 0;
     while (unit < MAX_UNIT && dueMillis - nowMillis > MAX_WAIT_UNITS * millisOf(unit)) {
@@ -106,7 +113,10 @@ record AttemptNote(Kind kind, int attempts, long dueMillis) {
         | ((due & DUE_MASK) << DUE_SHIFT);
   }
 
-  /** Returns {@link #NONE} if the nonce has no note about this offset. */
+  /**
+   * Decodes the note in a claim's nonce. Returns {@link #NONE} if the nonce contains no note about
+   * this offset.
+   */
   static AttemptNote decode(long nonce, long offset, long nowMillis) {
     int attempts = (int) (nonce >>> ATTEMPTS_SHIFT) & MAX_ATTEMPTS;
     for (Kind kind : Kind.values()) {

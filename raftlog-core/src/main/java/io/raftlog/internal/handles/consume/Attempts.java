@@ -6,8 +6,7 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the attempts for a slice's next record, across owners. Owned by the consumer's serial
- * tasks.
+ * Counts the attempts for a slice's next record, across owners. Used only by the serial tasks of its {@link GroupConsumer}.
  *
  * <p>Successful attempts are not written to the log, so finding the record that crashes a process
  * takes several steps:
@@ -31,14 +30,15 @@ final class Attempts {
   private static final int SUSPECT_RECORDS = 256;
 
   /**
-   * The maximum size of a batch of suspect records. At least this many are first delivered one at a
-   * time.
+   * The maximum size of a batch of suspect records. Such batches are used only after this many
+   * suspect records have succeeded one at a time.
    */
   private static final int SMALL_BATCH = 16;
 
   /**
-   * The minimum number of crashes before a record is blamed. Suspect records of several slices
-   * first run concurrently, so one crash does not identify the record.
+   * The minimum number of crashes during a record's handler call before the record is considered
+   * their cause. One crash is not enough, because suspect records of several slices run
+   * concurrently at first.
    */
   private static final int MIN_CRASHES = 2;
 
@@ -48,7 +48,10 @@ final class Attempts {
     UNKNOWN,
     /** The process of an earlier owner ended during the call. */
     CRASHED,
-    /** The handler threw or timed out on this owner, so the record is not suspect. */
+    /**
+     * The handler threw or timed out on this owner without crashing the process, so the record is
+     * not suspected of causing a crash.
+     */
     SURVIVED
   }
 
@@ -104,7 +107,10 @@ final class Attempts {
     return last;
   }
 
-  /** Continues the attempt count of the previous owner. */
+  /**
+   * Continues from the note of the slice's previous owner: restores the record's attempt count, and
+   * marks the next records as suspect if that owner may have crashed.
+   */
   void inherit(AttemptNote note, long offset) {
     Tried tried = at(offset);
     if (note.kind() == AttemptNote.Kind.WORKING || note.kind() == AttemptNote.Kind.CALLING) {
@@ -135,8 +141,8 @@ final class Attempts {
   }
 
   /**
-   * Whether the slice's records are suspect after a crash, and so are delivered alone or in small
-   * batches.
+   * Whether the slice is still looking for a record that may have crashed its previous owner. Its
+   * records are then delivered alone or in small batches.
    */
   boolean isExamining(long offset) {
     return offset < suspectUntil
@@ -158,7 +164,8 @@ final class Attempts {
   void survived(long offset) {
     Tried tried = at(offset);
     if (tried.ending == Ending.CRASHED) {
-      // The earlier crashes alone must no longer send the record to the dead-letter log.
+      // Leave at least one attempt, so that the earlier crashes alone do not send the record to the
+      // dead-letter log.
       tried.used = Math.min(tried.used, call.options().attempts() - 1);
     }
     tried.ending = Ending.SURVIVED;
@@ -208,7 +215,10 @@ final class Attempts {
                     .formatted(used(offset))));
   }
 
-  /** Counts a failed call with one record. A failure that must not be retried uses all attempts. */
+  /**
+   * Counts a failed handler call that had a single record. A failure that must not be retried uses
+   * up all remaining attempts.
+   */
   void failed(long offset, Throwable cause, String text, boolean mayRetry) {
     Tried tried = at(offset);
     tried.used = mayRetry ? tried.used + 1 : call.options().attempts();
@@ -257,7 +267,8 @@ final class Attempts {
     if (!isWaiting && isExamining(offset)) {
       return new AttemptNote(AttemptNote.Kind.WORKING, used);
     }
-    // Without a due time, the next owner would wait for the whole backoff again.
+    // Store the due time even if it has passed. Without it, the next owner would wait for the whole
+    // backoff again.
     return isWaiting || used > 0
         ? new AttemptNote(last.waitKind, used, last.dueMillis)
         : AttemptNote.NONE;

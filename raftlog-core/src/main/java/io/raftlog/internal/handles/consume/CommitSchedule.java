@@ -4,7 +4,7 @@ import java.util.Collection;
 
 /**
  * Decides when a consumer commits the offsets of its slices. The slices commit together, so that
- * they share one entry. Owned by the consumer's serial tasks.
+ * they share one entry. Used only by the serial tasks of its {@link GroupConsumer}.
  */
 final class CommitSchedule {
 
@@ -32,11 +32,12 @@ final class CommitSchedule {
   }
 
   /**
-   * Returns true once a second, when slices that got no records of their own must commit too. All
-   * consumers of a process use the same period boundaries, so their commits can share an entry.
+   * Returns true once a second, to start a sweep: a commit of all slices, including those that have
+   * only skipped other slices' records. All consumers of a process sweep at the same time, so that
+   * their commits can share an entry.
    *
-   * @param handled the number of records handled so far; an idle consumer need not wait for its
-   *     commit interval
+   * @param handled the number of records handled so far. If it is unchanged since the last sweep,
+   * the consumer is idle and may commit without waiting for its commit interval
    */
   boolean trySweep(long handled) {
     long now = call.nowNanos();
@@ -61,8 +62,8 @@ final class CommitSchedule {
   void committed(Collection<Slice> slices, long now) {
     committedNanos = now;
     long pause = pauseNanos(slices, now);
-    // The periodic tick handles longer intervals. A timer task for them would keep the timer of a
-    // closed node alive.
+    // Schedule a wake-up only for a short interval. The periodic tick handles longer intervals,
+    // because a pending timer task would keep the timer of a closed node alive.
     if (pause <= Timings.TICK_NANOS) {
       call.ports().threads().timer().execute(wakeUp, pause);
     }
@@ -78,10 +79,10 @@ final class CommitSchedule {
   }
 
   /**
-   * Whether a slice must commit more often than usual. A slice with a failing record must, because
-   * an operator can skip a record only at the committed offset. So must a new owner that may be
-   * redelivering its predecessor's uncommitted records, because {@link Attempts} detects a crashing
-   * record only near the committed offset.
+   * Whether a slice must commit more often than usual. There are two cases. The slice has a failing
+   * record, which an operator can skip only when it is at the committed offset. Or the slice was
+   * just claimed and may be redelivering the previous owner's uncommitted records, among which
+   * {@link Attempts} can detect a crashing record only near the committed offset.
    */
   private boolean isUrgent(Slice slice, long now) {
     return (slice.isCommitDue

@@ -20,7 +20,10 @@ public interface ConsumerPorts {
   /** A random number above 0. */
   long nonce();
 
-  /** The wall clock, which only delayed delivery uses. */
+  /**
+   * Returns the wall-clock time, which is used only for delayed delivery and for the due times of
+   * retries.
+   */
   long wallMillis();
 
   /** The clock, the threads for handlers, and the timer, whose tasks run one at a time. */

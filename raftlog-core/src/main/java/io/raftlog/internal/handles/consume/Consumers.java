@@ -37,12 +37,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Manages the consumers of a node. It works in rounds: each round lets {@link Leases} assign the
- * slices of the logs that the node leads, and sends heartbeats. Any thread may call; rounds run on
- * the timer's thread, which owns the state.
+ * slices of the logs that the node leads, and sends heartbeats. Any thread may call the methods.
+ * The rounds run on the timer's thread, and only that thread changes their state.
  *
  * <p>Every node receives every heartbeat, so a new leader already knows the owners and their
- * leases. The periodic tick runs only while the node knows of a consumer. A client has one peer,
- * the member that serves it, and never leads.
+ * leases. The periodic tick runs only while the node knows of a consumer. A client uses this class
+ * too, but never leads, and exchanges heartbeats only with the member that serves it.
  */
 public final class Consumers {
   /**
@@ -74,7 +74,9 @@ public final class Consumers {
   private volatile @Nullable RaftLogException closing;
   private long renewedNanos;
 
-  /** When a renewal or the end of a lease needs the next round. */
+  /**
+   * The time at which the next round is due, because leases must be renewed or a lease expires.
+   */
   private long roundNanos;
 
   private @Nullable Runnable cancelTicks;
@@ -191,7 +193,10 @@ public final class Consumers {
     Optional.ofNullable(own.get(id)).ifPresent(consumer -> consumer.rejected(cause));
   }
 
-  /** Describes a consumer that has ended because its log was replaced by one of these logs. */
+  /**
+   * Returns a message about a consumer that has ended because its log, one of {@code logIds}, was
+   * restored or created again. Returns empty if there is no such consumer.
+   */
   public Optional<String> findLost(Set<String> logIds) {
     return lost.stream()
         .filter(consumer -> consumer.hasLostItsLog() && logIds.contains(consumer.log().logId()))
@@ -225,7 +230,10 @@ public final class Consumers {
     }
   }
 
-  /** Polls for changes that raise no event. Most ticks find nothing, so they must be cheap. */
+  /**
+   * Runs periodically to detect changes that raise no event, such as a new leader. Most ticks find
+   * nothing, so a tick must be cheap.
+   */
   private void tick() {
     if (closed.isDone() || (!leases.hasConsumers() && own.isEmpty())) {
       Objects.requireNonNull(cancelTicks).run();
@@ -234,7 +242,7 @@ public final class Consumers {
     }
     Map<LogPort, LogStatus> statuses = new HashMap<>();
     own.values().forEach(each -> each.tick(statuses.computeIfAbsent(each.log(), LogPort::status)));
-    // An OutOfMemoryError may have lost a wake-up.
+    // Also run a round for a pending wake-up, whose task may have been lost to an OutOfMemoryError.
     if (isWoken.getAndSet(false)
         || timer.nowNanos() - roundNanos >= 0
         || leases.hasLeadershipChanged()) {
@@ -278,7 +286,10 @@ public final class Consumers {
     }
   }
 
-  /** Returns all live consumers. If a client has failed over, only its newest connection counts. */
+  /**
+   * Returns all live consumers, of this node and of its peers. After a client has failed over, two
+   * members may report the same consumer, and the report from the newer connection is used.
+   */
   private List<Leases.Reported> members(List<ConsumerHeartbeat.Entry> here, long nowNanos) {
     Map<Long, Leases.Reported> byId = new LinkedHashMap<>();
     BiConsumer<NodeId, ConsumerHeartbeat.Entry> add =

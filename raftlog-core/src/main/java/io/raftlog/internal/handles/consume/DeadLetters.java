@@ -33,23 +33,21 @@ import org.jspecify.annotations.Nullable;
  * Moves a slice's failed records to the dead-letter log (the target), each exactly once. Calls must
  * not overlap, but may come from any thread.
  *
- * <p>No append is atomic across two logs, so moving a record takes five steps:
- *
- * <ol>
- *   <li>Commit the source up to the record.
- *   <li>Claim the hold, which is a subscription on the target. It marks the move as unfinished, and
- *       keeps retention from trimming the dead-letter record.
- *   <li>Append the dead-letter record, with the source offset in a header.
- *   <li>Commit the source past the record.
- *   <li>Remove the hold.
- * </ol>
+ * <p>No append is atomic across two logs, so moving a record takes five steps: <ol> <li>Commit the
+ * source up to the record. <li>Claim the retention hold, which is a durable subscription on the
+ * target. The hold marks the move as unfinished, and keeps retention from trimming the dead-letter
+ * record. <li>Append the dead-letter record, with the source offset in a header. <li>Commit the
+ * source past the record. <li>Remove the hold. </ol>
  *
  * <p>The next owner fences the producer. If it finds a hold, and the last dead-letter record is a
  * copy of the record at the source's committed offset, the previous owner stopped after step 3. The
  * next owner then performs steps 4 and 5.
  */
 public final class DeadLetters {
-  /** Matches every {@link #writerName}. */
+  /**
+   * Matches every name that {@link #writerName} returns, and captures the source log and the
+   * consumer group.
+   */
   private static final Pattern HOLD = Pattern.compile("(?s)dead-letters(?:-[0-9]+)?/([^/]+)/(.+)");
 
   private static final int MAX_EXCEPTION_CHARS = 1_000;
@@ -75,19 +73,25 @@ public final class DeadLetters {
     this.name = writerName(call.logId(), call.group(), slice.sliceIndex(), slice.sliceCount());
   }
 
-  /** Names the producer and the hold. Both are stored in the target. */
+  /**
+   * Returns the name that a slice uses in the dead-letter log, both as its producer id and for its
+   * retention hold. The name is stored in that log.
+   */
   private static String writerName(String logId, SubscriptionId group, int slice, int slices) {
     return "dead-letters" + (slices == 1 ? "" : "-" + slice) + "/" + logId + "/" + group;
   }
 
-  /** Whether a subscription is a hold, which marks an unfinished move to a dead-letter log. */
+  /**
+   * Whether a subscription is a retention hold on a dead-letter log. Such a subscription exists
+   * only while a record is being moved to that log.
+   */
   public static boolean isHold(SubscriptionId id) {
     return HOLD.matcher(id.toString()).matches();
   }
 
   /**
-   * Whether a name belongs to a dead-letter producer or hold whose source log and group match a
-   * predicate.
+   * Whether a name belongs to the producer or the retention hold that a consumer group uses in its
+   * dead-letter log, and the predicate accepts the group's source log and name.
    */
   public static boolean isOf(String name, BiPredicate<String, String> source) {
     Matcher parts = HOLD.matcher(name);
@@ -95,8 +99,8 @@ public final class DeadLetters {
   }
 
   /**
-   * Applies a function to the source log and group in the name of a dead-letter producer or hold.
-   * Returns empty for any other name.
+   * Applies a function to the source log and the consumer group that appear in the name of a
+   * dead-letter producer or retention hold. Returns empty for any other name.
    */
   public static <T> Optional<T> sourceOf(String name, BiFunction<String, String, T> function) {
     Matcher parts = HOLD.matcher(name);
@@ -121,7 +125,10 @@ public final class DeadLetters {
     }
   }
 
-  /** Looks up the dead-letter log each time, because it may have been deleted and created again. */
+  /**
+   * Returns the dead-letter log. It is looked up each time, because it may have been deleted and
+   * created again.
+   */
   private CompletableFuture<RaftLog> target() {
     return call.ports()
         .log(targetId)
@@ -135,8 +142,9 @@ public final class DeadLetters {
   }
 
   /**
-   * Takes over from the previous owner. Claim the source slice afterwards, because only then does
-   * its committed offset reflect all finished moves.
+   * Fences the previous owner's writes to the dead-letter log, and finds out whether that owner
+   * left a move unfinished. The caller must claim the source slice afterwards, because only then
+   * does the slice's committed offset reflect all finished moves.
    */
   CompletableFuture<Void> takeOver() {
     return target().thenCompose(this::takeOver);
@@ -180,8 +188,9 @@ public final class DeadLetters {
   }
 
   /**
-   * Returns the source offset of a dead-letter record, or -1 if it was trimmed. A trimmed record is
-   * older than the hold, so its move has finished.
+   * Returns the offset that a dead-letter record had in the source log, or -1 if the dead-letter
+   * record was trimmed. A trimmed record must precede the retention hold, so it does not belong to
+   * the unfinished move.
    */
   private static CompletableFuture<Long> sourceOffsetOf(RaftLog target, long letter) {
     return target
@@ -199,7 +208,8 @@ public final class DeadLetters {
   }
 
   /**
-   * Finishes the previous owner's last move, and returns the source's committed offset after that.
+   * Finishes the previous owner's last move to the dead-letter log (steps 4 and 5), and returns the
+   * source's committed offset after that.
    */
   CompletableFuture<Long> settle(long position, Source source) {
     Subscription hold = leftoverHold;
@@ -223,8 +233,8 @@ public final class DeadLetters {
   }
 
   /**
-   * Appends the dead-letter record. If it is too large to be sent, removes the hold so that it does
-   * not block retention.
+   * Appends the dead-letter record. If the record is too large to be sent, removes the retention
+   * hold, which would otherwise keep the dead-letter log from being trimmed.
    */
   private CompletableFuture<AppendResult> appendOrRelease(
       LogRecord record, Throwable failure, Subscription hold) {
@@ -257,8 +267,9 @@ public final class DeadLetters {
                       Delivery.causesOf(failure).reduce((outer, inner) -> inner).orElse(failure)))
               .withHeader(DeadLetter.INSTANCE, call.ports().self().value().getBytes(UTF_8)));
     } catch (IllegalArgumentException e) {
-      // The record is too large for more headers, so they go into an empty record after it. An
-      // earlier release replays that record correctly only if it has exactly these four headers.
+      // The record is too large for the headers that describe the failure, so they go into an empty
+      // record after it. Add only the four headers of withSource, because an earlier release cannot
+      // replay the record correctly otherwise.
       return writer.appendMessages(
           List.of(copy, withSource(Message.of(new byte[0]), record, failure)));
     }

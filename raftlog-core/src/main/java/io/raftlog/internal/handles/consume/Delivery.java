@@ -12,9 +12,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls the handler with records of a slice's first chunk, on a handler thread. The consumer
- * watches it, and may abandon it. A lock ensures that an abandoned delivery never advances the
- * slice, and that an interrupt reaches only the call for which it was meant.
+ * Passes the records of a slice's first buffered chunk to the handler, on a handler thread. The
+ * consumer monitors the delivery, and may abandon it, for example after a timeout. A lock ensures
+ * that an abandoned delivery never advances the slice, and that an interrupt reaches only the
+ * handler call for which it was meant.
  */
 final class Delivery {
   /** A call of the handler that is running. */

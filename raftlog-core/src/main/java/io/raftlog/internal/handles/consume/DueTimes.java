@@ -6,12 +6,16 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides when a record has waited for {@link io.raftlog.ConsumeOptions#withDelay}. Timestamps may
- * be far in the future, so it also measures on the monotonic clock how long each offset has been in
- * the log. Owned by the consumer's serial tasks.
+ * Decides when a record has waited for the delay of {@link io.raftlog.ConsumeOptions#withDelay}. A
+ * record's timestamp may be far in the future, so this class also measures on the monotonic clock
+ * how long each offset has been in the log. Used only by the serial tasks of its {@link
+ * GroupConsumer}.
  */
 final class DueTimes {
-  /** How often the log's end offset is sampled per delay, which bounds the number of samples. */
+  /**
+   * The number of times that the log's end offset is sampled within one delay period. This bounds
+   * the number of samples kept.
+   */
   private static final int SAMPLES = 64;
 
   private record Sample(long endOffset, long nanos) {}
@@ -50,7 +54,10 @@ final class DueTimes {
         : (int) records.stream().takeWhile(record -> nanosUntilDue(record) <= 0).count();
   }
 
-  /** The time until a record is due, by its timestamp or by the samples. */
+  /**
+   * Returns the time until a record is due. The record's age is taken from its timestamp or from
+   * the samples of the end offset, whichever makes it older.
+   */
   long nanosUntilDue(LogRecord record) {
     // A timestamp is rounded down, so the record may be up to a millisecond younger.
     long ageNanos =

@@ -47,7 +47,8 @@ final class FailureRule {
   /**
    * The decision about a failed handler call.
    *
-   * @param isUnfit whether the instance leaves its slices to fit instances
+   * @param isUnfit whether the failure makes this instance unfit, so that its slices move to other
+   * instances
    */
   record Outcome(Next next, boolean isUnfit) {}
 
@@ -65,7 +66,8 @@ final class FailureRule {
     Next blamed = records > 1 ? Next.DELIVER_SINGLY : Next.USE_ATTEMPT;
     return switch (failure) {
       case EXCEPTION -> new Outcome(isReleasing ? Next.HAND_OVER : blamed, false);
-      // If the record has failed before, blame the record for the timeout and not the instance.
+      // A timeout makes the instance unfit only on the first attempt of a single record. If the
+      // record has failed before, the record is the more likely cause.
       case TIMEOUT -> new Outcome(blamed, records == 1 && usedAttempts == 0);
       case ENVIRONMENT -> new Outcome(Next.WAIT, false);
       case INSTANCE -> new Outcome(Next.WAIT, true);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether an instance is fit (healthy enough) to own slices. The leader assigns slices to
- * an unfit consumer only if the group has no fit one. Owned by the consumer's serial tasks.
+ * an unfit consumer only if the group has no fit one. Used only by the serial tasks of its {@link GroupConsumer}.
  */
 final class Fitness {
   /**
@@ -29,11 +29,15 @@ final class Fitness {
   private long lastStallNanos;
 
   /**
-   * Whether the handler itself reported the last stall, so that its next success clears the stall.
+   * Whether the next successful handler call clears {@link #lastStall}, as it does when the handler
+   * or the external store's check caused the stall.
    */
   private boolean endsWithSuccess;
 
-  /** Why the application considers this instance unfit, until it says otherwise. */
+  /**
+   * The reason that the application has given for declaring this instance unfit, or null. It stays
+   * until the application clears it.
+   */
   private @Nullable String reported;
 
   Fitness(ConsumeCall call) {
@@ -109,7 +113,10 @@ final class Fitness {
     }
   }
 
-  /** Makes the consumer unfit for the probation time, or only until a handler call succeeds. */
+  /**
+   * Records a stall, which makes the consumer unfit for {@link Timings#PROBATION_NANOS}. If {@code
+   * untilSuccess} is true, a successful handler call ends that time early.
+   */
   void stalled(String why, boolean untilSuccess) {
     endsWithSuccess = untilSuccess;
     lastStall = why;
@@ -124,7 +131,10 @@ final class Fitness {
     return cause == null && lastStall == null && reported == null;
   }
 
-  /** Whether a {@link #check} of idle slices would change nothing. */
+  /**
+   * Whether the consumer is fit and its log is healthy, so that {@link #check} can be skipped while
+   * the slices are idle.
+   */
   boolean isAtRest(LogStatus log) {
     return isFit()
         && log.caughtUp()

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when a consumer creates its group, changes the slice count or claims slices, and what
- * follows when one of these writes fails. Owned by the consumer's serial tasks.
+ * follows when one of these writes fails. Used only by the serial tasks of its {@link GroupConsumer}.
  */
 final class GroupClaims {
   /** Completes when the group's subscription is durable. */
@@ -64,7 +64,10 @@ final class GroupClaims {
     this.nextTryNanos = call.nowNanos();
   }
 
-  /** Makes later appends of this instance wait for the subscription. Any thread. */
+  /**
+   * Makes later appends of this instance wait until the subscription exists, so that the new group
+   * cannot miss them. Any thread may call this.
+   */
   void holdAppends() {
     gate.holdUntil(subscribed);
   }
@@ -103,8 +106,8 @@ final class GroupClaims {
   private void creationFailed(Throwable cause) {
     LogStatus log = call.log().status();
     if (log.isAlive() && !log.caughtUp() && !(cause instanceof RaftLogException)) {
-      // A client's log does not exist yet, or its token was rejected. Waiting appends would fail
-      // for the same reason.
+      // This is a client whose log does not exist yet, or whose token was rejected. Fail the
+      // waiting appends now, because they would fail for the same reason.
       gate.failWaiting(cause);
       pause(Timings.RETRY_PAUSE_NANOS);
       report("cannot subscribe: " + cause.getMessage());
@@ -140,7 +143,10 @@ final class GroupClaims {
     indexes.forEach(index -> claim.accept(new Slice(call, index, count)));
   }
 
-  /** Handles a failed creation, or a failed write that has retired its slice. */
+  /**
+   * Handles a failure to create the subscription, or a failed write after which a slice is being
+   * released. Backs off, and ends the consumer if no retry can succeed.
+   */
   void failed(Throwable cause) {
     countChange.reset();
     pause(Timings.RETRY_PAUSE_NANOS);
@@ -156,7 +162,10 @@ final class GroupClaims {
     }
   }
 
-  /** Returns whether the dead-letter log exists or is not needed, and otherwise reports it. */
+  /**
+   * Returns whether the dead-letter log exists or is not needed. If the log is missing, reports
+   * that as the consumer's problem.
+   */
   boolean hasDeadLetterLog() {
     String missing =
         call.options()

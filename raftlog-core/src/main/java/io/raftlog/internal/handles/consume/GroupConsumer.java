@@ -27,9 +27,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The consumer that one call of {@link io.raftlog.RaftLog#consume} creates. It owns the slices that
- * the leader assigns to it, and passes through the states of its {@link Lifecycle}. Any thread may
- * call. The state is owned by tasks that run one at a time (the serial tasks); {@link #step} runs
- * after each task and starts any work that is ready.
+ * the leader assigns to it, and passes through the states of its {@link Lifecycle}.
+ *
+ * <p>Any thread may call its methods. Its state is used only by tasks that run one at a time, which
+ * this package calls the consumer's <i>serial tasks</i>. {@link #step} runs after each task and
+ * starts any work that is ready.
  */
 final class GroupConsumer implements ConsumerFeed, SliceOwner {
   private static final Logger LOG = LoggerFactory.getLogger(GroupConsumer.class);
@@ -54,7 +56,11 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
   /** What heartbeats tell the leader about this consumer. */
   private volatile GroupMember member;
 
-  /** Whether the replica has caught up and the dead-letter log exists, as of the last tick. */
+  /**
+   * Whether the consumer asks the leader for slices. It does when, as of the last tick, the
+   * dead-letter log is not missing, and either the replica has caught up or the consumer already
+   * has slices.
+   */
   private boolean wantsSlices;
 
   /**
@@ -125,7 +131,10 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
     ended.complete(null);
   }
 
-  /** Ends the consumer because its node or client is closing, which waits only briefly. */
+  /**
+   * Ends the consumer because its node or client is closing. A running handler call gets less time
+   * to finish than when only the consumer is closed.
+   */
   void closeWithNode(Throwable cause) {
     beginClose(Timings.NODE_CLOSE_CALL_NANOS, null);
     fail(cause);
@@ -195,8 +204,9 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
   }
 
   /**
-   * Handles a member's rejection of this client's consumer. If the consumer was accepted before,
-   * the cause may be a mistake in the ACL, so it retries with each heartbeat.
+   * Handles a member's rejection of this client's consumer. A consumer that was never accepted
+   * ends. A consumer that was accepted before only reports the problem and retries with each
+   * heartbeat, because the cause may be a temporary mistake in the ACL.
    */
   void rejected(RuntimeException cause) {
     serial.execute(
@@ -215,7 +225,9 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
         () -> {
           if (assignment.accepts(next)) {
             if (assigned().isEmpty()) {
-              // After a pause of the process, others may have owned the slices meanwhile.
+              // The consumer had no valid assignment, for example because its lease expired while
+              // the process was paused. Release the slices, since others may have owned them
+              // meanwhile.
               slices.values().forEach(slice -> slice.isRetired = true);
             }
             if (assignment.renew(next, sinceNanos)) {
@@ -235,7 +247,10 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
         });
   }
 
-  /** Whether each assigned slice is owned and waits for a record, so a step would do nothing. */
+  /**
+   * Whether the consumer is healthy, owns all its assigned slices and has no record to handle or
+   * commit, so that the tick can be skipped.
+   */
   private boolean isAtRest(LogStatus logStatus) {
     if (lifecycle.state() != Lifecycle.State.RUNNING
         || !fitness.isAtRest(logStatus)
@@ -268,8 +283,9 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
   }
 
   /**
-   * Whether the consumer has assigned slices but holds none. During a change of the slice count
-   * this applies only to the owner of slice 0, because the others have nothing to claim.
+   * Whether the consumer has been assigned slices but has claimed none. While the slice count is
+   * changing, this is true only for the consumer assigned slice 0, because the other consumers have
+   * nothing to claim yet.
    */
   private boolean isUnclaimed() {
     return !assigned().isEmpty()
@@ -350,7 +366,7 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
   private void retireIfLost(Slice slice, BitSet assigned) {
     boolean isFenced = slice.isFenced();
     if (isFenced && slice.claim.isTrimmed()) {
-      claims.pause(Timings.WRITE_NANOS); // Seeks.skipTrimmed has claimed it, and must still commit
+      claims.pause(Timings.WRITE_NANOS); // give Seeks.skipTrimmed time to commit after its claim
     }
     if (isFenced
         || mustReclaim

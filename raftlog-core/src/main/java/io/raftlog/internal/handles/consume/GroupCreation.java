@@ -20,7 +20,9 @@ final class GroupCreation {
   private final Offsets offsets;
   private final Seeks seeks;
 
-  /** The start offset of an attempt that has not finished, and may have created the group. */
+  /**
+   * The start offset with which an unfinished attempt may have created the group, or {@link #NONE}.
+   */
   private volatile long proposedOffset = NONE;
 
   GroupCreation(ConsumeCall call) {
@@ -29,7 +31,10 @@ final class GroupCreation {
     this.seeks = new Seeks(call.log(), call.ports());
   }
 
-  /** Completes when the subscription is durable. After a failure, it can be called again. */
+  /**
+   * Makes one attempt to create the subscription. The future completes when the subscription is
+   * durable. After a failure, this method can be called again.
+   */
   CompletableFuture<Void> attempt() {
     return offsets
         .caughtUp()

@@ -4,7 +4,10 @@ import io.raftlog.NodeId;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Counts each instance's slices in all groups that this node assigns, for one round. */
+/**
+ * Counts how many slices each application instance has, over all groups whose slices this node
+ * assigns. Valid for one assignment round.
+ */
 final class InstanceLoads {
   private final Map<Long, NodeId> instanceByConsumer;
   private final Map<NodeId, Integer> slices = new HashMap<>();

@@ -18,18 +18,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assigns the slices and renews the leases on the logs that this node leads. Owned by the timer's
- * thread.
+ * Assigns the slices and renews the leases on the logs that this node leads. Used only by the timer's thread.
  *
- * <p>An old owner stops before the next owner starts, even across a change of the leader:
- *
- * <ol>
- *   <li>An owner counts its lease from when it sent a heartbeat, and the leader from its arrival.
- *   <li>A leader renews no lease beyond what a majority has confirmed; see {@link Tenure}.
- *   <li>A new leader does not know the leases of unreachable nodes. Until those leases must have
- *       expired, it assigns a free slice only if all nodes have responded to it, or if the slice's
- *       last owner has.
- * </ol>
+ * <p>An old owner stops before the next owner starts, even across a change of the leader: <ol>
+ * <li>An owner counts its lease from when it sent a heartbeat, and the leader from its arrival.
+ * <li>A leader renews no lease beyond what a majority has confirmed; see {@link Tenure}. <li>A new
+ * leader does not know the leases of unreachable nodes. Until those leases are certain to have
+ * expired, it assigns a free slice only after it has heard from all nodes, or from the slice's last
+ * owner. </ol>
  */
 final class Leases {
   /** A live consumer, and the node that reports it. */
@@ -40,7 +36,8 @@ final class Leases {
   }
 
   /**
-   * The assignments for one node's consumers, and the latest time from which their leases count.
+   * The assignments for one node's consumers, and the latest start time that this leader may give
+   * their leases.
    */
   static final class Renewal {
     final List<ConsumerHeartbeat.Grant> grants = new ArrayList<>();
@@ -53,7 +50,9 @@ final class Leases {
 
   /** The result of one round. */
   static final class Round {
-    /** The peers of the logs that have consumers. */
+    /**
+     * The nodes that must receive a heartbeat: the peers of every log that has consumers.
+     */
     final Set<NodeId> peers = new TreeSet<>();
 
     /** When the next round is needed at the latest. */
@@ -80,7 +79,10 @@ final class Leases {
   private final Peers peers;
   private Map<Group, SliceAssignor> assignors = Map.of();
 
-  /** The logs with consumers in the last round, each with the term that this node led, or 0. */
+  /**
+   * The logs that had consumers in the last round. The value is the term in which this node led the
+   * log, or 0 if it was not the leader.
+   */
   private Map<String, Long> terms = Map.of();
 
   Leases(ConsumerPorts ports, Peers peers) {
@@ -102,7 +104,10 @@ final class Leases {
                     != last.getValue());
   }
 
-  /** Returns null unless this node leads the log and knows its committed offsets. */
+  /**
+   * Returns the times that bound this leader's leases, or null unless this node leads the log and
+   * has caught up, so that it knows the committed offsets.
+   */
   private static @Nullable Tenure tenureOf(LogPort log) {
     LogStatus status = log.status();
     Tenure tenure =
@@ -177,8 +182,9 @@ final class Leases {
                 round.nowNanos);
 
     if (round.nowNanos - tenure.renewableUntilNanos() >= leaseNanos / 2) {
-      // Skip this renewal: it would be so short that it also shortens the leases on other logs.
-      // Retry at the next tick.
+      // A majority has not confirmed this leader recently, so the lease would be short. Skip the
+      // renewal, because all leases in a heartbeat share one start time, and those on other logs
+      // would be shortened too. Retry at the next tick.
       round.nextNanos = round.nowNanos;
       return;
     }

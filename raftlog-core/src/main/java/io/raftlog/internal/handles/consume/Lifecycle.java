@@ -5,7 +5,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** The state of a consumer between the call of {@code consume} and its stop. Any thread. */
+/** The state of a consumer between the call of {@code consume} and its stop. Thread-safe. */
 final class Lifecycle {
   /** The states, in the order in which a consumer passes through them. */
   enum State {

@@ -13,8 +13,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
- * Exchanges heartbeats with the other nodes, and keeps the last one of each. Owned by the timer's
- * thread; any thread may call {@link #forEachLive}.
+ * Exchanges heartbeats with the other nodes, and keeps the last one of each. Used only by the timer's thread; any thread may call {@link #forEachLive}.
  */
 final class Peers {
   /** A heartbeat, and when it arrived. */
@@ -29,7 +28,10 @@ final class Peers {
     }
   }
 
-  /** What the leader must learn without delay: a consumer's state, and its client's connection. */
+  /**
+   * The parts of a consumer's report whose changes the leader must learn without delay: the
+   * consumer's state, and its client's connection epoch.
+   */
   private record MemberState(GroupMember member, long attachment) {}
 
   private record Sent(List<MemberState> states, List<ConsumerHeartbeat.Grant> grants) {}
@@ -39,7 +41,10 @@ final class Peers {
   private final long session;
   private final Map<NodeId, Heard> heard = new ConcurrentSkipListMap<>();
 
-  /** The last heartbeat of a restarted peer, whose clients keep their leases. */
+  /**
+   * For each peer that has restarted, its last heartbeat before the restart. It is kept because the
+   * consumers of that peer's clients still have valid leases.
+   */
   private final Map<NodeId, Heard> beforeRestart = new ConcurrentSkipListMap<>();
 
   private final Map<NodeId, Sent> sent = new HashMap<>();
@@ -65,8 +70,9 @@ final class Peers {
   }
 
   /**
-   * Stores a peer's heartbeat. Returns whether its assignments are usable: the heartbeat is not
-   * stale, and responds to one sent since this node started.
+   * Stores a peer's heartbeat, and returns whether the assignments in it may be used. They may
+   * unless the heartbeat arrived out of order, or does not echo a heartbeat that this node has sent
+   * since it started.
    */
   boolean receive(NodeId from, ConsumerHeartbeat heartbeat, long nowNanos) {
     Heard last = heard.get(from);
@@ -114,7 +120,10 @@ final class Peers {
     return session;
   }
 
-  /** Whether a peer's last heartbeat was provably sent after a time of this node's clock. */
+  /**
+   * Whether a peer's last heartbeat echoes a heartbeat that this node sent at or after {@code
+   * sinceNanos}. That proves that the peer's report is at least that recent.
+   */
   boolean hasAnsweredSince(NodeId peer, long sinceNanos) {
     Heard last = heard.get(peer);
     return last != null
@@ -153,7 +162,8 @@ final class Peers {
       Sent next = new Sent(states, renewal.grants);
       boolean asks = toAsk.remove(peer) && heard.containsKey(peer);
       if (asks) {
-        // Every version immediately answers a heartbeat that echoes nothing.
+        // Request a response by sending a heartbeat without an echo, to which every version
+        // responds immediately.
         send(peer, ConsumerHeartbeat.Echo.NONE, own, List.of(), nowNanos);
       }
       if (unanswered.remove(peer) || asks || isRenewal || !next.equals(sent.get(peer))) {

@@ -17,13 +17,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the consumers of the clients that this member serves. The member includes them in its own
- * heartbeats, and forwards their assignments. Owned by the timer's thread; any thread may call
+ * heartbeats, and forwards their assignments. Used only by the timer's thread; any thread may call
  * {@link #live}.
  *
  * <p>A remote consumer is kept for one lease after its last heartbeat, even if its connection has
- * closed, because its client may still be working. The lease always expires on the client first.
- * There it counts from when that heartbeat was sent, or from earlier if the leader last heard from
- * this member before the heartbeat arrived.
+ * closed, because its client may still be working. The lease always expires on the client first,
+ * because the client counts it from when it sent that heartbeat. The client counts from an even
+ * earlier time if the leader's assignment responds to a heartbeat that this member sent before the
+ * client's heartbeat arrived.
  */
 final class RemoteConsumers {
   /**
@@ -42,7 +43,10 @@ final class RemoteConsumers {
     }
   }
 
-  /** An assignment, and the timestamp of this member's heartbeat to which it responds. */
+  /**
+   * An assignment from the leader, and the time from which its lease counts: when this member sent
+   * the heartbeat to which the assignment responds.
+   */
   private record Granted(ConsumerHeartbeat.Grant grant, long sinceNanos) {}
 
   private final ConsumerPorts ports;
@@ -56,8 +60,8 @@ final class RemoteConsumers {
   }
 
   /**
-   * Decodes a client's heartbeat, and throws if it exceeds the limits that every valid client
-   * keeps.
+   * Decodes a client's heartbeat. Throws if the heartbeat exceeds a limit that a correct client
+   * never exceeds.
    */
   static ConsumerHeartbeat decode(NodeId client, ByteBuffer bytes) {
     if (ConsumerHeartbeat.consumersOf(bytes) > Consumers.MAX_CONSUMERS) {
@@ -100,8 +104,9 @@ final class RemoteConsumers {
         remoteConsumers.put(member.id(), new RemoteConsumer(named, connection, echo, nowNanos));
         isNews |= last == null || !last.entry().member().equals(member);
         if (last != null && last.entry().attachment() != named.attachment()) {
-          // The client may have returned from another member. The old assignment would then shorten
-          // its lease.
+          // The client has reconnected, and may have used another member in between. Drop the
+          // stored assignment, because forwarding its old start time would shorten the client's
+          // lease.
           grants.remove(member.id());
           isNews = true;
         }

@@ -18,13 +18,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Handles a slice's failure by retrying, waiting or sending the record to the dead-letter log. For
- * handler failures, {@link FailureRule} makes that choice. Owned by the consumer's serial tasks;
+ * handler failures, {@link FailureRule} makes that choice. Used only by the serial tasks of its {@link GroupConsumer};
  * any thread may read the counts.
  */
 final class Retries {
   private static final Logger LOG = LoggerFactory.getLogger(Retries.class);
 
-  /** This many temporary read failures in a row are not reported. */
+  /**
+   * The number of consecutive temporary read failures that are retried before the consumer's status
+   * reports a problem.
+   */
   private static final int QUIET_READ_FAILURES = 10;
 
   final AtomicLong failures = new AtomicLong();
@@ -51,7 +54,7 @@ final class Retries {
           offset,
           note.attempts());
       if (call.options().deadLetters().isEmpty() && slice.attempts.areExhausted(offset)) {
-        // gives an operator time to skip the record
+        // Wait before the next attempt, so that an operator has time to skip the record.
         steps.waitFor(slice, call.options().maxBackoff().toNanos());
       }
     } else if (slice.attempts.isSuspect(offset)) {
@@ -84,8 +87,8 @@ final class Retries {
   }
 
   /**
-   * Starts a wait that the next owner would continue. This owner waits for at least {@code
-   * minNanos}.
+   * Makes a slice wait for {@code nanos}, and records the due time so that a new owner would
+   * continue the wait. This owner waits for at least {@code minNanos}.
    */
   private void waitOnAnyOwner(Slice slice, AttemptNote.Kind kind, long nanos, long minNanos) {
     // +2, because both this duration and the wall clock are rounded down
@@ -171,7 +174,7 @@ final class Retries {
     long offset = slice.position;
     if (isUnfit) {
       slice.attempts.postponed(offset, ConsumerProblem.reported(later));
-      steps.waitFor(slice, nanos); // another instance need not wait
+      steps.waitFor(slice, nanos); // not stored: another instance need not wait
     } else {
       slice.attempts.postponed(
           offset, ConsumerProblem.retryLater(offset, String.valueOf(later.getMessage())));
@@ -180,8 +183,9 @@ final class Retries {
   }
 
   /**
-   * Sends a record to the dead-letter log if it has no attempts left, and returns whether it has
-   * none.
+   * Starts to send a record to the dead-letter log if the consumer has such a log and the record
+   * has no attempts left. Returns true in that case, even if the write must wait, because the
+   * handler must not get the record again.
    */
   boolean tryDeadLetter(Slice slice, LogRecord record) {
     String target = call.options().deadLetters().orElse(null);
@@ -222,8 +226,8 @@ final class Retries {
   }
 
   /**
-   * Handles a failed write to the dead-letter log. The write may have succeeded, which claiming the
-   * slice again reveals. The record's attempts remain exhausted.
+   * Handles a failed write to the dead-letter log. The write may have succeeded nevertheless, so
+   * after a backoff the slice is claimed again, which finds out. The record gets no new attempts.
    */
   private void deadLetterFailed(Slice slice, String target, Throwable failure) {
     long offset = slice.position;

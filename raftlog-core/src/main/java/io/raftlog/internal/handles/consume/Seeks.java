@@ -52,7 +52,10 @@ public final class Seeks {
                     : skipOne(group, slices, offset));
   }
 
-  /** Moves the slices whose next record was trimmed to the log's start, and no other slice. */
+  /**
+   * Moves each slice whose next record was trimmed to the log's start offset. The other slices keep
+   * their committed offsets.
+   */
   CompletableFuture<Void> skipTrimmed(SubscriptionId group, long startOffset) {
     CompletableFuture<?>[] moves =
         slicesOf(group).stream()
@@ -145,15 +148,17 @@ public final class Seeks {
   }
 
   /**
-   * Tries once to change a group's slice count. Returns false if another seek came first. Slices
-   * that are all at one offset need no new feature level.
+   * Tries once to change a group's slice count. Returns false if another seek came first. If all
+   * slices are at the same offset, the change uses the older kind of seek entry, which needs no
+   * higher feature level.
    */
   CompletableFuture<Boolean> tryDivide(SubscriptionId group, int slices, StartAt start) {
     long lastSeek = lastSeek();
     if (slicesOf(group).stream().map(log.positions()::positionOf).distinct().count() > 1) {
       return trySeek(lastSeek, group, Mode.RESLICE, slices, 0);
     }
-    // The start applies only if the group is removed meanwhile.
+    // The start offset is used only if the group is removed meanwhile, so that the seek creates it
+    // again.
     return offsets
         .of(start)
         .thenCompose(
@@ -162,17 +167,19 @@ public final class Seeks {
   }
 
   /**
-   * Creates a group at an offset, unless it exists. This instance must have caught up.
+   * Creates a group at an offset, unless the group exists. This instance must have caught up.
    *
-   * <p>Creating slices needs a seek entry, but a log accepts only one seek per round trip, and none
-   * until all members support it. Because appends are waiting, the fallback is a subscription
-   * without slices, which its first owner divides.
+   * <p>Creating several slices needs a seek entry, but a log accepts only one seek per round trip,
+   * and none until all members support seeks. The instance's appends are waiting for the group, so
+   * a failed seek is not retried. The group is instead created with one slice, and its first owner
+   * changes the slice count.
    */
   CompletableFuture<Void> create(SubscriptionId group, int slices, long offset) {
     if (slices == 1) {
       return createPlain(group, offset);
     }
-    // read first, so that a creation after the next check fences this seek
+    // Read the last seek before checking for the group, so that our seek is fenced if another seek
+    // creates the group after the check.
     long lastSeek = lastSeek();
     if (!slicesOf(group).isEmpty()) {
       return done();
@@ -196,8 +203,9 @@ public final class Seeks {
   }
 
   /**
-   * Creates a group whose external store is tracked from the start, unless the group exists. It has
-   * one slice until its first owner divides it.
+   * Creates a group, unless it exists, and makes the log track how far the group's external store
+   * (such as a database) has committed. The group has one slice until its first owner changes the
+   * slice count.
    */
   CompletableFuture<Void> createTracked(SubscriptionId group, long offset) {
     return log.append(new ControlRun.Claim(group, 0, nonces.getAsLong(), offset, true))

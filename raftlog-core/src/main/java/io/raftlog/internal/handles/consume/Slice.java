@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One slice, from its claim until its consumer releases it. Owned by the consumer's serial tasks; a
+ * One slice, from its claim until its consumer releases it. Used only by the serial tasks of its {@link GroupConsumer}; a
  * {@link Delivery} uses the volatile fields.
  *
  * <p>A slice starts by {@link Writing} its claim, and every other state leads back to {@link Idle}.
@@ -40,7 +40,10 @@ final class Slice {
     COMMIT
   }
 
-  /** This slice's records from one read, which covers all offsets before {@code nextOffset}. */
+  /**
+   * The records that one read has returned for this slice. The slice has no other records before
+   * {@code nextOffset} left to read, and {@code release} returns the chunk's memory to the budget.
+   */
   record Chunk(List<LogRecord> records, long nextOffset, Runnable release) {}
 
   static final State IDLE = new Idle();
@@ -62,7 +65,10 @@ final class Slice {
   /** The next offset to read. */
   long cursor;
 
-  /** Whether the slice has handled a whole chunk since it last dropped its records. */
+  /**
+   * Whether the slice has handled a whole chunk since it last discarded its buffered records. Only
+   * then may a client's reads for the slice grow.
+   */
   boolean isStreaming;
 
   /** Why the read at the cursor failed. It is dealt with when all earlier records are handled. */
@@ -78,8 +84,8 @@ final class Slice {
   final AtomicReference<@Nullable ConsumerProblem> warning = new AtomicReference<>();
 
   /**
-   * Whether the position should be committed soon. False while it has only skipped other slices'
-   * records.
+   * Whether the position should be committed soon. Stays false while the position has advanced only
+   * by skipping other slices' records.
    */
   volatile boolean isCommitDue;
 
@@ -136,8 +142,9 @@ final class Slice {
   }
 
   /**
-   * The index of the assigned slice that covers this one. The owner of slice 0 holds all slices of
-   * an old slice count.
+   * Returns the slice index that must be assigned to the consumer for it to keep this slice. That
+   * is the slice's own index, except during a change of the slice count, when the consumer assigned
+   * slice 0 holds all the old slices.
    */
   int assignedAs() {
     return hasOldCount ? 0 : index;

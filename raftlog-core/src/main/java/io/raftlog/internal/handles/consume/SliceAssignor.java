@@ -13,8 +13,7 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides, on a log's leader, which consumer gets which slice of one subscription. Owned by the
- * timer's thread.
+ * Decides, on a log's leader, which consumer gets which slice of one subscription. Used only by the timer's thread.
  *
  * <ol>
  *   <li>Unfit consumers get slices only if no consumer is fit.
@@ -29,7 +28,10 @@ import org.jspecify.annotations.Nullable;
 final class SliceAssignor {
   private static final long NO_CONSUMER = 0;
 
-  /** The difference between two instances' slice totals that justifies moving a working slice. */
+  /**
+   * How many more slices, over all groups, one instance must have than another before a slice is
+   * moved only to even out the instances.
+   */
   private static final int LOAD_DIFFERENCE = 4;
 
   /** The slices of each consumer. */
@@ -45,8 +47,9 @@ final class SliceAssignor {
   private long[] targets = new long[0];
 
   /**
-   * For each slice count, the slices whose holder this leader knows, so that no unreachable
-   * consumer can have them; see {@link Leases}.
+   * For each slice count, the slices whose holder has reported to this leader. No unreachable
+   * consumer can have a lease on these slices, so they can be reassigned safely; see {@link
+   * Leases}.
    */
   private final Map<Integer, BitSet> accounted = new HashMap<>();
 
@@ -54,8 +57,8 @@ final class SliceAssignor {
   private InstanceLoads loads = new InstanceLoads(Map.of());
 
   /**
-   * Adds this group's slices to the loads of a new round. In its first round, this assignor knows
-   * no owners yet and adds nothing.
+   * Adds this group's slices to the per-instance slice counts of a new round. In its first round,
+   * this assignor knows no owners yet and adds nothing.
    */
   void beginRound(InstanceLoads newLoads) {
     loads = newLoads;
@@ -150,8 +153,8 @@ final class SliceAssignor {
   }
 
   /**
-   * Rebalances the slices. Moves only slices that their consumer has confirmed, because an
-   * assignment still in flight could give a slice two owners.
+   * Rebalances the slices. A slice is moved only after its consumer has reported that it holds the
+   * slice. Otherwise an assignment that is still in flight could give the slice two owners.
    */
   private void balance(
       List<GroupMember> takers,

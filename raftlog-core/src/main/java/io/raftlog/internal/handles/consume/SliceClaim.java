@@ -16,8 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A consumer's ownership of one slice in the log, and the writes that it permits. Owned by the
- * consumer's serial tasks, except that a claim in progress sets the volatile fields.
+ * A consumer's ownership of one slice in the log, and the writes that it permits. Used only by the serial tasks of its {@link GroupConsumer}, except that a claim in progress sets the volatile fields.
  */
 final class SliceClaim {
   /**
@@ -27,7 +26,10 @@ final class SliceClaim {
 
   final SubscriptionId id;
 
-  /** The commit in flight. Commits run independently of the slice's state. */
+  /**
+   * The commit in flight, or null. It is not one of the slice's states, because a commit may
+   * overlap with a delivery or a wait.
+   */
   Slice.@Nullable Writing commit;
 
   private final ConsumeCall call;
@@ -139,7 +141,7 @@ final class SliceClaim {
     return false;
   }
 
-  /** Whether this instance knows of a later claim, a seek or a removal. Any thread. */
+  /** Whether this instance knows of a later claim, a seek or a removal. Any thread may call this. */
   boolean isReplaced() {
     Subscribed known = call.log().positions().get(id);
     return known == null || known.generation() != generation;
@@ -169,7 +171,10 @@ final class SliceClaim {
     return known == null ? ControlRun.UNTRACKED : known.confirmed();
   }
 
-  /** Whether the log tracks this slice's external store. Any thread. */
+  /**
+   * Whether the log records how far the consumer's external store, such as a database, has
+   * committed this slice. Any thread may call this.
+   */
   boolean isTracked() {
     Subscribed known = call.log().positions().get(id);
     return known != null && known.isTracked();
@@ -179,7 +184,10 @@ final class SliceClaim {
     return confirmed;
   }
 
-  /** Records that the handler has returned for all records before an offset. Handler thread. */
+  /**
+   * Advances the confirmed offset, if the external store is tracked, after the handler has returned
+   * for all records before {@code offset}. Called on the handler's thread.
+   */
   void confirm(long offset) {
     if (call.options().store().isPresent() && isTracked()) {
       confirmed = offset;
@@ -201,7 +209,8 @@ final class SliceClaim {
 
   /** Commits an offset, and stores a note about the record there. */
   CompletableFuture<?> note(long offset, AttemptNote note) {
-    // A note changes the generation, which would fence a commit in flight.
+    // Wait for the commit in flight. A note is stored by a new claim, which changes the generation
+    // and would fence that commit.
     CompletableFuture<?> before =
         commit == null ? CompletableFuture.completedFuture(null) : commit.then();
     CompletableFuture<?> reached =
@@ -238,7 +247,10 @@ final class SliceClaim {
     return isClosed;
   }
 
-  /** Starts no further write. The next claim finds out what the writes in flight have done. */
+  /**
+   * Prevents further writes for this slice. Writes in flight may still succeed, and the next claim
+   * finds out whether they did.
+   */
   void close() {
     isClosed = true;
     Optional.ofNullable(deadLetters).ifPresent(DeadLetters::close);

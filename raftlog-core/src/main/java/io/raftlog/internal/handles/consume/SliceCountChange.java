@@ -9,8 +9,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes a group's slice count, on the consumer to which slice 0 is assigned. Owned by the
- * consumer's serial tasks.
+ * Changes a group's slice count, on the consumer to which slice 0 is assigned. Used only by the serial tasks of its {@link GroupConsumer}.
  *
  * <ol>
  *   <li>Claim all old slices. This fences their owners, and finishes their moves to the dead-letter
@@ -37,13 +36,17 @@ final class SliceCountChange {
     this.nextTryNanos = call.nowNanos();
   }
 
-  /** Whether the old slices must be released for the next try. */
+  /**
+   * Whether the backoff has ended, so that the consumer must release the old slices and try the
+   * change again.
+   */
   boolean isDue() {
     return call.nowNanos() - nextTryNanos >= 0;
   }
 
   /**
-   * Takes the next step. The consumer must hold no slice, and claim none until the future
+   * Performs the next step of the change: alternately claims the old slices, and appends the seek
+   * that replaces them. The consumer must hold no slice, and must claim none until the future
    * completes.
    */
   CompletableFuture<?> step(Runnable claimOld) {

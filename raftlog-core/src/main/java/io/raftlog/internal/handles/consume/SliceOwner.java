@@ -2,17 +2,19 @@ package io.raftlog.internal.handles.consume;
 
 /** What slices need from their consumer. Called by its serial tasks, unless stated otherwise. */
 interface SliceOwner {
-  /** Whether a call of the handler may start. Any thread. */
+  /** Whether a call of the handler may start. Any thread may call this. */
   boolean mayHandle(long nowNanos);
 
   /** Whether the consumer was closed so long ago that it no longer waits for its handler. */
   boolean isCloseOverdue();
 
-  /** Makes the consumer check its slices. Any thread. */
+  /** Makes the consumer check its slices. Any thread may call this. */
   void wakeUp();
 
   void claimed();
 
-  /** Reports a failed write, which has retired its slice. */
+  /**
+   * Reports that a write for a slice has failed. The slice is already marked for release.
+   */
   void failed(Throwable cause);
 }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the log for the slices of one consumer. Each read names the slices that it is for, so a
- * client receives only its own records. Owned by the consumer's serial tasks.
+ * client receives only its own records. Used only by the serial tasks of its {@link GroupConsumer}.
  *
  * <p>A slow or blocked slice falls behind and reads for itself, so it delays no other slice. Since
  * every read scans the log, slices join one read again as soon as they are close to each other.
@@ -35,8 +35,8 @@ final class SliceReads {
       ReadOptions.DEFAULT.withMaxRecords(READ_RECORDS).withWaitFor(Timings.READ_WAIT);
 
   /**
-   * Slices within this many offsets share a read. A slice that is further from the end has a
-   * backlog.
+   * The maximum distance, in offsets, between slices that share a read. A slice that is further
+   * than this from the log's end counts as having a backlog.
    */
   private static final int NEAR_OFFSETS = 8_192;
 
@@ -47,7 +47,8 @@ final class SliceReads {
   private static final int MAX_CHUNKS = 4;
 
   /**
-   * A consumer that holds this many bytes reads only for a handler thread that has nothing to do.
+   * The limit on reading ahead, in bytes. A consumer that has buffered this much reads more only
+   * when a handler thread is idle.
    */
   private static final long READ_AHEAD_BYTES = 8 << 20;
 
@@ -81,7 +82,8 @@ final class SliceReads {
       this.from = readers.get(0).cursor;
       this.beganAtEnd = from >= call.log().endOffset();
       readers.forEach(slice -> cursors.put(slice, slice.cursor));
-      // A slice that retries or delays a record may have to drop its records, so it reads little.
+      // Let a client's read grow only if one of its slices is making steady progress. A slice that
+      // retries or delays a record may have to discard the records that it has read.
       boolean mayGrow =
           call.log().isRemote() && readers.stream().anyMatch(slice -> slice.isStreaming);
       ReadOptions options = mayGrow ? READ.withMaxRecords(size.records()) : READ;
@@ -236,7 +238,8 @@ final class SliceReads {
   private void readNear(long offset) {
     long first = offset;
     if (offset >= call.log().endOffset()) {
-      // One waiting read is enough for all slices that have caught up.
+      // Cancel the other reads that wait at the end of the log. One read can wait for all slices
+      // that have caught up.
       for (Read read : List.copyOf(underWay)) {
         if (read.beganAtEnd && !read.result.isDone() && !read.waitsForMemory) {
           first = Math.min(first, read.from);

@@ -4,7 +4,7 @@ import io.raftlog.internal.support.Futures;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** Starts the writes and waits of a slice. Owned by the consumer's serial tasks. */
+/** Starts the writes and waits of a slice. Used only by the serial tasks of its {@link GroupConsumer}. */
 record SliceSteps(ConsumeCall call, SliceOwner owner) {
   /** Claims a slice, then passes the previous owner's {@link AttemptNote} to {@code then}. */
   void claim(Slice slice, Consumer<AttemptNote> then) {
@@ -58,8 +58,9 @@ record SliceSteps(ConsumeCall call, SliceOwner owner) {
             done -> slice.claim.committed(position),
             cause -> retire(slice, cause),
             () -> {
-              // Other slices can wait for the next step or tick. Waking the consumer for each slice
-              // would take quadratic time.
+              // Wake the consumer only if this slice has more to do. Otherwise the next step or
+              // tick is soon enough, and a wake-up for each slice's commit would take quadratic
+              // time.
               if (slice.isRetired || slice.isCommitDue) {
                 owner.wakeUp();
               }
@@ -111,10 +112,10 @@ record SliceSteps(ConsumeCall call, SliceOwner owner) {
 
   /** Starts a wait. The slice keeps its records, unless {@link SliceReads} needs the memory. */
   private void startWait(Slice slice, long nanos, boolean isDelay, Runnable then) {
-    slice.isCommitDue = true; // an operator can skip only the record at the committed offset
+    slice.isCommitDue = true; // commit, since skip needs the record at the committed offset
     slice.state = new Slice.Waiting(call.nowNanos() + nanos, isDelay, then);
-    // The periodic tick ends longer waits. A timer task for them would keep the timer of a closed
-    // node alive.
+    // Schedule a wake-up only for a short wait. The periodic tick ends longer waits, because a
+    // pending timer task would keep the timer of a closed node alive.
     if (nanos < Timings.TICK_NANOS) {
       call.ports().threads().timer().execute(owner::wakeUp, nanos);
     }

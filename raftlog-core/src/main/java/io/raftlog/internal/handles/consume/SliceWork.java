@@ -10,8 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves a consumer's slices through their {@linkplain Slice.State states}. Owned by the consumer's
- * serial tasks.
+ * Moves a consumer's slices through their {@linkplain Slice.State states}. Used only by the serial tasks of its {@link GroupConsumer}.
  *
  * <p>{@link #advance} checks what has finished, and callbacks only wake the consumer. If a wake-up
  * is lost to an OutOfMemoryError, the next tick makes up for it.
@@ -120,8 +119,8 @@ final class SliceWork {
   }
 
   /**
-   * Stores a long wait in the log when it begins, because there is no later chance if this process
-   * crashes or all members stop.
+   * Stores the due time of a long wait in an attempt note as soon as the wait begins. Storing it
+   * only at the slice's release would lose it if this process crashes or all members stop.
    */
   private void maybeStore(Slice slice, Slice.Waiting waiting) {
     AttemptNote note = slice.attempts.note(slice.position);
@@ -222,7 +221,9 @@ final class SliceWork {
     long nanos = now - running.sinceNanos();
     boolean isTimedOut =
         call.options().handlerTimeout().filter(limit -> nanos >= limit.toNanos()).isPresent();
-    // Otherwise a skip, a seek or a close could not free a slice whose handler never returns.
+    // Stop waiting for the handler when the close is overdue, or when the call hangs and the slice
+    // is fenced. Otherwise a skip, a seek or a close could not free a slice whose handler never
+    // returns.
     boolean isUnwanted =
         slice.isRetired
             && (owner.isCloseOverdue() || (nanos >= Timings.HUNG_NANOS && slice.isFenced()));
@@ -238,7 +239,10 @@ final class SliceWork {
     }
   }
 
-  /** Ends a delivery. After a suspect record, the outcome is stored before the next one runs. */
+  /**
+   * Ends a delivery. If its first record was suspected of causing a crash, the outcome is stored in
+   * an attempt note before the slice's next record is delivered.
+   */
   private void delivered(Slice slice, Delivery delivery, Runnable countFailure) {
     long first = slice.chunks.element().records().get(0).offset();
     boolean hasAdvanced = slice.position > first;
@@ -249,8 +253,8 @@ final class SliceWork {
       fitness.succeeded();
     }
     countFailure.run();
-    // Start the dead-letter write now, because the slice may be reassigned and each new owner makes
-    // one more attempt.
+    // If the record has no attempts left, start the dead-letter write now, even if the slice is
+    // being released. Otherwise each new owner would make one more attempt.
     Slice.Chunk rest = slice.chunks.peek();
     boolean isDeadLetter = rest != null && retries.tryDeadLetter(slice, rest.records().get(0));
     if (isDeadLetter || !wasSuspect) {
@@ -271,7 +275,8 @@ final class SliceWork {
   }
 
   /**
-   * Releases a retired slice once its offset and attempts are stored, and returns whether it did.
+   * Releases a slice that the consumer is giving up, once its offset and attempts are stored in the
+   * log. Returns whether the slice was released.
    */
   boolean tryRelease(Slice slice) {
     if (!slice.isRetired || !slice.isIdle() || slice.claim.commit != null) {

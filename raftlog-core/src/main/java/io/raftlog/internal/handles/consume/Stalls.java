@@ -46,7 +46,8 @@ final class Stalls {
   }
 
   /**
-   * Returns why this instance fails to serve a slice that another instance might serve, or null.
+   * Returns why a slice is stalled if the cause lies with this instance, so that another instance
+   * might make progress. Returns null otherwise.
    */
   static @Nullable String ofInstance(Slice slice, long nowNanos) {
     if (slice.state instanceof Slice.Delivering state

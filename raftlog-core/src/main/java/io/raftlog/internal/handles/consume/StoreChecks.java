@@ -32,17 +32,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds back a consumer's slices until its {@link ExternalStore} has passed a check. Owned by the
- * consumer's serial tasks.
+ * Holds back a consumer's slices until its {@link ExternalStore}, such as a database, has passed a
+ * check that it is the right store and has lost no commits. The store id is the UUID that
+ * identifies the store. Used only by the serial tasks of its {@link GroupConsumer}. <ol> <li>After
+ * a claim, and then periodically, call the store's check on a handler thread. <li>If the group has
+ * no store id yet, append the id that the check has returned to the log. <li>If the group now has
+ * that id, unblock the slices that the consumer owned when step 1 began. </ol>
  *
- * <ol>
- *   <li>After a claim, and then periodically, call the store on a handler thread.
- *   <li>If the group has no store id, append the id that the store has returned.
- *   <li>If the group now has that id, unblock the slices that were held when step 1 began.
- * </ol>
- *
- * The id is appended only after the check, so a store that lacks confirmed records cannot take over
- * a group.
+ * <p>The id is appended only after the check, so a store that lacks confirmed records cannot become
+ * the group's store.
  */
 final class StoreChecks {
   private static final Logger LOG = LoggerFactory.getLogger(StoreChecks.class);
@@ -77,7 +75,10 @@ final class StoreChecks {
     this.nextNanos = call.nowNanos();
   }
 
-  /** Whether a failed append means that a member does not support feature level 13. */
+  /**
+   * Whether an append may have failed because a member is too old to support external stores
+   * ({@code FeatureLevels.EXTERNAL_STORES}).
+   */
   static boolean isUnsupported(Throwable thrown) {
     Throwable cause = Futures.cause(thrown);
     return cause instanceof BackpressureException || cause instanceof UnsupportedOperationException;
@@ -132,7 +133,8 @@ final class StoreChecks {
   }
 
   private CompletableFuture<Boolean> start(ExternalStore store, List<Slice> held) {
-    // A waiting slice writes no attempt note, so its generation stays valid during the check.
+    // Prefer a slice that is waiting for the check. Such a slice writes no attempt note, so its
+    // generation stays valid until the store id is appended.
     Slice slice =
         held.stream().filter(each -> !passed.contains(each)).findAny().orElse(held.get(0));
     Subscribed known = call.log().positions().get(slice.claim.id);
@@ -163,7 +165,10 @@ final class StoreChecks {
         Optional.ofNullable(known.storeId()), Collections.unmodifiableMap(confirmed), count);
   }
 
-  /** Runs on a handler thread. */
+  /**
+   * Calls the external store's check, and completes {@code result} with the store's id. Runs on a
+   * handler thread.
+   */
   private void check(ExternalStore store, Expected expected, CompletableFuture<UUID> result) {
     try {
       result.complete(Objects.requireNonNull(store.check(expected), "the check returned null"));
@@ -174,7 +179,11 @@ final class StoreChecks {
     }
   }
 
-  /** Stores the id unless the group had one before the check. Any thread. */
+  /**
+   * Records in the log that the group belongs to the store with this id, unless the group already
+   * had a store id before the check. The future's value is whether the check has passed. Throws if
+   * the group belongs to another store. Any thread may call this.
+   */
   private CompletableFuture<Boolean> bind(Slice slice, Subscribed before, UUID storeId) {
     if (storeId.equals(before.storeId())) {
       return CompletableFuture.completedFuture(true);
@@ -234,7 +243,10 @@ final class StoreChecks {
     return now - waitingSinceNanos.orElse(now) >= Timings.SLOW_NANOS;
   }
 
-  /** Returns why slices are waiting, or null if none is or a check is about to unblock them. */
+  /**
+   * Returns why slices are waiting for a check. Returns null if no slice is waiting, or if the wait
+   * is under 10 s and the last check did not fail.
+   */
   @Nullable ConsumerProblem problem() {
     if (waitingSinceNanos.isEmpty()) {
       return null;

@@ -7,8 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a record that was being handled during a crash run alone on its instance, so that it is not
- * blamed for a crash that another record causes. Other deliveries stop early and wait for it. Both
- * sides wait only briefly for slow calls. Thread-safe.
+ * blamed for a crash that another record causes. Other deliveries stop early and wait for that
+ * record. Neither the record nor the other deliveries wait longer than {@link
+ * Timings#EXCLUSIVE_TURN_NANOS} for a slow handler call. Thread-safe.
  */
 final class SuspectCalls {
 
@@ -47,7 +48,10 @@ final class SuspectCalls {
         .allMatch(sinceNanos -> nowNanos - sinceNanos >= Timings.EXCLUSIVE_TURN_NANOS);
   }
 
-  /** Whether an ordinary delivery must start no further handler call. */
+  /**
+   * Whether an ordinary delivery must start no further handler call, because a record that is
+   * suspected of a crash is running alone or is waiting to.
+   */
   boolean mustYield(long nowNanos) {
     Turn turn = exclusive;
     return turn != null && nowNanos - turn.sinceNanos < Timings.EXCLUSIVE_TURN_NANOS;

@@ -29,10 +29,16 @@ import java.time.Duration;
  * <p>The status messages and the manual mention several of these values.
  */
 public final class Timings {
-  /** How soon an expired lease, a finished backoff, a new leader and a seek are noticed. */
+  /**
+   * The interval of the periodic check (the tick), which detects an expired lease, a finished
+   * backoff, a new leader and a seek.
+   */
   static final long TICK_NANOS = MILLISECONDS.toNanos(100);
 
-  /** The time that a write to the log is given before work continues without it. */
+  /**
+   * The time within which a write to the log normally completes. Used as the length of pauses that
+   * give another instance time to write.
+   */
   static final long WRITE_NANOS = SECONDS.toNanos(1);
 
   /**
@@ -50,18 +56,25 @@ public final class Timings {
   /** The backoff after a failed claim, and after a transient read failure. */
   static final long RETRY_PAUSE_NANOS = 2 * TICK_NANOS;
 
-  /** The commit interval of a slice whose committed offset must be near its failing record. */
+  /**
+   * The shortened commit interval for a slice whose committed offset must stay close to a failing
+   * record; see {@link CommitSchedule}.
+   */
   static final long URGENT_COMMIT_NANOS = MILLISECONDS.toNanos(20);
 
   /** The commit interval of slices that have only skipped other slices' records. */
   static final long SWEEP_NANOS = SECONDS.toNanos(1);
 
-  /** How often slices with a backlog may read while slices behind them are catching up. */
+  /**
+   * The minimum interval at which a consumer starts further reads of a backlog while it already has
+   * such a read in flight.
+   */
   static final long PARALLEL_SCAN_NANOS = 2 * TICK_NANOS;
 
   /**
-   * A handler that needs longer for the records of one read, or for the first suspect records, is
-   * slow. It then gets smaller reads, and suspect records in batches.
+   * The time after which a handler counts as slow, measured over the records of one read or over
+   * the first suspect records after a crash. A slow handler gets smaller reads, and gets suspect
+   * records in batches.
    */
   static final long PROMPT_NANOS = SECONDS.toNanos(1);
 
@@ -74,14 +87,18 @@ public final class Timings {
   static final long LAST_WRITE_NANOS = SECONDS.toNanos(5);
 
   /**
-   * How long a record suspected of a crash waits for other handler calls to end, and they for it.
+   * The maximum time for which a record that is suspected of a crash waits for other handler calls
+   * to end, and for which other deliveries wait for that record.
    */
   static final long EXCLUSIVE_TURN_NANOS = SECONDS.toNanos(5);
 
   /** How long a replica may lag before the consumers that it serves are unfit. */
   static final long MAX_LAG_NANOS = SECONDS.toNanos(5);
 
-  /** How long after a consumer has left only longer-running consumers receive slices. */
+  /**
+   * The time after a consumer has left during which recently started consumers receive no slices;
+   * see {@link Seniority}.
+   */
   static final long CAUTION_NANOS = SECONDS.toNanos(5);
 
   /**
@@ -90,10 +107,15 @@ public final class Timings {
    */
   static final long STORED_WAIT_NANOS = SECONDS.toNanos(5);
 
-  /** How soon an idle consumer notices that its database has lost commits. */
+  /**
+   * The interval between checks of an external store. It bounds the time until an idle consumer
+   * notices that its database has lost commits.
+   */
   static final long STORE_CHECK_NANOS = SECONDS.toNanos(5);
 
-  /** A read, a write or a wait for a thread that takes longer is reported. */
+  /**
+   * The time after which a read, a write or a wait for a handler thread is reported as stalled.
+   */
   static final long SLOW_NANOS = SECONDS.toNanos(10);
 
   /**
@@ -102,7 +124,9 @@ public final class Timings {
    */
   static final long PROBATION_NANOS = 3 * SLOW_NANOS;
 
-  /** A consumer that has run this long is not in a crash loop. */
+  /**
+   * The uptime after which a consumer is assumed not to be in a crash loop; see {@link Seniority}.
+   */
   static final long ESTABLISHED_NANOS = PROBATION_NANOS;
 
   /** A handler call that takes longer is reported, unless the consumer has a handler timeout. */

@@ -71,13 +71,17 @@ public interface LogPort {
   }
 
   /**
-   * Reads for some slices. The result may be empty before the end of the log. It may also include
-   * other records, because older members ignore the filter.
+   * Reads the records of the slices that {@code filter} selects, or all records if it is null. The
+   * result may be empty even before the end of the log. It may also include other slices' records,
+   * because older members ignore the filter.
    */
   CompletableFuture<ReadResult> read(
       long offset, ReadOptions options, @Nullable ReadLease lease, @Nullable SliceFilter filter);
 
-  /** Waits as a read with these options does, and returns the log's end without a record. */
+  /**
+   * Returns the log's start and end offsets without reading a record. Waits for the consistency
+   * that the options request, as a read does.
+   */
   CompletableFuture<ReadResult> readEnd(ReadOptions options);
 
   /** See {@link io.raftlog.RaftLog#offsetAt}. */
@@ -92,8 +96,8 @@ public interface LogPort {
   @Nullable Probe probe();
 
   /**
-   * Returns the times that bound leases, or null unless a majority has confirmed this instance as
-   * the log's leader.
+   * Returns the times that limit the consumer leases which this leader may grant. Returns null
+   * unless a majority has confirmed this instance as the log's leader.
    */
   default @Nullable Tenure tenure() {
     return null;

@@ -2,7 +2,7 @@ package io.raftlog.internal.handles.subscription;
 
 import io.raftlog.internal.support.TaskTimer;
 
-/** The threads that call subscribers. Any thread. */
+/** The threads that call subscribers. Thread-safe. */
 public interface DeliveryThreads {
   /**
    * Runs a task that may block or take long, on a thread of its own. After the node was closed

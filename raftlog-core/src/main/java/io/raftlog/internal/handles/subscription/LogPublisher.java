@@ -7,7 +7,7 @@ import java.util.concurrent.Flow;
 
 /**
  * Publishes a log's records. It is a cold publisher: each subscriber gets its own subscription,
- * which reads from the start offset and then follows the end of the log. Any thread.
+ * which reads from the start offset and then follows the end of the log. Thread-safe.
  *
  * @param name the prefix of its log lines: node and log, as {@code key=value}
  * @param subscriptions the group to which its subscriptions are added

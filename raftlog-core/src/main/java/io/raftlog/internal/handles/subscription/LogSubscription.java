@@ -53,8 +53,8 @@ final class LogSubscription implements Flow.Subscription {
   private static final long UNKNOWN = -1;
 
   /**
-   * How the subscription has ended: with a failure for the subscriber, or null if the subscriber
-   * has ended it.
+   * How the subscription has ended. {@code target} is the failure to signal to the subscriber, or
+   * null if the subscriber has cancelled.
    */
   private record Ending(@Nullable Throwable target) {}
 
@@ -160,7 +160,8 @@ final class LogSubscription implements Flow.Subscription {
   public void cancel() {
     ending.compareAndSet(null, CANCELLED);
     if (reasons.getAndIncrement() == 0) {
-      // The subscriber is not being called, and will not be: no other thread is needed to clean up.
+      // No thread is running the delivery loop, so clean up on this thread. That is safe, because
+      // the subscriber is not called after a cancellation.
       takeTurns();
     }
   }
@@ -270,7 +271,7 @@ final class LogSubscription implements Flow.Subscription {
     }
   }
 
-  /** Schedules a warning that subscribers are waiting for memory. Any thread. */
+  /** Schedules a warning that subscribers are waiting for memory. Any thread may call this. */
   private void waitsForMemory(ReadBudget budget) {
     Runnable warn =
         () ->

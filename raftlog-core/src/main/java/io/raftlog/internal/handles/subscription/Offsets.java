@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 
-/** Finds offsets of one log, and waits until this node knows them. Any thread. */
+/** Finds offsets of one log, and waits until this node knows them. Thread-safe. */
 public final class Offsets {
   private static final ReadOptions LINEARIZABLE =
       ReadOptions.DEFAULT.withConsistency(Consistency.LINEARIZABLE);
@@ -67,15 +67,10 @@ public final class Offsets {
 
   /**
    * Completes when this node has applied everything that was committed on any node before the call.
-   * A caller waits for this before it takes over a producer id or a subscription. Otherwise this
-   * could happen:
-   *
-   * <ol>
-   *   <li>A node that was down for a long time registers a producer; the leader fences the current
-   *       owner.
-   *   <li>The outcome comes from the node's own replica, which needs hours to catch up.
-   *   <li>Until then no client can use the id.
-   * </ol>
+   * A caller waits for this before it takes over a producer id or a subscription. Otherwise the
+   * following could happen: <ol> <li>A node that was down for a long time registers a producer; the
+   * leader fences the current owner. <li>The outcome comes from the node's own replica, which needs
+   * hours to catch up. <li>Until then no client can use the id. </ol>
    */
   public CompletableFuture<?> caughtUp() {
     return readEnd(LINEARIZABLE.withTimeout(Duration.ofNanos(log.appendTimeoutNanos())));

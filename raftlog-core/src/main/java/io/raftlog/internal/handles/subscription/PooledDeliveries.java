@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Calls a node's subscribers, each on a thread of its own. The number of threads is bounded;
  * further tasks wait in a queue. A subscription has one task here at most, which bounds the queue.
- * Any thread.
+ * Thread-safe.
  */
 public final class PooledDeliveries implements DeliveryThreads {
   private static final Logger LOG = LoggerFactory.getLogger(PooledDeliveries.class);
@@ -34,7 +34,10 @@ public final class PooledDeliveries implements DeliveryThreads {
   private final AtomicBoolean lacksThreads = new AtomicBoolean();
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** Tasks beyond the bound, in order. Changed under the lock. */
+  /**
+   * The tasks that wait because {@code maxRunning} tasks are running, in order. Changed under the
+   * lock.
+   */
   private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
 
   /** The number of threads that are running tasks or being started. Guarded by the lock. */
@@ -102,8 +105,8 @@ public final class PooledDeliveries implements DeliveryThreads {
   }
 
   /**
-   * Starts a thread, or tries again later if none can be started. The task counts as running
-   * meanwhile, since other tasks may wait behind it.
+   * Starts a thread for a task, or retries later if no thread can be started. The task keeps
+   * counting as running meanwhile, because queued tasks may depend on its thread to run them.
    */
   private void start(Runnable first) {
     try {

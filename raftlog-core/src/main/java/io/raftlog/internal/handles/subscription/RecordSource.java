@@ -41,7 +41,10 @@ public interface RecordSource {
     return false;
   }
 
-  /** Whether the first record is the first retained one, even if the log is trimmed meanwhile. */
+  /**
+   * Whether the subscriber starts at the earliest retained record. A trim before its first record
+   * then moves the start, and is not reported as a gap.
+   */
   default boolean beginsAtEarliest() {
     return false;
   }

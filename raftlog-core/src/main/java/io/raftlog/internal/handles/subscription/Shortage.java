@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Warns, at most once a minute, if subscribers are still waiting for memory or threads a second
- * after the first began to wait. Any thread.
+ * after the first began to wait. Thread-safe.
  */
 public final class Shortage {
   private static final long WARN_AFTER_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -21,7 +21,10 @@ public final class Shortage {
     this.timer = timer;
   }
 
-  /** Records that a subscriber begins to wait. */
+  /**
+   * Records that a subscriber begins to wait. Unless a check is already scheduled, runs {@code
+   * warn} a second later if {@code lasts} is still true.
+   */
   public void begins(BooleanSupplier lasts, Runnable warn) {
     if (!isWatched.getAndSet(true)) {
       timer.execute(() -> check(lasts, warn), WARN_AFTER_NANOS);

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks live subscriptions so that they can be ended together: all of a node's subscriptions when
- * it closes, or a child set earlier. Any thread.
+ * it closes, or a child set earlier. Thread-safe.
  */
 public final class Subscriptions {
   private final DeliveryThreads threads;
@@ -17,7 +17,9 @@ public final class Subscriptions {
   /** The parent set, which holds all of the node's subscriptions; null if this is that set. */
   private final @Nullable Subscriptions all;
 
-  /** By number, which also is the order in which they end. */
+  /**
+   * The live subscriptions by their numbers. A close ends them in this order.
+   */
   private final ConcurrentSkipListMap<Long, LogSubscription> live = new ConcurrentSkipListMap<>();
 
   private volatile @Nullable RaftLogException closed;
