@@ -12,7 +12,10 @@ import io.raftlog.internal.remote.wire.Faults;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** One call, from its start until its reply. Guarded by the link's lock. */
+/**
+ * One call from a client to a member, from its start until its reply. Guarded by the lock of the
+ * {@link MemberLink}.
+ */
 final class Call {
   enum Kind {
     /** An append, or a command with a request id. These are sent in order. */
@@ -43,8 +46,8 @@ final class Call {
   long timeoutNanos;
 
   /**
-   * Whether the call belongs to a running producer or subscriber, and so keeps waiting when the
-   * token is rejected.
+   * Whether the call belongs to a running producer or subscriber. Such a call keeps waiting,
+   * instead of failing, when a member rejects the client's token.
    */
   boolean isOfHandle;
 
@@ -72,7 +75,10 @@ final class Call {
    */
   boolean isDoubtful;
 
-  /** The member's failure, while the call stays in the outbox to be retried on another member. */
+  /**
+   * The failure that the member returned for this call, or null. It is withheld from the caller
+   * while the call stays in the outbox to be retried on another member.
+   */
   @Nullable Fault heldFault;
 
   /** Whether the caller has been told that the call timed out, although the member still has it. */
@@ -102,7 +108,10 @@ final class Call {
     return kind == Kind.APPEND || kind == Kind.APPEND_ONCE;
   }
 
-  /** Records that the call's request will get no reply. */
+  /**
+   * Resets the call for resending, because its request will get no reply. Marks the outcome as in
+   * doubt if the request may have changed the log.
+   */
   void lost() {
     isSent &= heldFault == null || heldFault.getMayHaveEffect();
     isDoubtful |= isSent && kind != Kind.READ;
@@ -112,8 +121,8 @@ final class Call {
   }
 
   /**
-   * Returns the exception for the caller, which never says "not appended" while the outcome is in
-   * doubt.
+   * Returns the exception for the caller. If an earlier attempt may have reached the log, a failure
+   * that would claim "not appended" is replaced by one that reports an unknown outcome.
    */
   RuntimeException verdict(RuntimeException cause) {
     if (!isDoubtful

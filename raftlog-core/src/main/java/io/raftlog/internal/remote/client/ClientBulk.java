@@ -17,14 +17,19 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client's end of the bulk traffic on one connection. Guarded by the link's lock.
+ * The client's end of the bulk traffic on one connection: appends and other large frames, which are
+ * sent in parts under flow control so that small frames can overtake them. Guarded by the lock of
+ * the {@link MemberLink}.
  *
  * <p>A log queues at most one append here, and keeps the others in its {@link Outbox}. The logs
  * therefore take turns on a slow link, and an append that has not been sent can still fail with a
  * definite outcome.
  */
 final class ClientBulk {
-  /** Commits and queries up to this size overtake the appends. */
+  /**
+   * The maximum size of a control run or query that is sent immediately, ahead of queued appends.
+   * Larger ones are sent as bulk data.
+   */
   private static final int MAX_CONTROL_BYTES = 4 << 10;
 
   private final Consumer<byte[]> channel;
@@ -72,7 +77,8 @@ final class ClientBulk {
   }
 
   /**
-   * Returns whether a log may send its next append. If not, the task runs when it should ask again.
+   * Returns whether a log may send its next append, which it may unless its previous append is
+   * still queued here. If not, {@code retry} runs when the log should ask again.
    */
   boolean hasTurn(int log, Runnable retry) {
     boolean mustWait = sender.holds(head -> head.getLog() == log && isInOrder(head));
@@ -83,8 +89,8 @@ final class ClientBulk {
   }
 
   /**
-   * Stops sending a call that the member has throttled, and the appends that the member would drop
-   * after it.
+   * Removes a call that the member has throttled from the send queue. If the call is an append,
+   * also removes the log's other queued appends, because the member would drop them.
    */
   void discardThrottled(int log, Call call) {
     sender.discard(
@@ -94,14 +100,17 @@ final class ClientBulk {
   }
 
   /**
-   * Drops the requests of a detached log. They must not arrive after its next Attach, which may
-   * find a different log.
+   * Drops the queued requests of a log that the client has detached from. They must not arrive
+   * after the next Attach request, which may find a different log of the same name.
    */
   void discardAll(int log) {
     sender.discard(head -> head.getLog() == log);
   }
 
-  /** Returns the frame that a message completes, or null. */
+  /**
+   * Handles a bulk message from the member. Returns the reassembled frame if the message was its
+   * last part, and otherwise null.
+   */
   byte @Nullable [] receive(Bulk bulk) {
     if (bulk.hasPart()) {
       return receiver.add(bulk.getPart(), ClientChannel.MAX_FRAME_BYTES, first -> true);

@@ -11,7 +11,10 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One attempt to use a member. Guarded by the link's lock, except for the volatile fields. */
+/**
+ * One connection of a client to a member, from dialing until it is closed. Guarded by the lock of
+ * the {@link MemberLink}, except for the volatile fields.
+ */
 final class Connection implements ClientChannel.Receiver {
   private static final int MAX_TOKEN_BYTES = 7_000;
 
@@ -29,7 +32,9 @@ final class Connection implements ClientChannel.Receiver {
 
   long pingedNanos;
 
-  /** When the first ping was sent after the last sign of life. */
+  /**
+   * When the oldest unanswered ping was sent. Any data from the member counts as a response.
+   */
   long askedNanos;
 
   volatile boolean isAsked;

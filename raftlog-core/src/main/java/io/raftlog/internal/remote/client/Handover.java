@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Disconnects from a member that still responds, without making the outcome of a write unknown. The
  * client holds back new calls, waits for the responses to the writes that it has sent, and only
- * then disconnects. Guarded by the link's lock.
+ * then disconnects. Guarded by the lock of the {@link MemberLink}.
  */
 final class Handover {
   private enum Cause {
@@ -41,8 +41,8 @@ final class Handover {
   }
 
   /**
-   * Whether the client has just moved between two healthy members, which must not fail a readiness
-   * probe.
+   * Whether the client has just switched between two healthy members to balance their load. The
+   * brief interruption must not fail a readiness probe.
    */
   boolean hasJustRebalanced() {
     return rebalancedNanos != null
@@ -62,7 +62,10 @@ final class Handover {
     }
   }
 
-  /** Moves to a member that has already accepted the client. */
+  /**
+   * Starts to switch to a member that has already accepted the client on the connection {@code
+   * next}.
+   */
   void moveTo(Connection next, Reply welcome, boolean isForMachine) {
     String why =
         isForMachine
@@ -76,7 +79,10 @@ final class Handover {
     maybeFinish();
   }
 
-  /** Disconnects if the last response has arrived. Called for each response and each tick. */
+  /**
+   * Disconnects if all writes that were sent have their responses, or if the handover has timed
+   * out. A timed-out rebalance is abandoned instead. Called for each response and each tick.
+   */
   void maybeFinish() {
     Plan current = plan;
     if (current == null) {

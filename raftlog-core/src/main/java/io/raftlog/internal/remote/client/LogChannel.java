@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client's state for one log. It attaches to the log on each member that the client connects
- * to, and completes the log's calls. Guarded by the link's lock.
+ * The client's state for one log. On each new connection it opens the log with an Attach request,
+ * and it sends and completes the log's calls. Guarded by the lock of the {@link MemberLink}.
  */
 final class LogChannel implements Outbox.Sender {
   /** The maximum number of pending calls other than appends, such as reads and commits. */
@@ -51,7 +51,9 @@ final class LogChannel implements Outbox.Sender {
   /** Whether this client's calls need a member that runs the log's state machine. */
   volatile boolean usesMachine;
 
-  /** See {@link LogChannels}. */
+  /**
+   * Whether the log is idle and is not attached until it is needed again; see {@link LogChannels}.
+   */
   volatile boolean isDormant;
 
   private final MemberLink link;
@@ -59,7 +61,9 @@ final class LogChannel implements Outbox.Sender {
   private final Runnable onDeleted;
   private final Outbox outbox = new Outbox();
 
-  /** The id of the Attach that has no reply; 0 if there is none. */
+  /**
+   * The id of the Attach request that awaits its reply, or 0 if there is none.
+   */
   private long attachId;
 
   private long nextAttachNanos;
@@ -73,7 +77,9 @@ final class LogChannel implements Outbox.Sender {
    */
   private boolean isAbsent;
 
-  /** Whether a call may have a {@link Call#heldFault}. */
+  /**
+   * Whether any call may be withholding a member's failure in {@link Call#heldFault}.
+   */
   private boolean holdsFaults;
 
   /** Why the last Attach failed. */
@@ -165,7 +171,10 @@ final class LogChannel implements Outbox.Sender {
     maybeAttach(nowNanos);
   }
 
-  /** Called when the member lists this log. */
+  /**
+   * Called when this log appears in the member's list of logs, so that the client tries to attach
+   * to it again.
+   */
   void listed() {
     if (mirror.ended == null) {
       wake();
@@ -180,7 +189,8 @@ final class LogChannel implements Outbox.Sender {
         && nowNanos - nextAttachNanos >= 0
         && !(isAbsent && outbox.isEmpty())) {
       if (!link.logs.tryBeginAttach()) {
-        // This wait is not the member's fault, so it must not trigger a failover.
+        // Too many Attach requests are pending. That is not the member's fault, so restart the
+        // failover timeout.
         servedNanos = nowNanos;
         return;
       }
@@ -228,7 +238,8 @@ final class LogChannel implements Outbox.Sender {
     }
     if (reply.hasLater()) {
       link.bulk().discardThrottled(number, call);
-      // A member accepts no records until it has started the log's state machine.
+      // The member may be throttling because it accepts no records until it has started the log's
+      // state machine. The client then needs a member on which the state machine works.
       if (mirror.state.getMachineStalled()) {
         usesMachine = true;
       }
@@ -241,10 +252,11 @@ final class LogChannel implements Outbox.Sender {
       onFault(call, reply.getFault());
     } else {
       if (call.isCommand) {
-        failHeldCalls(); // a retry would put an earlier command behind this one
+        failHeldCalls(); // retrying them would now reorder the commands
       }
       int records = call.isCommand ? 1 : call.about.count();
-      // Allocate first: if the heap is full, the call must stay in the outbox to be retried.
+      // Allocate the completion before removing the call. If the heap is full, the call then stays
+      // in the outbox and is retried.
       Runnable completion = link.unflushed.acknowledge(records, () -> call.reply.complete(reply));
       outbox.remove(call);
       link.complete(completion);
@@ -284,7 +296,10 @@ final class LogChannel implements Outbox.Sender {
     }
   }
 
-  /** Called when the client has found no better member. */
+  /**
+   * Called when a search has found no better member. Fails the calls that were waiting for a
+   * working state machine, and resumes sending to the current member.
+   */
   void stay() {
     failHeldCalls();
     sendDue();
@@ -390,8 +405,8 @@ final class LogChannel implements Outbox.Sender {
     }
     long timeoutNanos = Math.max(MIN_FAILOVER_NANOS, 4 * mirror.state.getElectionTimeoutNanos());
     if (!isServed()) {
-      // The member may only be waiting for an election, and a failover loses the results of these
-      // commands.
+      // Wait twice as long while commands without a request id are in flight. The member may only
+      // be waiting for an election, and a failover would lose their results.
       boolean risksOutcomes =
           outbox.allSent().anyMatch(call -> call.kind == Call.Kind.APPEND_ONCE && !call.isExpired);
       return nowNanos - servedNanos >= (risksOutcomes ? 2 : 1) * timeoutNanos;
@@ -404,8 +419,8 @@ final class LogChannel implements Outbox.Sender {
   }
 
   /**
-   * Whether a producer's append only waits for a slow link. Failing it would waste the uploads
-   * behind it.
+   * Whether a call is a producer's append that is only waiting for its turn on a slow link. Such an
+   * append does not time out, because its failure would waste the uploads of the appends behind it.
    */
   private boolean awaitsTurn(Call call) {
     return call.isOfHandle && call.isInOrder() && call.delay.isEmpty() && isServed();
@@ -417,8 +432,9 @@ final class LogChannel implements Outbox.Sender {
   }
 
   /**
-   * Whether to stop waiting for the member's response. Producers and subscribers would only retry,
-   * and a read's timeout does not cover the transfer of data.
+   * Whether a sent call should time out without the member's response. Calls of producers and
+   * subscribers never do, because they would only be retried. A read does not while data is being
+   * transferred, because its timeout does not cover the transfer.
    */
   private boolean isOverdue(Call call, long nowNanos) {
     return !call.isOfHandle
@@ -470,7 +486,10 @@ final class LogChannel implements Outbox.Sender {
             .formatted(logId, (link.isOpen() ? problem() : link.problem()).orElse(problem)));
   }
 
-  /** Why the member does not serve the log; empty if it does, or the log is absent. */
+  /**
+   * Returns why the current member cannot serve the log. Returns empty if it can, or if the log
+   * does not exist or is forbidden to this client.
+   */
   Optional<String> problem() {
     if (isAbsent || isServed()) {
       return !isAbsent && usesMachine && mirror.state.getMachineStalled()

@@ -11,17 +11,23 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The logs that a client has opened. Guarded by the link's lock.
+ * The logs that a client has opened. Guarded by the lock of the {@link MemberLink}.
  *
  * <p>An application may ask for any number of logs that do not exist. All but the most recent of
  * them become dormant: they cause no work, and are garbage-collected with the application's last
  * reference. A dormant log becomes active when it is called, or when the member lists it.
  */
 final class LogChannels {
-  /** This many missing logs stay active, so that a misspelled name keeps its metrics. */
+  /**
+   * The number of nonexistent logs that stay active instead of becoming dormant, so that a
+   * misspelled log name keeps its metrics.
+   */
   private static final int MAX_MISSING = 64;
 
-  /** A member closes a connection that has too many logs, including pending attachments. */
+  /**
+   * The maximum number of Attach requests in flight. A member counts them toward its limit of logs
+   * per connection, and closes a connection that exceeds the limit.
+   */
   private static final int MAX_ATTACHING = 2_048;
 
   /** Runs when a log has become dormant or active; must not block. */

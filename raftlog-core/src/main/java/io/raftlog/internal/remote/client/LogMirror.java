@@ -26,7 +26,10 @@ import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** What a client knows of one log. Changed under the link's lock; any thread may read. */
+/**
+ * A client's copy of one log's state, offsets and subscriptions, updated from the views in the
+ * member's replies. Changed under the lock of the {@link MemberLink}; any thread may read it.
+ */
 final class LogMirror {
   /** The state until a member reports one: the largest sizes, and the default timeouts. */
   private static final State UNKNOWN =
@@ -62,7 +65,8 @@ final class LogMirror {
   }
 
   /**
-   * Applies a member's view.
+   * Applies a view: the log's offsets, and any changes to its state and subscriptions, that a
+   * member sends with a reply.
    *
    * @param isWhole whether this is the first view after an Attach, which lists all subscriptions
    */
@@ -103,7 +107,10 @@ final class LogMirror {
     gone.forEach(positions::drop);
   }
 
-  /** Applies an offset commit of this client, since the reply does not repeat the offset. */
+  /**
+   * Applies a successful offset commit of this client to the local copy of the subscriptions,
+   * because the member's reply does not include the new offset.
+   */
   void committed(ControlRun.Position commit) {
     Subscribed known = positions.get(commit.subscription());
     if (known != null
@@ -121,8 +128,8 @@ final class LogMirror {
   }
 
   /**
-   * The log's status. It never shows the member's role, or every client of the leader would appear
-   * to be the leader.
+   * Returns the log's status as this client sees it. The role is never the member's role, because
+   * every client of the leader would then appear to be the leader.
    */
   LogStatus status() {
     RaftLogException over = ended;

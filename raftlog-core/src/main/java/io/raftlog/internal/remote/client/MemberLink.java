@@ -35,7 +35,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a client connected to one member at a time. Any thread. One lock guards the state of the
+ * Keeps a client connected to one member at a time. Thread-safe. One lock guards the state of the
  * link and of its logs, and the only application code that runs under it is the token supplier.
  *
  * <p>The client fails over when its member closes the connection, does not respond to a ping, or
@@ -51,7 +51,9 @@ public final class MemberLink {
 
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** A connected client that expects nothing wakes less often. */
+  /**
+   * The longer tick interval of a connected client that expects no reply.
+   */
   private static final long IDLE_TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   /** The ping interval while a reply or a slice assignment is expected. */
@@ -59,7 +61,9 @@ public final class MemberLink {
 
   private static final long IDLE_PING_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  /** How long a member may be silent after a ping. */
+  /**
+   * How long a member may stay silent after a ping before the client fails over.
+   */
   private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
   /**
@@ -118,7 +122,10 @@ public final class MemberLink {
   private long tickNanos;
   private long dialNanos;
 
-  /** Stays true if {@link #leave} runs out of memory before it has told all logs. */
+  /**
+   * Whether the logs have yet to be told that the connection is lost. Stays true if {@link #leave}
+   * runs out of memory before it has told all logs, so that they are told before the next dial.
+   */
   private boolean isDetachDue;
 
   public MemberLink(
@@ -331,7 +338,10 @@ public final class MemberLink {
     timer.executeWithRetry(() -> locked(this::tick), delayNanos);
   }
 
-  /** Schedules the next tick last, because the timer retries a tick that runs out of memory. */
+  /**
+   * Runs the periodic checks of the connection and the logs. The next tick is scheduled last,
+   * because the timer itself retries a tick that runs out of memory.
+   */
   private void tick() {
     if (closed != null) {
       return;

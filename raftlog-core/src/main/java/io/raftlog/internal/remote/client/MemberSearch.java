@@ -13,33 +13,47 @@ import org.jspecify.annotations.Nullable;
 /**
  * Looks for a better member over a second connection, while the client keeps working. A member is
  * better if it has clearly fewer clients, or if it runs a state machine that has stalled on the
- * current member. Guarded by the link's lock.
+ * current member. Guarded by the lock of the {@link MemberLink}.
  *
  * <p>A search dials one member after another, until one accepts the client or the dialer is back at
  * the current member. The next failover then begins with a different member, as usual.
  */
 final class MemberSearch {
-  /** Ends a search that never reaches the current member, as can happen behind a load balancer. */
+  /**
+   * The maximum number of connections that one search opens. It ends a search that never gets back
+   * to the current member, as can happen behind a load balancer.
+   */
   private static final int MAX_DIALS = 9;
 
   private static final long DIAL_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final long MIN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final long MAX_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-  /** Limits all clients of one member to about ten searches per second. */
+  /**
+   * The minimum interval between searches, per client of the current member. All clients of one
+   * member together then make about ten searches per second at most.
+   */
   private static final long INTERVAL_PER_CLIENT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** The interval is the time since the last failover, divided by this number. */
+  /**
+   * The interval between searches grows to the time since the last failover, divided by this
+   * number.
+   */
   private static final int SLOWDOWN = 4;
 
   private final MemberLink link;
   private final RandomGenerator random;
   private final RateLimit countRequests = new RateLimit(TimeUnit.SECONDS.toNanos(1));
 
-  /** Separate from the link's limit, so that a stopped state machine cannot block failovers. */
+  /**
+   * Limits the searches for a working state machine. It is separate from the link's limit on
+   * failovers, so that a stopped state machine cannot use up that limit.
+   */
   private final MoveLimit machineSearches = new MoveLimit();
 
-  /** The conditions of the running search; null between searches. */
+  /**
+   * The conditions that a member must meet in the running search, or null between searches.
+   */
   private Move.@Nullable Builder wanted;
 
   private @Nullable Connection candidate;
@@ -64,7 +78,10 @@ final class MemberSearch {
     jitter = random.nextDouble(0.5, 1.5);
   }
 
-  /** Searches more often for a while, because the lost member will return without clients. */
+  /**
+   * Called after a failover. Makes searches more frequent for a while, because the lost member will
+   * have no clients when it returns.
+   */
   void onFailover() {
     failedOverNanos = link.nowNanos();
     clients = 0;
@@ -77,7 +94,7 @@ final class MemberSearch {
         dialNext();
       }
     } else if (isRebalanceDue() && countRequests.isDue(nowNanos)) {
-      link.send(Request.newBuilder().setPing(true)); // a search needs an up-to-date count
+      link.send(Request.newBuilder().setPing(true)); // the reply has the current client count
     }
   }
 
@@ -143,7 +160,8 @@ final class MemberSearch {
       from.member = new NodeId(reply.getWelcome());
       link.handover.moveTo(from, reply, wanted.hasMachine());
     } else if (from.member == null || reply.hasFault() || reply.getClosing()) {
-      // This includes the welcome of an older member, which ignores the conditions of a move.
+      // The candidate is unusable. That includes an older member that accepts the client, because
+      // such a member ignores the conditions of the search.
       onClosed(from);
     }
   }

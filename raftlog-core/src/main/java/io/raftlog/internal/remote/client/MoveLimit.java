@@ -4,8 +4,8 @@ import io.raftlog.internal.support.RateLimit;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits how often failed calls may make the client try another member, so that other logs keep
- * working. Guarded by the link's lock.
+ * Limits how often failed calls may make the client try another member, so that the failures of one
+ * log cannot keep interrupting the other logs. Guarded by the lock of the {@link MemberLink}.
  */
 final class MoveLimit {
   private static final int MAX_MOVES = 4;

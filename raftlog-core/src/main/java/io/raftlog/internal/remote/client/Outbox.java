@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls of one log that have no reply yet. Guarded by the link's lock.
+ * The calls of one log that have no reply yet. Guarded by the lock of the {@link MemberLink}.
  *
  * <p>Appends are sent in order, limited by a window. When the member throttles an append, it also
  * drops the appends behind it. They are all queued again, and the window is halved. Each reply
@@ -24,12 +24,16 @@ final class Outbox {
   private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   /**
-   * Near a quota, a member admits only a few producers per round of retries. A growing backoff
-   * would delay a burst of registrations by many seconds.
+   * The cap on how far the backoff of a throttled producer registration grows. Near a quota, a
+   * member admits only a few producers per round of retries, so an exponential backoff would delay
+   * a burst of registrations by many seconds.
    */
   private static final long REGISTRATION_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
-  /** Limits the retries of a large burst to 5,000 per second. */
+  /**
+   * The amount by which each pending call raises that cap, which limits the retries of a large
+   * burst of registrations to 5,000 per second.
+   */
   private static final long PAUSE_PER_CALL_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
 
   /**
@@ -53,7 +57,10 @@ final class Outbox {
   private long sentBytes;
   private boolean resumes;
 
-  /** Adds a call, and sends it if there is a sender and no earlier call blocks it. */
+  /**
+   * Adds a call, and sends it immediately unless {@code sender} is null or an earlier call must be
+   * sent first.
+   */
   void add(Call call, @Nullable Sender sender) {
     if (call.isInOrder()) {
       unsentInOrder.add(call);

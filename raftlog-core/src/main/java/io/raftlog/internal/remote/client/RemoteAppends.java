@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the calls for a client's appends and commands on one log, and enforces the in-flight
- * limits. Any thread.
+ * limits. Thread-safe.
  */
 final class RemoteAppends {
   private final MemberLink link;
@@ -43,7 +43,10 @@ final class RemoteAppends {
     this.log = log;
   }
 
-  /** Returns why the records are rejected; null if a listener will get the outcome. */
+  /**
+   * Queues an append. Returns the exception with which it is rejected, or null if {@code onSuccess}
+   * or {@code onFailure} will receive its outcome.
+   */
   @Nullable RuntimeException tryAppend(
       ProducerId producer,
       long registration,
@@ -76,8 +79,8 @@ final class RemoteAppends {
   }
 
   /**
-   * Converts a reply. If the call was retried after an unknown outcome, a duplicate is its own
-   * first attempt, and is reported as appended.
+   * Converts a member's reply to the result of an append. If the call was retried after an unknown
+   * outcome, "duplicate" means that its own first attempt succeeded, so the result says "appended".
    */
   private static AppendResult result(Call call, Appended appended) {
     boolean isDuplicate =
@@ -121,8 +124,8 @@ final class RemoteAppends {
 
   private @Nullable RuntimeException tryAdd(
       Call call, Consumer<Reply> onSuccess, Consumer<Throwable> onFailure) {
-    // Register this before adding the call, so that the outcome is not handled on the caller's
-    // thread.
+    // Register the callback before adding the call. Otherwise a fast reply would run the callback
+    // on the caller's thread.
     var unused =
         call.reply.whenComplete(
             (reply, thrown) -> {

@@ -41,7 +41,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A client's view of a log and its state machine, accessed through a member. Any thread. */
+/** A client's view of a log and its state machine, accessed through a member. Thread-safe. */
 public final class RemoteLog implements LogBackend, Commands {
   private final MemberLink link;
   private final LogChannel log;
@@ -62,7 +62,10 @@ public final class RemoteLog implements LogBackend, Commands {
     return Optional.ofNullable(mirror.ended);
   }
 
-  /** Whether the log is missing and unused, so that the link holds it only weakly. */
+  /**
+   * Whether the log does not exist and is not being used. The client then does no work for it, and
+   * keeps only a weak reference to it.
+   */
   public boolean isDormant() {
     return log.isDormant;
   }
@@ -151,8 +154,10 @@ public final class RemoteLog implements LogBackend, Commands {
   }
 
   /**
-   * Applies a control run's outcome, or throws if an earlier attempt may have succeeded. A fenced
-   * registration or claim is exempt, because its caller retries it anyway.
+   * Returns a control run's outcome, and applies a successful commit to the client's copy of the
+   * subscriptions. If the run was rejected but an earlier attempt may have succeeded, throws an
+   * exception that reports an unknown outcome. A rejected registration or claim does not throw,
+   * because its caller retries it anyway.
    */
   private ControlOutcome outcome(ControlRun run, Call call, ControlOutcome outcome) {
     if (outcome.isDone() && run instanceof ControlRun.Position commit) {

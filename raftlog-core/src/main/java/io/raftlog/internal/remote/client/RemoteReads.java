@@ -27,12 +27,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Creates the calls for a client's reads and queries on one log. Any thread. */
+/** Creates the calls for a client's reads and queries on one log. Thread-safe. */
 final class RemoteReads {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteReads.class);
 
   /**
-   * A fast subscriber, whose batch size has grown, may request this multiple of the usual bytes.
+   * The factor by which a fast subscriber, whose batch size has grown, may exceed the usual byte
+   * limit of a read.
    */
   private static final int FAST_SHARES = 3;
 
@@ -40,8 +41,9 @@ final class RemoteReads {
   private final LogChannel log;
 
   /**
-   * Becomes 0 after an entry could not be decoded, so that the member finds and reports the
-   * corruption.
+   * The feature level up to which this client accepts whole log entries in a reply. Set to 0 after
+   * an entry could not be decoded, so that the member decodes the entries, and finds and reports
+   * the corruption.
    */
   private volatile int entryLevel = FeatureLevels.OWN;
 
@@ -100,7 +102,8 @@ final class RemoteReads {
               || link.readBudget.tryHold(lease, ReadBudget.Cost.of(bytes))) {
             result.complete(found);
           } else if (records.size() > 1) {
-            // Fewer records may fit into the pool for small results, so only one record ever waits.
+            // Read fewer records instead of waiting for memory, because they may fit into the
+            // budget's reserve for small results. Only a read of a single record ever waits.
             long fitting = records.size() * link.readBudget.copyBytes(lease) / bytes;
             ReadOptions fewer =
                 options.withMaxRecords((int) Math.max(1, Math.min(fitting, records.size() / 2)));
@@ -126,7 +129,10 @@ final class RemoteReads {
     return bytes;
   }
 
-  /** Returns null if the read must be retried without whole entries. */
+  /**
+   * Decodes the records of a reply. Returns null if the reply has log entries that cannot be
+   * decoded; the read must then be retried, and the member will send individual records.
+   */
   private @Nullable ReadResult tryDecode(Reply reply, long offset) {
     if (reply.getRecords().getEntriesCount() == 0) {
       return Messages.result(reply.getRecords());
@@ -143,7 +149,10 @@ final class RemoteReads {
     }
   }
 
-  /** Limits a subscriber's record count, because its budget also counts the records' objects. */
+  /**
+   * Returns the maximum number of records for a read. A subscriber's count is limited further,
+   * because its memory budget also counts the Java objects of each record.
+   */
   private int maxRecords(ReadOptions options, @Nullable ReadLease lease) {
     int fitting =
         Math.max(ConsumeOptions.MAX_BATCH, maxBytes(options, lease) / ReadBudget.OBJECT_BYTES);
@@ -188,8 +197,9 @@ final class RemoteReads {
   }
 
   /**
-   * Runs a query that must see everything this client has seen. After a failover the new member's
-   * log is that far, but its state machine may lag.
+   * Runs a query on the state machine, which must first have applied every record that this client
+   * has seen. After a failover, the new member's log contains those records, but its state machine
+   * may lag.
    */
   CompletableFuture<byte[]> ask(String name, byte[] arguments, ReadOptions options) {
     Ask ask = Ask.newBuilder().setName(name).setArguments(ByteString.copyFrom(arguments)).build();

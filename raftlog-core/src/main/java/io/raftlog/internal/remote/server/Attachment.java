@@ -25,8 +25,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One log on one client connection. It dispatches the log's requests, and updates the client's view
- * of the log with each reply. Owned by the endpoint's thread.
+ * Serves one log on one client connection. It dispatches the client's requests for that log. Each
+ * reply carries a <i>view</i>, which updates the client's copy of the log's offsets, state and
+ * subscriptions. Used only by the thread that serves clients.
  */
 final class Attachment {
   /** What a reply's view includes besides the start and end offsets. */
@@ -93,7 +94,8 @@ final class Attachment {
   }
 
   /**
-   * Rejects a request of which only the head has arrived. The client sends it again after a
+   * Throttles a large request whose first part has arrived, because there is no memory for the
+   * rest. {@code head} is the request without its data. The client resends the request after a
    * backoff.
    */
   void throttle(Request head) {
@@ -164,7 +166,10 @@ final class Attachment {
     }
   }
 
-  /** Does the same as {@link #sendNews}, with little work if nothing has changed. */
+  /**
+   * Handles a client's ping by sending the view if it has changed. Unlike {@link #sendNews}, it
+   * does not build a view when nothing has changed.
+   */
   @SuppressWarnings("ReferenceEquality") // the log keeps its copy until the table changes
   void onPing(long nowNanos) {
     if (sentEnd != log.backend.endOffset()

@@ -3,16 +3,20 @@ package io.raftlog.internal.remote.server;
 import java.util.function.LongSupplier;
 
 /**
- * A limited resource that the clients share. Any client may use the first third. Beyond that, each
- * client is limited to an equal share of two thirds, so a flood leaves capacity for a new client.
- * Owned by the endpoint's thread.
+ * A limited resource that the clients share. While at most a third of it is in use, any client may
+ * take more. Beyond that, each client is limited to an equal share of two thirds of the capacity,
+ * so that a flood of requests leaves capacity for a new client. Used only by the thread that serves
+ * clients.
  */
 final class Budget {
   /** One client's use of the budget. */
   final class Share {
     private long own;
 
-    /** Whether the client may take more, regardless of the amount. */
+    /**
+     * Whether the client is within its share and may take more. The size of the next amount is not
+     * considered.
+     */
     boolean hasRoom() {
       long most = capacity.getAsLong();
       return used <= most / 3
@@ -45,8 +49,9 @@ final class Budget {
   }
 
   /**
-   * Whether an amount of known size may be taken. The second half of the budget is reserved for
-   * increasingly small amounts.
+   * Whether an amount may be taken. Any amount may while less than half of the budget is used.
+   * After that, an amount may be at most a quarter of what is left, so that small amounts still
+   * fit.
    */
   boolean fits(long amount) {
     long most = capacity.getAsLong();

@@ -7,8 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Makes the clients move to other members before an endpoint closes. Owned by the endpoint's
- * thread.
+ * Makes the clients move to other members before an endpoint closes. Used only by the thread that serves clients.
  *
  * <ol>
  *   <li>The member rejects new connections, and announces that it is closing.
@@ -18,13 +17,22 @@ import java.util.concurrent.TimeUnit;
  * </ol>
  */
 final class Drain {
-  /** The backoff of an older client, which is the longest that it accepts. */
+  /**
+   * The backoff that a closing member imposes on an older client. It is the longest backoff that
+   * such a client accepts.
+   */
   static final int BACKOFF_MILLIS = 500;
 
-  /** The time for a busy older client to send its next write, and to be throttled. */
+  /**
+   * How long a closing member waits before it disconnects an older client, so that a busy client
+   * has time to send its next write and be throttled.
+   */
   private static final long THROTTLE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  /** How long to wait for a silent client that has no open writes. */
+  /**
+   * How long a closing member waits before it disconnects a client that sends nothing and has no
+   * writes in flight.
+   */
   private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);

@@ -31,7 +31,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Serves the clients of a member, and limits their combined use of resources. Any thread may call
- * the public methods; the acceptor's thread owns the state.
+ * the public methods. The state of this package is used only by the thread that serves clients (the
+ * endpoint's thread), which the {@code ClientAcceptor} provides.
  */
 public final class Endpoint implements ClientEndpoint {
   private static final Logger LOG = LoggerFactory.getLogger(Endpoint.class);
@@ -48,10 +49,16 @@ public final class Endpoint implements ClientEndpoint {
    */
   private static final int MAX_DISK_READS = 96;
 
-  /** Unsent replies may use 1/16 of the heap, but at least 16 MiB. */
+  /**
+   * The divisor of the heap size that gives the memory for unsent replies: 1/16 of the heap, but at
+   * least 16 MiB.
+   */
   private static final int UNSENT_PARTS = 16;
 
-  /** The number of logs whose quota use one sweep measures. */
+  /**
+   * The maximum number of logs whose quota usage is measured in one sweep, the periodic check that
+   * runs once a second.
+   */
   private static final int MEASURED_LOGS = 16;
 
   private static final long MIN_UNSENT_BYTES = 16L << 20;
@@ -86,7 +93,10 @@ public final class Endpoint implements ClientEndpoint {
   private volatile String address = "";
   private volatile Runnable endSweeps = () -> {};
 
-  /** The node's logs at the last sweep. The set is replaced only when they change. */
+  /**
+   * The ids of the node's logs at the last sweep. The set is replaced only when the logs change, so
+   * that sessions can compare it by identity.
+   */
   private Set<String> logIds;
 
   public Endpoint(Host host, ClientAcceptor acceptor, ClientAccess access) {

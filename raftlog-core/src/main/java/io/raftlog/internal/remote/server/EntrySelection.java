@@ -14,10 +14,16 @@ import org.jspecify.annotations.Nullable;
  * @param minBytes the minimum size of a selection; all sizes are those after decompression
  */
 record EntrySelection(int maxRecords, int minBytes, int maxBytes) {
-  /** The records of smaller entries take fewer bytes if they are compressed together. */
+  /**
+   * The minimum uncompressed size of an entry that is worth sending as it is stored. The records of
+   * smaller entries take fewer bytes if they are compressed together.
+   */
   private static final int LARGE_BYTES = 32 << 10;
 
-  /** Limits the time that is wasted on a log of small entries. */
+  /**
+   * The maximum number of entries in a selection, which limits the time wasted on examining a log
+   * of small entries.
+   */
   private static final int MAX_ENTRIES = 128;
 
   /** Small and uncompressed entries may make up at most 1/8 of the bytes sent. */
@@ -54,7 +60,10 @@ record EntrySelection(int maxRecords, int minBytes, int maxBytes) {
     return !entries.isEmpty() && isWorthwhile(entries, offset) ? entries : List.of();
   }
 
-  /** A client must not receive trimmed records, or the snapshots and timers of a state machine. */
+  /**
+   * Whether an entry contains records that a client must not receive: trimmed records, or internal
+   * records such as the snapshots and timers of a state machine.
+   */
   private static boolean hasHiddenRecords(LogEntry entry, long startOffset) {
     for (RunCursor run = entry.runs(); run.nextRun(); ) {
       if (run.count() > 0 && run.producer().isInternal()) {

@@ -19,7 +19,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** What an endpoint needs from its node. Any thread. */
+/** What an endpoint needs from its node. Thread-safe. */
 public interface Host {
   /** One of the node's logs. */
   record Log(ReplicaBackend backend, Machine machine) {}
@@ -29,7 +29,10 @@ public interface Host {
     /** Whether the log has a state machine that is missing, stopped or far behind on this node. */
     boolean isStalled();
 
-    /** Whether clients' records must wait, because this member cannot validate commands yet. */
+    /**
+     * Whether clients' appends must wait, because this member has not started the state machine
+     * whose codec validates them.
+     */
     default boolean awaitsCodec() {
       return false;
     }

@@ -3,14 +3,19 @@ package io.raftlog.internal.remote.server;
 import io.raftlog.internal.remote.proto.Move;
 import io.raftlog.internal.remote.wire.Messages;
 
-/** Decides whether to take over a client of another member. Used on the endpoint's thread. */
+/**
+ * Decides whether this member accepts a client that asks to move here from another member, to
+ * balance the load or to reach a working state machine. Used only by the thread that serves
+ * clients.
+ */
 record Moves(Endpoint endpoint) {
   /** A difference of less than an eighth of the other member's clients is not worth a move. */
   private static final int TOLERANCE_PARTS = 8;
 
   /**
-   * Whether a move is worth a token check. When checks are queuing, clients that have no member at
-   * all take priority.
+   * Whether a request to move is worth checking the client's token. While token checks are queuing,
+   * a move that only balances the load is not, because clients without any connection take
+   * priority.
    */
   boolean considers(Move move) {
     return !move.getFrom().equals(endpoint.host.id().value())

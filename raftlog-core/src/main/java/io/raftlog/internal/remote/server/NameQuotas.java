@@ -27,26 +27,38 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps each principal within its quotas on one log, and keeps clients from filling the producer
- * table, which would then evict the ids of others. Owned by the endpoint's thread.
+ * Enforces each principal's quotas of producer ids and subscriptions on one log. It also keeps
+ * clients from filling the producer table, which would then evict other producers' ids. Used only
+ * by the thread that serves clients.
  *
- * <p>It counts the names in a copy of the log's tables, so quotas hold across members and restarts.
- * All members admit names concurrently, so each member admits only its part of the free capacity
- * before it makes a new copy.
+ * <p>The ids and subscriptions are counted in a copy of the log's replicated tables, so the quotas
+ * hold across members and restarts. All members admit new ids concurrently, so each member admits
+ * only its part of the free capacity before it copies the table again.
  */
 final class NameQuotas {
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** A copy must stay usable until a high-latency client has retried the call that caused it. */
+  /**
+   * The maximum age of a copy of the producer table that may be used to admit a call. It is long
+   * enough for a high-latency client to retry the call that triggered the copy.
+   */
   private static final long USABLE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** The minimum time between two copies of the table, which occupy the loop's thread. */
+  /**
+   * The minimum time between two copies of the producer table, because copying occupies the node's
+   * event loop.
+   */
   private static final long COPY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /** The part of a log's subscriptions that is kept free for members. */
+  /**
+   * The number of a log's subscriptions that clients must leave free for members.
+   */
   static final int RESERVED_SUBSCRIPTIONS = PositionTable.MAX_SUBSCRIPTIONS / 4;
 
-  /** Evictions free an extra 1/32 of a principal's ids, so that few new producers have to wait. */
+  /**
+   * An eviction frees 1/32 of the principal's ids in addition to the ids that it needs, so that few
+   * new producers have to wait for an eviction.
+   */
   private static final int EVICTED_PART = 32;
 
   /**
@@ -73,7 +85,10 @@ final class NameQuotas {
   private final TaskTimer timer;
   private final RateLimit copies = new RateLimit(COPY_NANOS);
 
-  /** Producers that were admitted here, and are not in the copy yet. */
+  /**
+   * The producer ids that this member has admitted, and that are not in the copy of the producer
+   * table yet.
+   */
   private final Map<ProducerId, Admitted> admitted = new HashMap<>();
 
   private final Map<String, Integer> admittedByPrincipal = new HashMap<>();
@@ -89,7 +104,10 @@ final class NameQuotas {
   /** The principals that have asked for a new producer id, the least recent first. */
   private final Map<String, Permissions> principals = new LinkedHashMap<>(16, 0.75f, true);
 
-  /** How many ids of these principals are not evictable; -1 until counted for the current copy. */
+  /**
+   * The number of ids that belong to the remembered {@link #principals} and cannot be evicted, or
+   * -1 until they are counted for the current copy of the producer table.
+   */
   private long usedByClients = -1;
 
   NameQuotas(ReplicaBackend log, ClientAccess access, Executor thread, TaskTimer timer) {
@@ -139,8 +157,9 @@ final class NameQuotas {
       return false;
     }
     long members = log.peers().size() + 1L;
-    // All members together, working from outdated copies, must not admit more than the reserved
-    // quarter of the table.
+    // Each member admits only its part of the capacity per copy of the table. All members work from
+    // outdated copies, and together must not admit more ids than fit into the table's reserved
+    // quarter.
     if (admitted.size() * members >= Math.min(sharedCapacity, Math.max(1, maxProducers / 8))
         || admittedByPrincipal.getOrDefault(rights.principal(), 0) * members >= ownCapacity) {
       copySoon(now);
@@ -166,7 +185,10 @@ final class NameQuotas {
         reclaimer.evictable().stream().filter(run -> ids.contains(run.producer())).toList());
   }
 
-  /** Returns the evictions that admit one more id, or none if even all of them would not. */
+  /**
+   * Returns the evictions that make room for one more id of a principal, plus a few extra. Returns
+   * an empty list if evicting all of its unused ids would not be enough.
+   */
   private List<ControlRun.Eviction> selectEvictions(
       List<ControlRun.Eviction> evictable, long own, long ownCapacity) {
     for (int count = 1; count <= evictable.size(); count++) {
@@ -182,8 +204,9 @@ final class NameQuotas {
     if (ClientNonces.isClose(run.nonce())) {
       reclaimer.producersChanged(who);
     }
-    // Mark the admission as settled, because the id may be closed and evicted before any copy
-    // contains it.
+    // Once the registration has completed, let the next copy of the table end this admission.
+    // Waiting for the id to appear in a copy is not enough, because it may be closed and evicted
+    // before that.
     var unused =
         call.thenRunAsync(
             () ->
@@ -208,10 +231,13 @@ final class NameQuotas {
   }
 
   /**
-   * Returns how many more ids the table can give to a principal that has {@code own} of its {@code
-   * tableIds}. Once 75% of the table is used, the ids of members and the closed ids of other
-   * principals must not lock a principal out. It may then hold as many ids as remain free, and at
-   * least 1% of the table.
+   * Returns how many more producer ids a principal may add before it exceeds its share of the
+   * producer table. The table has {@code tableIds} ids, of which {@code own} belong to the
+   * principal.
+   *
+   * <p>Clients may fill the table up to 75%. Beyond that, members' ids and other principals' closed
+   * ids must not lock a principal out. The principal may then own as many ids as remain free, and
+   * at least 1% of the table, as long as the ids that clients are using stay below 75%.
    */
   private long sharedCapacity(long own, int tableIds) {
     int maxProducers = log.settings().maxProducers();
@@ -300,7 +326,9 @@ final class NameQuotas {
     admitted.values().forEach(call -> admittedByPrincipal.merge(call.principal(), 1, Integer::sum));
   }
 
-  /** Returns the number of ids that {@link #withProducersInUse} last had to copy. */
+  /**
+   * Returns the size of the producer table when {@link #withProducersInUse} last copied it.
+   */
   int tableSize() {
     return tableSize;
   }
@@ -381,8 +409,8 @@ final class NameQuotas {
               .formatted(log.logId(), group, added, used, limit));
     }
     int inFlight = slicesInFlight.values().stream().mapToInt(Integer::intValue).sum();
-    // Members do not see each other's calls in flight, so all of them together must fit the
-    // reserve.
+    // Members do not see each other's calls in flight. Each member therefore limits its own, so
+    // that the calls of all members together fit into the reserve.
     return inFlight == 0
         || inFlight + added
             <= Math.min(limit - used, RESERVED_SUBSCRIPTIONS / (log.peers().size() + 1));

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Frees producer ids for a principal that has reached a quota, before {@link NameQuotas} rejects
- * its call. Owned by the endpoint's thread.
+ * its call. Used only by the thread that serves clients.
  *
  * <p>It evicts the principal's closed and abandoned ids. If there are none, it appends a
  * <i>tick</i>, which is a registration of {@link #CLOCK}. Only entries advance log time, so without
@@ -33,12 +33,14 @@ final class ProducerReclaimer {
   private static final int MAX_EVICTIONS = 256;
 
   /**
-   * How long after a tick calls may be rejected without another tick. It must outlast a
-   * high-latency client's retry.
+   * How long after a tick a call may be rejected without appending another tick. It must be long
+   * enough for a high-latency client to retry its call.
    */
   private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** How long the same tick stays valid after the first rejection. */
+  /**
+   * How much longer a tick stays valid once a call has been rejected on the basis of that tick.
+   */
   private static final long REJECTING_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private enum Tick {
@@ -54,7 +56,10 @@ final class ProducerReclaimer {
   private final RateLimit reports = RateLimit.forWarnings();
   private List<ControlRun.Eviction> evictable = List.of();
 
-  /** The principals whose evictions have been selected from the current copy. */
+  /**
+   * The principals for which evictions have already been started from the current copy of the
+   * producer table.
+   */
   private final Set<String> evicting = new HashSet<>();
 
   private long clockRegistration;
@@ -82,7 +87,10 @@ final class ProducerReclaimer {
     }
   }
 
-  /** Requires a new tick before the principal's next rejection. */
+  /**
+   * Records that a principal has added or closed a producer, so that a new tick is appended before
+   * its next call is rejected.
+   */
   void producersChanged(Permissions who) {
     changed.add(who.rights().principal());
   }

@@ -7,19 +7,22 @@ import java.util.function.Supplier;
 /**
  * Bounds the query results in transit from a state machine's thread to the endpoint's thread. A
  * state machine runs all waiting queries in one batch, and the result sizes are not known in
- * advance. Any thread.
+ * advance. Thread-safe.
  */
 final class QueryGate {
   /**
-   * The result bytes of one connection beyond which no further query runs. {@link #MAX_ALL_BYTES}
-   * is the limit for all connections.
+   * The limit on one connection's query results in transit, in bytes. Beyond it, the connection's
+   * queries are throttled. {@link #MAX_ALL_BYTES} is the limit for all connections together.
    */
   private static final long MAX_OWN_BYTES = 1 << 20;
 
   private static final long MAX_ALL_BYTES = 16 << 20;
   private static final long RELEASED = -1;
 
-  /** One query. */
+  /**
+   * Runs one query unless too many results are in transit, and counts its result until {@link
+   * #release}.
+   */
   final class Pass implements Function<Supplier<byte[]>, byte[]> {
     private final AtomicLong held = new AtomicLong();
 

@@ -18,22 +18,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Measures the clients' use of their quotas on one log, and warns before a quota is reached. Owned
- * by the endpoint's thread; any thread may call {@link #latest}.
+ * Measures the clients' use of their quotas on one log, and warns before a quota is reached. Used only by the thread that serves clients; any thread may call {@link #latest}.
  */
 final class QuotaWatch {
   private static final Logger LOG = LoggerFactory.getLogger(Endpoint.class);
   private static final int MAX_PRINCIPALS = 1_024;
 
-  /** Short-lived jobs use up quotas too, so a principal is still watched after it disconnects. */
+  /**
+   * How long a principal's quotas are still measured after it disconnects, because short-lived jobs
+   * use up quotas too.
+   */
   private static final long WATCH_NANOS = TimeUnit.HOURS.toNanos(1);
 
   private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-  /** Limits the names that one measurement matches. Principals take turns if there are more. */
+  /**
+   * The maximum number of producer and subscription names that one measurement matches against ACL
+   * patterns. If that is not enough for all principals, they take turns.
+   */
   private static final int MAX_MATCHES = 10_000;
 
-  /** A measurement copies the producer table, so it skips one turn for every this many ids. */
+  /**
+   * The number of producer ids per skipped measurement. Each measurement copies the producer table,
+   * so a log with a large table is measured less often.
+   */
   private static final int MAX_COPIED_IDS = 20_000;
 
   /** The quotas of one principal, or the shared quotas. */

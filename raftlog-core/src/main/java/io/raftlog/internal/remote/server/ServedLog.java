@@ -25,11 +25,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** What all clients of one log share on a member. Owned by the endpoint's thread. */
+/** What all clients of one log share on a member. Used only by the thread that serves clients. */
 final class ServedLog {
   /**
-   * A snapshot of the log's subscriptions. Attachments share it, and compare it with the last one
-   * they sent.
+   * A snapshot of the log's subscriptions, shared by all connections. Each {@link Attachment}
+   * compares it with the snapshot that it last sent, to find the changes.
    */
   record Positions(
       PositionTable table, long changes, long ownerChanges, Map<SubscriptionId, Subscribed> all) {
@@ -68,8 +68,8 @@ final class ServedLog {
   private Positions positions = Positions.NONE;
 
   /**
-   * The read barrier in progress. Attachments that arrive after it has started share {@link
-   * #nextBarrier}.
+   * The latest read barrier, a linearizable read that brings this member up to date. Callers that
+   * arrive after it has started cannot rely on it, and share {@link #nextBarrier}.
    */
   private CompletableFuture<?> barrier = CompletableFuture.completedFuture(this);
 
@@ -123,7 +123,8 @@ final class ServedLog {
   }
 
   /**
-   * What a call counts for in {@link #inFlight}. The minimum cost also bounds the number of calls.
+   * Returns the bytes that a call counts for in {@link #inFlight}. Even a small call counts for a
+   * minimum, which bounds the number of calls.
    */
   long cost(long bytes) {
     return Math.max(bytes, backend.maxWaitingBytes() / config.maxInFlightAppends());
@@ -140,7 +141,10 @@ final class ServedLog {
     return positions;
   }
 
-  /** The state as of a moment ago, which all clients that ping meanwhile share. */
+  /**
+   * Returns the log's state, cached for 100 ms so that the pings of many clients share one
+   * computation.
+   */
   State recentState(long nowNanos) {
     if (stateRefreshes.isDue(nowNanos)) {
       recentState = state(backend.status());
@@ -175,7 +179,9 @@ final class ServedLog {
         .build();
   }
 
-  /** Any thread. */
+  /**
+   * Stops listening to the log's status. Any thread may call this.
+   */
   void close() {
     backend.statusListeners().remove(onStatus);
   }

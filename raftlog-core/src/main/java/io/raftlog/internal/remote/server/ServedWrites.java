@@ -25,7 +25,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates and executes the write requests of one attachment. Owned by the endpoint's thread.
+ * Validates and executes the write requests for one log on one client connection (an {@link
+ * Attachment}). Used only by the thread that serves clients.
  *
  * <p>Appends and commands keep their order. After one is throttled, the following ones are dropped
  * until the client resumes with the throttled request.
@@ -34,7 +35,10 @@ final class ServedWrites {
   /** The backoff for a new producer id while the producer table is being counted. */
   private static final int NAME_PAUSE_MILLIS = 2;
 
-  /** A trim counts as this many appends, since the replica queues fewer trims than appends. */
+  /**
+   * The number of appends that one trim counts for in the in-flight budget, because the replica can
+   * queue fewer trims than appends.
+   */
   private static final int TRIM_WEIGHT = 8;
 
   private final Attachment attachment;
@@ -42,7 +46,10 @@ final class ServedWrites {
   private final Permissions permissions;
   private final Budget.Share appends;
 
-  /** Commits and trims have their own share, so that the connection's appends cannot block them. */
+  /**
+   * Control runs, such as offset commits, and trims have their own share of the log's in-flight
+   * budget, so that this connection's appends cannot block them.
+   */
   private final Budget.Share controls;
 
   private boolean isThrottled;
@@ -81,8 +88,8 @@ final class ServedWrites {
   }
 
   /**
-   * Drops the appends after this one. Returns false if this one is already being dropped, and needs
-   * no reply.
+   * Starts to drop appends and commands until the client resumes with this request. Returns false
+   * if an earlier request was already throttled, in which case this request needs no reply.
    */
   boolean throttleFrom(Request head) {
     boolean isFirst = !isThrottled || head.getResumes();
@@ -136,7 +143,10 @@ final class ServedWrites {
         encoded.asReadOnlyByteBuffer(), header -> !header.equals(RecordBodies.REQUEST_HEADER));
   }
 
-  /** Throttles records that cannot be validated yet. Must be called before the validation. */
+  /**
+   * Returns whether this member can validate records, which it cannot until it has started the
+   * log's state machine. If not, throttles the request. Must be called before the validation.
+   */
   private boolean admitsRecords(long id) {
     boolean mustWait = log.machine.awaitsCodec();
     if (mustWait) {
@@ -170,7 +180,8 @@ final class ServedWrites {
               ? log.machine.submitForClient(permissions.rights(), submit.getRequestId(), command)
               : log.machine.submit(command);
     } catch (BackpressureException shareIsFull) {
-      // Fail instead of throttling, because request ids take minutes to expire.
+      // The principal's request-id quota is full. Fail the call instead of throttling it, because
+      // capacity is freed only when ids expire, which takes minutes.
       attachment.fail(id, shareIsFull);
       return;
     }

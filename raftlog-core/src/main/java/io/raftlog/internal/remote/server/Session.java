@@ -31,8 +31,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client connection, from its handshake to its close, with its attached logs. Owned by the
- * endpoint's thread.
+ * One client connection, from its handshake to its close, with its attached logs. Used only by the thread that serves clients.
  */
 final class Session implements ClientChannel.Receiver, ClientSession {
   private static final long HELLO_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -306,7 +305,8 @@ final class Session implements ClientChannel.Receiver, ClientSession {
       List.copyOf(attachments.values()).forEach(attachment -> attachment.onPing(heardNanos));
       Set<String> logIds = endpoint.logIds();
       if (logIds != sentLogIds) {
-        // Remember what was sent: a log may be created and deleted between two sweeps.
+        // Remember the current set that is sent, not the set from the last sweep, which misses a
+        // log that is created and deleted between two sweeps.
         Set<String> current = endpoint.host.logIds();
         sentLogIds = current.equals(logIds) ? logIds : current;
         pong.setLogs(visible(current));
@@ -316,8 +316,8 @@ final class Session implements ClientChannel.Receiver, ClientSession {
   }
 
   /**
-   * Attaches to a log after a read barrier, so that this member has everything that the client may
-   * have seen elsewhere.
+   * Handles a client's request to open a log on this connection. The member first catches up with
+   * the log's leader, so that it has every record that the client may have seen on another member.
    */
   private void attach(Request request) {
     String logId = request.getAttach();
@@ -431,7 +431,8 @@ final class Session implements ClientChannel.Receiver, ClientSession {
         drop("the handshake did not complete within 5 s");
       }
     } else if (endpoint.host.callbacks().isStalled()) {
-      // This thread still answers pings, so the client would otherwise wait indefinitely.
+      // The member cannot complete calls. Disconnect the client, which would otherwise wait
+      // indefinitely because this thread still responds to its pings.
       refuse(Fault.Kind.UNAVAILABLE, STALLED);
     } else if (nowNanos - heardNanos >= DEAD_NANOS) {
       drop("the client has sent nothing for 30 s");

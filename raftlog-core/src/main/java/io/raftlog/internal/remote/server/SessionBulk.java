@@ -12,15 +12,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The member's end of the bulk traffic on one connection. Owned by the endpoint's thread. */
+/**
+ * The member's end of the bulk traffic on one connection: records and other large frames, which are
+ * sent in parts under flow control so that small frames can overtake them. Used only by the thread
+ * that serves clients.
+ */
 final class SessionBulk {
-  /** Results of commands and queries up to this size overtake the records. */
+  /**
+   * The maximum size of a command or query result that is sent immediately, ahead of queued
+   * records. Larger results are sent as bulk data.
+   */
   private static final int MAX_CONTROL_BYTES = 4 << 10;
 
   /** How long an upload may hold memory without sending another part. */
   private static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /** The shorter limit that applies while other uploads are throttled. */
+  /**
+   * Replaces {@link #STUCK_NANOS} while the memory for uploads is short, so that other uploads may
+   * be throttled.
+   */
   private static final long CONTENDED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final Endpoint endpoint;
@@ -60,7 +70,8 @@ final class SessionBulk {
     }
     View view = reply.getView();
     if (view.hasState() || view.getPositionsCount() > 0) {
-      // A view lists changes, so no later view may overtake it.
+      // Send the view separately and immediately. It lists changes since the previous view, so no
+      // later view may overtake it.
       channel.accept(Reply.newBuilder().setLog(reply.getLog()).setView(view).build().toByteArray());
       reply.clearView();
     }
@@ -96,7 +107,8 @@ final class SessionBulk {
   }
 
   /**
-   * Returns the frame that a message completes, or null.
+   * Handles a bulk message from the client. Returns the reassembled frame if the message was its
+   * last part, and otherwise null.
    *
    * @param throttle gets the head of a request for which the endpoint has no memory
    */

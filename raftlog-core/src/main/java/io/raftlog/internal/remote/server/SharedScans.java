@@ -10,20 +10,26 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Keeps the consumers that are working through a backlog close together, so that an entry is loaded
- * and decompressed once for all of them. Owned by the endpoint's thread.
+ * and decompressed once for all of them. Used only by the thread that serves clients.
  *
  * <p>A read waits while a fast consumer is so far behind it that the cache cannot serve both. The
  * wait is limited, so a consumer still gets about five reads a second. No read waits for a consumer
  * that is slower than that.
  */
 final class SharedScans {
-  /** The longest wait. A consumer that has not read for this long does not count as fast. */
+  /**
+   * The maximum time for which a read waits for consumers behind it. A consumer that has not read
+   * for this long is too slow to be waited for.
+   */
   static final long MAX_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   /** Consumers within this distance find each other's entries in the cache. */
   private static final long NEAR_BYTES = 5L << 20;
 
-  /** A consumer that is further behind would take too long to catch up. */
+  /**
+   * The maximum distance at which a read waits for a consumer behind it. A consumer that is further
+   * behind would take too long to catch up.
+   */
   private static final long FAR_BYTES = 1L << 30;
 
   /** The maximum number of consumers that are kept together. */

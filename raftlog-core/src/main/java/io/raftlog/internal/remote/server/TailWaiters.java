@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets all subscribers that wait at the end of a log share one waiting read of the replica. An
- * append then wakes the endpoint once, however many clients wait. Owned by the endpoint's thread.
+ * append then wakes the endpoint once, however many clients wait. Used only by the thread that serves clients.
  */
 @SuppressWarnings({"CollectionUndefinedEquality", "UndefinedEquals"}) // futures compare by identity
 final class TailWaiters {
@@ -86,8 +86,9 @@ final class TailWaiters {
   }
 
   /**
-   * Wakes all waiters when the shared read ends. Each then issues its own read, and so discovers
-   * any failure of the log. Only backpressure is passed on, because a waiter would spin on it.
+   * Wakes all waiters when the shared read ends. Each waiter then issues its own read, which
+   * reports any failure of the log. A backpressure failure is passed to the waiters directly,
+   * because they would otherwise retry in a busy loop.
    */
   private void ended(CompletableFuture<?> read, @Nullable Throwable thrown) {
     if (read.equals(shared)) {

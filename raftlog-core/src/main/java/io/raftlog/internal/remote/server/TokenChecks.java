@@ -14,7 +14,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Schedules the application's token checks, which may be slow. Owned by the endpoint's thread.
+ * Schedules the application's token checks, which may be slow. Used only by the thread that serves clients.
  *
  * <p>Connections that wait with the same token share one check, and a closed connection is not
  * checked. New connections are served newest first: under overload, the oldest would time out
@@ -43,7 +43,10 @@ final class TokenChecks {
   private final Function<String, CompletableFuture<Optional<ClientRights>>> access;
   private final Executor thread;
 
-  /** Checks that have not started. A running check is never joined: it may be outdated or hung. */
+  /**
+   * The checks that have not started, by token. A connection never shares a check that is already
+   * running, because that check may be outdated or hung.
+   */
   private final Map<String, Check> waiting = new HashMap<>();
 
   private final ArrayDeque<Check> handshakes = new ArrayDeque<>();

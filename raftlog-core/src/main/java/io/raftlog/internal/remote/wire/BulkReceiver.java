@@ -7,10 +7,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Joins and decompresses the parts from a {@link BulkSender}. Guarded by the connection's owner.
+ * Reassembles and decompresses the frames that a {@link BulkSender} has split into parts. Not
+ * thread-safe; the connection's lock or thread guards it.
  */
 public final class BulkReceiver {
-  /** Null between two frames, and while the parts of a rejected frame arrive. */
+  /**
+   * The frame that is being reassembled. Null between two frames, and while the parts of a rejected
+   * frame arrive.
+   */
   private byte @Nullable [] frame;
 
   private int missingBytes;

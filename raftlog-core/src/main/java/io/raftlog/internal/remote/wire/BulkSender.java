@@ -14,23 +14,33 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends the frames of a connection that carry records: compressed, split into parts, and paced by a
  * {@link SendWindow}. These frames keep their order. All other frames bypass this class, so pings,
- * leases and commits overtake the records. Guarded by the connection's owner.
+ * leases and commits overtake the records. Not thread-safe; the connection's lock or thread guards
+ * it.
  */
 public final class BulkSender {
-  /** Smaller frames gain nothing from compression, and delay no other frame. */
+  /**
+   * The minimum size of a frame that is worth compressing. Smaller frames gain nothing from
+   * compression, and are too short to delay other frames.
+   */
   public static final int MIN_BYTES = 256;
 
   /** The maximum size of a part. With its envelope, it fits into a socket buffer of 64 KiB. */
   public static final int MAX_PART_BYTES = 63 << 10;
 
-  /** The maximum number of frames that skip compression after it has failed to save an eighth. */
+  /**
+   * The maximum number of frames that are sent without trying compression, after compression has
+   * failed to shrink a frame by an eighth.
+   */
   private static final int MAX_SKIPPED = 63;
 
   private static final int MAX_EXPECTED_RATIO = 16;
   private static final byte[] PROBE = frameOf(Bulk.newBuilder().setProbe(true));
   private static final byte[] ECHO = frameOf(Bulk.newBuilder().setEcho(true));
 
-  /** A frame that waits. Its plain length is 0 unless it is compressed. */
+  /**
+   * A frame that waits to be sent. {@code plainLength} is its length before compression, or 0 if
+   * this class has not compressed it.
+   */
   @SuppressWarnings("ArrayRecordComponent") // never compared or changed
   private record Queued(Request head, byte[] bytes, int plainLength) {}
 
@@ -65,8 +75,8 @@ public final class BulkSender {
   /**
    * Queues a frame, and sends as much as the window allows.
    *
-   * @param head the request without its data, by which a member can reject it; only the id for a
-   *     reply
+   * @param head the request without its data, which lets a member throttle the request before all
+   * parts have arrived. For a reply, it holds only the request's id
    */
   public void send(Request head, byte[] frame) {
     byte[] compressed = tryCompress(frame);
@@ -175,7 +185,10 @@ public final class BulkSender {
     return queuedBytes;
   }
 
-  /** Estimates how many more uncompressed bytes the link can carry within a number of windows. */
+  /**
+   * Estimates how many more uncompressed bytes can be queued before the queue fills the given
+   * number of send windows.
+   */
   public long spareBytes(int windows) {
     return (long)
         (Math.max(window.stepBytes(), windows * window.bytes() - (queuedBytes - sentOfFirst))

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 
-/** Converts control runs and their outcomes to and from protocol messages. Any thread. */
+/** Converts control runs and their outcomes to and from protocol messages. Thread-safe. */
 public final class Controls {
   private static final Map<ControlRun.Seek.Mode, Control.Kind> SEEKS =
       Map.of(

@@ -25,16 +25,21 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Converts exceptions to and from protocol faults. Any thread. */
+/** Converts exceptions to and from protocol faults. Thread-safe. */
 public final class Faults {
   /** The longest message, in characters: a query's exception may have any text. */
   private static final int MAX_MESSAGE_CHARS = 2_000;
 
-  /** Finds the sequence in the message of an older member, which does not send it as a field. */
+  /**
+   * Extracts the reused sequence number from the error message of an older member, which does not
+   * send the number as a field.
+   */
   private static final Pattern REUSED =
       Pattern.compile("(?s).* reused sequence ([0-9]{1,18}) for .*");
 
-  /** The kinds that have no field but their message. */
+  /**
+   * The fault kinds of the exceptions that need only their message to be sent.
+   */
   private static final Map<Class<?>, Fault.Kind> PLAIN =
       Map.of(
           UnsupportedOperationException.class, Fault.Kind.UNSUPPORTED,

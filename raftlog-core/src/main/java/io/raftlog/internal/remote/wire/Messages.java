@@ -24,12 +24,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Converts frames, read options and records. Any thread. */
+/** Converts frames, read options and records. Thread-safe. */
 public final class Messages {
   /** The version of the protocol. */
   public static final int PROTOCOL = 1;
 
-  /** A client moves only to a member that has at least this many clients fewer than its own. */
+  /**
+   * The minimum difference between two members' client counts at which a client switches to the
+   * less loaded member.
+   */
   public static final int MIN_CLIENT_IMBALANCE = 3;
 
   /** The maximum bytes of a request in addition to its batch. */
@@ -95,8 +98,8 @@ public final class Messages {
   }
 
   /**
-   * Returns null for a read of all records. Throws {@link IllegalArgumentException} for invalid
-   * slices.
+   * Decodes the slice filter of a read. Returns null for a read of all records. Throws {@link
+   * IllegalArgumentException} for invalid slices.
    */
   public static @Nullable SliceFilter filter(Read read) {
     if (read.getSlices() == 0) {
@@ -107,7 +110,10 @@ public final class Messages {
     return new SliceFilter(read.getSlices(), cursors);
   }
 
-  /** Throws {@link IllegalArgumentException} for values that read options reject. */
+  /**
+   * Decodes the conditions of a read as read options. Throws {@link IllegalArgumentException} for
+   * invalid values.
+   */
   public static ReadOptions options(Conditions conditions) {
     return new ReadOptions(
         1,

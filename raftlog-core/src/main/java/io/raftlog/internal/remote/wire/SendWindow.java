@@ -18,7 +18,10 @@ final class SendWindow {
   /** The window that keeps a local network busy. */
   private static final long LOCAL_BYTES = 384 << 10;
 
-  /** With a longer round trip, the window is sized for 25 MB/s. */
+  /**
+   * The time to send one byte at 25 MB/s. On a high-latency link, the window may grow to the bytes
+   * sent at this rate in one base round trip.
+   */
   private static final long NANOS_PER_BYTE = 40;
 
   /**
@@ -33,11 +36,16 @@ final class SendWindow {
   private static final long MAX_BASE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
-   * How often the window is drained to measure the base round trip, which a new route may change.
+   * How often the sender lets the window drain to measure the base round trip, which is the round
+   * trip without queuing. It is measured repeatedly because a new route may change it.
    */
   private static final long REBASE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** Draining costs about two round trips, so a link with high latency does it less often. */
+  /**
+   * The minimum interval between measurements of the base round trip, in round trips. Each
+   * measurement idles the link for about two round trips, so a high-latency link measures less
+   * often.
+   */
   private static final int REBASE_ROUND_TRIPS = 40;
 
   private record Probe(long sentBytes, long inTransitBytes, long sentNanos, boolean measuresBase) {}
@@ -50,8 +58,9 @@ final class SendWindow {
   private long acknowledgedBytes;
 
   /**
-   * The value of {@code sentBytes} when the window was last full. Only a full window proves that it
-   * can grow.
+   * The value of {@code sentBytes} when the window was last full. The window grows only on echoes
+   * for data up to this point, because a window that was not full says nothing about the link's
+   * capacity.
    */
   private long fullAtBytes;
 
@@ -72,7 +81,10 @@ final class SendWindow {
     return (int) (bytes / PROBES_PER_WINDOW);
   }
 
-  /** Returns whether a frame may be sent now. If not, an echo is outstanding. */
+  /**
+   * Returns whether a frame may be sent now. After false, a probe is always in flight, and the
+   * caller should try again when its echo arrives.
+   */
   boolean tryOpen(long nowNanos) {
     boolean isRebaseDue = nowNanos - rebaseNanos >= 0;
     if (probes.isEmpty()) {
@@ -114,8 +126,8 @@ final class SendWindow {
       rebaseNanos = nowNanos + Math.max(REBASE_NANOS, REBASE_ROUND_TRIPS * baseNanos);
       return;
     }
-    // Echoes free the window in steps, so a link with high latency needs a longer queue to stay
-    // busy.
+    // Aim for a queuing delay of 250 ms, or half the base round trip if that is longer. Echoes free
+    // the window in steps, so a high-latency link needs a longer queue to stay busy.
     long targetNanos = baseNanos + Math.max(QUEUE_NANOS, baseNanos / 2);
     double factor = Math.min(MAX_GROWTH, (double) targetNanos / roundTripNanos);
     long fitting = Math.min(usefulBytes(), (long) (probe.inTransitBytes * factor) + EXTRA_BYTES);

@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Converts between log entries and a reply that carries them as they are stored. Any thread. */
+/** Converts between log entries and a reply that carries them as they are stored. Thread-safe. */
 public final class WholeEntries {
   private WholeEntries() {}
 
