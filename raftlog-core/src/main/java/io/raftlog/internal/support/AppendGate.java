@@ -15,13 +15,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds an instance's appends to one log while a consumer group is being created. Otherwise a
+ * Holds back an instance's appends to one log while a consumer group is being created. Otherwise a
  * record that is appended right after {@code consume} could be trimmed, or come before the group's
  * first offset.
  *
- * <p>Calls and barriers wait in one queue. Calls therefore keep their order, and wait only for the
- * barriers that were added before them. Any thread; guarded by a lock, outside of which futures
- * complete.
+ * <p>A <i>barrier</i> is a future that later calls must wait for, such as the creation of a group.
+ * Calls keep their order, and each call waits only for the barriers that were added before it.
+ * Thread-safe; futures complete outside of the lock.
  */
 public final class AppendGate {
   /** How often timeouts are checked, and a call is retried after backpressure. */
@@ -42,7 +42,10 @@ public final class AppendGate {
     boolean hasFullDisk();
   }
 
-  /** A call that owns a copy of its arguments. */
+  /**
+   * A call that waits at the gate. It must have its own copy of its arguments, because the caller
+   * may change them meanwhile.
+   */
   public interface Call {
     /**
      * Passes the call to the log.
@@ -72,8 +75,8 @@ public final class AppendGate {
   private long waitingBytes;
 
   /**
-   * The log's rejection of the first waiting call. New calls get the same rejection, so that the
-   * queue drains.
+   * The backpressure with which the log last rejected the first waiting call, or null. While it is
+   * set, new calls are rejected with it, so that the queue drains.
    */
   private @Nullable BackpressureException backpressure;
 

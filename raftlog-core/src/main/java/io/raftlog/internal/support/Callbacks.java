@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import org.slf4j.LoggerFactory;
 
-/** Runs the tasks that complete users' futures. Rejects none. Any thread. */
+/** Runs the tasks that complete users' futures. Rejects none. Thread-safe. */
 public interface Callbacks extends Executor {
   /**
-   * Runs a task. If there is no memory to hand it over, the calling thread runs it, because no
-   * caller submits it again.
+   * Runs a task. If there is no memory to queue the task, the calling thread runs it, because the
+   * task would otherwise be lost.
    */
   @Override
   default void execute(Runnable task) {

@@ -13,11 +13,11 @@ import java.util.OptionalLong;
  *
  * <p>Heartbeats and {@link io.raftlog.ConsumerStatus} carry only the text and the offset, so the
  * start of the text determines the {@link ProblemKind}. Only this class writes and reads those
- * prefixes. Other builds read them too, so they must not change.
+ * prefixes. Other versions of raftlog read them too, so they must not change.
  *
  * @param offset the record that an operator may skip; empty if a skip could lose a good record
  * @param isBlocking false if the work continues elsewhere, or will continue once the record goes to
- *     the dead-letter log
+ * the dead-letter log
  */
 public record ConsumerProblem(String text, OptionalLong offset, boolean isBlocking) {
   public static final int MAX_CHARS = 400;
@@ -50,7 +50,10 @@ public record ConsumerProblem(String text, OptionalLong offset, boolean isBlocki
   public static final ConsumerProblem DELAY =
       notice(DELAYED + " of the next record, as set with withDelay (delay in Spring)");
 
-  /** Puts blocking problems first, and among them the lowest record that can be skipped. */
+  /**
+   * Orders problems by urgency: blocking problems first, and then by the offset of the record that
+   * can be skipped, lowest first.
+   */
   public static final Comparator<ConsumerProblem> URGENCY =
       Comparator.<ConsumerProblem, Boolean>comparing(problem -> !problem.isBlocking)
           .thenComparingLong(problem -> problem.offset.orElse(Long.MAX_VALUE))
@@ -60,7 +63,10 @@ public record ConsumerProblem(String text, OptionalLong offset, boolean isBlocki
     text = text.substring(0, Math.min(text.length(), MAX_CHARS));
   }
 
-  /** Classifies the problem in a status of this or an earlier build. */
+  /**
+   * Returns the kind of the problem in a consumer's status, which may come from this or an earlier
+   * version.
+   */
   public static ProblemKind kindOf(String text, OptionalLong offset) {
     if (text.isEmpty()) {
       return ProblemKind.NONE;
@@ -107,8 +113,8 @@ public record ConsumerProblem(String text, OptionalLong offset, boolean isBlocki
   }
 
   /**
-   * A hung handler. Any record of a batch may be the cause, so a skip is offered only if the batch
-   * has a single record.
+   * Creates the problem for a handler call that has not returned. Any record of a batch may be the
+   * cause, so the problem names an offset to skip only if the batch has a single record.
    */
   public static ConsumerProblem hung(long firstOffset, long lastOffset) {
     String text =
@@ -131,8 +137,8 @@ public record ConsumerProblem(String text, OptionalLong offset, boolean isBlocki
   }
 
   /**
-   * A consumer that cannot process records on this instance. It blocks nothing once other consumers
-   * have its slices.
+   * Creates the problem for a consumer that cannot process records on this instance. The problem is
+   * blocking only while the consumer still has slices.
    */
   public static ConsumerProblem unfit(String cause, boolean hasSlices) {
     return hasSlices ? of(UNFIT + cause) : notice(UNFIT_STANDBY + cause);

@@ -3,7 +3,7 @@ package io.raftlog.internal.support;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Limits a repeated action, usually a log line, to one per interval. Any thread. */
+/** Limits a repeated action, usually a log line, to one per interval. Thread-safe. */
 public final class RateLimit {
   private static final long NEVER = Long.MIN_VALUE;
 

@@ -3,12 +3,15 @@ package io.raftlog.internal.support;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides how many records a client's subscriber reads at a time. A subscriber that is faster than
- * its reads gets larger ones, so that bytes limit its rate and round trips do not. Owned by that
- * subscriber.
+ * Decides how many records a client's subscriber reads at a time. A subscriber that handles its
+ * records quickly gets larger reads, so that bandwidth limits its rate instead of the round-trip
+ * time. Not thread-safe; each subscriber has its own instance.
  */
 public final class ReadSize {
-  /** The number of empty records that occupy 4 MiB of heap. */
+  /**
+   * The maximum number of records per read. The objects of this many empty records occupy 4 MiB of
+   * heap.
+   */
   private static final int MAX_RECORDS = 32_768;
 
   private static final int GROWTH = 4;

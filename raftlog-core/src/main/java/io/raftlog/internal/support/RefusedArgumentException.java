@@ -1,6 +1,9 @@
 package io.raftlog.internal.support;
 
-/** Rejects the arguments of a client's call through its future. The call had no effect. */
+/**
+ * Reports through a call's future that a client or its member has rejected the call's arguments.
+ * The call had no effect.
+ */
 public final class RefusedArgumentException extends IllegalArgumentException {
   private static final long serialVersionUID = 1;
 

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Runs tasks one at a time, in order, without a thread of its own: a caller that finds none running
- * runs all that are queued. A task that a task adds runs after it, not inside it. Any thread.
+ * runs all that are queued. A task that a task adds runs after it, not inside it. Thread-safe.
  */
 public final class SerialTasks implements Executor {
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();

@@ -4,7 +4,10 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** Assigns records to slices. Stored offsets depend on the result, so it never changes. */
+/**
+ * Assigns records to slices. The committed offsets stored in logs depend on this assignment, so it
+ * must never change.
+ */
 public final class Slicing {
   private Slicing() {}
 
@@ -13,8 +16,8 @@ public final class Slicing {
   }
 
   /**
-   * Returns a number whose remainder is the record's slice, for any slice count. The key's position
-   * moves.
+   * Returns a record's hash, whose remainder after division by the slice count is the record's
+   * slice. Advances the position of {@code key}.
    */
   public static long hashOf(@Nullable ByteBuffer key, long offset) {
     if (key == null) {
@@ -22,7 +25,8 @@ public final class Slicing {
     }
     CRC32C crc = new CRC32C();
     crc.update(key);
-    // A CRC is linear: without mixing, the keys "a" to "z" reach only 2 of 4 slices.
+    // Mix the bits, because a CRC is linear: without mixing, the keys "a" to "z" reach only 2 of 4
+    // slices.
     return (crc.getValue() * 0x9E3779B97F4A7C15L) >>> 32;
   }
 }

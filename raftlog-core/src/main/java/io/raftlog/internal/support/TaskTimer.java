@@ -1,7 +1,7 @@
 package io.raftlog.internal.support;
 
 /**
- * The monotonic clock and the timer of a node or client. The simulator replaces both. Any thread.
+ * The monotonic clock and the timer of a node or client. The simulator replaces both. Thread-safe.
  */
 public interface TaskTimer {
   long nowNanos();

@@ -14,7 +14,10 @@ import java.util.List;
 
 /** Decodes the files that operators write, such as tokens, access rules and PEM files. */
 public final class TextFiles {
-  /** The byte order mark of UTF-32LE begins with that of UTF-16LE, so UTF-32LE is tried first. */
+  /**
+   * The charsets that are recognized by their byte order marks. UTF-32LE is tried before UTF-16LE,
+   * because its mark begins with that of UTF-16LE.
+   */
   private static final List<Charset> MARKED =
       List.of(UTF_8, Charset.forName("UTF-32LE"), Charset.forName("UTF-32BE"), UTF_16LE, UTF_16BE);
 
@@ -38,7 +41,10 @@ public final class TextFiles {
     return new String(bytes, charsetOf(bytes)).replace("\uFEFF", "").replace('\u00A0', ' ');
   }
 
-  /** These files begin with an ASCII character, so a zero byte reveals UTF-16 without a mark. */
+  /**
+   * Detects a file's charset from its byte order mark. Without a mark, a zero in one of the first
+   * two bytes reveals UTF-16, because these files begin with an ASCII character.
+   */
   private static Charset charsetOf(byte[] bytes) throws IOException {
     Charset marked = skipMark(new ByteArrayInputStream(bytes));
     if (marked.equals(UTF_8) && bytes.length >= 2 && (bytes[0] == 0) != (bytes[1] == 0)) {

@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
-/** A sorted map that does not keep its values from being garbage-collected. Any thread. */
+/** A sorted map that does not keep its values from being garbage-collected. Thread-safe. */
 public final class WeakValues<K extends Comparable<K>, V> {
   private static final class Value<K, V> extends WeakReference<V> {
     final K key;

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * Completes a node's futures on a dedicated thread, in order, one at a time. A callback that blocks
  * there, as with {@code join()}, may be waiting for a future that is queued behind it. So when a
  * callback has blocked for some seconds while others wait, a new thread takes over the queue. The
- * blocked thread exits when its callback returns. Any thread.
+ * blocked thread exits when its callback returns. Thread-safe.
  */
 public final class CallbackQueue implements Callbacks {
   private static final Logger LOG = LoggerFactory.getLogger(CallbackQueue.class);
@@ -33,8 +33,8 @@ public final class CallbackQueue implements Callbacks {
   private static final long CLOSING_MAX_BLOCK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
-   * The limit while another callback is already blocked, since they probably all wait for the same
-   * outcome.
+   * The shorter limit that applies while another callback is already blocked, because the callbacks
+   * probably all wait for the same outcome.
    */
   private static final long NEXT_MAX_BLOCK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -57,8 +57,8 @@ public final class CallbackQueue implements Callbacks {
   private volatile boolean closing;
 
   /**
-   * Number of blocked callbacks whose thread has lost the queue. The lock guards this and the next
-   * three fields.
+   * The number of callbacks that are still blocked after another thread has taken over the queue
+   * from their thread. The lock guards this and the next three fields.
    */
   private int blocked;
 
@@ -82,7 +82,10 @@ public final class CallbackQueue implements Callbacks {
 
     final List<Runnable> tasks;
 
-    /** How many tasks were begun, one more when all are done, or {@link #TAKEN_OVER}. */
+    /**
+     * The number of tasks that have been started, plus one once all have finished, or {@link
+     * #TAKEN_OVER}.
+     */
     private final AtomicInteger begun = new AtomicInteger();
 
     private volatile @Nullable Thread thread;
@@ -108,7 +111,10 @@ public final class CallbackQueue implements Callbacks {
       return begunTasks > 0 && begunTasks <= tasks.size();
     }
 
-    /** Ends the batch after the task that was begun last. Returns false if that task has ended. */
+    /**
+     * Stops this batch's thread from starting further tasks, so that another thread can run them.
+     * Returns false if the task that was running has ended meanwhile.
+     */
     boolean takeOver(int begunTasks) {
       return begun.compareAndSet(begunTasks, TAKEN_OVER);
     }
@@ -186,10 +192,11 @@ public final class CallbackQueue implements Callbacks {
   }
 
   /**
-   * Lets another thread run the rest of a batch if the current callback is waiting. A callback that
-   * computes or waits for a socket keeps the queue, because it will finish without the other
-   * callbacks, which may rely on running one at a time. While the node is closing, it loses the
-   * queue too, since every future must complete.
+   * Lets another thread run the rest of a batch if the current callback's thread is blocked, for
+   * example in {@code join()}. A callback that computes or waits for a socket is not overtaken,
+   * because it will finish without the other callbacks, which may rely on running one at a time.
+   * While the node is closing, such a callback is overtaken too, because every future must
+   * complete.
    */
   private void takeOver(Batch batch, int begun) {
     Thread thread = batch.thread;
@@ -221,7 +228,9 @@ public final class CallbackQueue implements Callbacks {
     }
   }
 
-  /** Called by a thread that no longer has the queue, when its blocked callback has ended. */
+  /**
+   * Called when a blocked callback has returned, on the thread from which the queue was taken over.
+   */
   private void unblocked() {
     lock.lock();
     try {

@@ -38,15 +38,16 @@ public final class NodeThreads {
   private static final int MEANWHILE_MILLIS = 100;
 
   /**
-   * The maximum number of times a closing executor checks for further tasks. Callbacks could add
-   * tasks forever by retrying a rejected call.
+   * The maximum number of times that a closing executor checks for further tasks before it shuts
+   * down. Without a limit, callbacks could add tasks forever by retrying a rejected call.
    */
   private static final int MAX_ROUNDS_TO_END = 100;
 
   private NodeThreads() {}
 
   /**
-   * Completes users' futures, in order, one at a time; the calls in flight bound the queue.
+   * Creates the executor that completes users' futures, in order, one at a time. Its queue needs no
+   * limit, because the number of calls in flight is limited.
    *
    * @param onEnd runs when the executor was shut down and its last thread ends
    */
@@ -68,30 +69,39 @@ public final class NodeThreads {
     return pool;
   }
 
-  /** Completes users' futures when their own executor rejects the task. */
+  /**
+   * Creates the executor that completes users' futures when their usual executor rejects the task.
+   */
   static ThreadPoolExecutor rejectedCallbacks() {
     return pool(mayBlock("raftlog-callbacks"), REJECTED_CALLBACK_THREADS, Integer.MAX_VALUE);
   }
 
-  /** Reads entries from the storage for users. */
+  /**
+   * Creates the executor that reads entries from the storage for the application.
+   */
   public static ThreadPoolExecutor blockingReads(NodeId node) {
     return pool("raftlog-" + node + "-reads", READ_THREADS, MAX_WAITING_READS);
   }
 
   /**
-   * Reads entries from the storage for followers. Users' reads have other threads, so that
-   * followers catch up however much users read.
+   * Creates the executor that reads entries from the storage for followers. It is separate from the
+   * executor for the application's reads, so that followers catch up however much the application
+   * reads.
    */
   public static ThreadPoolExecutor catchUpReads(NodeId node) {
     return pool("raftlog-" + node + "-catch-up", 1, MAX_WAITING_READS);
   }
 
-  /** Runs the application's checks of client tokens. */
+  /**
+   * Creates the executor that runs the application's checks of client tokens.
+   */
   public static ThreadPoolExecutor accessChecks(NodeId node, int maxRunning) {
     return pool(mayBlock("raftlog-" + node + "-access"), maxRunning, maxRunning);
   }
 
-  /** Saves and loads the snapshots of one state machine. */
+  /**
+   * Creates the executor that saves and loads the snapshots of one state machine.
+   */
   public static ThreadPoolExecutor snapshots(String machine) {
     return pool(mayBlock(machine + "-snapshots"), 1, Integer.MAX_VALUE);
   }
@@ -114,9 +124,9 @@ public final class NodeThreads {
   }
 
   /**
-   * Runs a task as soon as the pool can. If no further thread can be started, the task waits for
-   * one that the pool has. If the pool has none, the task is rejected, and the caller may try again
-   * later.
+   * Submits a task to a pool. If no further thread can be started, the task is queued for one of
+   * the pool's existing threads. If the pool has no thread, the task is rejected, and the caller
+   * may try again later.
    */
   public static void executeOrReject(ThreadPoolExecutor pool, Runnable task) {
     try {
@@ -128,7 +138,10 @@ public final class NodeThreads {
     }
   }
 
-  /** Ends an executor of one thread when it has run all its tasks, and those that they add. */
+  /**
+   * Shuts down a single-threaded executor once it has run all its tasks, including the tasks that
+   * they add.
+   */
   static void endWhenDone(ThreadPoolExecutor pool) {
     endWhenDone(pool, MAX_ROUNDS_TO_END);
   }
@@ -180,7 +193,10 @@ public final class NodeThreads {
     void await() throws InterruptedException;
   }
 
-  /** Waits until the end, ignoring interrupts. Restores the thread's interrupt flag afterwards. */
+  /**
+   * Runs a wait to completion, and repeats it after each interrupt. Restores the thread's interrupt
+   * flag afterwards.
+   */
   public static void uninterruptibly(Wait wait) {
     boolean interrupted = false;
     for (boolean over = false; !over; ) {

@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs short tasks later, on a thread that ends with the node. The thread behind {@link
- * java.util.concurrent.CompletableFuture#delayedExecutor} never ends, and holds the class loader of
- * the application that used it first. Any thread.
+ * Runs short tasks after a delay, on a thread that ends with the node. {@link
+ * java.util.concurrent.CompletableFuture#delayedExecutor} is not used, because its thread never
+ * ends, and holds the class loader of the application that used it first. Thread-safe.
  *
  * <p>The thread and its periodic tasks survive a full heap. A {@code ScheduledThreadPoolExecutor}
  * would lose both, because it allocates memory to wait and cancels a task that throws.
@@ -67,10 +67,16 @@ public final class NodeTimer implements TaskTimer {
   private final RateLimit warnings = RateLimit.forWarnings();
   private long lastSequence;
 
-  /** Holds a task on its way into {@link #scheduled}, which may lack the memory to grow. */
+  /**
+   * The task that is about to be added to {@link #scheduled}. Keeping it here prevents its loss if
+   * that queue runs out of memory while growing.
+   */
   private @Nullable Task unscheduled;
 
-  /** Starts the thread immediately: it is needed most when no other thread can be started. */
+  /**
+   * Creates the timer and starts its thread immediately, because the timer is needed most when no
+   * further thread can be started.
+   */
   public NodeTimer(NodeId node) {
     thread = new NonBlockingThread(this::run, "raftlog-" + node + "-timer");
     thread.start();
@@ -117,7 +123,10 @@ public final class NodeTimer implements TaskTimer {
     return submit(periodic) ? cancel : () -> {};
   }
 
-  /** Returns false if the timer is shut down and will not run the task. */
+  /**
+   * Passes a task to the timer's thread. Returns false if the timer is shut down and will not run
+   * the task.
+   */
   private boolean submit(Task task) {
     if (isShutDown) {
       return false;

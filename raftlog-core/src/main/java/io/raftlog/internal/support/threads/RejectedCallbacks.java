@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Completes futures when their executor rejects the task, since no future may stay incomplete.
- * Usually the executor was shut down, or cannot start a thread. Any thread.
+ * Usually the executor was shut down, or cannot start a thread. Thread-safe.
  */
 final class RejectedCallbacks {
   private static final Logger LOG = LoggerFactory.getLogger(RejectedCallbacks.class);
@@ -20,7 +20,8 @@ final class RejectedCallbacks {
   /**
    * Runs a task on a spare thread, or on the calling thread if there is none. Never throws.
    *
-   * @param turn takes tasks from a queue, so it does no harm if the executor runs it too
+   * @param turn the rejected task. It takes its callbacks from a queue, so no callback runs twice
+   * if the executor runs the task after all
    * @param rejection the executor's exception; null if it is expected and needs no warning
    */
   void execute(Runnable turn, @Nullable Throwable rejection) {

@@ -9,7 +9,10 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs rounds on a thread of its own, which pauses between them until it is woken. Any thread. */
+/**
+ * Calls a function (a <i>round</i>) repeatedly on a dedicated thread. Between rounds, the thread
+ * sleeps until it is woken or the pause that the last round returned has passed. Thread-safe.
+ */
 public final class RoundThread {
   private static final Logger LOG = LoggerFactory.getLogger(RoundThread.class);
 
@@ -18,7 +21,8 @@ public final class RoundThread {
   private final AtomicBoolean isStarted = new AtomicBoolean();
 
   /**
-   * A separate flag, because any lock that a round waits for may consume the thread's park permit.
+   * Whether a wake-up is pending. The thread's park permit cannot record that, because any lock
+   * that a round waits for may consume the permit.
    */
   private final AtomicBoolean isWoken = new AtomicBoolean();
 
@@ -48,7 +52,9 @@ public final class RoundThread {
     startOnce();
   }
 
-  /** Starts the thread with the first wake-up, which may have come already. */
+  /**
+   * Lets the thread start at the first wake-up, or immediately if a wake-up has already come.
+   */
   public void enable() {
     isEnabled = true;
     if (isWoken.get()) {

@@ -26,7 +26,8 @@ public final class SharedCallbacks implements Callbacks {
   private static final Logger LOG = LoggerFactory.getLogger(SharedCallbacks.class);
 
   /**
-   * Counting calls of {@link #watch} instead of time keeps a JVM pause from looking like a stall.
+   * The number of consecutive calls of {@link #watch} without progress after which the executor
+   * counts as stalled. Counting calls instead of time keeps a JVM pause from looking like a stall.
    */
   private static final int STALLED_WATCHES = 3;
 
@@ -60,8 +61,9 @@ public final class SharedCallbacks implements Callbacks {
   }
 
   /**
-   * Logs that futures are due and the executor runs nothing, as when callbacks on all its threads
-   * wait for them. To be called about once a second, by one thread.
+   * Logs a warning if tasks are waiting but the executor has started none for seconds. That happens
+   * when callbacks block all its threads while waiting for other futures. Must be called about once
+   * a second, by one thread.
    */
   public void watch(long nowNanos) {
     Runnable oldest = waiting.peek();
@@ -130,7 +132,8 @@ public final class SharedCallbacks implements Callbacks {
       try {
         executor.execute(this);
       } catch (Throwable e) {
-        // An executor that was shut down may have dropped its turns, which must not count any more.
+        // Reset the count of turns, because an executor that was shut down may have dropped turns
+        // that will never run.
         turns.set(1);
         refused.execute(this, e);
       }
