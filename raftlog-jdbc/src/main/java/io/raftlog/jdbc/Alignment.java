@@ -21,15 +21,20 @@ import org.slf4j.LoggerFactory;
  * Advances a slice's offset row in the database to the start of a batch, or blocks the slice if the
  * database has missed a record. Thread-safe.
  *
- * <p>This class serves groups without confirmed offsets; {@link Confirmations} handles the others.
- * The log then stores only committed offsets, so some database restores look the same as a skip or
- * as a non-transactional consumer. If this instance has seen enough to tell them apart, the slice
- * blocks. Otherwise it continues with a warning in its status.
+ * <p>This class serves groups for which the log stores no confirmed offsets, which record how far
+ * the database has committed. {@link Confirmations} serves the other groups. Without confirmed
+ * offsets, a row that is behind the log's committed offset is ambiguous: the database may have been
+ * restored, or the records may have been skipped or handled by a non-transactional consumer. If
+ * this instance has seen enough to recognize a restore, the slice blocks. Otherwise it continues
+ * with a warning in its status.
  */
 final class Alignment {
   private static final Logger LOG = LoggerFactory.getLogger(Alignment.class);
 
-  /** The last record that this instance has applied in a slice, or the record it stopped at. */
+  /**
+   * The last record that this instance has applied in a slice or, if {@code isApplied} is false,
+   * the first record of the batch that it last tried to apply.
+   */
   private record Attempt(long offset, boolean isApplied) {}
 
   private final Connections connections;
@@ -66,8 +71,9 @@ final class Alignment {
   }
 
   /**
-   * Performs one alignment step; the caller then checks the row again. Reads the log outside
-   * transactions.
+   * Makes one attempt to bring a slice's row up to the start of a batch, by activating the rows for
+   * the batch's slice count or by advancing the row. The caller must then check the row again. No
+   * transaction is open while this method reads the log.
    */
   void align(Batch batch) throws SQLException, InterruptedException {
     Positions seen =
@@ -159,8 +165,9 @@ final class Alignment {
   }
 
   /**
-   * Whether any slice's row has reached an offset. Retention often trims past the row of an idle
-   * slice, but past all rows only after a restore.
+   * Whether any slice's row has reached an offset. This tells a harmless trim from a restore:
+   * retention often trims past the row of an idle slice, but the log's start passes all rows only
+   * if the database was restored.
    */
   private boolean hasAnySliceReached(long offset) throws SQLException {
     return connections.autoCommit(table::currentRows).stream()

@@ -10,10 +10,11 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * Compares a group's rows with what the log knows the database to have confirmed. A row that is
- * behind its confirmed offset means that the database has lost commits. The records are not applied
- * again automatically, because truncated tables look the same, and a replayed dead letter would be
- * applied twice. Thread-safe.
+ * Detects lost database commits by comparing a group's offset rows with its confirmed offsets, in
+ * which the log records how far the database has committed. A row that is behind its confirmed
+ * offset means that the database has lost commits, and the consumer blocks. The records are not
+ * applied again automatically, because deliberately truncated tables look the same, and because a
+ * replayed dead-letter record would be applied twice. Thread-safe.
  */
 final class Confirmations {
   private static final long NOTHING_LOST = Long.MAX_VALUE;
@@ -69,7 +70,8 @@ final class Confirmations {
   void align(Batch batch, long confirmed) throws SQLException, InterruptedException {
     List<Positions.Row> rows = connections.autoCommit(table::checkedRows);
     long next = next(rows, batch.slices(), batch.slice());
-    // Other slices matter too: rows for a new slice count would pass the old slices' lost records.
+    // Check all slices, not only this one. Rows created for a new slice count would otherwise skip
+    // records that the old slices have lost.
     blockIfLost(rows, Math.min(firstLost(rows), next < confirmed ? next : NOTHING_LOST));
     long committed = Math.min(batch.from(), Collections.min(group.committedOffsets()));
     long initial = Math.min(committed, firstCommitted);
@@ -118,12 +120,14 @@ final class Confirmations {
       return;
     }
     if (rows.isEmpty() && startsLate) {
-      // Only the lost rows knew where the group began.
+      // The start offset to suggest is unknown, because only the lost rows recorded where the group
+      // began.
       throw Problems.blocked(
           "the database has lost commits, including all of the group's offsets, as after a failover or a restore; to apply the lost records, call Database.moveTo(log, \"%s\", offset) with the offset at which the group began, or with the log's start offset if that is higher"
               .formatted(group.name()));
     }
-    // A seek moves every slice, so it must not pass the committed offset of a lagging slice.
+    // Suggest a seek to no later than the lowest committed offset. A seek moves every slice, so a
+    // lagging slice would otherwise skip records.
     long committed = Collections.min(group.committedOffsets());
     long start = group.log().status().startOffset();
     if (firstLost >= start) {

@@ -81,7 +81,10 @@ final class Connections {
     return new Connections(source, newTimeout, tables, reachability, abandonsWaits);
   }
 
-  /** Returns a copy for relays and consumers, which must not wait as long as the pool would. */
+  /**
+   * Returns a copy that stops waiting for a connection after {@link Reachability#LIMIT}. Relays and
+   * consumers use it, because a pool may wait much longer.
+   */
   Connections abandoningWaits() {
     return new Connections(source, idleTimeout, tables, reachability, true);
   }
@@ -107,7 +110,10 @@ final class Connections {
     return borrow(true, body);
   }
 
-  /** Runs an insert that another instance may run concurrently. */
+  /**
+   * Runs an insert in a transaction, and ignores a duplicate key, because another instance may
+   * insert the same row concurrently.
+   */
   void insertIfMissing(Body<Integer, SQLException> insert) throws SQLException {
     try {
       transaction(insert);
@@ -123,7 +129,10 @@ final class Connections {
     return this.<T, E>transaction(null, body);
   }
 
-  /** Runs a transaction that calls a handler, unless {@code handlerLimit} is null. */
+  /**
+   * Runs a {@code READ COMMITTED} transaction. If {@code handlerLimit} is not null, the transaction
+   * calls a handler with that timeout, and gets statement and lock timeouts to match.
+   */
   <T, E extends Exception> T transaction(@Nullable Duration handlerLimit, Body<T, E> body)
       throws SQLException, E {
     return this.<T, E>borrow(
@@ -169,7 +178,9 @@ final class Connections {
         });
   }
 
-  /** Applies all settings in one round trip. */
+  /**
+   * Sets a PostgreSQL transaction's isolation level, durability and timeouts, in one round trip.
+   */
   private void begin(Connection connection, @Nullable Duration handlerLimit) throws SQLException {
     if (Dialect.of(connection) != Dialect.POSTGRESQL) {
       return;

@@ -16,7 +16,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The consumer group of a consumer or an outbox, and its row in {@code raftlog_mark}.
+ * Identifies the consumer group of a consumer or an outbox, and accesses the group's row in {@code
+ * raftlog_mark}.
  *
  * @param suffix is appended to the name in the database, but not in the log
  */
@@ -52,7 +53,9 @@ record Group(RaftLog log, String name, String suffix) {
     return log.id();
   }
 
-  /** Returns the value of the column {@code name}. */
+  /**
+   * Returns the group's name in raftlog's tables, which is the value of their {@code name} column.
+   */
   String rowName() {
     return name + suffix;
   }
@@ -136,7 +139,10 @@ record Group(RaftLog log, String name, String suffix) {
     }
   }
 
-  /** Reads a page of a range that is known to be committed. A trimmed part yields no records. */
+  /**
+   * Reads the first records, up to 1,000, of a range that is known to be committed. If {@code from}
+   * was trimmed, the result is empty and continues at the log's start.
+   */
   CompletableFuture<ReadResult> read(long from, long end) {
     ReadOptions options =
         ReadOptions.DEFAULT.withMaxRecords((int) Math.min(end - from, 1_000)).withAtLeast(end);

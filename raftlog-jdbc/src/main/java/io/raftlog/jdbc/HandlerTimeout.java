@@ -13,10 +13,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Ends a call shortly before the log's handler timeout would. The log counts every timeout as a
- * failed attempt, so waiting for a connection, a lock or a commit would otherwise send good records
- * to the dead-letter log. The transaction runs on another thread, because JDBC calls cannot be
- * interrupted.
+ * Ends a handler call shortly before the consumer's handler timeout would. raftlog counts every
+ * such timeout as a failed attempt, so a wait for a connection, a lock or a commit would otherwise
+ * send good records to the dead-letter log. The transaction runs on another thread, because JDBC
+ * calls cannot be interrupted.
  */
 final class HandlerTimeout {
   private static final int MAX_WAITING_CALLS = 16;
@@ -51,7 +51,8 @@ final class HandlerTimeout {
       call.abandon();
       throw e;
     }
-    // If the handler ignores its interrupt, the log sees a hung call and moves the slices away.
+    // Wait for the handler without a limit. If it ignores its interrupt, raftlog then sees a hung
+    // call and moves the slices to another instance.
     Throwable thrown = failure.join().orElse(null);
     if (thrown instanceof Error error) {
       throw error;

@@ -54,8 +54,9 @@ final class Moves {
   }
 
   /**
-   * Returns whether the move skips a record that has not been applied. Slices that are already
-   * beyond the offset must then stay there. Offsets alone cannot tell, because an idle slice lags.
+   * Returns whether moving the group to an offset skips a record that has not been applied. If so,
+   * slices that are already beyond the offset must not move back. This reads the records, because
+   * the row of an idle slice lags behind even if the slice has nothing left to apply.
    */
   private static boolean skipsRecords(Connections connections, Group group, long offset)
       throws SQLException, InterruptedException {

@@ -16,14 +16,20 @@ import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** The SQL statements for one outbox's rows and its mark, which {@link Relay} defines. */
+/**
+ * The SQL statements for one outbox's rows and for its mark, the offset before which no relayed
+ * record still has a row; see {@link Relay}.
+ */
 final class OutboxTable {
   static final long NO_MARK = -1;
 
   private static final String DUE_ROWS =
       " FROM raftlog_outbox WHERE log = ? AND name = ? AND due <= CURRENT_TIMESTAMP";
 
-  /** H2 reads in index order only if all columns of the index are named. */
+  /**
+   * The order in which rows are relayed. It names all columns of the index, because H2 otherwise
+   * does not read in index order.
+   */
   private static final String IN_ORDER = " ORDER BY log, name, due, n";
 
   record Poll(long mark, boolean hasDueRows) {}
@@ -71,7 +77,7 @@ final class OutboxTable {
     if (tryInsert(connection, row, known.schema(), sameServer, known.server())) {
       return row.id;
     }
-    tables.refreshLater(connections); // The server may have been restarted or replaced.
+    tables.refreshLater(connections); // After a server restart or failover, compare the ids.
     String sameId = "? = (SELECT formation FROM raftlog_mark WHERE %s)".formatted(Tables.ID_ROW);
     if (known.id() != null && tryInsert(connection, row, known.schema(), sameId, known.id())) {
       return row.id;
@@ -187,7 +193,10 @@ final class OutboxTable {
         id, StoredMessages.decode(id, row.getBytes(2), row.getBytes(3), row.getBytes(4)));
   }
 
-  /** Deletes relayed rows and moves the mark, unless the mark is not the expected one. */
+  /**
+   * Deletes relayed rows and advances the mark. Returns false, and changes nothing, if the stored
+   * mark is not the expected one.
+   */
   boolean tryDelete(Connection connection, List<UUID> ids, long expectedMark, long newMark)
       throws SQLException {
     int moved =

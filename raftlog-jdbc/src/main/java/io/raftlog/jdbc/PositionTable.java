@@ -26,7 +26,10 @@ final class PositionTable {
 
   private static final Set<String> LOCK_WAIT_STATES = Set.of("57014", "55P03", "HYT00");
 
-  /** A locked row. The token disappears from the row if the transaction is rolled back. */
+  /**
+   * A slice's locked row. The token is a random value that the locking transaction wrote to the
+   * row, so that {@link PositionTable#advance} can detect a rollback of that transaction.
+   */
   record Lock(Positions positions, long token) {}
 
   private final Tables tables;
@@ -39,8 +42,9 @@ final class PositionTable {
   }
 
   /**
-   * Locks the batch's row, which keeps out an owner that has been replaced without knowing it.
-   * Returns null if the batch's slice count is not active.
+   * Locks the row of the batch's slice and reads its offsets. The lock excludes a previous owner
+   * that does not yet know that it was replaced. Returns null if the database has no active row for
+   * the batch's slice count.
    */
   @Nullable Lock lock(Connection connection, Batch batch) throws SQLException {
     long token = ThreadLocalRandom.current().nextLong();
@@ -92,7 +96,8 @@ final class PositionTable {
   }
 
   /**
-   * Returns where the group began, or {@code Long.MAX_VALUE} if no row has been locked here yet.
+   * Returns the offset at which the group began, or {@code Long.MAX_VALUE} if this instance has not
+   * locked a row yet.
    */
   long firstOffset() {
     return firstOffset.get();
@@ -139,7 +144,8 @@ final class PositionTable {
             group.rowName())
         .forEach(group::checkFormation);
     int slices = initial.size();
-    // Another slice may have done this already, and its handler may now hold a row for a long time.
+    // Check before locking the rows. Another slice may have activated this count already, and its
+    // handler may now hold a row's lock for a long time.
     if (activeRows(connection).size() == slices) {
       return false;
     }
@@ -180,7 +186,10 @@ final class PositionTable {
         onlyForwards ? offset : Long.MAX_VALUE);
   }
 
-  /** Returns the rows that refer to the current log, without locking them. */
+  /**
+   * Returns the group's rows without locking them. Returns none if they belong to an earlier log of
+   * the same name.
+   */
   List<Positions.Row> currentRows(Connection connection) throws SQLException {
     return tables.query(
         connection,

@@ -10,15 +10,16 @@ import java.util.stream.Stream;
  * What the database knows about the records of one slice.
  *
  * @param own the slice's row
- * @param earlier the rows of other slice counts, by count and in slice order. They matter because a
- *     killed owner may have been ahead of the offset that it had committed to the log
+ * @param earlier the rows of other slice counts, by count and in slice order. They are needed
+ * because an owner that was killed before the count changed may have applied records beyond the
+ * offset that it had committed to the log
  */
 record Positions(Row own, Map<Integer, List<Row>> earlier) {
   static final long NO_FAILURE = -1;
 
   /**
-   * A special value of {@code failed}: a non-transactional consumer may own the slice, as in a
-   * rolling update.
+   * A special value of the column {@code failed}: no transactional consumer has handled the slice
+   * yet, so a non-transactional consumer may be advancing it, as during a rolling update.
    */
   static final long NOT_TAKEN_OVER = -2;
 
@@ -27,7 +28,11 @@ record Positions(Row own, Map<Integer, List<Row>> earlier) {
    */
   static final long LOST = -3;
 
-  /** A row of {@code raftlog_position}. */
+  /**
+   * A row of {@code raftlog_position}. {@code next} is the slice's first offset that has not been
+   * applied. {@code failed} is the offset of a record that has failed and may be skipped, or one of
+   * the special values above.
+   */
   record Row(int slices, int slice, long next, long failed, boolean isActive) {
     /**
      * Whether this row shows that a record is done: it was applied, or it failed and the group has

@@ -103,7 +103,10 @@ final class Reachability {
       }
     }
 
-    /** Replaces the pool's exception about our own interrupt, which would confuse an operator. */
+    /**
+     * Throws a timeout exception if the request failed because this class interrupted it. The
+     * pool's own exception would speak of an interrupt, which would confuse an operator.
+     */
     synchronized void throwIfTimedOut(Exception failure) throws SQLException {
       if (hasTimedOut && !isConnected) {
         SQLException timedOut =

@@ -25,9 +25,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Moves an outbox's rows to the log. Runs on one thread.
  *
- * <p>The <em>mark</em> is an offset in the database: no record before it still has a row. A relay
- * appends only after it has fenced its predecessor and deleted the rows of all records from the
- * mark on. Row numbers are never used as sequences, because they have gaps, commit out of order,
+ * <p>The <em>mark</em> is a log offset that is stored in the database. The rows of all records
+ * before the mark have been deleted. A new relay first fences its predecessor, then reads the log
+ * from the mark on and deletes the rows of the records that it finds, and only then appends. Row
+ * numbers are never used as producer sequence numbers, because they have gaps, commit out of order,
  * and are reused after a restore. No transaction is open while the relay waits for the log.
  */
 final class Relay {
@@ -112,7 +113,10 @@ final class Relay {
     return Duration.ofNanos(lastPollNanos);
   }
 
-  /** Makes the next step take over again, which resolves every unknown outcome. */
+  /**
+   * Closes the producer, so that the next step starts with a new takeover. The takeover finds out
+   * whether appends with an unknown outcome have reached the log.
+   */
   void reset() {
     listed.clear();
     if (producer != null) {
@@ -130,7 +134,8 @@ final class Relay {
             ? registered.lastOffset() + 1
             : await(group.log().endOffset(Consistency.LINEARIZABLE));
     if (isNew) {
-      // If the log knows the producer, the database was restored to before the first takeover.
+      // There is no mark yet. If the log already has records of this producer, the database was
+      // restored from a backup without the mark, so the whole log must be searched.
       group.createMarkIfMissing(connections, registered.lastSequence() < 0 ? end : 0);
     }
     progress.setMark(connections.autoCommit(table::mark));
@@ -180,8 +185,9 @@ final class Relay {
   }
 
   /**
-   * Whether any due row is old enough to have been relayed before an offset. Retention often trims
-   * past an idle outbox's mark, which is harmless if all rows are newer.
+   * Whether any due row is old enough to have been relayed before an offset, so that its record may
+   * have been trimmed and the row may be relayed twice. Retention often trims past an idle outbox's
+   * mark, which is harmless if all rows are newer.
    */
   private boolean hasRowOlderThan(long offset) throws SQLException, InterruptedException {
     OutboxTable.Backlog backlog = connections.autoCommit(table::backlog);

@@ -6,7 +6,9 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** What a relay has achieved and what it is waiting for. Thread-safe. */
 final class RelayProgress {
-  /** A longer wait is reported as a problem. */
+  /**
+   * The time after which a wait for the database or the log is reported as a problem.
+   */
   static final Duration SLOW = Duration.ofSeconds(5);
 
   final AtomicLong relayed = new AtomicLong();
@@ -25,7 +27,10 @@ final class RelayProgress {
     notifyAll();
   }
 
-  /** Returns whether the mark has passed an offset. Waits for that unless the relay has failed. */
+  /**
+   * Waits up to {@link #SLOW} for the mark to pass an offset, and returns whether it has. Does not
+   * wait while the relay is failing.
+   */
   synchronized boolean awaitMarkBeyond(long offset) throws InterruptedException {
     long deadline = System.nanoTime() + SLOW.toNanos();
     while (mark <= offset && failure.isEmpty() && deadline - System.nanoTime() > 0) {

@@ -39,8 +39,9 @@ final class Schema {
   }
 
   /**
-   * {@code IF NOT EXISTS} alone is not enough. It needs the privilege to create tables, and it can
-   * fail while another session creates the same table.
+   * Creates the tables unless they all exist. {@code IF NOT EXISTS} alone is not enough, because it
+   * needs the privilege to create tables, and can fail while another session creates the same
+   * table.
    */
   private static int createIfMissing(Connection connection) throws SQLException {
     List<String> existing =
@@ -73,7 +74,10 @@ final class Schema {
     }
   }
 
-  /** H2 has no advisory locks, so a conflict with another process is retried. */
+  /**
+   * Creates the tables in H2. H2 has no advisory locks, so a conflict with another process is
+   * retried.
+   */
   private static synchronized int createInH2(Connection connection) throws SQLException {
     for (int attempt = 1; ; attempt++) {
       try {

@@ -54,7 +54,10 @@ enum SqlFailure {
 
   RECORD;
 
-  /** A record can itself name a missing table, so waiting for a migration has a limit. */
+  /**
+   * The maximum time for which a slice waits for a migration after a schema error. There is a limit
+   * because the record itself may be at fault, by naming a table that does not exist.
+   */
   static final Duration MAX_MIGRATION = Duration.ofMinutes(5);
 
   private static final Pattern OWN_TABLE = Pattern.compile("(?i)raftlog_(outbox|mark|position)");
@@ -66,9 +69,14 @@ enum SqlFailure {
     AFTER_HANDLER
   }
 
-  /** What the log is told about a failure. */
+  /**
+   * How the consumer reacts to a failure.
+   */
   enum Outcome {
-    /** Rethrow. The log splits a batch of several records, and counts an attempt for one record. */
+    /**
+     * Rethrow the failure. raftlog then redelivers a batch of several records one at a time, or
+     * counts a failed attempt for a single record.
+     */
     FAIL,
     /** Wait and report, without using an attempt. */
     WAIT,
@@ -135,12 +143,12 @@ enum SqlFailure {
       return situation.isUnreachable ? Outcome.UNFIT : Outcome.WAIT;
     }
     if (situation.records > 1 && this != POSTPONED) {
-      return Outcome.FAIL; // A batch can itself cause deadlocks and timeouts.
+      return Outcome.FAIL; // Split the batch: its size may cause deadlocks and timeouts.
     }
     boolean blamesRecord =
         switch (this) {
           case POSTPONED, NO_CONNECTION, ENVIRONMENT, OWN_SCHEMA -> false;
-          case IDLE_TIMEOUT -> situation.hadIdleTimeout; // A paused JVM causes it too.
+          case IDLE_TIMEOUT -> situation.hadIdleTimeout; // A JVM pause can cause one too.
           case STATEMENT_TIMEOUT -> situation.phase == Phase.IN_HANDLER;
           case SCHEMA -> situation.schemaWait.compareTo(MAX_MIGRATION) >= 0;
           case LIMIT, RECORD -> true;

@@ -33,15 +33,22 @@ public final class SqlRetries {
   }
 
   /**
-   * Wraps a handler, so that the SQL state among the causes of its exceptions decides what follows.
-   * After a lost connection, a deadlock, a lock timeout or a missing table, the returned handler
-   * throws {@link RetryLaterException}. After ten seconds without a connection, it throws {@link
-   * UnfitInstanceException}. It rethrows other exceptions, and those of a batch of several records.
-   * Records are still delivered at least once, and raftlog's tables are not needed.
+   * Wraps a handler, so that a database outage or a migration makes the slice wait without using up
+   * a record's attempts. The SQL state among the causes of the handler's exception decides what
+   * follows.
+   *
+   * <p>If the handler could get no connection, the returned handler throws {@link
+   * RetryLaterException} for a batch of any size, and {@link UnfitInstanceException} after ten
+   * seconds without a connection. For a single record, it also throws {@code RetryLaterException}
+   * after a lost connection, a deadlock or a lock timeout, and for up to five minutes while a
+   * table, column or privilege is missing. It rethrows other exceptions. A failed batch of several
+   * records is therefore redelivered one record at a time.
+   *
+   * <p>Records are still delivered at least once, and raftlog's tables are not needed.
    *
    * @param handler a handler that uses a database
    * @return a handler for one call of {@link io.raftlog.RaftLog#consumeBatches}. It must receive
-   *     each batch as the log delivers it, not a copy
+   * each batch as the log delivers it, not a copy
    */
   public static ConsumeHandler<List<LogRecord>> around(ConsumeHandler<List<LogRecord>> handler) {
     Objects.requireNonNull(handler, "handler must not be null");
@@ -50,7 +57,8 @@ public final class SqlRetries {
   }
 
   /**
-   * Runs a handler that borrows its own connection, so only its exception shows whether it got one.
+   * Runs a handler that borrows its own connection, and classifies its failure. Only the handler's
+   * exception shows whether it got a connection.
    */
   void run(ConsumeHandler<List<LogRecord>> handler, Batch batch) throws Exception {
     long startNanos = clockNanos.getAsLong();
@@ -92,7 +100,10 @@ public final class SqlRetries {
     }
   }
 
-  /** Returns whether the record has had an idle timeout before. */
+  /**
+   * Remembers that the batch's record has had an idle timeout, and returns whether it had one
+   * before.
+   */
   private boolean recordIdleTimeout(Batch batch) {
     long offset = batch.get(0).offset();
     return Objects.equals(idleOffsetBySlice.put(batch.slice(), offset), offset);

@@ -16,12 +16,17 @@ import org.jspecify.annotations.Nullable;
  * name in UTF-8, a four-byte big-endian value length, and the value. The id header is not stored.
  */
 final class StoredMessages {
-  /** What the log counts for a message, and for each header, beyond their contents. */
+  /**
+   * The framing bytes that count toward the log's size limit, once per message and once per header.
+   */
   private static final int OVERHEAD_BYTES = 5;
 
   private static final int UUID_CHARS = 36;
 
-  /** The size of a relayed message beyond its columns. */
+  /**
+   * The bytes that a relayed message needs in addition to its stored columns: its framing and its
+   * id header.
+   */
   static final int EXTRA_BYTES = 2 * OVERHEAD_BYTES + Outbox.ID_HEADER.length() + UUID_CHARS;
 
   private StoredMessages() {}

@@ -47,7 +47,9 @@ final class TableOutbox implements Outbox {
   private final Thread thread;
   private volatile ConsumerFeed feed;
 
-  /** Why the log has rejected this instance's membership in the group, or an empty string. */
+  /**
+   * Why this instance lacks the permission to join the outbox's consumer group, or an empty string.
+   */
   private volatile String denial = "";
 
   private volatile String stopReason = "the outbox is closed on this instance";
@@ -133,8 +135,9 @@ final class TableOutbox implements Outbox {
   }
 
   /**
-   * The handler of the outbox's consumer group. It does not commit past a record whose row may
-   * still exist, so that retention keeps the record for a takeover.
+   * Handles the records of the outbox's consumer group, by waiting until the relay has deleted
+   * their rows. The group's committed offset thus never passes a record whose row may still exist,
+   * and retention keeps that record for the next relay to find.
    */
   private void holdBackRetention(List<LogRecord> records) throws InterruptedException {
     for (LogRecord record : records) {
@@ -155,7 +158,8 @@ final class TableOutbox implements Outbox {
     try {
       while (!stopping.isDone()) {
         Threads.awaitDone(stopping, relayWhileOwner());
-        // Only a missing permission ends the feed without stopping the outbox.
+        // Rejoin the group after a delay. The feed can have ended without stopping the outbox only
+        // because a permission is missing.
         if (feed.ended().isDone() && !Threads.awaitDone(stopping, REJOIN_DELAY)) {
           feed = joinGroup();
         }
@@ -169,7 +173,10 @@ final class TableOutbox implements Outbox {
     }
   }
 
-  /** Returns how long to wait before trying again. */
+  /**
+   * Relays rows until this instance no longer owns the outbox's consumer group or a step fails.
+   * Returns how long to wait before trying again.
+   */
   private Duration relayWhileOwner() throws InterruptedException {
     try {
       // A standby looks up the tables too, because add() needs their location, and an unfit

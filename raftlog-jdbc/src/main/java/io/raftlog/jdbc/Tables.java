@@ -67,9 +67,10 @@ final class Tables {
   }
 
   /**
-   * Prefers the probed schema, because messages may have been added there, and because a pool may
-   * keep the schema that a connection's previous user has set. The probe does not count if a
-   * routing data source gave it another database.
+   * Returns the schema that {@link #probe} has found, or else looks up the tables on this
+   * connection. The probed schema is preferred because messages may already have been added there,
+   * and because a pooled connection may keep the schema that its previous user has set. It is
+   * ignored if a routing data source gave the probe another database.
    */
   private String probedOrCurrentSchema(Connection connection) throws SQLException {
     Location probed = location;
@@ -133,7 +134,8 @@ final class Tables {
     Location known = location;
     Location found = connections.autoCommit(each -> locate(each, schema(each)));
     if (found.id == null) {
-      // Emptying the tables does not make this another database.
+      // The id is missing. If the server is the same, restore the known id, because emptying the
+      // tables does not make this another database.
       UUID kept = known != null && known.server.equals(found.server) ? known.id : null;
       UUID id = kept != null ? kept : UUID.randomUUID();
       location = new Location(found.schema, found.server, kept);

@@ -133,8 +133,9 @@ final class TransactionalConsumer implements ConsumeHandler<List<LogRecord>>, Ex
       if (hung != null && hung.abandon() && hung.batch.size() == 1) {
         markFailed(hung.batch); // an operator may have skipped its record
       }
-      // A crash leaves no chance to mark the record afterwards, so a possible last attempt is
-      // marked in advance. A first attempt does not pay for that transaction.
+      // Mark the record as failed in advance if this may be its last attempt, because a crash would
+      // leave no chance to mark it afterwards. A record that follows a success and has more
+      // attempts left skips this extra transaction.
       if (batch.size() == 1 && (hasSingleAttempt || !followsSuccess)) {
         markFailed(batch);
       }
@@ -144,8 +145,9 @@ final class TransactionalConsumer implements ConsumeHandler<List<LogRecord>>, Ex
         alignment.remember(batch, true);
       }
     } catch (Exception | Error e) {
-      // The log may now dead-letter the first record, or an operator may skip it, unless the batch
-      // is split. Marking the record also reveals a commit that succeeded despite its exception.
+      // Unless the batch will be split, its first record may now go to the dead-letter log or be
+      // skipped by an operator, so mark it as failed. Marking also reveals whether the commit
+      // succeeded despite its exception.
       boolean mayBePassed =
           call.hasStarted() && (batch.size() == 1 || SqlFailure.of(e) == SqlFailure.POSTPONED);
       if (!mayBePassed || markFailed(batch) != Outcome.ALREADY_DONE || batch.size() > 1) {
@@ -230,8 +232,9 @@ final class TransactionalConsumer implements ConsumeHandler<List<LogRecord>>, Ex
   }
 
   /**
-   * Marks a batch's first record as failed, so that it may later be dead-lettered or skipped. No
-   * attempt is counted until the mark is stored.
+   * Stores in the slice's row that a batch's first record has failed, so that the database accepts
+   * a later gap at that record, after a dead letter or a skip. If that cannot be stored, the slice
+   * waits and no attempt is counted.
    */
   private Outcome markFailed(Batch batch) {
     LogRecord record = batch.get(0);
