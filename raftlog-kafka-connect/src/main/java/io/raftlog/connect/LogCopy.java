@@ -32,8 +32,9 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one log, one batch ahead of Connect. Connect's stored offset decides where it begins, and
- * Connect fences earlier tasks, so it needs no consumer group. Owned by the task's thread.
+ * Reads one log for a Connect task, and stays one batch ahead of Connect's polls. It needs no
+ * consumer group, because Connect's stored offset decides where it begins, and Connect fences
+ * earlier tasks. Used only by the task's thread.
  */
 final class LogCopy {
   /** The maximum number of records per read. A read is also limited to 4 MiB. */
@@ -107,7 +108,10 @@ final class LogCopy {
     return started;
   }
 
-  /** Returns an empty result whose next offset is the first one to copy. */
+  /**
+   * Finds the first offset to copy, and returns it as the next offset of an empty result. Fails if
+   * Connect's stored offset does not belong to this log.
+   */
   private CompletableFuture<ReadResult> findStart() {
     return log.endOffset(Consistency.LINEARIZABLE)
         .thenCompose(
@@ -148,7 +152,8 @@ final class LogCopy {
       return new ArrayList<>();
     }
     if (result.nextOffset() == next && log.status().leader().isEmpty()) {
-      // A member that has lost its majority can still answer reads.
+      // Treat this as an outage, because a member that has lost its majority still responds to
+      // reads with empty results.
       throw retryOrFail("cannot copy log %s: it has no leader".formatted(log.id()), null);
     }
     outageNanos = 0;

@@ -44,7 +44,8 @@ final class OffsetChange {
     if (offsets.isEmpty()) {
       config.logs().forEach(log -> targets.put(log, Optional.empty()));
     }
-    // A log that is no longer copied may have been deleted, and must not get a subscription.
+    // Ignore logs that the connector no longer copies. They may have been deleted, and must not get
+    // a subscription.
     targets.keySet().retainAll(config.logs());
   }
 

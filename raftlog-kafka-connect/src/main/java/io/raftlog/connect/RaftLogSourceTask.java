@@ -90,9 +90,9 @@ public final class RaftLogSourceTask extends SourceTask {
   }
 
   /**
-   * Records whether Kafka acknowledged a record or a transform dropped it. Connect passes no
-   * metadata for a dropped record, but with {@code errors.tolerance=all} also none for a record
-   * that has failed.
+   * Records whether Kafka acknowledged a record or a transform dropped it. Connect passes null
+   * metadata for a dropped record. With {@code errors.tolerance=all} it does the same for a record
+   * that has failed, so null is then ignored.
    */
   @Override
   public void commitRecord(SourceRecord record, @Nullable RecordMetadata metadata) {
@@ -106,12 +106,12 @@ public final class RaftLogSourceTask extends SourceTask {
   }
 
   /**
-   * Records that a transaction has ended. If a transform has dropped all of its records, this is
-   * the only signal, because Connect then does not call {@link #commitRecord}.
+   * Records that a Kafka transaction has ended. If a transform has dropped all of the transaction's
+   * records, this is the only signal, because Connect then does not call {@link #commitRecord}.
    *
-   * <p>Without exactly-once, records may still be in flight at this call. Such a worker calls it on
-   * another thread, or after the last poll, so it has no effect even if the worker ignores the
-   * connector's requirement.
+   * <p>A worker that does not use exactly-once may call this while records are still in flight,
+   * even if the connector requires exactly-once. Such a call has no effect, because it comes on
+   * another thread or after the last poll.
    */
   @Override
   public void commit() {

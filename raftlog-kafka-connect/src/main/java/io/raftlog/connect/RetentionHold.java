@@ -16,13 +16,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a subscription at the offset that Connect has stored, which holds back retention and shows
- * the lag. Thread-safe.
+ * Keeps a durable subscription at the offset that Connect has stored. The subscription keeps
+ * retention from trimming records that have not been copied, and shows the connector's lag.
+ * Thread-safe.
  *
- * <p>The subscription does not move to the records that Kafka acknowledges, because without
- * transactions an acknowledgement comes before the offset is stored. It moves beyond the stored
- * offset only across an unbroken range of {@link SkippedOffsets}, because an earlier record may
- * still be in flight when Connect drops a later record.
+ * <p>The subscription does not follow Kafka's acknowledgements, because without transactions a
+ * record is acknowledged before Connect stores its offset. It moves beyond the stored offset only
+ * across an unbroken range of {@link SkippedOffsets}, because an earlier record may still be in
+ * flight when Connect drops a later record.
  */
 final class RetentionHold {
   private static final Logger LOG = LoggerFactory.getLogger(RetentionHold.class);
@@ -95,8 +96,8 @@ final class RetentionHold {
    * Called when a poll begins, which means that Connect has sent or dropped all earlier records.
    *
    * @param hasCommitted whether Connect has committed a transaction since the previous poll. That
-   *     transaction ended all records from before that poll, so the unacknowledged ones were
-   *     dropped
+   * transaction covered all records returned before that poll, so those that Kafka has not
+   * acknowledged were dropped by a transform
    */
   void onPoll(boolean hasCommitted) {
     if (hasCommitted) {
@@ -117,8 +118,8 @@ final class RetentionHold {
   }
 
   /**
-   * Fails the task if it may no longer commit, because the log would otherwise grow without a
-   * limit.
+   * Fails the task if it has lost the permission to commit its subscription. The subscription would
+   * otherwise hold back retention forever, and the log would grow without a limit.
    */
   void checkPermitted() {
     AccessRefusedException refused = refusal;

@@ -27,8 +27,8 @@ final class SkippedOffsets {
   }
 
   /**
-   * Forgets the ranges that begin before an offset, which the stored offset has reached or will
-   * reach.
+   * Removes the ranges that begin before an offset. They are no longer needed, because Connect's
+   * stored offset has reached that offset or will reach it.
    */
   synchronized void forgetBefore(long offset) {
     ranges.headMap(offset).clear();

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * The offset that Connect stores for a log. Its keys are a stored format, and must not change.
  *
  * @param next the offset of the next record to copy
- * @param formation the bootstrap id of the log that the offset refers to; null if an operator has
- *     set the offset for any log of that name
+ * @param formation the formation id of the log that the offset refers to; null if an operator has
+ * set the offset for any log of that name
  */
 record SourceOffset(long next, @Nullable String formation) {
   static Map<String, String> partition(String log) {
@@ -47,7 +47,10 @@ record SourceOffset(long next, @Nullable String formation) {
     return (Long) Objects.requireNonNull(record.sourceOffset().get("next")) - 1;
   }
 
-  /** Returns a log's bootstrap id, which a client knows after its first response. */
+  /**
+   * Returns a log's formation id, which distinguishes it from other logs of the same name. A client
+   * knows the id after its first response.
+   */
   static String formationOf(RaftLog log) {
     return log.status().formationId().orElseThrow().toString();
   }

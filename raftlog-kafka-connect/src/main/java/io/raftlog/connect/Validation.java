@@ -86,7 +86,8 @@ final class Validation {
           false;
       case "InsertHeader", "HeaderFrom$Key", "HeaderFrom$Value" -> part.equals("header");
       case "ValueToKey" -> part.equals("key");
-      // Kafka's other transforms name their part. An unknown transform may change any part.
+      // The names of Kafka's other transforms end in $Key or $Value, which is the part that they
+      // change. An unknown transform may change any part.
       default ->
           !name.matches("\\w+\\$(Key|Value)") || name.toLowerCase(Locale.ROOT).endsWith(part);
     };
@@ -118,7 +119,8 @@ final class Validation {
 
   private void checkLogs(SourceConfig config) {
     try (RaftLogClient client = config.connect()) {
-      // Reading the end needs no permission, so read a record.
+      // Read a record to check the read permission, because asking for the end offset does not need
+      // that permission.
       ReadOptions one = ReadOptions.DEFAULT.withMaxRecords(1).withTimeout(TIMEOUT);
       List<CompletableFuture<ReadResult>> reads = new ArrayList<>();
       config
@@ -132,7 +134,8 @@ final class Validation {
           readFailed(Failure.of(e).cause());
         }
       }
-      // The permission depends on the name, and Connect itself reports a missing name.
+      // Skip this check without a connector name, from which the subscription's name is derived.
+      // Connect itself reports a missing name.
       if (isValid() && !valueOf("name").isEmpty()) {
         attempt("name", () -> checkSubscriptions(client, config));
       }
