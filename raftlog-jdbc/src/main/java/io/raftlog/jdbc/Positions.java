@@ -11,8 +11,8 @@ import java.util.stream.Stream;
  *
  * @param own the slice's row
  * @param earlier the rows of other slice counts, by count and in slice order. They are needed
- * because an owner that was killed before the count changed may have applied records beyond the
- * offset that it had committed to the log
+ *     because an owner that was killed before the count changed may have applied records beyond the
+ *     offset that it had committed to the log
  */
 record Positions(Row own, Map<Integer, List<Row>> earlier) {
   static final long NO_FAILURE = -1;

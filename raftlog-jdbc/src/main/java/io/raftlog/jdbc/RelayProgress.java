@@ -6,9 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** What a relay has achieved and what it is waiting for. Thread-safe. */
 final class RelayProgress {
-  /**
-   * The time after which a wait for the database or the log is reported as a problem.
-   */
+  /** The time after which a wait for the database or the log is reported as a problem. */
   static final Duration SLOW = Duration.ofSeconds(5);
 
   final AtomicLong relayed = new AtomicLong();

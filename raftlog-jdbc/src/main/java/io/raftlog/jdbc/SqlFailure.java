@@ -69,9 +69,7 @@ enum SqlFailure {
     AFTER_HANDLER
   }
 
-  /**
-   * How the consumer reacts to a failure.
-   */
+  /** How the consumer reacts to a failure. */
   enum Outcome {
     /**
      * Rethrow the failure. raftlog then redelivers a batch of several records one at a time, or

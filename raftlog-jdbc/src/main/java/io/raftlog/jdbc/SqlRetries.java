@@ -48,7 +48,7 @@ public final class SqlRetries {
    *
    * @param handler a handler that uses a database
    * @return a handler for one call of {@link io.raftlog.RaftLog#consumeBatches}. It must receive
-   * each batch as the log delivers it, not a copy
+   *     each batch as the log delivers it, not a copy
    */
   public static ConsumeHandler<List<LogRecord>> around(ConsumeHandler<List<LogRecord>> handler) {
     Objects.requireNonNull(handler, "handler must not be null");

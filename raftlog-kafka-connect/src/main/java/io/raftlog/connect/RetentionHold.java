@@ -96,8 +96,8 @@ final class RetentionHold {
    * Called when a poll begins, which means that Connect has sent or dropped all earlier records.
    *
    * @param hasCommitted whether Connect has committed a transaction since the previous poll. That
-   * transaction covered all records returned before that poll, so those that Kafka has not
-   * acknowledged were dropped by a transform
+   *     transaction covered all records returned before that poll, so those that Kafka has not
+   *     acknowledged were dropped by a transform
    */
   void onPoll(boolean hasCommitted) {
     if (hasCommitted) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param next the offset of the next record to copy
  * @param formation the formation id of the log that the offset refers to; null if an operator has
- * set the offset for any log of that name
+ *     set the offset for any log of that name
  */
 record SourceOffset(long next, @Nullable String formation) {
   static Map<String, String> partition(String log) {

@@ -80,9 +80,7 @@ public interface LogBackend extends LogPort, AppendGate.Limits {
     return !status().fullDisks().isEmpty();
   }
 
-  /**
-   * Appends records with explicit sequence numbers, for a producer id that has no registration.
-   */
+  /** Appends records with explicit sequence numbers, for a producer id that has no registration. */
   CompletableFuture<AppendResult> append(
       ProducerId producer, long firstSequence, RecordBodies records);
 

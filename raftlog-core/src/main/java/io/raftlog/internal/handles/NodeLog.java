@@ -158,9 +158,7 @@ public final class NodeLog implements RaftLog {
     return log.rejectionOfResults();
   }
 
-  /**
-   * Ends all subscribers with the given failure. Called before the log is deleted or replaced.
-   */
+  /** Ends all subscribers with the given failure. Called before the log is deleted or replaced. */
   public void drop(RaftLogException failure) {
     dropped = failure;
     subscriptions.close(failure);

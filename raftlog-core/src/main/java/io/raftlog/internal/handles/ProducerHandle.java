@@ -577,7 +577,7 @@ final class ProducerHandle implements Producer {
    * the mark is lost, members later treat the id as abandoned by its client.
    *
    * @param isClientFlushed whether the client is closing and all its records have an outcome, even
-   * if their callbacks have not run yet
+   *     if their callbacks have not run yet
    */
   void release(boolean isClientFlushed) {
     ControlRun.Registration mark;

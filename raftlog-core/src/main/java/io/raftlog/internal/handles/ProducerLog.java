@@ -11,9 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The operations that a {@link ProducerHandle} needs from its log. Thread-safe.
- */
+/** The operations that a {@link ProducerHandle} needs from its log. Thread-safe. */
 interface ProducerLog {
   /** Appends a control run; see {@link AppendAccumulator#append(ControlRun)}. */
   CompletableFuture<ControlOutcome> append(ControlRun run);
@@ -55,9 +53,7 @@ interface ProducerLog {
   /** The maximum bytes that a producer may buffer while the log is at its in-flight limit. */
   long maxWaitingBytes();
 
-  /**
-   * Returns the queue in which blocking callers wait while too much data is in flight.
-   */
+  /** Returns the queue in which blocking callers wait while too much data is in flight. */
   CapacityWaiters room();
 
   /** Runs a task that completes futures, on the thread for callbacks. */

@@ -78,9 +78,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
   private int waitingCalls;
   private long waitingBytes;
 
-  /**
-   * The highest offset of any commit call that has been queued so far.
-   */
+  /** The highest offset of any commit call that has been queued so far. */
   private long acceptedOffset;
 
   /**

@@ -17,7 +17,7 @@ import java.util.OptionalLong;
  *
  * @param offset the record that an operator may skip; empty if a skip could lose a good record
  * @param isBlocking false if the work continues elsewhere, or will continue once the record goes to
- * the dead-letter log
+ *     the dead-letter log
  */
 public record ConsumerProblem(String text, OptionalLong offset, boolean isBlocking) {
   public static final int MAX_CHARS = 400;

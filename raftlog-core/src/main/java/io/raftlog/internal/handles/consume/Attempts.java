@@ -6,7 +6,8 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the attempts for a slice's next record, across owners. Used only by the serial tasks of its {@link GroupConsumer}.
+ * Counts the attempts for a slice's next record, across owners. Used only by the serial tasks of
+ * its {@link GroupConsumer}.
  *
  * <p>Successful attempts are not written to the log, so finding the record that crashes a process
  * takes several steps:

@@ -37,7 +37,7 @@ final class CommitSchedule {
    * their commits can share an entry.
    *
    * @param handled the number of records handled so far. If it is unchanged since the last sweep,
-   * the consumer is idle and may commit without waiting for its commit interval
+   *     the consumer is idle and may commit without waiting for its commit interval
    */
   boolean trySweep(long handled) {
     long now = call.nowNanos();

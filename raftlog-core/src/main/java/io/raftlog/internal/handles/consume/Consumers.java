@@ -74,9 +74,7 @@ public final class Consumers {
   private volatile @Nullable RaftLogException closing;
   private long renewedNanos;
 
-  /**
-   * The time at which the next round is due, because leases must be renewed or a lease expires.
-   */
+  /** The time at which the next round is due, because leases must be renewed or a lease expires. */
   private long roundNanos;
 
   private @Nullable Runnable cancelTicks;

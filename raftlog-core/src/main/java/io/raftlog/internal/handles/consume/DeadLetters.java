@@ -33,11 +33,16 @@ import org.jspecify.annotations.Nullable;
  * Moves a slice's failed records to the dead-letter log (the target), each exactly once. Calls must
  * not overlap, but may come from any thread.
  *
- * <p>No append is atomic across two logs, so moving a record takes five steps: <ol> <li>Commit the
- * source up to the record. <li>Claim the retention hold, which is a durable subscription on the
- * target. The hold marks the move as unfinished, and keeps retention from trimming the dead-letter
- * record. <li>Append the dead-letter record, with the source offset in a header. <li>Commit the
- * source past the record. <li>Remove the hold. </ol>
+ * <p>No append is atomic across two logs, so moving a record takes five steps:
+ *
+ * <ol>
+ *   <li>Commit the source up to the record.
+ *   <li>Claim the retention hold, which is a durable subscription on the target. The hold marks the
+ *       move as unfinished, and keeps retention from trimming the dead-letter record.
+ *   <li>Append the dead-letter record, with the source offset in a header.
+ *   <li>Commit the source past the record.
+ *   <li>Remove the hold.
+ * </ol>
  *
  * <p>The next owner fences the producer. If it finds a hold, and the last dead-letter record is a
  * copy of the record at the source's committed offset, the previous owner stopped after step 3. The

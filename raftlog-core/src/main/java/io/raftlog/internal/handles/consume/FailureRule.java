@@ -48,7 +48,7 @@ final class FailureRule {
    * The decision about a failed handler call.
    *
    * @param isUnfit whether the failure makes this instance unfit, so that its slices move to other
-   * instances
+   *     instances
    */
   record Outcome(Next next, boolean isUnfit) {}
 

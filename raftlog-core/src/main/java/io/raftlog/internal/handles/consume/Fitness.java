@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether an instance is fit (healthy enough) to own slices. The leader assigns slices to
- * an unfit consumer only if the group has no fit one. Used only by the serial tasks of its {@link GroupConsumer}.
+ * an unfit consumer only if the group has no fit one. Used only by the serial tasks of its {@link
+ * GroupConsumer}.
  */
 final class Fitness {
   /**

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when a consumer creates its group, changes the slice count or claims slices, and what
- * follows when one of these writes fails. Used only by the serial tasks of its {@link GroupConsumer}.
+ * follows when one of these writes fails. Used only by the serial tasks of its {@link
+ * GroupConsumer}.
  */
 final class GroupClaims {
   /** Completes when the group's subscription is durable. */

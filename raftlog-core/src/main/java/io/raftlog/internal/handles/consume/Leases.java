@@ -18,14 +18,18 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assigns the slices and renews the leases on the logs that this node leads. Used only by the timer's thread.
+ * Assigns the slices and renews the leases on the logs that this node leads. Used only by the
+ * timer's thread.
  *
- * <p>An old owner stops before the next owner starts, even across a change of the leader: <ol>
- * <li>An owner counts its lease from when it sent a heartbeat, and the leader from its arrival.
- * <li>A leader renews no lease beyond what a majority has confirmed; see {@link Tenure}. <li>A new
- * leader does not know the leases of unreachable nodes. Until those leases are certain to have
- * expired, it assigns a free slice only after it has heard from all nodes, or from the slice's last
- * owner. </ol>
+ * <p>An old owner stops before the next owner starts, even across a change of the leader:
+ *
+ * <ol>
+ *   <li>An owner counts its lease from when it sent a heartbeat, and the leader from its arrival.
+ *   <li>A leader renews no lease beyond what a majority has confirmed; see {@link Tenure}.
+ *   <li>A new leader does not know the leases of unreachable nodes. Until those leases are certain
+ *       to have expired, it assigns a free slice only after it has heard from all nodes, or from
+ *       the slice's last owner.
+ * </ol>
  */
 final class Leases {
   /** A live consumer, and the node that reports it. */
@@ -50,9 +54,7 @@ final class Leases {
 
   /** The result of one round. */
   static final class Round {
-    /**
-     * The nodes that must receive a heartbeat: the peers of every log that has consumers.
-     */
+    /** The nodes that must receive a heartbeat: the peers of every log that has consumers. */
     final Set<NodeId> peers = new TreeSet<>();
 
     /** When the next round is needed at the latest. */

@@ -13,7 +13,8 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
- * Exchanges heartbeats with the other nodes, and keeps the last one of each. Used only by the timer's thread; any thread may call {@link #forEachLive}.
+ * Exchanges heartbeats with the other nodes, and keeps the last one of each. Used only by the
+ * timer's thread; any thread may call {@link #forEachLive}.
  */
 final class Peers {
   /** A heartbeat, and when it arrived. */

@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Handles a slice's failure by retrying, waiting or sending the record to the dead-letter log. For
- * handler failures, {@link FailureRule} makes that choice. Used only by the serial tasks of its {@link GroupConsumer};
- * any thread may read the counts.
+ * handler failures, {@link FailureRule} makes that choice. Used only by the serial tasks of its
+ * {@link GroupConsumer}; any thread may read the counts.
  */
 final class Retries {
   private static final Logger LOG = LoggerFactory.getLogger(Retries.class);

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a group's slices from bouncing from one short-lived instance to the next. For a while after
- * a consumer has left, only consumers that joined before it receive slices. Used only by the timer's thread on the leader.
+ * a consumer has left, only consumers that joined before it receive slices. Used only by the
+ * timer's thread on the leader.
  */
 final class Seniority {
 

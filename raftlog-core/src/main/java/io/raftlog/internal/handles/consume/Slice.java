@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One slice, from its claim until its consumer releases it. Used only by the serial tasks of its {@link GroupConsumer}; a
- * {@link Delivery} uses the volatile fields.
+ * One slice, from its claim until its consumer releases it. Used only by the serial tasks of its
+ * {@link GroupConsumer}; a {@link Delivery} uses the volatile fields.
  *
  * <p>A slice starts by {@link Writing} its claim, and every other state leads back to {@link Idle}.
  * A slice that the consumer must give up is marked as retired: it finishes its current state,

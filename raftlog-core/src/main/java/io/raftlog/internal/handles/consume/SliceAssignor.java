@@ -13,7 +13,8 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides, on a log's leader, which consumer gets which slice of one subscription. Used only by the timer's thread.
+ * Decides, on a log's leader, which consumer gets which slice of one subscription. Used only by the
+ * timer's thread.
  *
  * <ol>
  *   <li>Unfit consumers get slices only if no consumer is fit.

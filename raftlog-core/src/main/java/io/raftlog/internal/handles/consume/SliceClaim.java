@@ -16,7 +16,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A consumer's ownership of one slice in the log, and the writes that it permits. Used only by the serial tasks of its {@link GroupConsumer}, except that a claim in progress sets the volatile fields.
+ * A consumer's ownership of one slice in the log, and the writes that it permits. Used only by the
+ * serial tasks of its {@link GroupConsumer}, except that a claim in progress sets the volatile
+ * fields.
  */
 final class SliceClaim {
   /**
@@ -141,7 +143,9 @@ final class SliceClaim {
     return false;
   }
 
-  /** Whether this instance knows of a later claim, a seek or a removal. Any thread may call this. */
+  /**
+   * Whether this instance knows of a later claim, a seek or a removal. Any thread may call this.
+   */
   boolean isReplaced() {
     Subscribed known = call.log().positions().get(id);
     return known == null || known.generation() != generation;

@@ -9,7 +9,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes a group's slice count, on the consumer to which slice 0 is assigned. Used only by the serial tasks of its {@link GroupConsumer}.
+ * Changes a group's slice count, on the consumer to which slice 0 is assigned. Used only by the
+ * serial tasks of its {@link GroupConsumer}.
  *
  * <ol>
  *   <li>Claim all old slices. This fences their owners, and finishes their moves to the dead-letter

@@ -13,8 +13,6 @@ interface SliceOwner {
 
   void claimed();
 
-  /**
-   * Reports that a write for a slice has failed. The slice is already marked for release.
-   */
+  /** Reports that a write for a slice has failed. The slice is already marked for release. */
   void failed(Throwable cause);
 }

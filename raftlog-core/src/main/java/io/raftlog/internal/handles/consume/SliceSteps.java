@@ -4,7 +4,10 @@ import io.raftlog.internal.support.Futures;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** Starts the writes and waits of a slice. Used only by the serial tasks of its {@link GroupConsumer}. */
+/**
+ * Starts the writes and waits of a slice. Used only by the serial tasks of its {@link
+ * GroupConsumer}.
+ */
 record SliceSteps(ConsumeCall call, SliceOwner owner) {
   /** Claims a slice, then passes the previous owner's {@link AttemptNote} to {@code then}. */
   void claim(Slice slice, Consumer<AttemptNote> then) {
@@ -112,7 +115,7 @@ record SliceSteps(ConsumeCall call, SliceOwner owner) {
 
   /** Starts a wait. The slice keeps its records, unless {@link SliceReads} needs the memory. */
   private void startWait(Slice slice, long nanos, boolean isDelay, Runnable then) {
-    slice.isCommitDue = true; // commit, since skip needs the record at the committed offset
+    slice.isCommitDue = true; // an operator can skip only the record at the committed offset
     slice.state = new Slice.Waiting(call.nowNanos() + nanos, isDelay, then);
     // Schedule a wake-up only for a short wait. The periodic tick ends longer waits, because a
     // pending timer task would keep the timer of a closed node alive.

@@ -10,7 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves a consumer's slices through their {@linkplain Slice.State states}. Used only by the serial tasks of its {@link GroupConsumer}.
+ * Moves a consumer's slices through their {@linkplain Slice.State states}. Used only by the serial
+ * tasks of its {@link GroupConsumer}.
  *
  * <p>{@link #advance} checks what has finished, and callbacks only wake the consumer. If a wake-up
  * is lost to an OutOfMemoryError, the next tick makes up for it.

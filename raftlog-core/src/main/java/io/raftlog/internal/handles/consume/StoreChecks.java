@@ -34,10 +34,13 @@ import org.slf4j.LoggerFactory;
 /**
  * Holds back a consumer's slices until its {@link ExternalStore}, such as a database, has passed a
  * check that it is the right store and has lost no commits. The store id is the UUID that
- * identifies the store. Used only by the serial tasks of its {@link GroupConsumer}. <ol> <li>After
- * a claim, and then periodically, call the store's check on a handler thread. <li>If the group has
- * no store id yet, append the id that the check has returned to the log. <li>If the group now has
- * that id, unblock the slices that the consumer owned when step 1 began. </ol>
+ * identifies the store. Used only by the serial tasks of its {@link GroupConsumer}.
+ *
+ * <ol>
+ *   <li>After a claim, and then periodically, call the store's check on a handler thread.
+ *   <li>If the group has no store id yet, append the id that the check has returned to the log.
+ *   <li>If the group now has that id, unblock the slices that the consumer owned when step 1 began.
+ * </ol>
  *
  * <p>The id is appended only after the check, so a store that lacks confirmed records cannot become
  * the group's store.

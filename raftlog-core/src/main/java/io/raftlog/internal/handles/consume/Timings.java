@@ -113,9 +113,7 @@ public final class Timings {
    */
   static final long STORE_CHECK_NANOS = SECONDS.toNanos(5);
 
-  /**
-   * The time after which a read, a write or a wait for a handler thread is reported as stalled.
-   */
+  /** The time after which a read, a write or a wait for a handler thread is reported as stalled. */
   static final long SLOW_NANOS = SECONDS.toNanos(10);
 
   /**

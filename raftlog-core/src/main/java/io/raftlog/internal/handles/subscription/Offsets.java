@@ -68,9 +68,14 @@ public final class Offsets {
   /**
    * Completes when this node has applied everything that was committed on any node before the call.
    * A caller waits for this before it takes over a producer id or a subscription. Otherwise the
-   * following could happen: <ol> <li>A node that was down for a long time registers a producer; the
-   * leader fences the current owner. <li>The outcome comes from the node's own replica, which needs
-   * hours to catch up. <li>Until then no client can use the id. </ol>
+   * following could happen:
+   *
+   * <ol>
+   *   <li>A node that was down for a long time registers a producer; the leader fences the current
+   *       owner.
+   *   <li>The outcome comes from the node's own replica, which needs hours to catch up.
+   *   <li>Until then no client can use the id.
+   * </ol>
    */
   public CompletableFuture<?> caughtUp() {
     return readEnd(LINEARIZABLE.withTimeout(Duration.ofNanos(log.appendTimeoutNanos())));

@@ -17,9 +17,7 @@ public final class Subscriptions {
   /** The parent set, which holds all of the node's subscriptions; null if this is that set. */
   private final @Nullable Subscriptions all;
 
-  /**
-   * The live subscriptions by their numbers. A close ends them in this order.
-   */
+  /** The live subscriptions by their numbers. A close ends them in this order. */
   private final ConcurrentSkipListMap<Long, LogSubscription> live = new ConcurrentSkipListMap<>();
 
   private volatile @Nullable RaftLogException closed;

@@ -32,9 +32,7 @@ final class Connection implements ClientChannel.Receiver {
 
   long pingedNanos;
 
-  /**
-   * When the oldest unanswered ping was sent. Any data from the member counts as a response.
-   */
+  /** When the oldest unanswered ping was sent. Any data from the member counts as a response. */
   long askedNanos;
 
   volatile boolean isAsked;

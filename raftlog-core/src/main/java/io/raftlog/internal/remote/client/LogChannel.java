@@ -61,9 +61,7 @@ final class LogChannel implements Outbox.Sender {
   private final Runnable onDeleted;
   private final Outbox outbox = new Outbox();
 
-  /**
-   * The id of the Attach request that awaits its reply, or 0 if there is none.
-   */
+  /** The id of the Attach request that awaits its reply, or 0 if there is none. */
   private long attachId;
 
   private long nextAttachNanos;
@@ -77,9 +75,7 @@ final class LogChannel implements Outbox.Sender {
    */
   private boolean isAbsent;
 
-  /**
-   * Whether any call may be withholding a member's failure in {@link Call#heldFault}.
-   */
+  /** Whether any call may be withholding a member's failure in {@link Call#heldFault}. */
   private boolean holdsFaults;
 
   /** Why the last Attach failed. */
@@ -252,7 +248,7 @@ final class LogChannel implements Outbox.Sender {
       onFault(call, reply.getFault());
     } else {
       if (call.isCommand) {
-        failHeldCalls(); // retrying them would now reorder the commands
+        failHeldCalls(); // a retry would put an earlier command behind this one
       }
       int records = call.isCommand ? 1 : call.about.count();
       // Allocate the completion before removing the call. If the heap is full, the call then stays

@@ -51,9 +51,7 @@ public final class MemberLink {
 
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /**
-   * The longer tick interval of a connected client that expects no reply.
-   */
+  /** The longer tick interval of a connected client that expects no reply. */
   private static final long IDLE_TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   /** The ping interval while a reply or a slice assignment is expected. */
@@ -61,9 +59,7 @@ public final class MemberLink {
 
   private static final long IDLE_PING_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  /**
-   * How long a member may stay silent after a ping before the client fails over.
-   */
+  /** How long a member may stay silent after a ping before the client fails over. */
   private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
   /**

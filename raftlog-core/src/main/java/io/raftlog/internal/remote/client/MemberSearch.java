@@ -51,9 +51,7 @@ final class MemberSearch {
    */
   private final MoveLimit machineSearches = new MoveLimit();
 
-  /**
-   * The conditions that a member must meet in the running search, or null between searches.
-   */
+  /** The conditions that a member must meet in the running search, or null between searches. */
   private Move.@Nullable Builder wanted;
 
   private @Nullable Connection candidate;

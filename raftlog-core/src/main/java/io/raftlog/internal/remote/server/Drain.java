@@ -7,7 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Makes the clients move to other members before an endpoint closes. Used only by the thread that serves clients.
+ * Makes the clients move to other members before an endpoint closes. Used only by the thread that
+ * serves clients.
  *
  * <ol>
  *   <li>The member rejects new connections, and announces that it is closing.

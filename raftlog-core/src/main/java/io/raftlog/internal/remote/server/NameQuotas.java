@@ -50,9 +50,7 @@ final class NameQuotas {
    */
   private static final long COPY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /**
-   * The number of a log's subscriptions that clients must leave free for members.
-   */
+  /** The number of a log's subscriptions that clients must leave free for members. */
   static final int RESERVED_SUBSCRIPTIONS = PositionTable.MAX_SUBSCRIPTIONS / 4;
 
   /**
@@ -326,9 +324,7 @@ final class NameQuotas {
     admitted.values().forEach(call -> admittedByPrincipal.merge(call.principal(), 1, Integer::sum));
   }
 
-  /**
-   * Returns the size of the producer table when {@link #withProducersInUse} last copied it.
-   */
+  /** Returns the size of the producer table when {@link #withProducersInUse} last copied it. */
   int tableSize() {
     return tableSize;
   }

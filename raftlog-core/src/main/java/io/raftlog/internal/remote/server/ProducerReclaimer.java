@@ -38,9 +38,7 @@ final class ProducerReclaimer {
    */
   private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /**
-   * How much longer a tick stays valid once a call has been rejected on the basis of that tick.
-   */
+  /** How much longer a tick stays valid once a call has been rejected on the basis of that tick. */
   private static final long REJECTING_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private enum Tick {

@@ -18,7 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Measures the clients' use of their quotas on one log, and warns before a quota is reached. Used only by the thread that serves clients; any thread may call {@link #latest}.
+ * Measures the clients' use of their quotas on one log, and warns before a quota is reached. Used
+ * only by the thread that serves clients; any thread may call {@link #latest}.
  */
 final class QuotaWatch {
   private static final Logger LOG = LoggerFactory.getLogger(Endpoint.class);

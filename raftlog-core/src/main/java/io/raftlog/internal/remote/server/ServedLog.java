@@ -179,9 +179,7 @@ final class ServedLog {
         .build();
   }
 
-  /**
-   * Stops listening to the log's status. Any thread may call this.
-   */
+  /** Stops listening to the log's status. Any thread may call this. */
   void close() {
     backend.statusListeners().remove(onStatus);
   }

@@ -31,7 +31,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client connection, from its handshake to its close, with its attached logs. Used only by the thread that serves clients.
+ * One client connection, from its handshake to its close, with its attached logs. Used only by the
+ * thread that serves clients.
  */
 final class Session implements ClientChannel.Receiver, ClientSession {
   private static final long HELLO_NANOS = TimeUnit.SECONDS.toNanos(5);

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets all subscribers that wait at the end of a log share one waiting read of the replica. An
- * append then wakes the endpoint once, however many clients wait. Used only by the thread that serves clients.
+ * append then wakes the endpoint once, however many clients wait. Used only by the thread that
+ * serves clients.
  */
 @SuppressWarnings({"CollectionUndefinedEquality", "UndefinedEquals"}) // futures compare by identity
 final class TailWaiters {

@@ -14,7 +14,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Schedules the application's token checks, which may be slow. Used only by the thread that serves clients.
+ * Schedules the application's token checks, which may be slow. Used only by the thread that serves
+ * clients.
  *
  * <p>Connections that wait with the same token share one check, and a closed connection is not
  * checked. New connections are served newest first: under overload, the oldest would time out

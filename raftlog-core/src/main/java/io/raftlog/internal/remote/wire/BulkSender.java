@@ -76,7 +76,7 @@ public final class BulkSender {
    * Queues a frame, and sends as much as the window allows.
    *
    * @param head the request without its data, which lets a member throttle the request before all
-   * parts have arrived. For a reply, it holds only the request's id
+   *     parts have arrived. For a reply, it holds only the request's id
    */
   public void send(Request head, byte[] frame) {
     byte[] compressed = tryCompress(frame);

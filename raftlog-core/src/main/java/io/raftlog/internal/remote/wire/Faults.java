@@ -37,9 +37,7 @@ public final class Faults {
   private static final Pattern REUSED =
       Pattern.compile("(?s).* reused sequence ([0-9]{1,18}) for .*");
 
-  /**
-   * The fault kinds of the exceptions that need only their message to be sent.
-   */
+  /** The fault kinds of the exceptions that need only their message to be sent. */
   private static final Map<Class<?>, Fault.Kind> PLAIN =
       Map.of(
           UnsupportedOperationException.class, Fault.Kind.UNSUPPORTED,

@@ -76,9 +76,7 @@ public final class NodeThreads {
     return pool(mayBlock("raftlog-callbacks"), REJECTED_CALLBACK_THREADS, Integer.MAX_VALUE);
   }
 
-  /**
-   * Creates the executor that reads entries from the storage for the application.
-   */
+  /** Creates the executor that reads entries from the storage for the application. */
   public static ThreadPoolExecutor blockingReads(NodeId node) {
     return pool("raftlog-" + node + "-reads", READ_THREADS, MAX_WAITING_READS);
   }
@@ -92,16 +90,12 @@ public final class NodeThreads {
     return pool("raftlog-" + node + "-catch-up", 1, MAX_WAITING_READS);
   }
 
-  /**
-   * Creates the executor that runs the application's checks of client tokens.
-   */
+  /** Creates the executor that runs the application's checks of client tokens. */
   public static ThreadPoolExecutor accessChecks(NodeId node, int maxRunning) {
     return pool(mayBlock("raftlog-" + node + "-access"), maxRunning, maxRunning);
   }
 
-  /**
-   * Creates the executor that saves and loads the snapshots of one state machine.
-   */
+  /** Creates the executor that saves and loads the snapshots of one state machine. */
   public static ThreadPoolExecutor snapshots(String machine) {
     return pool(mayBlock(machine + "-snapshots"), 1, Integer.MAX_VALUE);
   }

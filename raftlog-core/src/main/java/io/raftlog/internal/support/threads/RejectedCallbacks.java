@@ -21,7 +21,7 @@ final class RejectedCallbacks {
    * Runs a task on a spare thread, or on the calling thread if there is none. Never throws.
    *
    * @param turn the rejected task. It takes its callbacks from a queue, so no callback runs twice
-   * if the executor runs the task after all
+   *     if the executor runs the task after all
    * @param rejection the executor's exception; null if it is expected and needs no warning
    */
   void execute(Runnable turn, @Nullable Throwable rejection) {

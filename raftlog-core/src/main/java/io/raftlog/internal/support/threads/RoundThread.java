@@ -52,9 +52,7 @@ public final class RoundThread {
     startOnce();
   }
 
-  /**
-   * Lets the thread start at the first wake-up, or immediately if a wake-up has already come.
-   */
+  /** Lets the thread start at the first wake-up, or immediately if a wake-up has already come. */
   public void enable() {
     isEnabled = true;
     if (isWoken.get()) {
