@@ -96,6 +96,9 @@ final class Attempts {
 
   private long clearedNanos;
 
+  /** The time that the notes before suspect records have taken. */
+  private long notingNanos;
+
   Attempts(ConsumeCall call) {
     this.call = call;
   }
@@ -174,10 +177,19 @@ final class Attempts {
 
   /** Returns the maximum number of suspect records for the next handler call. */
   int suspectsPerCall(long offset) {
-    boolean isSlow = cleared >= SMALL_BATCH && clearedNanos >= Timings.PROMPT_NANOS;
-    return isSlow && offset >= singlyUntil && used(offset) == 0
+    if (cleared < SMALL_BATCH || offset < singlyUntil || used(offset) > 0) {
+      return 1;
+    }
+    if (notingNanos >= Timings.PROMPT_NANOS) {
+      return SMALL_BATCH; // on a slow network, a write for each record is too slow for any handler
+    }
+    return clearedNanos >= Timings.PROMPT_NANOS
         ? Math.min(SMALL_BATCH, call.handling().maxRecords())
         : 1;
+  }
+
+  void noted(long nanos) {
+    notingNanos += nanos;
   }
 
   void suspectsSucceeded(int records, long nanos) {

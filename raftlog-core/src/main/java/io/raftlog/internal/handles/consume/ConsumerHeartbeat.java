@@ -26,9 +26,21 @@ import java.util.stream.LongStream;
  *     encoding appends each consumer's instance and connection epoch after the assignments. If any
  *     is unfit, it appends those fields and then each consumer's fitness
  * @param grants the assignments for the receiver's consumers on the logs that the sender leads
+ * @param isLast whether the sender is closing, so that it accepts no further lease. It is encoded
+ *     only if true, after all other optional fields
  */
 record ConsumerHeartbeat(
-    long session, long stampNanos, Echo echo, List<Entry> consumers, List<Grant> grants) {
+    long session,
+    long stampNanos,
+    Echo echo,
+    List<Entry> consumers,
+    List<Grant> grants,
+    boolean isLast) {
+  ConsumerHeartbeat(
+      long session, long stampNanos, Echo echo, List<Entry> consumers, List<Grant> grants) {
+    this(session, stampNanos, echo, consumers, grants, false);
+  }
+
   /** Identifies a heartbeat. */
   record Echo(long session, long stampNanos) {
     static final Echo NONE = new Echo(0, 0);
@@ -71,17 +83,21 @@ record ConsumerHeartbeat(
               out.writeLong(echo.stampNanos());
               Fields.writeList(consumers, ConsumerHeartbeat::writeEntry, out);
               Fields.writeList(grants, ConsumerHeartbeat::writeGrant, out);
-              boolean hasUnfit = consumers.stream().anyMatch(entry -> !entry.member().isFit());
-              if (hasUnfit || consumers.stream().anyMatch(entry -> entry.attachment() != 0)) {
+              boolean hasFitness =
+                  isLast || consumers.stream().anyMatch(entry -> !entry.member().isFit());
+              if (hasFitness || consumers.stream().anyMatch(entry -> entry.attachment() != 0)) {
                 for (Entry entry : consumers) {
                   out.writeUTF(entry.status().node().value());
                   out.writeLong(entry.attachment());
                 }
               }
-              if (hasUnfit) {
+              if (hasFitness) {
                 for (Entry entry : consumers) {
                   out.writeBoolean(entry.member().isFit());
                 }
+              }
+              if (isLast) {
+                out.writeBoolean(true);
               }
             }));
   }
@@ -116,7 +132,8 @@ record ConsumerHeartbeat(
         named.set(i, new Entry(entry.member().unfit(), entry.status(), entry.attachment()));
       }
     }
-    return new ConsumerHeartbeat(session, stampNanos, echo, named, grants);
+    return new ConsumerHeartbeat(
+        session, stampNanos, echo, named, grants, in.available() > 0 && in.readBoolean());
   }
 
   private static void writeEntry(Entry entry, DataOutputStream out) throws IOException {

@@ -274,10 +274,14 @@ public final class Consumers {
     renewedNanos = isRenewal ? now : renewedNanos;
     Leases.Round round = leases.assign(members, now, renewedNanos + intervalNanos);
     roundNanos = remoteConsumers.nextLeaseEnd(peers.nextLeaseEnd(now, round.nextNanos));
+    boolean isLast = closing != null && entries.stream().allMatch(entry -> entry.attachment() != 0);
+    if (isLast) {
+      peers.close();
+    }
     peers.send(round, entries, isRenewal, now);
     Leases.Renewal local = round.renewalOf(ports.self());
     grant(local.grants, local.latestNanos);
-    if (closing != null && entries.stream().allMatch(entry -> entry.attachment() != 0)) {
+    if (isLast) {
       closed.complete(null);
     } else {
       planTick();

@@ -216,7 +216,13 @@ final class Leases {
     return false;
   }
 
+  /**
+   * A node that closed just before the election, such as the previous leader, has reported its
+   * final state. A node that closed earlier may have restarted and received a lease since.
+   */
   private boolean hasAnswered(NodeId node, Tenure tenure) {
-    return node.equals(ports.self()) || peers.hasAnsweredSince(node, tenure.electedNanos());
+    return node.equals(ports.self())
+        || peers.hasAnsweredSince(node, tenure.electedNanos())
+        || peers.hasClosedSince(node, tenure.electedNanos() - 2 * Timings.WRITE_NANOS);
   }
 }

@@ -40,6 +40,7 @@ final class Peers {
   private final ConsumerPorts ports;
   private final Runnable onNews;
   private final long session;
+  private boolean isClosed;
   private final Map<NodeId, Heard> heard = new ConcurrentSkipListMap<>();
 
   /**
@@ -95,6 +96,7 @@ final class Peers {
         || !isKnown
         || !knowsUs
         || wasAwaited
+        || heartbeat.isLast()
         || !states(last.live(nowNanos)).equals(states(heartbeat.consumers().stream()))) {
       onNews.run();
     }
@@ -132,6 +134,17 @@ final class Peers {
         && last.heartbeat.echo().stampNanos() - sinceNanos >= 0;
   }
 
+  /** Whether a peer has announced its close since a time, and has not been heard again. */
+  boolean hasClosedSince(NodeId peer, long sinceNanos) {
+    Heard last = heard.get(peer);
+    return last != null && last.heartbeat.isLast() && last.nanos - sinceNanos >= 0;
+  }
+
+  /** Marks the heartbeats of the next round as this node's last. */
+  void close() {
+    isClosed = true;
+  }
+
   /**
    * Asks a peer in this round for an immediate heartbeat, unless it was asked since {@code
    * sinceNanos}.
@@ -167,7 +180,11 @@ final class Peers {
         // responds immediately.
         send(peer, ConsumerHeartbeat.Echo.NONE, own, List.of(), nowNanos);
       }
-      if (unanswered.remove(peer) || asks || isRenewal || !next.equals(sent.get(peer))) {
+      if (unanswered.remove(peer)
+          || asks
+          || isClosed
+          || isRenewal
+          || !next.equals(sent.get(peer))) {
         send(peer, echoOf(peer, renewal), own, next.grants, nowNanos);
         sent.put(peer, next);
       }
@@ -194,6 +211,7 @@ final class Peers {
       List<ConsumerHeartbeat.Entry> own,
       List<ConsumerHeartbeat.Grant> grants,
       long nowNanos) {
-    ports.send(peer, new ConsumerHeartbeat(session, nowNanos, echo, own, grants).encode());
+    ports.send(
+        peer, new ConsumerHeartbeat(session, nowNanos, echo, own, grants, isClosed).encode());
   }
 }

@@ -168,7 +168,13 @@ final class SliceWork {
         count == 1
             ? new AttemptNote(AttemptNote.Kind.CALLING, slice.attempts.used(first.offset()) + 1)
             : new AttemptNote(AttemptNote.Kind.WORKING, 0);
-    steps.note(slice, note, () -> deliver(slice, count));
+    steps.note(
+        slice,
+        note,
+        () -> {
+          slice.attempts.noted(call.nowNanos() - now);
+          deliver(slice, count);
+        });
     return true;
   }
 

@@ -99,6 +99,16 @@ class ConsumeGoldenTest {
   }
 
   @Test
+  void shouldMarkTheLastHeartbeatWithOneMoreByte() {
+    ConsumerHeartbeat last =
+        new ConsumerHeartbeat(1, 2, ConsumerHeartbeat.Echo.NONE, List.of(), List.of(), true);
+    ByteBuffer golden = ByteBuffer.allocate(41).putLong(0, 1).putLong(8, 2).put(40, (byte) 1);
+
+    assertThat(last.encode()).isEqualTo(golden);
+    assertThat(ConsumerHeartbeat.decode(new NodeId("n1"), golden)).isEqualTo(last);
+  }
+
+  @Test
   void shouldKeepTheBitsOfAnAttemptNote() {
     AttemptNote note = new AttemptNote(AttemptNote.Kind.CALLING, 5);
     long nonce = (0x9E3779L << 39) | (3L << 37) | (5L << 30) | 77;

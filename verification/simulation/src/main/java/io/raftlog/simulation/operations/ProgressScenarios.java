@@ -424,7 +424,9 @@ public final class ProgressScenarios {
   private void isolatedLeader() {
     NodeProcess owner = startBacklog();
     lead(owner);
-    script.sleep(random.nextLong(2 * Site.SECOND));
+    // A paused process could not complete its own appends in time.
+    load.mayAppend = process -> process != owner;
+    script.sleep(random.between(Site.SECOND, 3 * Site.SECOND));
     script.note("isolate", owner.session());
     site.network.isolate(owner.id());
     if (random.chance(0.3)) {
