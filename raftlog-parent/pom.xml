@@ -62,7 +62,7 @@
     <micrometer.version>1.15.12</micrometer.version>
     <netty.version>4.2.18.Final</netty.version>
     <picocli.version>4.7.7</picocli.version>
-    <protobuf.version>4.37.1</protobuf.version>
+    <protobuf.version>4.36.2</protobuf.version>
     <rocksdb.version>11.14.0</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
 
