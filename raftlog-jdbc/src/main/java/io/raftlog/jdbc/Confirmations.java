@@ -64,8 +64,8 @@ final class Confirmations {
   }
 
   /**
-   * Creates the missing rows, or blocks the slice if commits were lost. Called if a batch finds no
-   * row, or a row behind its confirmed offset.
+   * Called if a batch finds no row for its slice, or a row before its start. Creates the missing
+   * rows. Blocks if the database has lost commits, or if the log does not explain the gap.
    */
   void align(Batch batch, long confirmed) throws SQLException, InterruptedException {
     List<Positions.Row> rows = connections.autoCommit(table::checkedRows);
@@ -73,7 +73,14 @@ final class Confirmations {
     // Check all slices, not only this one. Rows created for a new slice count would otherwise skip
     // records that the old slices have lost.
     blockIfLost(rows, Math.min(firstLost(rows), next < confirmed ? next : NOTHING_LOST));
-    long committed = Math.min(batch.from(), Collections.min(group.committedOffsets()));
+    List<Long> offsets = group.committedOffsets();
+    if (next < batch.from()
+        && (offsets.size() != batch.slices() || offsets.get(batch.slice()) < batch.from())) {
+      // A call from before a backward seek would move the row past the records to be applied again.
+      throw Problems.blocked(
+          "the group has not committed the offsets before this batch, or has been moved back");
+    }
+    long committed = Math.min(batch.from(), Collections.min(offsets));
     long initial = Math.min(committed, firstCommitted);
     group.createMarkIfMissing(connections, initial);
     connections.transaction(

@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -39,6 +38,12 @@ final class TransactionalConsumer implements ConsumeHandler<List<LogRecord>>, Ex
     STORED,
     ALREADY_DONE,
     NOT_ALIGNED
+  }
+
+  /** One try of a transaction that needs the slice's row. */
+  private interface Attempt {
+    /** {@code isChecked} tells whether a gap before the batch has been compared with the log. */
+    Outcome run(boolean isChecked) throws Exception;
   }
 
   private final Connections connections;
@@ -139,7 +144,7 @@ final class TransactionalConsumer implements ConsumeHandler<List<LogRecord>>, Ex
       if (batch.size() == 1 && (hasSingleAttempt || !followsSuccess)) {
         markFailed(batch);
       }
-      whenAligned(batch, () -> tryApply(call));
+      whenAligned(batch, isChecked -> tryApply(call, isChecked));
       nextAfterSuccess.put(batch.slice(), endOf(batch));
       if (call.hasStarted()) {
         alignment.remember(batch, true);
@@ -158,9 +163,9 @@ final class TransactionalConsumer implements ConsumeHandler<List<LogRecord>>, Ex
     }
   }
 
-  private Outcome whenAligned(Batch batch, Callable<Outcome> transaction) throws Exception {
+  private Outcome whenAligned(Batch batch, Attempt transaction) throws Exception {
     for (int step = 0; step < MAX_ALIGNMENT_STEPS; step++) {
-      Outcome outcome = transaction.call();
+      Outcome outcome = transaction.run(step > 0);
       if (outcome != Outcome.NOT_ALIGNED) {
         return outcome;
       }
@@ -174,9 +179,10 @@ final class TransactionalConsumer implements ConsumeHandler<List<LogRecord>>, Ex
         "another instance keeps changing the group's slice count in the database");
   }
 
-  private Outcome tryApply(HandlerCall call) throws Exception {
+  private Outcome tryApply(HandlerCall call, boolean isChecked) throws Exception {
     if (transactions == null) {
-      return connections.transaction(handlerLimit, connection -> apply(connection, call));
+      return connections.transaction(
+          handlerLimit, connection -> apply(connection, call, isChecked));
     }
     AtomicReference<Outcome> outcome = new AtomicReference<>();
     AtomicReference<Exception> failure = new AtomicReference<>();
@@ -187,7 +193,8 @@ final class TransactionalConsumer implements ConsumeHandler<List<LogRecord>>, Ex
               request.connected();
               try {
                 outcome.set(
-                    connections.join(connection, handlerLimit, joined -> apply(joined, call)));
+                    connections.join(
+                        connection, handlerLimit, joined -> apply(joined, call, isChecked)));
               } catch (Exception e) {
                 failure.set(e);
                 throw e;
@@ -203,9 +210,10 @@ final class TransactionalConsumer implements ConsumeHandler<List<LogRecord>>, Ex
         outcome.get(), "Transactions.run returned although its work did not complete");
   }
 
-  private Outcome apply(Connection connection, HandlerCall call) throws Exception {
+  private Outcome apply(Connection connection, HandlerCall call, boolean isChecked)
+      throws Exception {
     Batch batch = call.batch;
-    PositionTable.Lock lock = lockIfAligned(connection, batch);
+    PositionTable.Lock lock = lockIfAligned(connection, batch, isChecked);
     if (lock == null) {
       return Outcome.NOT_ALIGNED;
     }
@@ -241,10 +249,10 @@ final class TransactionalConsumer implements ConsumeHandler<List<LogRecord>>, Ex
     try {
       return whenAligned(
           batch,
-          () ->
+          isChecked ->
               connections.transaction(
                   connection -> {
-                    PositionTable.Lock lock = lockIfAligned(connection, batch);
+                    PositionTable.Lock lock = lockIfAligned(connection, batch, isChecked);
                     if (lock == null) {
                       return Outcome.NOT_ALIGNED;
                     }
@@ -259,10 +267,11 @@ final class TransactionalConsumer implements ConsumeHandler<List<LogRecord>>, Ex
     }
   }
 
-  private PositionTable.@Nullable Lock lockIfAligned(Connection connection, Batch batch)
-      throws SQLException {
+  private PositionTable.@Nullable Lock lockIfAligned(
+      Connection connection, Batch batch, boolean isChecked) throws SQLException {
     PositionTable.Lock lock = table.lock(connection, batch);
-    long required = batch.confirmed().orElse(batch.from());
+    // Dead letters and skips leave a gap before the batch, but so does a seek that has replaced it.
+    long required = isChecked ? batch.confirmed().orElse(batch.from()) : batch.from();
     return lock != null && lock.positions().own().next() >= required ? lock : null;
   }
 

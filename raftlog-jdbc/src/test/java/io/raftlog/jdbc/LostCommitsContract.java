@@ -1,12 +1,21 @@
 package io.raftlog.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlog.Batch;
+import io.raftlog.ConsumeHandler;
 import io.raftlog.ConsumeOptions;
 import io.raftlog.ConsumerFeed;
+import io.raftlog.ExternalStore;
+import io.raftlog.LogRecord;
+import io.raftlog.RetryLaterException;
 import io.raftlog.StartAt;
 import io.raftlog.StoreTracking;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -90,6 +99,48 @@ abstract class LostCommitsContract extends DatabaseFixture {
     startBilling(QUICK);
 
     appendAndAwait(0, 10);
+  }
+
+  @Test
+  void shouldRejectALateCallFromBeforeABackwardSeek() throws Exception {
+    ConsumeOptions options = QUICK.withMaxBatch(1);
+    ConsumeHandler<List<LogRecord>> billing =
+        db.transactional(
+            log, "billing", options, (connection, batch) -> bill(connection, batch.get(0)));
+    CompletableFuture<List<LogRecord>> late = new CompletableFuture<>();
+    append(items(0, 3));
+    ConsumerFeed feed =
+        log.consumeBatches(
+            "billing",
+            options.withStore((ExternalStore) billing),
+            batch -> {
+              if (text(batch.get(0)).equals("0")) {
+                billing.handle(batch);
+              } else if (text(batch.get(0)).equals("2")) {
+                late.complete(batch);
+              }
+            });
+    cluster.await(late);
+    stopBilling(feed);
+    cluster.await(log.seek("billing", StartAt.offset(1)));
+
+    assertThatThrownBy(() -> billing.handle(withConfirmed(late.join(), 1)))
+        .isInstanceOf(RetryLaterException.class);
+
+    startBilling(options);
+    assertBilled(items(0, 3));
+  }
+
+  /** Returns a batch as its owner sees it after the records since an offset were skipped. */
+  private static Batch withConfirmed(List<LogRecord> batch, long offset) {
+    return (Batch)
+        Proxy.newProxyInstance(
+            Batch.class.getClassLoader(),
+            new Class<?>[] {Batch.class},
+            (proxy, method, arguments) ->
+                method.getName().equals("confirmed")
+                    ? OptionalLong.of(offset)
+                    : method.invoke(batch, arguments));
   }
 
   @Test

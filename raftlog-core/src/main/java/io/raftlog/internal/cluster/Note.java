@@ -40,7 +40,7 @@ record Note(
   enum Kind {
     /** The message only announces the sender's roster. */
     PLAIN,
-    /** A call on the sender is waiting for the catalog to be bootstrapped. */
+    /** An API call or a restore on the sender is waiting for the catalog to be bootstrapped. */
     WANTS_CATALOG,
     /** The sender is joining, and has caught up with all logs. */
     CAUGHT_UP,

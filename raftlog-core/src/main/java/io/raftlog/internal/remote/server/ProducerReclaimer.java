@@ -38,7 +38,10 @@ final class ProducerReclaimer {
    */
   private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** How much longer a tick stays valid once a call has been rejected on the basis of that tick. */
+  /**
+   * The maximum remaining validity of a tick after a call is rejected. A rejection never extends
+   * it.
+   */
   private static final long REJECTING_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private enum Tick {

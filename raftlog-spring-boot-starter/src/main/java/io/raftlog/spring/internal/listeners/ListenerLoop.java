@@ -38,8 +38,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps one listener consuming its log, which may be created later, or deleted and created again.
- * With a subscription, {@link RaftLog#consume} calls the method; without one, this loop does. Owned
- * by the thread in {@link #run}; any thread may stop it or ask for its status.
+ * If the listener has a subscription, a consumer started by {@link RaftLog#consumeBatches} calls
+ * the listener method. Otherwise this loop reads the log and calls the method itself. Owned by the
+ * thread in {@link #run}; any thread may stop it or ask for its status.
  */
 public final class ListenerLoop implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(ListenerLoop.class);
