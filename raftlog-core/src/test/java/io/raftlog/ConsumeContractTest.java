@@ -130,6 +130,25 @@ class ConsumeContractTest {
   }
 
   @Test
+  void shouldNotWaitForTheLeaseOfALeaderThatClosedAfterItsLastConsumer() {
+    cluster.form("a", "b", "c");
+    soon(() -> cluster.log("a").status().leader().isPresent());
+    String leader = cluster.log("a").status().leader().orElseThrow().value();
+    String other = leader.equals("a") ? "b" : "a";
+    append(other, 10);
+    ConsumerFeed feed = consume(leader, ORDERLY);
+    awaitPosition(other, 10);
+    feed.close();
+    append(other, 10);
+
+    cluster.stop(leader);
+    append(other, 10);
+    consume(other, ORDERLY);
+
+    awaitPosition(other, 30);
+  }
+
+  @Test
   void shouldRebalanceSlicesWhileRecordsFlow() {
     cluster.form("a", "b", "c");
     List<ConsumerFeed> feeds = new ArrayList<>();

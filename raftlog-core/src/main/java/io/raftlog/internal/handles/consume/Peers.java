@@ -171,6 +171,9 @@ final class Peers {
     Set<NodeId> all = new TreeSet<>(round.peers);
     all.addAll(unanswered);
     all.addAll(sent.keySet()); // so that former peers learn that the last consumer is gone
+    if (isClosed) {
+      all.addAll(heard.keySet()); // so that the next leader does not wait for this node
+    }
     for (NodeId peer : all) {
       Leases.Renewal renewal = round.renewalOf(peer);
       Sent next = new Sent(states, renewal.grants);
