@@ -234,8 +234,8 @@ final class FollowerLogic {
     if (rises
         && state.role() instanceof Follower follower
         && follower.leader() != null
-        // Respond if the acknowledged index is ahead of the commit index, and also if it is behind:
-        // the disk is then slow, so the next regular response may not follow soon.
+        // Respond whenever the acknowledged index differs from the commit index. A lower index
+        // means that the disk is slow, so the next regular response may be late.
         && follower.respondedIndex > 0
         && follower.respondedIndex != state.commitIndex()) {
       sendSuccess(follower.leader(), follower, follower.respondedIndex, false);

@@ -72,7 +72,7 @@ final class NameQuotas {
    *
    * @param ofClients the number of its ids; for the pattern {@code *}, only the ids that clients
    *     registered, because that pattern also matches the ids of members
-   * @param ofAnyone the number of its ids, whoever registered them
+   * @param ofAnyone the number of its ids, including those that members registered
    * @param evictable its unused ids, longest idle first
    */
   private record Owned(long ofClients, long ofAnyone, List<ControlRun.Eviction> evictable) {}
