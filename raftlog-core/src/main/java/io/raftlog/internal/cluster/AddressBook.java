@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
- * Chooses the nodes that the transport connects to, and their addresses, from the roster and the
- * configuration. Used only by the cluster thread.
+ * Chooses the nodes that the transport connects to, and their addresses, from the cluster's agreed
+ * member list ({@link Roster}) and this node's configuration. Used only by the cluster thread.
  */
 final class AddressBook {
   private final ClusterContext node;

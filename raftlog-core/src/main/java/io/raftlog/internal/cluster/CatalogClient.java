@@ -18,9 +18,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps shared by all calls that change logs or members: waiting for the catalog, submitting a
- * command to it, and waiting for the command to take effect on this node. Any thread may call this
- * class.
+ * The steps shared by all calls that change logs or members: waiting for the catalog (the internal
+ * state machine that stores the cluster's logs and members), submitting a command to it, and
+ * waiting for the command to take effect on this node. Any thread may call this class.
  */
 final class CatalogClient {
   /**
@@ -87,8 +87,9 @@ final class CatalogClient {
   }
 
   /**
-   * Like {@link #call(Supplier)}, for a call that removes members. Their versions are not checked,
-   * since a lost member's version may never be known.
+   * Like {@link #call(Supplier)}, for a call that removes members. Bootstrapping the catalog
+   * normally requires every member to run a raftlog version that supports it. The members to remove
+   * are exempt, because a permanently failed member never reports its version.
    */
   <T> CompletableFuture<T> call(List<NodeId> removed, Supplier<CompletableFuture<T>> steps) {
     return waits.call(
@@ -100,8 +101,8 @@ final class CatalogClient {
   }
 
   /**
-   * The condition that the catalog is open on this node and has a roster. Checking the condition
-   * also requests the catalog's bootstrap, if there is no catalog yet.
+   * The condition that the catalog is open on this node and contains the member list. Checking the
+   * condition also requests the catalog's bootstrap, if there is no catalog yet.
    */
   private final class Founded implements Function<DesiredState, Optional<DesiredState>> {
     private final List<NodeId> removed;
@@ -129,7 +130,9 @@ final class CatalogClient {
       List<NodeId> lost = older.stream().filter(id -> !node.connection(id).connected()).toList();
       List<NodeId> excused = new ArrayList<>(removed);
       if (removed.stream().anyMatch(lost::contains)) {
-        excused.addAll(lost); // Excuse all lost members, or they would block each other's removal.
+        // Exempt all disconnected members from the version check. Otherwise the unknown version of
+        // one failed member would block the removal of another.
+        excused.addAll(lost);
       }
       leaving.addAll(excused);
       if (excused.containsAll(older)
@@ -161,8 +164,8 @@ final class CatalogClient {
   }
 
   /**
-   * Waits, without a time limit, until a condition on this node's applied state returns a value.
-   * The cluster thread checks the condition.
+   * Waits, without a time limit, until a condition on the cluster metadata that this node has
+   * applied returns a value. The cluster thread checks the condition.
    */
   private <T> CompletableFuture<T> until(Function<DesiredState, Optional<T>> condition) {
     return waits.until(

@@ -31,20 +31,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the catalog on this node, from its first use on. Until then the cluster has no catalog log,
- * and can still be downgraded. Any thread.
+ * Runs the {@link Catalog}, the internal state machine that stores the cluster's logs and members,
+ * on this node. The catalog's log is created on first use, so a cluster that never uses it can
+ * still be downgraded. Any thread may call this class.
  *
  * <p>Bootstrapping a log normally needs all members, but the catalog's first use should need only a
  * majority. The catalog is therefore <i>founded</i> with a first entry that every node builds
  * identically:
  *
  * <ol>
- *   <li>On the caller's agent thread: ask all members for the catalog, by gossip.
- *   <li>On the loop of the node that leads the first bootstrapped, statically configured log:
- *       commit a membership of version {@link MemberPlan#FOUNDING} to that log.
- *   <li>On every node's reconciler thread: begin the catalog's log with those voters, and start its
- *       state machine.
- *   <li>On every node's agent thread: submit the first roster; see {@link ChangeDriver}.
+ *   <li>The cluster thread of the calling node gossips to all members that it needs the catalog.
+ *   <li>The leader of the first bootstrapped, statically configured log commits a membership with
+ *       the plan version {@link MemberPlan#FOUNDING} to that log.
+ *   <li>On every node, the reconciler thread creates the catalog's log with the voters of that
+ *       membership, and starts its state machine.
+ *   <li>On every node, the cluster thread submits the initial member list; see {@link
+ *       ChangeDriver}.
  * </ol>
  */
 final class CatalogLog {

@@ -19,9 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Submits the catalog commands that do not come from a user's call: the first roster, this node's
- * incarnation, and the steps of a membership change. Every member submits such commands, and the
- * catalog accepts the first copy of each. Used only by the cluster thread.
+ * Submits the catalog commands that do not come from a user's call: the initial member list ({@link
+ * Roster}), this node's incarnation (the random id of its storage), and the steps of a membership
+ * change. Every member submits such commands, and the catalog accepts the first copy of each. Used
+ * only by the cluster thread.
  */
 final class ChangeDriver {
   private static final Logger LOG = LoggerFactory.getLogger(ChangeDriver.class);
@@ -219,8 +220,8 @@ final class ChangeDriver {
     boolean takesPart = member.role() != MemberRole.NONE || member.target() != MemberRole.NONE;
     boolean isNew =
         local.roster().member(node.id()).filter(own -> own.role() == MemberRole.NONE).isPresent();
-    // A new node also compares its configured logs with those of leaving members, which may be the
-    // only old members.
+    // Members that stay must have the same statically configured logs. A new node also compares its
+    // logs with those of leaving members, because all old members may be leaving.
     if (note != null
         && (isNew ? takesPart : member.target() != MemberRole.NONE)
         && note.logsHash() != node.builderLogsHash()) {

@@ -23,10 +23,13 @@ import org.slf4j.LoggerFactory;
 public final class ClusterAgent {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterAgent.class);
 
-  /** The pause between rounds while a new log elects its leader, or a call waits. */
+  /**
+   * The pause between calls of {@link #work} while a new log elects its leader, or while an API
+   * call is pending.
+   */
   private static final long CALL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-  /** The pause between rounds during a membership change, which may take hours. */
+  /** The pause between calls of {@link #work} during a membership change, which may take hours. */
   private static final long CHANGE_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
   private final ClusterContext node;
@@ -118,7 +121,9 @@ public final class ClusterAgent {
       catalog.startMachine();
     }
     if (node.isAloneOnANetwork() || wanted.catalog().awaitsRestore()) {
-      wakeAgent.run(); // The agent must stop waiting for a roster in time, or complete the restore.
+      // Wake the cluster thread now. It has to time out the wait for an existing cluster to contact
+      // this node, or to complete the restore from a backup.
+      wakeAgent.run();
     }
   }
 
@@ -220,8 +225,8 @@ public final class ClusterAgent {
   }
 
   /**
-   * Whether this node still applies the catalog's changes: it has not been removed, and no change
-   * has failed.
+   * Whether this node still applies changes to the cluster's logs and members. It stops doing so
+   * when it is removed from the cluster, or fails to apply a change.
    */
   public boolean isAlive() {
     return !client.hasFailed() && !known.isRemoved();

@@ -33,7 +33,9 @@ public record ClusterContext(
     LogHost logs,
     Callbacks callbacks,
     LongSupplier clock) {
-  /** The time within which a node learns of a log that any connected member has bootstrapped. */
+  /**
+   * Returns how long it may take this node to learn that a connected member has a bootstrapped log.
+   */
   long formationNewsNanos() {
     return 6 * timing().electionTimeout().toNanos();
   }
@@ -47,17 +49,19 @@ public record ClusterContext(
   }
 
   /**
-   * Returns the log whose leader starts the catalog's bootstrap: the first statically configured
-   * log that is bootstrapped, or else the {@link #anchor}. Logs that are not bootstrapped are
-   * skipped, because a newly configured log cannot bootstrap while a member is lost.
+   * Returns the log whose leader starts the bootstrap of the {@link Catalog}: the first statically
+   * configured log that is bootstrapped, or else the {@link #anchor}. Logs that are not
+   * bootstrapped are skipped, because a newly configured log cannot bootstrap while a member is
+   * lost.
    */
   Optional<Replica> foundingLog() {
     return builderReplicas().filter(log -> log.status().formed()).findFirst().or(this::anchor);
   }
 
   /**
-   * The log whose formation id identifies the cluster in gossip: the first statically configured
-   * log, or else the catalog's log.
+   * Returns the log that identifies the cluster: the first statically configured log, or else the
+   * catalog's log. Gossip messages carry this log's formation id, the random id that it received at
+   * bootstrap.
    */
   Optional<Replica> anchor() {
     return logs.replica(builderLogs.isEmpty() ? Catalog.LOG_ID : builderLogs.firstKey());

@@ -17,9 +17,10 @@ import java.util.List;
 record DesiredState(
     CatalogState catalog, List<NodeId> departing, boolean isRemoved, boolean mayForm) {
   /**
-   * Whether this node may help to bootstrap a log. A roster proves that the cluster exists, so its
-   * logs may already be bootstrapped. A node with a wiped disk therefore waits until the catalog
-   * has recorded its new incarnation, which needs a majority of the catalog's old voters.
+   * Whether this node may help to bootstrap a log. If the node has received a roster (the agreed
+   * member list), then the cluster already exists, and its logs may be bootstrapped. A node with a
+   * wiped disk must not bootstrap them a second time. It therefore waits until the roster lists the
+   * id of its new storage (its incarnation), which needs a majority of the catalog's old voters.
    *
    * @param isListening whether this node, if it has no roster, is still waiting for an existing
    *     cluster to send one

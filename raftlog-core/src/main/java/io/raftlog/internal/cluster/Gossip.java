@@ -15,9 +15,10 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends this node's roster to its peers, and remembers each peer's last gossip message ({@link
- * Note}). The catalog's log cannot deliver the roster, because a node needs the roster before it
- * can follow a leader that it does not know yet. Used only by the cluster thread.
+ * Sends this node's copy of the member list ({@link Roster}) to its peers, and remembers each
+ * peer's last gossip message ({@link Note}). The catalog's log cannot deliver the roster, because a
+ * node needs the roster before it can follow a leader that it does not know yet. Used only by the
+ * cluster thread.
  */
 final class Gossip {
   static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -86,9 +87,9 @@ final class Gossip {
 
   /**
    * Whether to trust a message from a node that is not a known peer. Normally the message must name
-   * this node's incarnation. No sender knows the new incarnation of a node with a wiped disk, and
-   * the members in its configuration may all be gone. Such a node therefore trusts any roster that
-   * contains its id.
+   * this node's incarnation, the random id of its storage. No sender knows the new incarnation of a
+   * node with a wiped disk, and the members in its configuration may all be gone. Such a node
+   * therefore trusts any roster that contains its id.
    */
   private boolean believesStranger(Note note, Roster roster) {
     return note.toIncarnation().equals(node.self().incarnation())

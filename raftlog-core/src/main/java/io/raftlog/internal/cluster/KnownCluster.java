@@ -11,8 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this node's newest knowledge of the cluster, from the catalog and from gossip. Used only by
- * the cluster thread, except where noted.
+ * Keeps this node's newest knowledge of the cluster, including its member list ({@link Roster}).
+ * Updates come from the replicated catalog and from gossip. Used only by the cluster thread, except
+ * where noted.
  */
 final class KnownCluster {
   private static final Logger LOG = LoggerFactory.getLogger(KnownCluster.class);
@@ -24,9 +25,9 @@ final class KnownCluster {
   private static final int DEPARTURE_TIMEOUTS = 6;
 
   /**
-   * How long a node that is configured as the only member waits for a roster from an existing
-   * cluster before it bootstraps its logs. This exceeds the gossip interval, so that at least one
-   * message can arrive.
+   * How long a node that is configured as the only member waits before it bootstraps its logs, in
+   * case an existing cluster sends it a roster. This exceeds the gossip interval, so that at least
+   * one message can arrive.
    */
   private static final long LISTEN_NANOS = Gossip.INTERVAL_NANOS * 3 / 2;
 
@@ -78,7 +79,8 @@ final class KnownCluster {
 
   void learn(CatalogState state, long nowNanos) {
     learn(state.roster(), nowNanos);
-    // Ignore a catalog that does not list the restored logs yet, or this node would delete them.
+    // After a restore from a backup, ignore a catalog that does not list the restored logs yet, or
+    // this node would delete them.
     if (state.revision() > catalog.revision() && (state.isRestored() || !catalog.awaitsRestore())) {
       catalog = state.withNewer(roster());
     }
@@ -105,7 +107,7 @@ final class KnownCluster {
 
   /**
    * Whether a new roster removes this node. A new node may reuse the id of a removed node, so this
-   * compares incarnations as well as ids.
+   * also compares incarnations, the random ids of the nodes' storage.
    */
   private boolean removesThisNode(Roster old, Roster next) {
     boolean wasJoining =

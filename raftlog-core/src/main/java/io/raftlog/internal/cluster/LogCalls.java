@@ -25,8 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates and deletes logs. Any thread may call this class. Creating a log has the following steps,
- * and deleting a log has only steps 1, 4 and 5.
+ * Creates and deletes logs at runtime, through the catalog: the internal state machine that stores
+ * the cluster's logs and members. Any thread may call this class. Creating a log has the following
+ * steps, and deleting a log has only steps 1, 4 and 5.
  *
  * <ol>
  *   <li>Cluster thread: wait until this node has the catalog, see {@link CatalogLog}.
@@ -238,14 +239,15 @@ public final class LogCalls {
   }
 
   /**
-   * Completes when this node has opened all logs that were created until now. Does not bootstrap
-   * the catalog.
+   * Completes when this node has opened all logs that were created before this call. Does not
+   * bootstrap the catalog.
    */
   public CompletableFuture<?> catchUp() {
     if (knowsOfCatalog()) {
       return catchUpWithCatalog();
     }
-    // A majority may have created the first log while this node was partitioned or lagging.
+    // This node knows of no catalog, but a majority may have bootstrapped it and created a log
+    // while this node was partitioned or lagging. Catch up with a leader, and check again.
     return reachLeader()
         .thenCompose(
             reached ->

@@ -14,7 +14,10 @@ import java.util.stream.Stream;
 
 /** The operations on this node's logs that {@link ClusterAgent} needs. Any thread may call them. */
 public interface LogHost {
-  /** Opens a log. Blocks. The replica is given to {@code prepare} before its first round. */
+  /**
+   * Opens a log, and blocks until it is open. Calls {@code prepare} with the new replica before the
+   * event loop first runs that replica.
+   */
   void open(
       String logId,
       String storageId,

@@ -20,11 +20,14 @@ import java.util.function.Predicate;
  * steps, and after step 2 it continues even if the calling node stops.
  *
  * <ol>
- *   <li>Cluster thread: wait until this node has the catalog, see {@link CatalogLog}.
- *   <li>Catalog's apply thread, on every node: apply the command, which produces a new roster.
- *   <li>Reconciler thread, on every node: store the roster, and give its plan to all replicas.
- *   <li>Cluster thread, on every node: end the roster's phase when it is done, see {@link
- *       ChangeDriver}. Each new phase repeats steps 2 and 3.
+ *   <li>Cluster thread: wait until this node has the catalog, which stores the cluster's metadata;
+ *       see {@link CatalogLog}.
+ *   <li>Catalog's apply thread, on every node: apply the command, which produces a new member list
+ *       ({@link Roster}).
+ *   <li>Reconciler thread, on every node: store the roster, and tell all replicas which voters and
+ *       learners they should have.
+ *   <li>Cluster thread, on every node: advance the change to its next phase when the current phase
+ *       is complete; see {@link ChangeDriver}. Each new phase repeats steps 2 and 3.
  *   <li>Cluster thread: wait until this node's roster has the requested roles.
  * </ol>
  */

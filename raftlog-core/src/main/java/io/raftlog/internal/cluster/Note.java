@@ -12,9 +12,9 @@ import java.util.UUID;
  * sent as the header of a frame or, to a node that may not know the sender, with {@code
  * Transport.introduce}. A reader ignores bytes after the fields that it knows.
  *
- * @param toIncarnation the receiver's incarnation, according to the sender's roster
- * @param formation the formation id of the sender's {@link ClusterContext#anchor}, or {@link
- *     RosterMember#UNKNOWN} if it has none yet
+ * @param toIncarnation the id of the receiver's storage, according to the sender's member list
+ * @param formation identifies the sender's cluster: the id that its {@link ClusterContext#anchor}
+ *     log received at bootstrap, or {@link RosterMember#UNKNOWN} if it has none yet
  * @param logsHash see {@link ClusterContext#builderLogsHash}
  * @param pollId matches a status poll with its response; see {@link StatusPolls}
  * @param report empty unless this is a response to a status poll

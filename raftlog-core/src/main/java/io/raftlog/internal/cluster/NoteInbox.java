@@ -8,7 +8,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds received gossip messages until the cluster thread's next round. Any thread may add
+ * Holds received gossip messages until the cluster thread processes them. Any thread may add
  * messages.
  */
 public final class NoteInbox {

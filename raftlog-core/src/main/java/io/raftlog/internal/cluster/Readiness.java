@@ -23,8 +23,8 @@ final class Readiness {
   private final boolean wasEmpty;
 
   /**
-   * The time at which this node began to wait for news of logs that it lacks, or null if it has not
-   * begun; see {@link #hasWaitedForNews}.
+   * The time at which this node began to wait for other members to report bootstrapped logs that it
+   * lacks, or null if it has not begun; see {@link #hasWaitedForNews}.
    */
   private volatile @Nullable Long readyNanos;
 

@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes this node's storage and replicas match a {@link DesiredState}. It stores the state first,
- * so a restart never opens a deleted log or forgets a plan. Only one thread at a time may apply a
- * state, and that thread may block. Any thread may read the applied state.
+ * so a restart never opens a deleted log or forgets a membership change. Only one thread at a time
+ * may apply a state, and that thread may block. Any thread may read the applied state.
  */
 final class Reconciler {
   private static final Logger LOG = LoggerFactory.getLogger(Reconciler.class);
@@ -56,7 +56,7 @@ final class Reconciler {
                         CatalogState.configured(node.configured()), List.of(), false));
     boolean mayForm =
         DesiredState.mayForm(copy.state().roster(), node.self(), node.isAloneOnANetwork());
-    // A restored catalog has no roster, so use the configured members.
+    // A catalog that was restored from a backup has no member list, so use the configured members.
     CatalogState state =
         copy.state().roster().isAgreed()
             ? copy.state()

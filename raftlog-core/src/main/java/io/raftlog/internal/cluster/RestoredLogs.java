@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds a backup's runtime-created logs to the new cluster's catalog, in the following steps. Used
- * only by the cluster thread.
+ * Adds a backup's runtime-created logs to the new cluster's catalog (its replicated list of logs
+ * and members), in the following steps. Used only by the cluster thread.
  *
  * <ol>
  *   <li>The restore stores the logs on every node, and lists them in the node's copy of the

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets calls wait for conditions, which the cluster thread checks in each round by calling {@link
+ * Lets calls wait for conditions, which the cluster thread checks repeatedly by calling {@link
  * #work}. Any thread may call the other methods.
  */
 final class Waits {

@@ -1,5 +1,7 @@
 /**
- * Logs and members that change at run time. {@code ClusterAgent} is the entry point.
+ * Creates and deletes logs, and changes the cluster's members, at runtime. The <i>catalog</i> is
+ * the internal state machine that stores this metadata, and the <i>roster</i> is its member list.
+ * {@code ClusterAgent} is the entry point.
  *
  * <ul>
  *   <li>Calls: {@code LogCalls}, {@code MemberCalls} and {@code StatusPolls}, through {@code
@@ -10,7 +12,7 @@
  *       {@code Gossip}.
  * </ul>
  *
- * <p>Reads no clock and starts no thread, so the simulator runs it.
+ * <p>The package reads no system clock and starts no thread, so the simulator can run it.
  */
 @NullMarked
 package io.raftlog.internal.cluster;

@@ -7,7 +7,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Records in the log the highest offset up to which any node's state machine has applied the
- * commands. This mark prevents skipping a command whose result a caller has already received. A
+ * commands. An operator may skip a command that makes every state machine throw. This offset,
+ * called the mark, prevents skipping a command whose result a caller has already received. A
  * restarted state machine does not remember what it applied earlier, so if a new application
  * release threw on such a command, all nodes would otherwise confirm the skip (see {@link Skips}).
  * Used only by the apply thread, except for {@link #write}.
@@ -72,8 +73,8 @@ final class AppliedMark {
   }
 
   /**
-   * Whether the stored mark is behind what this node has applied. Always false for the catalog,
-   * which needs no mark because its commands cannot be skipped.
+   * Whether the stored mark is behind what this node has applied. Always false for the internal
+   * catalog log, which needs no mark because its commands cannot be skipped.
    */
   private boolean isWanted() {
     return appliedOffset > offsetIn(log) && log.config.isOfUser();

@@ -14,8 +14,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enforces each principal's quota of the request-id table, for the clients of this member. Any
- * thread may submit; the apply thread calls {@link #applied}.
+ * Limits how much of the {@link RequestTable}, which deduplicates retried commands, each
+ * authenticated principal may fill through this member. Any thread may submit; the apply thread
+ * calls {@link #applied}.
  *
  * <p>Clients together may fill 75% of the table. One principal's share is half of what all other
  * ids leave unused of that 75%. Some capacity therefore remains even if a principal fills its share
@@ -65,7 +66,8 @@ final class ClientRequests {
     if (table == null) {
       return send(principal, id, command, ofAll);
     }
-    // Check this first, so that the usage below includes all of the principal's earlier requests.
+    // Check for pending requests before reading the usage. If none is pending, the usage then
+    // includes all of the principal's earlier requests.
     boolean isAlone = !unanswered.containsKey(principal);
     RequestTable.Usage usage = table.usage(principal);
     StateOptions share =
@@ -149,7 +151,9 @@ final class ClientRequests {
     try {
       CompletableFuture<Answer> call = submissions.submit(Request.encode(id, command, limits));
       CompletableFuture<Answer> counted = call.whenComplete((answer, thrown) -> ended.run());
-      return counted.isDone() ? call : counted; // the endpoint looks for an unwrapped rejection
+      // If the call has already failed, return its own future. The derived future wraps the
+      // rejection in a CompletionException, which the client endpoint would not recognize.
+      return counted.isDone() ? call : counted;
     } catch (RuntimeException | OutOfMemoryError e) {
       ended.run();
       throw e;

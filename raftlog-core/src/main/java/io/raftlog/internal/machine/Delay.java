@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Measures how far a state machine lags behind its log, in time. Under load some records are always
  * waiting, so this class notes the log's end offset and measures how long the state machine takes
- * to reach that offset. The apply thread reports its rounds; any thread may read the delay, even
- * while a round is stuck.
+ * to reach that offset. The apply thread reports the start and end of each round, which is one
+ * iteration of its loop. Any thread may read the delay, even while a round is stuck.
  */
 final class Delay {
   /**

@@ -16,13 +16,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Feeds the log into the state machine: restores the state, applies records, and stops at a
- * failure. After a failure, the feed discards the state but keeps reading the log, to find a skip
- * or a snapshot that lets it continue. Used only by the apply thread.
+ * failure. After a failure, the feed discards the state but keeps reading the log, because it can
+ * continue if an operator skips the failed command ({@link Skips}) or another node writes a newer
+ * snapshot. Used only by the apply thread.
  */
 final class MachineFeed<S extends StateMachine> {
   /**
-   * The number of entry bytes after which a round ends, so that results can be delivered and
-   * queries can run.
+   * The number of entry bytes after which a round (one call of {@link #work}) ends, so that results
+   * can be delivered and queries can run.
    */
   private static final int ROUND_BYTES = 32 << 10;
 
@@ -81,8 +82,8 @@ final class MachineFeed<S extends StateMachine> {
   }
 
   /**
-   * A rebuild in progress: the offset of the snapshot to load, and the log's end offset when the
-   * rebuild began.
+   * A {@link Rebuild} in progress: the offset of the snapshot to load, and the log's end offset
+   * when the rebuild began.
    */
   private record Rebuilding(long fromOffset, long beganOffset) {}
 
@@ -328,7 +329,9 @@ final class MachineFeed<S extends StateMachine> {
       }
       case CHECKSUM -> {
         if (comparison.onChecksum(signal)) {
-          schedule.replaceUpTo(offset); // The newest snapshot may come from the node that differs.
+          // Another node's state has diverged. Write a new snapshot, because that node may have
+          // written the newest snapshot.
+          schedule.replaceUpTo(offset);
         }
       }
       case OWN_EXPIRIES -> state.requests().useOwnExpiries();
@@ -338,8 +341,9 @@ final class MachineFeed<S extends StateMachine> {
   }
 
   /**
-   * Whether a RELOAD signal applies to this feed. A rebuild ignores the signals of earlier
-   * rebuilds, since their snapshots may be what it has to replace.
+   * Whether this feed must load the snapshot that a RELOAD signal announces. A rebuild ignores the
+   * signals of earlier rebuilds, because their snapshots may contain the wrong state that it is
+   * meant to replace.
    */
   private boolean mustReload(long snapshotOffset, long offset) {
     return rebuilding == null
@@ -396,9 +400,9 @@ final class MachineFeed<S extends StateMachine> {
 
   /**
    * Returns the state if callers may see it, and otherwise null. The state is hidden during a
-   * rebuild, and while a skip vote from before the restore is still open. This node may have
-   * confirmed that skip earlier, so it serves nothing until its objection or the skip is in the
-   * log.
+   * rebuild, and while a vote to skip a command ({@link SkipVote}) that began before the restore is
+   * still open. This node may have voted for the skip before it restarted, so the command's effect
+   * may still be undone until either this node's objection or the skip is in the log.
    */
   @Nullable MachineState<S> readyState() {
     return rebuilding != null || vote.isOpenBefore(readyOffset) ? null : caughtUpState();

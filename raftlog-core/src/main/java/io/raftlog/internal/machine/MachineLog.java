@@ -49,7 +49,10 @@ public final class MachineLog {
   final Callbacks callbacks;
   final MachinePorts ports;
 
-  /** False while appends wait for a new consumer group; see {@code AppendGate}. */
+  /**
+   * Returns false while this node holds back appends until a new consumer group has its starting
+   * offset; see {@code AppendGate}.
+   */
   final BooleanSupplier mayAppend;
 
   /** The reason why the state machine is closed or closing, or null while it is open. */
@@ -151,7 +154,7 @@ public final class MachineLog {
     return config.core().heartbeatNanos();
   }
 
-  /** A producer name that was never used. */
+  /** Returns a new, unique producer name. */
   String newProducerName() {
     return config.core().self() + "-" + Long.toString(ports.nonce(), Character.MAX_RADIX);
   }
@@ -187,7 +190,10 @@ public final class MachineLog {
     }
   }
 
-  /** Waits for a result, or throws the failure. Background thread. */
+  /**
+   * Waits for a future and returns its result, or throws its failure. Only the background thread
+   * may call this.
+   */
   <T> T await(CompletableFuture<T> future) {
     ports.awaitDone(future);
     if (Futures.failureOf(future) instanceof RuntimeException failure) {
@@ -217,7 +223,10 @@ public final class MachineLog {
     return await(whenRoom(() -> replica.reader().entry(offset)));
   }
 
-  /** Appends a control run, and waits for its outcome. Background thread. */
+  /**
+   * Appends a control operation, such as a producer registration or an offset commit, and waits for
+   * its outcome. Only the background thread may call this.
+   */
   ControlOutcome decide(ControlRun run) {
     return await(whenRoom(() -> replica.appends().append(run)));
   }

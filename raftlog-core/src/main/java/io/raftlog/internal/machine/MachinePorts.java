@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
  * them. Any thread may call these methods.
  */
 public interface MachinePorts {
-  /** Makes the apply thread run a round soon. */
+  /** Wakes the thread that applies commands, so that it checks for work soon. */
   void wakeUp();
 
   /** Waits a limited time for the apply thread to end, and abandons the thread if it does not. */

@@ -9,7 +9,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Removes a log's state machine, by removing its internal subscriptions. A state machine that still
- * runs notices that, and closes ({@link MachineLog#snapshotOffset}). Any thread.
+ * runs detects that the subscriptions are gone, and closes itself ({@link
+ * MachineLog#snapshotOffset}). Any thread.
  */
 public final class MachineRemoval {
   private MachineRemoval() {}
@@ -22,8 +23,9 @@ public final class MachineRemoval {
   }
 
   /**
-   * Removes a subscription. If the removal is fenced because it named an outdated generation,
-   * retries with the current generation, which this node knows by then.
+   * Removes a subscription. A removal must name the subscription's current generation (its
+   * ownership epoch). If the leader rejects an outdated generation, this node has applied the
+   * current generation by then, and retries with it.
    */
   private static CompletableFuture<Void> remove(Replica replica, SubscriptionId id) {
     Subscribed known = replica.positions().get(id);

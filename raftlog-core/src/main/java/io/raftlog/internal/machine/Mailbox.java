@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Passes calls from any thread to the apply thread. Also tracks all unfinished calls, to limit
  * their number and to fail them even if the apply thread is stuck.
  */
-@SuppressWarnings("CollectionUndefinedEquality") // futures are keys by identity
+@SuppressWarnings("CollectionUndefinedEquality") // Futures are deliberately compared by identity.
 final class Mailbox {
   /**
    * Whether a call may still take effect if the state machine is closed before the call completes.
@@ -24,8 +24,8 @@ final class Mailbox {
   }
 
   /**
-   * The maximum number of calls per round. Without a limit, other threads could keep a round from
-   * ending.
+   * The maximum number of calls that one invocation of {@link #run} executes. Without a limit,
+   * other threads could add calls fast enough to keep that method from returning.
    */
   private static final int MAX_CALLS_OF_A_ROUND = 1_024;
 

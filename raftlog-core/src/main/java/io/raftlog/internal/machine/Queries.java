@@ -38,7 +38,9 @@ final class Queries<S> {
   private final List<Query<S, ?>> waiting = new ArrayList<>();
   private long askedOffset = NOT_READY;
 
-  /** When a round next checks the waiting queries for deadlines and cancellations. */
+  /**
+   * The time at which {@link #work} next checks the waiting queries for timeouts and cancellations.
+   */
   private long sweepNanos;
 
   /**

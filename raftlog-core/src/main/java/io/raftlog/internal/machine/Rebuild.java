@@ -11,7 +11,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out one call of {@link io.raftlog.Replicated#rebuildFrom}. Used only by the apply thread.
+ * Carries out one call of {@link io.raftlog.Replicated#rebuildFrom}. A rebuild recomputes the state
+ * from an older snapshot, and replaces the state on all nodes with the result. Used only by the
+ * apply thread.
  *
  * <ol>
  *   <li>A background job searches the log for the snapshot to start from, and for skipped commands.
@@ -26,7 +28,10 @@ import org.jspecify.annotations.Nullable;
  * <p>After a failure in step 3 or 4, the state is restored from the newest snapshot.
  */
 final class Rebuild {
-  /** The maximum time, in election timeouts, to wait for the members' feature levels. */
+  /**
+   * The maximum time, in election timeouts, to wait for the members to report which features their
+   * raftlog versions support.
+   */
   private static final int LEVEL_TIMEOUTS = 4;
 
   /**
@@ -95,7 +100,9 @@ final class Rebuild {
     }
     if (log.snapshotOffset() == MachineLog.UNCLAIMED) {
       log.checkOpen();
-      log.claim(chosen); // Reclaim the log, since the state machine was removed by mistake.
+      // The state machine was removed from this log, and the rebuild undoes that removal. Mark the
+      // log as having a state machine again.
+      log.claim(chosen);
     }
     return new Start(chosen, skipped);
   }

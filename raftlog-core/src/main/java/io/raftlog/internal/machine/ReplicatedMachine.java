@@ -40,7 +40,10 @@ import org.jspecify.annotations.Nullable;
  * @param <S> the application's state machine
  */
 public final class ReplicatedMachine<S extends StateMachine> implements Replicated<S> {
-  /** The interval of {@link #watch}. A round that lasts this long counts as stuck. */
+  /**
+   * The interval between calls of {@link #watch}. The apply thread counts as stuck if one round (a
+   * call of {@link #doWork}) lasts this long.
+   */
   public static final long WATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   /**
@@ -299,8 +302,8 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
   }
 
   /**
-   * Whether the log's first state machine cannot start before other members are started or updated.
-   * Any thread.
+   * Whether this state machine is the first that the log has ever had, and cannot start until other
+   * members have been started or upgraded. Any thread may call this.
    */
   public boolean waitsForMembers() {
     return log.snapshotOffset() == MachineLog.UNCLAIMED
@@ -354,7 +357,7 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
         reason, log.message("the state machine is closed on this node; nothing was appended"));
   }
 
-  /** Detaches from the replica and fails all calls. Any thread; idempotent. */
+  /** Detaches from the replica and fails all calls. Any thread may call this, even repeatedly. */
   private void endCalls(RaftLogException cause) {
     log.replica.machine().detach(link);
     log.replica.statusListeners().remove(statusListener);
@@ -438,7 +441,9 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
       mark.applied(feed.commandsOffset());
     }
     long pause = feed.beginDue(logStatus, now);
-    publish(); // Publish first, since a caller that has its result may check the status.
+    // Publish the status before delivering results, because a caller may check the status as soon
+    // as it receives its result.
+    publish();
     boolean isBusy = workOnSubmissions(feed.nextOffset(), published.gate(), now);
     pause =
         Math.min(
@@ -459,15 +464,19 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
     untilAnswered.applied(command, outcome);
   }
 
-  /** Advances the submitted commands. Returns whether any is still pending. */
+  /**
+   * Sends waiting commands to the log, and delivers the results of finished commands. Returns
+   * whether any command is still pending.
+   */
   private boolean workOnSubmissions(long nextOffset, Submissions.Gate gate, long nowNanos) {
     boolean isBusy = timed.work(nextOffset, gate, nowNanos);
     return untilAnswered.work(nextOffset, gate, nowNanos) || isBusy;
   }
 
   /**
-   * Appends the signals, and writes the {@link AppliedMark}, that are due while the state is ready.
-   * Returns the nanoseconds until more work is due.
+   * Does the housekeeping that needs a loaded state: appends the internal {@link Signal} records
+   * that are due, and updates the {@link AppliedMark}. Returns the nanoseconds until more work is
+   * due.
    */
   private long workOnState(MachineState<S> state, long nowNanos) {
     boolean leads = logStatus.role() == LogStatus.Role.LEADER;
@@ -504,11 +513,15 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
     } else if (!logStatus.isAlive()) {
       log.close(closed());
     }
-    log.snapshotOffset(); // Called for its side effect of detecting a removal.
+    // Called for its side effect: it closes this state machine if it was removed from the log.
+    log.snapshotOffset();
     return !log.isClosed();
   }
 
-  /** Fails all calls while the feed is stopped, and accepts calls again when it continues. */
+  /**
+   * Fails all calls while a failure has stopped the state machine, and accepts calls again when it
+   * has recovered.
+   */
   private void showStop(MachineFeed.@Nullable Stop stop) {
     if (stop == null && stopped != null) {
       stopped = null;

@@ -4,8 +4,9 @@ import io.raftlog.StateOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages the capacity of the request-id table. It chooses the limits that this node's requests
- * carry. It also switches the table from expiry in insertion order to individual expiry (see {@link
+ * Manages the capacity of the request-id table. It chooses the table limits that are stored with
+ * each request from this node, so that all replicas enforce the same limits for that request. It
+ * also switches the table from expiry in insertion order to individual expiry (see {@link
  * RequestTable}) when the former keeps ids too long. Used only by the apply thread, except for
  * {@link #limits}.
  */
@@ -59,7 +60,7 @@ final class RequestCapacity {
     }
   }
 
-  /** Releases this state machine's share of the budget. To be called once. */
+  /** Releases this state machine's share of the budget. Must be called only once. */
   void close() {
     count(-1, 0, 0);
   }

@@ -60,8 +60,9 @@ final class RequestTable {
   record Usage(Amount all, Amount own) {}
 
   /**
-   * A known request. The digest is the first 64 bits of its command's SHA-256. The principal is not
-   * replicated: only the node that served the client knows it.
+   * A request that the table remembers. The digest is the first 64 bits of its command's SHA-256.
+   * The principal, whose quota the request counts against, is not replicated: it is set only on the
+   * node that served the client.
    */
   private record Known(
       RequestId id,
@@ -138,7 +139,8 @@ final class RequestTable {
   }
 
   /**
-   * Charges a request to a principal until it expires, if the command at {@code offset} added it.
+   * Counts a request against a principal's quota until the request expires. Does nothing unless the
+   * command at {@code offset} added the request to the table, so retries are not counted.
    */
   void charge(RequestId id, long offset, String principal) {
     Known known = requests.get(id);

@@ -43,7 +43,10 @@ final class Restore<S extends StateMachine> {
     this.choice = choice;
   }
 
-  /** The chosen snapshot's offset; negative before the choice. Any thread. */
+  /**
+   * Returns the offset of the snapshot to load, or a negative number if none has been chosen yet.
+   * Any thread may call this.
+   */
   long offset() {
     return offset;
   }
@@ -75,14 +78,18 @@ final class Restore<S extends StateMachine> {
           | StaleReadException e) {
         log.info("is retrying its restore: " + e.getMessage());
       } catch (NodeClosedException e) {
-        // A closing node rejects the claim, which is not a failure of the state machine.
+        // The node is closing and rejects further calls. Close the state machine too, instead of
+        // reporting it as failed.
         log.close(e);
       }
       log.ports.sleep(log.heartbeatNanos() / 4);
     }
   }
 
-  /** Claims the log for the state machine, unless another node has already done so. */
+  /**
+   * Marks the log as having a state machine (see {@link MachineLog#claim}), unless another node has
+   * already done so.
+   */
   private void claim() {
     log.awaitCurrent();
     long start = log.startOffset();
@@ -96,7 +103,8 @@ final class Restore<S extends StateMachine> {
 
   private MachineState<S> load() throws IOException {
     log.awaitCurrent();
-    // Read the start offset first, so that it cannot be beyond the snapshot that is read next.
+    // Read the start offset before the snapshot offset. In the other order, a new snapshot and a
+    // trim between the two reads would make the chosen snapshot appear to be lost.
     long start = log.startOffset();
     long chosen = choice.applyAsLong(log.snapshotOffset());
     log.checkOpen();

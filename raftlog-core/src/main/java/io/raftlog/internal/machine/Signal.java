@@ -26,7 +26,10 @@ record Signal(Kind kind, long number, ByteBuffer body) {
   enum Kind {
     /** Adds a record, and so a new timestamp, to an idle log, so that due timers run. */
     TICK(1),
-    /** Begins a snapshot of the state at this offset. The number is the writer's nonce. */
+    /**
+     * Begins a snapshot of the state at this offset. The number is a random value by which the
+     * writer recognizes its own signal.
+     */
     BEGIN(2),
     /** Carries snapshot bytes in its body. The number is the count of bytes in earlier parts. */
     PART(3),
@@ -68,9 +71,12 @@ record Signal(Kind kind, long number, ByteBuffer body) {
      * snapshot's offset. Needs feature level 5.
      */
     RELOAD(13),
-    /** Lets each request id expire at its own time from here on. Feature level 5. */
+    /** Lets each request id expire at its own time from here on. Needs feature level 5. */
     OWN_EXPIRIES(14),
-    /** Precedes the first scoped request id, and implies {@link #OWN_EXPIRIES}. Feature level 9. */
+    /**
+     * Announces that request ids may be scoped to a principal from here on, and implies {@link
+     * #OWN_EXPIRIES}. Needs feature level 9.
+     */
     SCOPED_REQUESTS(15);
 
     private final byte code;

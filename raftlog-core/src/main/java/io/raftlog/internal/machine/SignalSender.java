@@ -4,8 +4,8 @@ import io.raftlog.internal.format.entry.ProducerId;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Appends best-effort signals, whose loss is harmless because they are sent again when needed. Used
- * only by the apply thread.
+ * Appends the internal {@link Signal} records that need no delivery guarantee, because their
+ * senders repeat them when necessary. Used only by the apply thread.
  */
 final class SignalSender {
   private final MachineLog log;

@@ -41,7 +41,7 @@ final class SkipVote {
     return new Poll(offset, NO_COMMAND, Set.of());
   }
 
-  /** The latest vote; any thread. */
+  /** Returns the state of the latest vote. Any thread may call this. */
   Poll poll() {
     return poll;
   }
@@ -74,7 +74,7 @@ final class SkipVote {
     }
   }
 
-  /** Whether a vote is open that began before an offset. */
+  /** Whether a vote began before {@code offset} and has not ended yet. */
   boolean isOpenBefore(long offset) {
     return poll.commandOffset() != NO_COMMAND && poll.offset() < offset;
   }

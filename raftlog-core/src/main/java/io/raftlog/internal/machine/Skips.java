@@ -12,7 +12,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out the calls of {@link io.raftlog.Replicated#skip}. Used only by the apply thread.
+ * Carries out the calls of {@link io.raftlog.Replicated#skip}. An operator skips a command that
+ * makes the state machine throw on every node, and may <i>overrule</i> members, whose confirmation
+ * is then not required. Used only by the apply thread.
  *
  * <ol>
  *   <li>A background job acquires the {@link SnapshotLease}, checks that the newest snapshot
@@ -147,7 +149,8 @@ final class Skips {
   }
 
   private boolean settle(Call call, boolean isStoppedThere) {
-    // A state machine that continues from a later snapshot never reads the skip.
+    // Also succeed if the skip was appended and this state machine is past the command. It may have
+    // continued from a later snapshot, in which case it never reads the skip record.
     boolean isAgreed = call.job().isDone() && !call.job().isCompletedExceptionally();
     if (vote.isSkipped(call.offset()) || (isAgreed && !isStoppedThere)) {
       completions.add(() -> call.future().complete(null));

@@ -60,8 +60,8 @@ final class SnapshotInput extends InputStream {
   }
 
   /**
-   * Returns the bytes left in the current part. As with a file, the result is zero only at the end
-   * of the snapshot.
+   * Returns the bytes left in the snapshot record that is being read. As with a file, the result is
+   * zero only at the end of the snapshot.
    */
   @Override
   public int available() throws IOException {

@@ -56,7 +56,10 @@ final class SnapshotLease {
     return outcome;
   }
 
-  /** The newest snapshot's offset. No earlier holder can change it any more. */
+  /**
+   * Returns the offset of the newest snapshot. Earlier holders of the lease are fenced, so they can
+   * no longer commit a newer snapshot.
+   */
   long snapshotOffset() {
     return claim.next();
   }

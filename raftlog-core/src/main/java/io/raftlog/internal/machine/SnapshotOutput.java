@@ -76,7 +76,10 @@ final class SnapshotOutput extends OutputStream {
     return length;
   }
 
-  /** The bytes written so far, for any thread; the value may be outdated. */
+  /**
+   * Returns the number of bytes written so far. Any thread may call this, but may see an outdated
+   * value.
+   */
   long writtenBytes() {
     return length + part.position();
   }

@@ -42,7 +42,7 @@ final class SnapshotSchedule {
   private final MachineLog log;
   private final long intervalBytes;
 
-  /** Bytes of records after the newest snapshot, and that snapshot's length. */
+  /** The size in bytes of the records after the newest snapshot, and the size of that snapshot. */
   private long uncoveredBytes;
 
   private long snapshotBytes;

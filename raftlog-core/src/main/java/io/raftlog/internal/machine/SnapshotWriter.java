@@ -30,7 +30,7 @@ final class SnapshotWriter {
 
   private record Frozen(MachineState<?> state, long offset) {}
 
-  /** What went wrong with the snapshot at an offset, on any node. */
+  /** A failure that this or another node reported for the snapshot at {@code offset}. */
   private record Problem(long offset, String text, boolean wasThrown) {}
 
   /**
@@ -158,7 +158,10 @@ final class SnapshotWriter {
     return problem != null && problem.offset() > log.snapshotOffset() ? problem : null;
   }
 
-  /** Why the last snapshot was not written; null once a later one is committed. */
+  /**
+   * Describes why the last snapshot attempt failed. Returns null if it did not fail, or if a later
+   * snapshot has been committed.
+   */
   @Nullable String problem() {
     Problem shown = job != null && job.hangs ? hang(0, log.self().value()) : currentProblem();
     return shown == null ? null : shown.text();
@@ -191,7 +194,7 @@ final class SnapshotWriter {
     long quietNanos = nowNanos - saving.writtenNanos;
     if (written != saving.writtenBytes || saving.result.isDone()) {
       // Raise the time limit to twice the longest pause seen. Otherwise nodes whose saves are
-      // merely slow would take the lease from each other forever.
+      // merely slow would keep interrupting each other's snapshots, and none would finish.
       longestQuietNanos = Math.max(longestQuietNanos, 2 * quietNanos);
       saving.writtenBytes = written;
       saving.writtenNanos = nowNanos;

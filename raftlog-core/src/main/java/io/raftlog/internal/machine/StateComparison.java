@@ -50,8 +50,9 @@ final class StateComparison {
   }
 
   /**
-   * Requests a comparison when one is due. Followers do so too, but later, in case the leader has
-   * no running state machine. Returns the nanoseconds until more is due.
+   * Requests a comparison when one is due. Normally the leader makes the request. Followers make it
+   * after an extra delay, in case the leader has no running state machine. Returns the nanoseconds
+   * until this method should be called again.
    */
   long work(boolean leads, long nowNanos) {
     if (isUnsettled && nowNanos - unsettledNanos >= SETTLE_TIMEOUTS * log.electionNanos()) {

@@ -49,7 +49,7 @@ final class Submissions {
     CUT_OFF,
     /**
      * The state is being restored. Commands wait, because their results could be lost if the state
-     * machine loaded a later snapshot or processed a skip.
+     * machine loaded a later snapshot or had to restore again because a command was skipped.
      */
     RESTORING,
     OPEN
@@ -69,8 +69,8 @@ final class Submissions {
     boolean isDoubtful;
 
     /**
-     * The outcome of the last attempt: either its failure, or an offset before which the command is
-     * in the log.
+     * The outcome of the last append attempt. On success, {@code endOffset} is set to an offset
+     * that is greater than the command's offset. Otherwise {@code failure} is set.
      */
     volatile @Nullable RaftLogException failure;
 
@@ -114,7 +114,9 @@ final class Submissions {
   private @Nullable CompletableFuture<ControlOutcome> registering;
   private String producerName = "";
 
-  /** Guards the fields below. Taken after {@link #answering}. */
+  /**
+   * Guards the fields below. A thread that needs both locks must acquire {@link #answering} first.
+   */
   private final ReentrantLock lock = new ReentrantLock();
 
   private final List<Submission> added = new ArrayList<>();
@@ -151,7 +153,9 @@ final class Submissions {
     try {
       refused = tryAdd(submission, length);
       if (!submission.isSent) {
-        log.ports.wakeUp(); // to send it, or to see that a disk is full
+        // Wake the apply thread to send the command. If the command was rejected because a disk is
+        // full, the apply thread may free space by writing a snapshot.
+        log.ports.wakeUp();
       }
     } finally {
       lock.unlock();
@@ -460,7 +464,7 @@ final class Submissions {
     isDirect = false;
   }
 
-  /** Rejects new commands, and fails those that wait. */
+  /** Fails the pending commands, and rejects new commands until {@link #acceptAgain} is called. */
   void refuse(RuntimeException notAppended, RuntimeException maybeAppended) {
     answering.lock();
     try {

@@ -112,8 +112,9 @@ public final class Catalog implements StateMachine {
   }
 
   /**
-   * Adds a log. The log's initial voters must be those of the current plan, because a membership
-   * change waits only for the logs that were created before its plan.
+   * Adds a log. Rejects the command if the cluster's intended voters have changed since the caller
+   * chose the log's initial voters. A membership change waits only for the logs that existed when
+   * it changed the intended voters, so it could miss a later log with the old voters.
    */
   private CatalogState create(String name, LogTemplate template) {
     if (state.log(name).isPresent()) {

@@ -9,7 +9,10 @@ import java.util.UUID;
 
 /** Encodes the commands that {@link Catalog} applies. All are idempotent. */
 public final class CatalogCommands {
-  /** The kinds of command. Their names are stored, and a new kind needs a feature level. */
+  /**
+   * The kinds of command. Their names are stored in the log, so they must not change. Older nodes
+   * cannot read a new kind, so adding one requires a new feature level.
+   */
   enum Kind {
     FOUND,
     CREATE,
@@ -28,7 +31,7 @@ public final class CatalogCommands {
 
   private CatalogCommands() {}
 
-  /** Sets the first roster. */
+  /** Encodes the command that sets the cluster's initial member list. */
   public static byte[] found(UUID origin, List<RosterMember> members) {
     return of(
         Kind.FOUND,
@@ -82,7 +85,7 @@ public final class CatalogCommands {
         });
   }
 
-  /** Reports a member's incarnation. */
+  /** Encodes the command that records a member's incarnation, the random id of its storage. */
   public static byte[] identify(Member member) {
     return of(
         Kind.IDENTIFY,

@@ -47,7 +47,10 @@ public record CatalogState(
     return new CatalogState(0, Roster.configured(Map.of()), List.copyOf(logs), true);
   }
 
-  /** Whether this state holds restored logs that the catalog is not yet known to list. */
+  /**
+   * Whether this state was written by a restore from a backup, and this node has not yet seen the
+   * restored logs in the replicated catalog.
+   */
   public boolean awaitsRestore() {
     return revision == 0 && !logs.isEmpty();
   }

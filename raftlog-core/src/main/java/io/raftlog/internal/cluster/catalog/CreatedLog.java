@@ -27,7 +27,10 @@ public record CreatedLog(String name, long number, LogTemplate template) {
     return number < 0;
   }
 
-  /** The log's formation id, derived from the catalog's formation id. */
+  /**
+   * Returns the log's formation id, which distinguishes it from other logs of the same name. Every
+   * node derives the same id from {@code origin}, the catalog's formation id.
+   */
   public UUID formation(UUID origin) {
     return UUID.nameUUIDFromBytes((origin + "/" + number).getBytes(StandardCharsets.US_ASCII));
   }

@@ -38,9 +38,9 @@ public record LogTemplate(List<Long> values, Membership founders) {
 
   /**
    * Returns the template for a new log, in which the default compression is stored explicitly as
-   * ON. A statically configured log records that choice as a flag in its formation id. A log
-   * created at runtime cannot, because all raftlog versions must derive the same formation id for
-   * it.
+   * ON. A statically configured log records that choice as a flag in its formation id, the unique
+   * id that a log receives at bootstrap. A log created at runtime cannot, because all raftlog
+   * versions must derive the same formation id for it.
    */
   public static LogTemplate ofNew(LogOptions options, Membership present) {
     return of(

@@ -19,7 +19,7 @@ import java.util.function.Predicate;
  * The members of a cluster, and the membership change that is in progress. {@link RosterChanges}
  * computes the next roster for each command.
  *
- * @param origin the formation id of the catalog's log
+ * @param origin identifies the cluster: the unique id that the catalog's log received at bootstrap
  * @param revision the catalog revision that produced this roster, or 0 if the roster comes from a
  *     node's configuration
  * @param planVersion see {@link MemberPlan#version}
@@ -93,8 +93,8 @@ public record Roster(
   }
 
   /**
-   * The membership plan for every log. The given additional nodes also receive entries, as
-   * learners.
+   * Returns the voters and learners that every log should have, with {@code extraLearners} added to
+   * the learners.
    */
   public MemberPlan plan(Collection<NodeId> extraLearners) {
     List<NodeId> voters = voters();

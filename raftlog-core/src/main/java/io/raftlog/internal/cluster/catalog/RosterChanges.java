@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * Computes the roster that results from one command. Each method returns the old roster if nothing
- * changes.
+ * Computes the member list ({@link Roster}) that results from one catalog command. Each method
+ * returns the old roster if nothing changes.
  */
 final class RosterChanges {
   /** The maximum number of former members that a roster remembers. */

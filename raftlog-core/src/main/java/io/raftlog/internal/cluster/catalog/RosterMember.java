@@ -11,7 +11,8 @@ import java.util.UUID;
  * One node in the {@link Roster}.
  *
  * @param address the address that was given when the node became a member
- * @param incarnation the last incarnation that the node has reported, or {@link #UNKNOWN}
+ * @param incarnation the random id of the node's storage, as last reported by the node, or {@link
+ *     #UNKNOWN}
  * @param role its role before the change that is in progress
  * @param target its role after that change; equal to the role if there is none
  */

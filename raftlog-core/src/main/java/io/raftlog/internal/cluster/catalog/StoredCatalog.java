@@ -105,7 +105,7 @@ public final class StoredCatalog {
         });
   }
 
-  /** Replaces the copy. Blocks until that is durable. */
+  /** Replaces the stored copy, and blocks until the write is durable. */
   public void write(Copy copy) throws IOException {
     ByteBuffer bytes =
         ByteBuffer.wrap(
