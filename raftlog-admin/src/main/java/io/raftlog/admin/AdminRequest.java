@@ -50,13 +50,15 @@ final class AdminRequest {
 
   private final HttpExchange exchange;
   private final Workers workers;
+  private final boolean isReadOnly;
   private final Map<String, String> parameters = new HashMap<>();
   private final Duration timeout;
   private final long startNanos = System.nanoTime();
 
-  AdminRequest(HttpExchange exchange, Workers workers) {
+  AdminRequest(HttpExchange exchange, Workers workers, boolean isReadOnly) {
     this.exchange = exchange;
     this.workers = workers;
+    this.isReadOnly = isReadOnly;
     if (exchange.getRequestURI().toString().length() > MAX_URI_CHARS) {
       throw new ProblemException(
           Problem.Kind.TOO_LARGE,
@@ -78,6 +80,11 @@ final class AdminRequest {
 
   String route() {
     return exchange.getRequestMethod() + " " + exchange.getRequestURI().getRawPath();
+  }
+
+  /** Whether the caller lacks the permission to make changes. */
+  boolean isReadOnly() {
+    return isReadOnly;
   }
 
   boolean isChange() {
@@ -235,8 +242,7 @@ final class AdminRequest {
     out.append('\n').close();
   }
 
-  private static void sendHeaders(HttpExchange exchange, int status, String type)
-      throws IOException {
+  static void sendHeaders(HttpExchange exchange, int status, String type) throws IOException {
     exchange.getResponseHeaders().set("Content-Type", type);
     exchange.getResponseHeaders().set(Protocol.VERSION_HEADER, "1");
     // Confirm that the connection will be closed. Without this response header, the JDK's client
@@ -244,6 +250,8 @@ final class AdminRequest {
     exchange.getResponseHeaders().set("Connection", "close");
     exchange.getResponseHeaders().set("Cache-Control", "no-store");
     exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
+    exchange.getResponseHeaders().set("X-Frame-Options", "DENY");
+    exchange.getResponseHeaders().set("Cross-Origin-Resource-Policy", "same-origin");
     exchange.sendResponseHeaders(status, 0);
   }
 

@@ -4,6 +4,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.raftlog.RaftLogNode;
 import io.raftlog.admin.internal.Protocol;
 import io.raftlog.tls.Certificates;
+import io.raftlog.tls.CredentialFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -22,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An HTTP endpoint for operating one node with the command line or {@code curl}. Every request must
- * carry the token, which gives access to all records of all logs. Thread-safe; all threads are
- * daemons.
+ * An HTTP endpoint for operating one node with the command line, {@code curl} or the {@linkplain
+ * Builder#console console}. Every request for data must carry a token, which gives access to all
+ * records of all logs. Thread-safe; all threads are daemons.
  *
  * <pre>{@code
  * AdminServer admin = AdminServer.builder(node).tokenFile(Path.of("/etc/orders/token")).start();
@@ -63,12 +64,13 @@ public final class AdminServer implements AutoCloseable {
     return new Builder(Objects.requireNonNull(node, "node must not be null"));
   }
 
-  private void serve(RaftLogNode node, String token, boolean readOnly, @Nullable Certificates own) {
+  private void serve(
+      RaftLogNode node, Access access, boolean hasConsole, @Nullable Certificates own) {
     UnaryOperator<SocketAddress> callers = relay == null ? seen -> seen : relay::callerBehind;
     http.setExecutor(workers);
     http.createContext(
         "/",
-        new RequestHandler(node, token, readOnly, workers, new Operations(node, own), callers));
+        new RequestHandler(node, access, hasConsole, workers, new Operations(node, own), callers));
     // Start the server from a worker thread. The server's own thread inherits the daemon flag from
     // the thread that starts it.
     CompletableFuture.runAsync(http::start, workers).join();
@@ -108,9 +110,11 @@ public final class AdminServer implements AutoCloseable {
     private final RaftLogNode node;
     private String address = DEFAULT_ADDRESS;
     private @Nullable String token;
+    private @Nullable String readOnlyToken;
     private @Nullable SSLContext tls;
     private @Nullable Certificates certificates;
     private boolean readOnly;
+    private boolean console;
     private Duration headerTimeout = Duration.ofSeconds(5);
 
     private Builder(RaftLogNode node) {
@@ -156,6 +160,50 @@ public final class AdminServer implements AutoCloseable {
       } catch (IOException e) {
         throw new UncheckedIOException("cannot read the admin token: " + e, e);
       }
+    }
+
+    /**
+     * Adds a second token, which permits no changes. It still gives access to the status and to all
+     * records, including exports and backups. The {@linkplain #token admin token} remains required.
+     *
+     * @param secret a secret that meets the requirements of the admin token, and differs from it
+     * @return this builder
+     * @throws IllegalArgumentException when the secret is not a valid token
+     */
+    public Builder readOnlyToken(String secret) {
+      readOnlyToken =
+          Protocol.checkToken(
+              "read-only token",
+              Objects.requireNonNull(secret, "read-only token must not be null"));
+      return this;
+    }
+
+    /**
+     * Reads the {@link #readOnlyToken} from a file immediately. Later changes to the file are
+     * ignored.
+     *
+     * @param file a file that contains only the token
+     * @return this builder
+     * @throws UncheckedIOException when the file cannot be read
+     */
+    public Builder readOnlyTokenFile(Path file) {
+      try {
+        return readOnlyToken(CredentialFiles.readToken(file));
+      } catch (IOException e) {
+        throw new UncheckedIOException("cannot read the read-only token: " + e, e);
+      }
+    }
+
+    /**
+     * Serves the web console at the path {@code /}. Its static files need no token. The page asks
+     * for a token before it shows any data.
+     *
+     * @param enabled true to serve the console; false by default
+     * @return this builder
+     */
+    public Builder console(boolean enabled) {
+      console = enabled;
+      return this;
     }
 
     /**
@@ -205,8 +253,8 @@ public final class AdminServer implements AutoCloseable {
      * Binds the address and serves requests.
      *
      * @return the running endpoint; close it before the node
-     * @throws IllegalArgumentException if the token is missing, the address is invalid, or an
-     *     address other than loopback is used without TLS
+     * @throws IllegalArgumentException if the token is missing or equals the read-only token, the
+     *     address is invalid, or an address other than loopback is used without TLS
      * @throws UncheckedIOException when the address cannot be bound
      */
     public AdminServer start() {
@@ -214,6 +262,7 @@ public final class AdminServer implements AutoCloseable {
       if (secret == null) {
         throw new IllegalArgumentException("the admin endpoint needs a token or a token file");
       }
+      Access access = new Access(secret, readOnlyToken, readOnly);
       InetSocketAddress resolved = resolve();
       AdminServer server;
       try {
@@ -222,13 +271,14 @@ public final class AdminServer implements AutoCloseable {
         throw new UncheckedIOException(
             "the admin endpoint cannot listen on %s: %s".formatted(address, e.getMessage()), e);
       }
-      server.serve(node, secret, readOnly, certificates);
+      server.serve(node, access, console, certificates);
       LOG.info(
-          "node={} admin endpoint listening address={} tls={} readOnly={}",
+          "node={} admin endpoint listening address={} tls={} readOnly={} console={}",
           node.id(),
           server.address(),
           tls != null,
-          readOnly);
+          readOnly,
+          console);
       return server;
     }
 

@@ -1,6 +1,5 @@
 package io.raftlog.admin;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
@@ -10,12 +9,8 @@ import io.raftlog.admin.internal.Problem;
 import io.raftlog.admin.internal.ProblemException;
 import java.io.IOException;
 import java.net.SocketAddress;
-import java.security.MessageDigest;
-import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,9 +21,6 @@ import org.slf4j.LoggerFactory;
 final class RequestHandler implements HttpHandler {
   private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
 
-  /** The authentication scheme is case-insensitive; see RFC 9110, section 11.1. */
-  private static final Pattern BEARER = Pattern.compile("(?i)bearer +(\\S+)");
-
   /**
    * The maximum number of concurrent reads, appends and exports. The other threads stay free for
    * status and repairs.
@@ -36,8 +28,8 @@ final class RequestHandler implements HttpHandler {
   private static final int MAX_DATA_REQUESTS = Workers.THREADS / 2;
 
   private final NodeId node;
-  private final byte[] token;
-  private final boolean readOnly;
+  private final Access access;
+  private final boolean hasConsole;
   private final Workers workers;
   private final Operations operations;
   private final UnaryOperator<SocketAddress> callers;
@@ -46,14 +38,14 @@ final class RequestHandler implements HttpHandler {
 
   RequestHandler(
       RaftLogNode node,
-      String token,
-      boolean readOnly,
+      Access access,
+      boolean hasConsole,
       Workers workers,
       Operations operations,
       UnaryOperator<SocketAddress> callers) {
     this.node = node.id();
-    this.token = token.getBytes(UTF_8);
-    this.readOnly = readOnly;
+    this.access = access;
+    this.hasConsole = hasConsole;
     this.workers = workers;
     this.operations = operations;
     this.callers = callers;
@@ -66,8 +58,12 @@ final class RequestHandler implements HttpHandler {
   @Override
   public void handle(HttpExchange exchange) throws IOException {
     try {
-      authenticate(exchange);
-      run(new AdminRequest(exchange, workers), callers.apply(exchange.getRemoteAddress()));
+      if (!hasConsole || !ConsoleFiles.tryServe(exchange)) {
+        boolean isReadOnly = authenticate(exchange) != Access.Permission.CHANGE;
+        run(
+            new AdminRequest(exchange, workers, isReadOnly),
+            callers.apply(exchange.getRemoteAddress()));
+      }
     } catch (RuntimeException e) {
       Problem problem = AdminRequest.problemOf(e);
       if (problem.error() == Problem.Kind.INTERNAL) {
@@ -78,13 +74,11 @@ final class RequestHandler implements HttpHandler {
     exchange.close();
   }
 
-  private void authenticate(HttpExchange exchange) {
-    String header = exchange.getRequestHeaders().getFirst("Authorization");
-    Matcher shown = BEARER.matcher(Objects.requireNonNullElse(header, ""));
-    // The presented token is the first argument, because the time that isEqual takes depends only
-    // on that argument's length. The timing therefore reveals nothing about the real token.
-    if (shown.matches() && MessageDigest.isEqual(shown.group(1).getBytes(UTF_8), token)) {
-      return;
+  private Access.Permission authenticate(HttpExchange exchange) {
+    Access.Permission permission =
+        access.permissionOf(exchange.getRequestHeaders().getFirst("Authorization"));
+    if (permission != Access.Permission.NONE) {
+      return permission;
     }
     if (warnings.tryAcquire()) {
       LOG.warn(
@@ -97,10 +91,9 @@ final class RequestHandler implements HttpHandler {
   }
 
   private void run(AdminRequest request, SocketAddress caller) throws IOException {
-    if (readOnly && request.isChange()) {
+    if (request.isReadOnly() && request.isChange()) {
       request.discardBody();
-      throw new ProblemException(
-          Problem.Kind.FORBIDDEN, "the admin endpoint of node %s is read-only".formatted(node));
+      throw new ProblemException(Problem.Kind.FORBIDDEN, access.whyReadOnly(node));
     }
     boolean isExport = request.route().endsWith("/export") || request.route().endsWith("/backup");
     if (request.isChange() || isExport) {

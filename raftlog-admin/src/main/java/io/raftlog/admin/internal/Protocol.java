@@ -40,11 +40,16 @@ public final class Protocol {
    * shows the token.
    */
   public static String checkToken(String token) {
+    return checkToken("admin token", token);
+  }
+
+  /** Like {@link #checkToken(String)}, with the name that the exception uses for the token. */
+  public static String checkToken(String name, String token) {
     // An environment variable that was read from a file may contain the file's byte order mark.
     String stripped = token.replaceFirst("^\uFEFF", "").strip();
     if (!TOKEN.matcher(stripped).matches()) {
       throw new IllegalArgumentException(
-          "the admin token must have 16 to 256 ASCII characters without spaces;"
+          "the %s must have 16 to 256 ASCII characters without spaces;".formatted(name)
               + " make one with `openssl rand -hex 32`");
     }
     return stripped;
