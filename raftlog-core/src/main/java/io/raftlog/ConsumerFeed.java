@@ -36,6 +36,15 @@ public interface ConsumerFeed extends Feed {
   default void setProblem(@Nullable RetryLaterException problem) {}
 
   /**
+   * Publishes the backlog of the outbox that this consumer's group relays, for {@link
+   * RaftLog#outboxBacklogs} on every member. raftlog-jdbc calls this method for its outboxes. Does
+   * not block.
+   *
+   * @param backlog the latest count, or null if the backlog is unknown
+   */
+  default void setOutboxBacklog(@Nullable OutboxBacklog backlog) {}
+
+  /**
    * {@return a future that completes after {@link #ended}, when the handler has returned and the
    * last commits have succeeded or failed}
    */

@@ -4,6 +4,7 @@ import io.raftlog.internal.handles.CapacityWaiters;
 import io.raftlog.internal.handles.RecordFeed;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.function.Consumer;
@@ -398,6 +399,18 @@ public interface RaftLog {
    */
   default List<ConsumerStatus> consumers() {
     return List.of();
+  }
+
+  /**
+   * Returns the backlogs of the transactional outboxes that append to this log. A member knows the
+   * counts of all reachable instances; a client knows only its own. If several instances report an
+   * outbox, the count with the oldest row is used. Does not block.
+   *
+   * @return the backlogs by consumer group, such as {@code outbox/shop}, in name order. They are
+   *     usually a few seconds old. An outbox is missing if no instance can count its rows
+   */
+  default Map<String, OutboxBacklog> outboxBacklogs() {
+    return Map.of();
   }
 
   /**

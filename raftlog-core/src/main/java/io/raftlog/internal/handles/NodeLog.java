@@ -13,6 +13,7 @@ import io.raftlog.LogRecord;
 import io.raftlog.LogStatus;
 import io.raftlog.Message;
 import io.raftlog.NodeId;
+import io.raftlog.OutboxBacklog;
 import io.raftlog.Producer;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogException;
@@ -42,6 +43,7 @@ import io.raftlog.internal.support.Futures;
 import io.raftlog.internal.support.TaskTimer;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
@@ -261,6 +263,11 @@ public final class NodeLog implements RaftLog {
   @Override
   public List<ConsumerStatus> consumers() {
     return consumers.statuses(id);
+  }
+
+  @Override
+  public Map<String, OutboxBacklog> outboxBacklogs() {
+    return consumers.outboxBacklogs(id);
   }
 
   @Override

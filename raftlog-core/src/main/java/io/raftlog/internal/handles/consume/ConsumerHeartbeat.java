@@ -4,6 +4,7 @@ import io.raftlog.ConsumerStatus;
 import io.raftlog.NodeId;
 import io.raftlog.internal.format.entry.Fields;
 import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.format.wire.ConsumerDetails;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -11,12 +12,14 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.LongStream;
 
 /**
  * The message in which a node reports its consumers to another node, and in which a leader sends
- * assignments. Each heartbeat replaces the previous one. The decoder ignores trailing bytes that it
- * does not know.
+ * assignments. Each heartbeat replaces the previous one. It may end with a protobuf extension, to
+ * which all new fields belong; see {@link ConsumerDetails}.
  *
  * @param session an id that changes each time the sender starts
  * @param stampNanos the sender's monotonic clock, which orders the heartbeats of a session
@@ -27,7 +30,7 @@ import java.util.stream.LongStream;
  *     is unfit, it appends those fields and then each consumer's fitness
  * @param grants the assignments for the receiver's consumers on the logs that the sender leads
  * @param isLast whether the sender is closing, so that it accepts no further lease. It is encoded
- *     only if true, after all other optional fields
+ *     after the fitness, and only if it is true or the extension follows
  */
 record ConsumerHeartbeat(
     long session,
@@ -36,6 +39,9 @@ record ConsumerHeartbeat(
     List<Entry> consumers,
     List<Grant> grants,
     boolean isLast) {
+  /** Bounds the memory for decoding an extension. Today's fields need at most 45 bytes. */
+  private static final int MAX_EXTENSION_BYTES_PER_CONSUMER = 256;
+
   ConsumerHeartbeat(
       long session, long stampNanos, Echo echo, List<Entry> consumers, List<Grant> grants) {
     this(session, stampNanos, echo, consumers, grants, false);
@@ -52,7 +58,16 @@ record ConsumerHeartbeat(
    * @param attachment the client's connection epoch, which increases at each reconnect; 0 for a
    *     member's own consumer
    */
-  record Entry(GroupMember member, ConsumerStatus status, long attachment) {
+  record Entry(
+      GroupMember member, ConsumerStatus status, long attachment, ConsumerDetails details) {
+    Entry(GroupMember member, ConsumerStatus status, long attachment) {
+      this(member, status, attachment, ConsumerDetails.NONE);
+    }
+
+    Entry with(ConsumerDetails newDetails) {
+      return new Entry(member, status, attachment, newDetails);
+    }
+
     Entry of(NodeId instance, long newAttachment) {
       return new Entry(
           member,
@@ -66,7 +81,8 @@ record ConsumerHeartbeat(
               status.deadLetters(),
               status.blockedOffset(),
               status.problem()),
-          newAttachment);
+          newAttachment,
+          details);
     }
   }
 
@@ -74,6 +90,8 @@ record ConsumerHeartbeat(
   record Grant(long consumer, long term, BitSet slices) {}
 
   ByteBuffer encode() {
+    byte[] extension = encodeExtension();
+    boolean hasLastFlag = isLast || extension.length > 0;
     return ByteBuffer.wrap(
         Fields.encode(
             out -> {
@@ -84,7 +102,7 @@ record ConsumerHeartbeat(
               Fields.writeList(consumers, ConsumerHeartbeat::writeEntry, out);
               Fields.writeList(grants, ConsumerHeartbeat::writeGrant, out);
               boolean hasFitness =
-                  isLast || consumers.stream().anyMatch(entry -> !entry.member().isFit());
+                  hasLastFlag || consumers.stream().anyMatch(entry -> !entry.member().isFit());
               if (hasFitness || consumers.stream().anyMatch(entry -> entry.attachment() != 0)) {
                 for (Entry entry : consumers) {
                   out.writeUTF(entry.status().node().value());
@@ -96,10 +114,21 @@ record ConsumerHeartbeat(
                   out.writeBoolean(entry.member().isFit());
                 }
               }
-              if (isLast) {
-                out.writeBoolean(true);
+              if (hasLastFlag) {
+                out.writeBoolean(isLast);
               }
+              out.write(extension);
             }));
+  }
+
+  private byte[] encodeExtension() {
+    Map<Long, ConsumerDetails> byId = new TreeMap<>();
+    for (Entry entry : consumers) {
+      if (!entry.details().equals(ConsumerDetails.NONE)) {
+        byId.put(entry.member().id(), entry.details());
+      }
+    }
+    return ConsumerDetails.encode(byId);
   }
 
   static ConsumerHeartbeat decode(NodeId from, ByteBuffer bytes) {
@@ -132,8 +161,15 @@ record ConsumerHeartbeat(
         named.set(i, new Entry(entry.member().unfit(), entry.status(), entry.attachment()));
       }
     }
-    return new ConsumerHeartbeat(
-        session, stampNanos, echo, named, grants, in.available() > 0 && in.readBoolean());
+    boolean isLast = in.available() > 0 && in.readBoolean();
+    // An oversized extension is ignored, not rejected, so that a later version keeps its leases.
+    if (in.available() > 0
+        && in.available() <= (long) named.size() * MAX_EXTENSION_BYTES_PER_CONSUMER) {
+      Map<Long, ConsumerDetails> byId = ConsumerDetails.decode(in.readAllBytes());
+      named.replaceAll(
+          entry -> entry.with(byId.getOrDefault(entry.member().id(), ConsumerDetails.NONE)));
+    }
+    return new ConsumerHeartbeat(session, stampNanos, echo, named, grants, isLast);
   }
 
   private static void writeEntry(Entry entry, DataOutputStream out) throws IOException {

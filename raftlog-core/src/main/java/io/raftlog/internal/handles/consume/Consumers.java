@@ -5,15 +5,19 @@ import io.raftlog.ConsumerFeed;
 import io.raftlog.ConsumerStatus;
 import io.raftlog.LogStatus;
 import io.raftlog.NodeId;
+import io.raftlog.OutboxBacklog;
 import io.raftlog.RaftLogException;
 import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.format.wire.ConsumerDetails;
 import io.raftlog.internal.handles.port.LogPort;
 import io.raftlog.internal.replica.port.ReplicaConfig;
 import io.raftlog.internal.support.AppendGate;
 import io.raftlog.internal.support.Callbacks;
 import io.raftlog.internal.support.TaskTimer;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,6 +28,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -31,6 +36,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -126,15 +132,39 @@ public final class Consumers {
 
   /** See {@link io.raftlog.RaftLog#consumers}. */
   public List<ConsumerStatus> statuses(String logId) {
-    Stream<ConsumerHeartbeat.Entry> here =
-        own.values().stream()
-            .map(each -> new ConsumerHeartbeat.Entry(each.member(), each.status(), 0));
-    return members(Stream.concat(here, remoteConsumers.live()).toList(), timer.nowNanos()).stream()
-        .filter(each -> each.member().logId().equals(logId))
-        .map(each -> each.entry().status())
-        .filter(status -> status.state() != ConsumerStatus.State.STOPPED)
+    return runningOn(logId)
+        .map(ConsumerHeartbeat.Entry::status)
         .sorted(Comparator.comparing(ConsumerStatus::name).thenComparing(ConsumerStatus::node))
         .toList();
+  }
+
+  /** See {@link io.raftlog.RaftLog#outboxBacklogs}. */
+  public Map<String, OutboxBacklog> outboxBacklogs(String logId) {
+    Map<String, OutboxBacklog> byGroup = new TreeMap<>();
+    for (ConsumerHeartbeat.Entry entry : runningOn(logId).toList()) {
+      ConsumerDetails.Outbox outbox = entry.details().outbox();
+      if (outbox != null) {
+        byGroup.merge(
+            entry.member().name(),
+            OutboxBacklog.of(
+                outbox.dueRows(),
+                outbox.delayedRows(),
+                Duration.ofMillis(outbox.oldestAgeMillis())),
+            BinaryOperator.maxBy(Comparator.comparing(OutboxBacklog::oldestAge)));
+      }
+    }
+    return Collections.unmodifiableMap(byGroup);
+  }
+
+  /**
+   * Returns the consumers of a log that have not stopped, on all instances that this node knows.
+   */
+  private Stream<ConsumerHeartbeat.Entry> runningOn(String logId) {
+    Stream<ConsumerHeartbeat.Entry> here = own.values().stream().map(GroupConsumer::heartbeatEntry);
+    return members(Stream.concat(here, remoteConsumers.live()).toList(), timer.nowNanos()).stream()
+        .filter(each -> each.member().logId().equals(logId))
+        .map(Leases.Reported::entry)
+        .filter(entry -> entry.status().state() != ConsumerStatus.State.STOPPED);
   }
 
   /** Handles a peer's heartbeat. Throws if it is malformed. */
@@ -308,15 +338,15 @@ public final class Consumers {
   private List<ConsumerHeartbeat.Entry> ownEntries() {
     List<ConsumerHeartbeat.Entry> entries = new ArrayList<>();
     for (GroupConsumer consumer : List.copyOf(own.values())) {
-      ConsumerStatus status = consumer.status();
-      if (status.state() == ConsumerStatus.State.STOPPED) {
+      ConsumerHeartbeat.Entry entry = consumer.heartbeatEntry();
+      if (entry.status().state() == ConsumerStatus.State.STOPPED) {
         own.remove(consumer.id());
         if (consumer.log().isRemote()) {
           lost.add(consumer);
         }
         count.decrementAndGet();
       } else {
-        entries.add(new ConsumerHeartbeat.Entry(consumer.member(), status, 0));
+        entries.add(entry);
       }
     }
     lost.removeIf(old -> !old.hasLostItsLog() || isReplaced(old));

@@ -4,6 +4,7 @@ import io.raftlog.ConsumerFeed;
 import io.raftlog.ConsumerStatus;
 import io.raftlog.LogStatus;
 import io.raftlog.NodeClosedException;
+import io.raftlog.OutboxBacklog;
 import io.raftlog.ReadOptions;
 import io.raftlog.RetryLaterException;
 import io.raftlog.UnfitInstanceException;
@@ -123,6 +124,17 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
           fitness.setReported(unfitness);
           status.setReported(other);
         });
+  }
+
+  @Override
+  public void setOutboxBacklog(@Nullable OutboxBacklog backlog) {
+    status.setOutboxBacklog(backlog);
+  }
+
+  /** Returns this consumer's part of a heartbeat. */
+  ConsumerHeartbeat.Entry heartbeatEntry() {
+    ConsumerStatus current = status.current();
+    return new ConsumerHeartbeat.Entry(member, current, 0, status.details());
   }
 
   @Override
@@ -257,7 +269,7 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
         || mustReclaim
         || !work.store.isAtRest(call.nowNanos())
         || !assignment.hasLease(call.nowNanos())
-        || status.hasProblem()
+        || !status.isAtRest()
         || !logStatus.isAlive()
         || !wantsSlices
         || claims.problem() != null

@@ -1,7 +1,9 @@
 package io.raftlog.internal.handles.consume;
 
 import io.raftlog.ConsumerStatus;
+import io.raftlog.OutboxBacklog;
 import io.raftlog.ProblemKind;
+import io.raftlog.internal.format.wire.ConsumerDetails;
 import io.raftlog.internal.support.ConsumerProblem;
 import io.raftlog.internal.support.RateLimit;
 import java.util.ArrayList;
@@ -25,6 +27,7 @@ final class StatusReporter {
   private final SliceWork work;
   private final RateLimit warnings = RateLimit.forWarnings();
   private volatile String handlerWarning = "";
+  private volatile ConsumerDetails.@Nullable Outbox outbox;
   private @Nullable ConsumerProblem reported;
   private volatile Snapshot last = new Snapshot(ConsumerStatus.State.STANDBY, List.of(), null);
 
@@ -47,6 +50,19 @@ final class StatusReporter {
         work.retries.deadLetters.get(),
         now.problem == null ? OptionalLong.empty() : now.problem.offset(),
         now.problem == null || showsWarning ? warning : now.problem.text());
+  }
+
+  /** Sets the backlog that heartbeats carry. Any thread may call this. */
+  void setOutboxBacklog(@Nullable OutboxBacklog backlog) {
+    outbox =
+        backlog == null
+            ? null
+            : new ConsumerDetails.Outbox(
+                backlog.dueRows(), backlog.delayedRows(), backlog.oldestAge().toMillis());
+  }
+
+  ConsumerDetails details() {
+    return new ConsumerDetails(outbox, false);
   }
 
   /** Whether a problem only explains a wait that ends by itself, and needs no attention. */
@@ -130,8 +146,9 @@ final class StatusReporter {
             failure == null ? null : ConsumerProblem.of(failure.toString()));
   }
 
-  boolean hasProblem() {
-    return last.problem != null;
+  /** Whether the status needs no periodic update. */
+  boolean isAtRest() {
+    return last.problem == null;
   }
 
   boolean ownsSlices() {

@@ -2,15 +2,19 @@ package io.raftlog.internal.handles.consume;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlog.ConsumerStatus;
 import io.raftlog.NodeId;
 import io.raftlog.internal.format.entry.GoldenBytes;
+import io.raftlog.internal.format.entry.MalformedEntryException;
 import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.format.wire.ConsumerDetails;
 import io.raftlog.internal.support.Slicing;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
@@ -45,7 +49,7 @@ class ConsumeGoldenTest {
     GoldenBytes.assertGolden(
         "note/consumers",
         report.encode(),
-        "A new field goes to the end, where released nodes ignore it.");
+        "A new field goes into the protobuf extension, where released nodes ignore it.");
     assertThat(ConsumerHeartbeat.decode(from, ByteBuffer.wrap(GoldenBytes.read("note/consumers"))))
         .isEqualTo(report);
   }
@@ -106,6 +110,42 @@ class ConsumeGoldenTest {
 
     assertThat(last.encode()).isEqualTo(golden);
     assertThat(ConsumerHeartbeat.decode(new NodeId("n1"), golden)).isEqualTo(last);
+  }
+
+  @Test
+  void shouldAppendTheExtensionAfterAllFieldsThatEarlierVersionsRead() {
+    ConsumerHeartbeat plain = decode(extended(""));
+    ConsumerDetails details = new ConsumerDetails(new ConsumerDetails.Outbox(300, 2, 7), true);
+    ConsumerHeartbeat report =
+        new ConsumerHeartbeat(
+            1, 2, plain.echo(), List.of(plain.consumers().get(0).with(details)), plain.grants());
+    String golden = "0a14" + "090500000000000000" + "120708ac0210021807" + "1801";
+
+    assertThat(report.encode()).isEqualTo(extended(golden));
+    assertThat(decode(extended(golden))).isEqualTo(report);
+    assertThat(decode(extended(golden + "7801"))).as("with an unknown field").isEqualTo(report);
+    assertThat(decode(extended(golden + "7801".repeat(128)))).as("oversized").isEqualTo(plain);
+  }
+
+  @Test
+  void shouldRejectATruncatedExtensionAndANegativeBacklog() {
+    for (String extension : List.of("0a1409", "0a0d120b08ffffffffffffffffff01")) {
+      assertThatThrownBy(() -> decode(extended(extension)))
+          .isInstanceOf(MalformedEntryException.class);
+    }
+  }
+
+  /** Returns the golden heartbeat with all optional fields, followed by an extension in hex. */
+  private static ByteBuffer extended(String extension) {
+    HexFormat hex = HexFormat.of();
+    String optionalFields = "00026e31" + "0000000000000000" + "01" + "00";
+    return ByteBuffer.wrap(
+        hex.parseHex(
+            hex.formatHex(GoldenBytes.read("note/consumers")) + optionalFields + extension));
+  }
+
+  private static ConsumerHeartbeat decode(ByteBuffer bytes) {
+    return ConsumerHeartbeat.decode(new NodeId("n1"), bytes);
   }
 
   @Test

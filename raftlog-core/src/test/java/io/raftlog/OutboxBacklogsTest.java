@@ -1,0 +1,41 @@
+package io.raftlog;
+
+import static io.raftlog.ElasticCluster.soon;
+import static io.raftlog.TestCluster.LOG;
+
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The backlog that a consumer publishes reaches every member. */
+class OutboxBacklogsTest {
+  private final ServedCluster cluster = new ServedCluster(TestCluster.FAST);
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  @Test
+  void shouldShowTheCountWithTheOldestRowUntilItIsWithdrawn() {
+    ConsumeOptions options = ConsumeOptions.DEFAULT.withLease(Duration.ofSeconds(1));
+    cluster.rights.put("shop", ClientRights.of("shop").allowAll("*"));
+    ConsumerFeed onClient =
+        cluster.client("c1", "shop", "n1").log(LOG).consume("outbox/shop", options, record -> {});
+    ConsumerFeed onMember =
+        cluster.node("n2").log(LOG).consume("outbox/shop", options, record -> {});
+    RaftLog observer = cluster.node("n3").log(LOG);
+    OutboxBacklog old = OutboxBacklog.of(12, 3, Duration.ofSeconds(40));
+    OutboxBacklog empty = OutboxBacklog.of(0, 0, Duration.ZERO);
+
+    onMember.setOutboxBacklog(empty);
+    soon(() -> observer.outboxBacklogs().equals(Map.of("outbox/shop", empty)));
+    onClient.setOutboxBacklog(old);
+    soon(() -> observer.outboxBacklogs().equals(Map.of("outbox/shop", old)));
+
+    onClient.setOutboxBacklog(null);
+    onMember.close();
+    soon(() -> observer.outboxBacklogs().isEmpty());
+  }
+}
