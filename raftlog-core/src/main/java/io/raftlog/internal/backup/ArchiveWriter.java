@@ -28,7 +28,8 @@ final class ArchiveWriter {
   /** Creates a writer, which never closes {@code out}. */
   ArchiveWriter(OutputStream out) {
     zip = new ZipOutputStream(new BufferedOutputStream(out, BackupWriter.BUFFER_BYTES));
-    zip.setLevel(Deflater.NO_COMPRESSION); // Leave the CPU to the running application.
+    // Do not compress, because that would take CPU time from the running application.
+    zip.setLevel(Deflater.NO_COMPRESSION);
   }
 
   void add(String name, boolean created, @Nullable LogOptions options, Export export)

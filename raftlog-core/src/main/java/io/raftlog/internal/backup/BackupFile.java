@@ -57,7 +57,8 @@ public final class BackupFile implements Closeable {
     channel.force(true);
     channel.close();
     Files.move(partial, file);
-    // Windows cannot open a directory.
+    // Sync the directory to make the rename durable. Skip this on Windows, which cannot open a
+    // directory.
     if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
       try (FileChannel names = FileChannel.open(directory)) {
         names.force(true);

@@ -11,7 +11,10 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One pass over a file's entries: replays them, and logs the progress. Owned by one thread. */
+/**
+ * Validates the entries of a backup file as they are read or written, and logs the progress. Owned
+ * by one thread.
+ */
 final class BackupScan {
   private static final Logger LOG = LoggerFactory.getLogger(BackupScan.class);
   private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(5);

@@ -15,8 +15,8 @@ import java.security.NoSuchAlgorithmException;
  * Writes the bytes of an exported log. Owned by one thread.
  *
  * <p>Format version 1, big-endian: "RAFTLOGB", u8 version, u16 length and log id, u64 commit index,
- * u64 last index, u32 length and checkpoint, then u32 length and bytes of each entry after the
- * checkpoint's base, and the SHA-256 of all that.
+ * u64 last index, u32 length and checkpoint, then u32 length and bytes of each retained entry, and
+ * the SHA-256 of all preceding bytes.
  */
 final class BackupWriter {
   static final long MAGIC = 0x524146544C4F4742L;

@@ -25,12 +25,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores a cluster's backup for one node. Owned by one thread.
+ * Restores a cluster's backup into the storage of one node. Owned by one thread.
  *
  * <ol>
  *   <li>Check that the storage has nothing but an earlier restore of this backup.
- *   <li>Replace the node's copy of the catalog with a marker, which prevents the node from
- *       starting.
+ *   <li>Replace the node's copy of the catalog (the cluster's list of logs and members) with a
+ *       marker, which prevents the node from starting.
  *   <li>Import each missing log. A log created at runtime is stored under its storage id.
  *   <li>Replace the marker with the list of the logs created at runtime.
  * </ol>
@@ -46,8 +46,9 @@ public final class ClusterRestore {
   private final Map<String, Opened> opened = new HashMap<>();
 
   /**
-   * A value derived from the backup's checksum. It becomes part of each log's formation id, so that
-   * members restored from different backups cannot bootstrap a log together.
+   * A value derived from the backup's checksum. It becomes part of the id that identifies each log
+   * to its peers (its formation id), so that members restored from different backups cannot
+   * bootstrap a log together.
    */
   private final long origin;
 
@@ -143,16 +144,16 @@ public final class ClusterRestore {
   }
 
   /**
-   * Removes the retention holds of unsettled dead-letter records. A hold is an internal
-   * subscription that marks a dead-letter record as unsettled until its consumer has moved past the
-   * failed record in the source log. Keeping the holds could lose a record:
+   * Removes the internal subscriptions that mark a move to a dead-letter log as unfinished. A
+   * consumer that finds such a marker completes the move by skipping the failed record in the
+   * source log. After a restore, that could lose a record:
    *
    * <ol>
    *   <li>The source log is backed up at its end, offset 7.
-   *   <li>Record 7 is appended and fails.
-   *   <li>The dead-letter log is backed up with that record unsettled.
-   *   <li>After the restore, a new record gets offset 7, and the consumer skips it to settle the
-   *       dead-letter record.
+   *   <li>Record 7 is appended, fails, and is copied to the dead-letter log.
+   *   <li>The dead-letter log is backed up while that move is still marked as unfinished.
+   *   <li>After the restore, a new record gets offset 7, and the consumer skips it to complete the
+   *       move.
    * </ol>
    */
   private static void dropDeadLetterHolds(ReplicatedTables tables) {

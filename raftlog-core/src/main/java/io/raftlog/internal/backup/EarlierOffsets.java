@@ -16,10 +16,10 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Computes the committed offsets that a backup stores for one log. They come from a checkpoint
- * taken before any log's end was chosen for the backup. A later commit may depend on records that
- * the consumer appended to another log, and the backup of that log may lack them. Owned by one
- * thread.
+ * Computes the committed offsets that a backup stores for one log. The offsets are captured before
+ * the backup fixes the end of any log. A later commit is not safe to store: the consumer may have
+ * appended its output to another log before committing, and the backup of that log may end before
+ * that output. Owned by one thread.
  *
  * <p>The exception is a later commit that was appended atomically with the consumer's results. That
  * commit is kept, because its results are in this same log, and a lower offset would duplicate
@@ -33,8 +33,8 @@ final class EarlierOffsets {
   private final Map<SubscriptionId, Long> offsets = new HashMap<>();
 
   /**
-   * A copy of the earlier table of committed offsets. Later seeks update only its {@code
-   * GroupMarks}, which the backup then stores.
+   * A copy of the table of committed offsets as it was captured. Later seeks update only its {@code
+   * GroupMarks} (see {@link #followMarks}), which the backup then stores.
    */
   private final PositionTable captured;
 
@@ -68,7 +68,8 @@ final class EarlierOffsets {
       }
       return;
     }
-    // The run may create, move, divide or remove the group. New slices inherit the lowest offset.
+    // This operation may create or remove the group, move its offsets, or change its slice count.
+    // New slices start at the lowest offset of the old slices.
     Map<SubscriptionId, Long> before = new HashMap<>();
     table.slicesOf(group).forEach(id -> before.put(id, Objects.requireNonNull(offsets.remove(id))));
     long lowest = before.values().stream().min(Long::compare).orElse(Long.MAX_VALUE);
@@ -80,9 +81,9 @@ final class EarlierOffsets {
   }
 
   /**
-   * Updates the captured {@code GroupMarks}, which record how far a group's slices had come before
-   * its slice count changed, for a seek or a removal. {@code before} holds the group's offsets
-   * before the run.
+   * Applies a seek or a removal to the captured {@code GroupMarks}, which record the offsets that a
+   * group's slices had reached before its slice count changed. {@code before} holds the group's
+   * offsets before the operation.
    */
   private void followMarks(ControlRun.OfSubscription run, Map<SubscriptionId, Long> before) {
     if (run instanceof ControlRun.Removal) {

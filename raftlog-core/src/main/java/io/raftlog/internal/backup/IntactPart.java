@@ -54,7 +54,9 @@ record IntactPart(BackupHeader header, @Nullable String omission) {
             .formatted(whole.logId(), rewind.last().endOffset(), upToEnd(log, stored), why);
     ByteBuffer checkpoint = whole.checkpoint();
     if (lastIndex < stored.appliedIndex() && stored.marks().base().index() == 0) {
-      checkpoint = ByteBuffer.allocate(0); // The import can rebuild the tables from the entries.
+      // Omit the checkpoint. The log was never trimmed, so the import can rebuild the producer
+      // state and committed offsets from the entries.
+      checkpoint = ByteBuffer.allocate(0);
     } else if (lastIndex < stored.appliedIndex()) {
       checkpoint = rewind.checkpoint().encode();
       omission +=

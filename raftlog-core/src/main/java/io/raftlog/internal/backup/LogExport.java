@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Exports a log: writes a checkpoint and the retained entries to a file, both in the format in
- * which they are stored.
+ * Exports a log: writes a checkpoint (its saved metadata, such as committed offsets) and the
+ * retained entries to a file, both in the format in which they are stored.
  */
 public final class LogExport {
   private static final Logger LOG = LoggerFactory.getLogger(LogExport.class);

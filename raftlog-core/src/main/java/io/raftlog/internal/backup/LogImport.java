@@ -114,7 +114,8 @@ public final class LogImport {
 
   /**
    * Returns the <i>origin</i> of a file or backup: the first 64 bits of its checksum. The origin
-   * becomes part of an imported log's formation id.
+   * becomes part of an imported log's formation id, which nodes compare so that only members that
+   * imported the same data bootstrap the log together.
    */
   static long origin(String checksum) {
     return HexFormat.fromHexDigitsToLong(checksum, 0, 16);
@@ -131,7 +132,7 @@ public final class LogImport {
   LogBackup run(long ofBackup, Consumer<ReplicatedTables> adjust) throws IOException {
     storage.write(new StorageWrite(++writeId, ImportState.incomplete(), 1, List.of(), null, 0));
     if (scan.nextIndex() == 1) {
-      reader.readEntry(); // Entry 1 becomes the base; see LogReplay.
+      reader.readEntry(); // Read entry 1 without storing it; LogReplay explains why.
     }
     ShiftedStorage shifted = new ShiftedStorage(storage);
     shifted.jump(scan.replay.base().index(), scan.replay.base().endOffset());
@@ -144,9 +145,9 @@ public final class LogImport {
     Checkpoint end = scan.replay.finish();
     adjust.accept(end.tables());
     long ofFile = origin(backup.checksum()) ^ ofBackup;
-    // If the file has compressed entries, set the formation id's flag that allows compression. No
-    // version without that flag can import such a file, so all members still compute the same
-    // origin.
+    // If the file has compressed entries, set the flag in the formation id that allows compression.
+    // Versions that do not know the flag cannot import such a file at all, so all members still
+    // compute the same origin.
     long origin = scan.replay.hasCompressed() ? HardState.markMayCompress(ofFile) : ofFile;
     ByteBuffer hardState =
         ImportState.complete(end, backup.lastTerm(), origin, scan.replay.usedLevel());

@@ -14,10 +14,10 @@ import java.nio.ByteBuffer;
  * Replays a log's retained entries without a replica. It checks them, and computes the checkpoint
  * from which a new cluster continues the log. Owned by one thread.
  *
- * <p>A follower must never compute its tables from the imported entries, because the import removes
- * the membership entries, which also hold the settings of the producer table. The import therefore
- * always leaves out at least entry 1, which has no records. An empty follower then has to receive
- * the checkpoint as a snapshot.
+ * <p>A follower must never compute its producer table and committed offsets from the imported
+ * entries, because the import removes the membership entries, which also hold the settings of the
+ * producer table. The import therefore always leaves out at least entry 1, which has no records. An
+ * empty follower then has to receive the checkpoint as a snapshot.
  */
 final class LogReplay {
   private final Checkpoint from;
@@ -29,7 +29,10 @@ final class LogReplay {
   private int usedLevel;
   private TimeSteps timeSteps = TimeSteps.NONE;
 
-  /** Begins at the base of an encoded checkpoint. An empty buffer stands for no checkpoint. */
+  /**
+   * Creates a replay that starts at the first retained entry of the log that the encoded checkpoint
+   * describes. An empty buffer means that there is no checkpoint, so the replay starts at entry 1.
+   */
   LogReplay(ByteBuffer checkpoint) {
     from = checkpoint.hasRemaining() ? Checkpoint.decode(checkpoint) : Checkpoint.empty();
     last = from.marks().base();
@@ -67,8 +70,8 @@ final class LogReplay {
   }
 
   /**
-   * Returns the mark of the last entry that was added, or of the checkpoint's base if none was
-   * added yet.
+   * Returns the index, end offset and time of the last entry that was added. If none was added yet,
+   * describes the entry before the first retained entry.
    */
   Mark last() {
     return last;
@@ -100,7 +103,9 @@ final class LogReplay {
               .formatted(last.index(), from.appliedIndex()));
     }
     ReplicatedTables tables = from.tables();
-    tables.setTrim(tables.trim().startingAt(0)); // only a trimmed log's checkpoint stores the base
+    // Mark the log as trimmed, because only the checkpoint of a trimmed log records where its
+    // retained entries begin.
+    tables.setTrim(tables.trim().startingAt(0));
     return new Checkpoint(
         last.index(),
         last.endOffset(),

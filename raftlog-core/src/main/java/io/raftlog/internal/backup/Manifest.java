@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  * Lists the logs of a cluster's backup.
  *
  * <p>Format version 1, in {@link Fields}: "RAFTLOGM", u8 version, the cluster id, the logs, the
- * omissions, and the SHA-256 of all that. A log has its name, its file's checksum as text, u8
- * whether it was created at runtime, u8 whether options follow, and those as a {@link LogTemplate}.
+ * omissions, and the SHA-256 of all preceding bytes. Each log is stored as its name, its file's
+ * checksum as text, u8 whether it was created at runtime, u8 whether options follow, and the
+ * options as a {@link LogTemplate}.
  */
 record Manifest(String clusterId, List<Log> logs, List<String> omissions) {
   private static final long MAGIC = 0x524146544C4F474DL;

@@ -25,7 +25,7 @@ import java.util.function.Supplier;
  * Writes a backup of all logs of a running node. Owned by one thread.
  *
  * <ol>
- *   <li>Catch up with the catalog, and with each log's leader.
+ *   <li>Catch up with the catalog (the cluster's list of logs), and with each log's leader.
  *   <li>Capture the committed offsets of each log, and hold its entries so that they are not
  *       deleted.
  *   <li>Catch up again. A consumer appends its results and dead-letter records before it commits,
@@ -97,9 +97,9 @@ public final class RunningBackup {
   }
 
   private void cutAll() throws IOException {
-    // Catch up twice. A node with a wiped disk learns from the statically configured logs that
-    // there is a catalog, but publishes this only at the end of the event loop's round. The second
-    // read waits for that.
+    // Catch up twice. In the first call, a node with a wiped disk learns from the statically
+    // configured logs that the cluster has a catalog. The event loop publishes that fact only at
+    // the end of its current iteration, which the second call waits for.
     catchUp(logs.get());
     catchUp(logs.get());
     for (Source source : catchUpWithAll()) {
@@ -108,7 +108,8 @@ public final class RunningBackup {
     for (Source source : catchUpWithAll()) {
       cuts.put(source.log().id(), new Cut(source, source.hold()));
     }
-    // Release the holds of step 2, since the cuts now keep the same entries from being deleted.
+    // Release the holds of step 2, because the holds of step 4 now keep the same entries from being
+    // deleted.
     captured.values().forEach(HeldLog::close);
   }
 

@@ -64,7 +64,10 @@ public final class SeekHistory {
     this.group = group;
   }
 
-  /** Returns the group's passes, newest first. Blocks. */
+  /**
+   * Returns the offsets that were redelivered to the group after each of its seeks, newest first.
+   * Blocks.
+   */
   public static List<Pass> read(RunningBackup.Source source, String group) throws IOException {
     try (HeldLog log = source.hold()) {
       return new SeekHistory(

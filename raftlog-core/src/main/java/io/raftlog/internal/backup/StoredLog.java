@@ -31,7 +31,8 @@ public final class StoredLog {
   private static final int READ_BYTES = 1 << 20;
 
   /**
-   * The suffix for a statically configured log whose name is also used by a log created at runtime.
+   * The suffix that is added to the displayed name of a statically configured log if a log created
+   * at runtime has the same name.
    */
   private static final String HIDDEN = "@builder";
 
@@ -48,7 +49,7 @@ public final class StoredLog {
    */
   public record Names(Map<String, String> storageIds, @Nullable String problem) {}
 
-  /** The extent of a log; see {@link LogBackup}. */
+  /** The offset range and the last entry of a log; {@link LogBackup} describes the fields. */
   public record Extent(
       long startOffset,
       long committedOffset,
@@ -58,8 +59,8 @@ public final class StoredLog {
       long lastTimestamp) {}
 
   /**
-   * Creates a reader. {@code name} is one of {@link #names}, and {@code progress} receives a line
-   * before each read.
+   * Creates a reader. {@code name} is one of {@link #names}, and {@code progress} receives a
+   * progress message before each read.
    */
   public StoredLog(String name, LogStorage storage, Consumer<String> progress) {
     this.name = name;

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Removes a log's state machine, by removing its internal subscriptions. A state machine that still
  * runs detects that the subscriptions are gone, and closes itself ({@link
- * MachineLog#snapshotOffset}). Any thread.
+ * MachineLog#snapshotOffset}). Any thread may call this class.
  */
 public final class MachineRemoval {
   private MachineRemoval() {}

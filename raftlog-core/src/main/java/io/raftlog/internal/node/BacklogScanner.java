@@ -23,9 +23,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures a log's backlog from the local replica, without blocking. Its reads are not reported to
- * observers. Any thread may call it. Only one measurement runs at a time, so the mutable fields
- * need no lock.
+ * Measures a log's backlog (each consumer group's lag in time, and the pending dead-letter records)
+ * from the local replica, without blocking. Its reads are not reported to observers. Any thread may
+ * call it. Only one measurement runs at a time, so the mutable fields need no lock.
  */
 public final class BacklogScanner {
   private static final int PAGE_RECORDS = 1_000;
@@ -87,8 +87,9 @@ public final class BacklogScanner {
   /**
    * Determines whether this is a dead-letter log, so that ordinary logs are not scanned. A
    * dead-letter log is recognized by its producers or, since producer ids expire, by its first or
-   * last record. Writing a dead-letter record claims a subscription, so the check needs to be
-   * repeated only after a subscription has been claimed.
+   * last record. A consumer takes ownership of an internal subscription on this log before it
+   * writes a dead-letter record, so the check needs to be repeated only after some subscription's
+   * owner has changed.
    */
   private CompletableFuture<Void> detectDeadLetters(long end, Executor executor) {
     long changes = log.positions().ownerChanges();

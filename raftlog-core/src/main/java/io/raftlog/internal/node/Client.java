@@ -33,7 +33,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a client: its link to a member, its threads, and the handles of its logs. Any thread. */
+/**
+ * Runs a client: its connection to a cluster member, its threads, and the {@link RaftLog} objects
+ * that the application uses. Any thread may call this class.
+ */
 public final class Client {
 
   private record Open(NodeLog api, RemoteLog remote) {}

@@ -29,7 +29,8 @@ record ClientFlush(NodeId id, MemberLink link, Duration timeout) {
     UnflushedRecords records = link.unflushed;
     long beganNanos = System.nanoTime();
     long timeoutNanos = LogReader.nanos(timeout);
-    // Registrations complete on the callback thread, so that thread must not wait for them.
+    // Producer registrations complete on the callback thread, so do not wait for them if this may
+    // be that thread.
     boolean awaitsProducers = !NonBlockingThread.isCurrent();
     NodeThreads.waitWhile(
         () -> awaitsProducers && records.registrations() > 0, beganNanos, timeoutNanos);

@@ -22,7 +22,7 @@ final class DeadLetterIndex {
 
   /**
    * Matches the name of a subscription with which raftlog-admin marks an individually replayed
-   * record. The groups are the record's offset and its {@code LOG/GROUP}.
+   * record. The capturing groups are the record's offset and its {@code LOG/GROUP}.
    */
   private static final Pattern REPLAYED = Pattern.compile("(?s)replay/@([0-9]{1,18})/(.+)");
 

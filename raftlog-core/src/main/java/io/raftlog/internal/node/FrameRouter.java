@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Routes received frames: gossip messages to the cluster agent, node heartbeats to the scheduler,
- * consumer heartbeats to the consumers, and Raft messages to their replicas. Any thread.
+ * consumer heartbeats to the consumers, and Raft messages to their replicas. Any thread may call
+ * this class.
  */
 public final class FrameRouter implements TransportListener {
   private static final Logger LOG = LoggerFactory.getLogger(FrameRouter.class);
@@ -87,7 +88,8 @@ public final class FrameRouter implements TransportListener {
       }
     } catch (MalformedFrameException | MalformedEntryException e) {
       warn(from, String.valueOf(e.getMessage()));
-    } catch (Throwable e) { // nothing that a peer sends may harm the transport's thread
+      // Catch everything, so that no frame from a peer can kill the transport's thread.
+    } catch (Throwable e) {
       warn(from, e.toString());
     }
   }

@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The parts of one log that is open on this node. Any thread. */
+/** The parts of one log that is open on this node. Any thread may call this class. */
 final class LocalLog {
   final NodeLog api;
   final ReplicaBackend backend;
@@ -104,8 +104,8 @@ final class LocalLog {
 
   /**
    * Whether this node cannot validate commands yet, because the log has a state machine that has
-   * not started here and provided its codec. This condition has no time limit, because one
-   * unchecked record can stop the state machine on every other member.
+   * not started here and provided its codec. Callers must wait for the codec however long that
+   * takes, because one unchecked record can stop the state machine on every other member.
    */
   boolean awaitsCodec() {
     return !isCodecKnown && replica.positions().hasMachine();
@@ -132,7 +132,8 @@ final class LocalLog {
    * Checks that the factory returned a new instance. A reused instance would apply its commands a
    * second time.
    */
-  @SuppressWarnings("ReferenceEquality") // equal empty states are fine
+  // The comparison is by identity, because two distinct empty instances may be equal.
+  @SuppressWarnings("ReferenceEquality")
   private <S extends StateMachine> S checkNew(S state) {
     if (state != null && state == lastState.get()) {
       throw new IllegalStateException(

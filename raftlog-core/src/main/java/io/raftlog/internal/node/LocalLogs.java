@@ -69,15 +69,16 @@ final class LocalLogs implements LogHost {
   private static final int MAX_FOLLOWER_REQUESTS = 256;
 
   /**
-   * The bytes of entries between two checkpoints, and so about the most that a restart replays: 32
-   * MiB, which takes well under a second. With many producers, the interval grows to twelve times
-   * the size of the tables.
+   * The bytes of entries between two checkpoints of a log's metadata, and so about the most that a
+   * restart replays: 32 MiB, which takes well under a second. With many producers, the interval
+   * grows to twelve times the size of the producer and subscription tables.
    */
   private static final long CHECKPOINT_BYTES = 32L << 20;
 
   /**
-   * The number of random low bits in a session number. The higher bits hold the milliseconds since
-   * 1970, which fit for two more centuries.
+   * The number of random low bits in a session number, which identifies one run of this node
+   * between restarts. The higher bits hold the milliseconds since 1970, which fit for two more
+   * centuries.
    */
   private static final int SESSION_RANDOM_BITS = 20;
 
@@ -99,7 +100,7 @@ final class LocalLogs implements LogHost {
   private final Map<String, LocalLog> byLogId = new ConcurrentSkipListMap<>();
   private final Map<String, LocalLog> byStorageId = new ConcurrentHashMap<>();
 
-  /** Held for each change; guards the fields below. */
+  /** The lock held while a log is opened or deleted. It guards the fields below. */
   private final ReentrantLock changing = new ReentrantLock(true);
 
   /**
@@ -148,8 +149,8 @@ final class LocalLogs implements LogHost {
   }
 
   /**
-   * Sets the storage's incarnation. Call this once the storage is open, before opening or deleting
-   * any log.
+   * Sets the storage's incarnation, the random id that it received when it was formatted. Call this
+   * once the storage is open, before opening or deleting any log.
    */
   void begin(UUID ofStorage) {
     incarnation = ofStorage;
@@ -206,7 +207,7 @@ final class LocalLogs implements LogHost {
   }
 
   /**
-   * Recovers or creates a log, and gives it to the loop, which need not have started. Blocks.
+   * Recovers or creates a log, and adds it to the event loop, which need not have started. Blocks.
    *
    * @param logId the name that users see
    * @param storageId the name in the storage and on the wire; must not be the id of a deleted log
@@ -407,9 +408,9 @@ final class LocalLogs implements LogHost {
   }
 
   /**
-   * Returns the {@link ReadPauses} for a pool of reader threads. A thread pauses only while no
-   * other read is queued in the pool, because otherwise a large number of readers would never catch
-   * up.
+   * Returns the {@link ReadPauses} for a pool of reader threads. The pauses throttle reads of old
+   * records. A thread pauses only while no other read is queued in the pool, because otherwise a
+   * large number of readers would never catch up.
    */
   private static ReadPauses pauses(ThreadPoolExecutor reads) {
     return new ReadPauses() {

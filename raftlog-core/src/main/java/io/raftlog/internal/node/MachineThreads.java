@@ -16,9 +16,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Gives one state machine its threads and clocks. Any thread. */
+/** Gives one state machine its threads and clocks. Any thread may call this class. */
 final class MachineThreads implements MachinePorts {
-  /** How long a close waits for the application's code. */
+  /**
+   * The maximum time for which closing waits for the application's state machine code to return.
+   */
   private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final RoundThread thread;
@@ -80,8 +82,8 @@ final class MachineThreads implements MachinePorts {
   }
 
   /**
-   * Rejects the state machine's calls with {@code cause}, or as closed if that is null. {@link
-   * #awaitClose} must follow.
+   * Starts closing the state machine. Its calls then fail with {@code cause}, or with a {@code
+   * NodeClosedException} if {@code cause} is null. The caller must then call {@link #awaitClose}.
    */
   void beginClose(@Nullable RaftLogException cause) {
     ReplicatedMachine<?> running = machine;

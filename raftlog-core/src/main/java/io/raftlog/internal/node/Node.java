@@ -62,7 +62,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs a node: its storage, its transport, its threads, and a replica for each of its logs. Any
- * thread.
+ * thread may call this class.
  */
 public final class Node {
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);
@@ -134,8 +134,8 @@ public final class Node {
 
   /**
    * Returns an empty storage to replace a corrupt storage, if that is safe. It is not safe with
-   * fewer than three members, because the other members would not form the majority needed to
-   * readmit this node.
+   * fewer than three members, because the other members would not form the majority needed to make
+   * this node a voter again.
    */
   private static Optional<NodeStorage> replacement(NodeConfig config, NodeStartException failure) {
     if (failure.reason() != NodeStartException.Reason.CORRUPTED || config.members().size() < 3) {
@@ -217,7 +217,8 @@ public final class Node {
   }
 
   public Set<String> logIds() {
-    // TreeSet would trust the size of the live set, and fail if a log is deleted meanwhile.
+    // Copy the concurrent set to a list first. TreeSet's constructor would rely on the set's size,
+    // and fail if a log were deleted during the copy.
     Set<String> ids = new TreeSet<>(List.copyOf(logs.logIds()));
     ids.remove(Catalog.LOG_ID);
     return Collections.unmodifiableSet(ids);
@@ -411,7 +412,7 @@ public final class Node {
       if (closed.compareAndSet(false, true)) {
         closeFirst();
       } else {
-        // Another thread closes it.
+        // Another thread is already closing the node, so wait for it to finish.
         NodeThreads.uninterruptibly(released::await);
       }
       threads.awaitCallbacks();
@@ -448,8 +449,8 @@ public final class Node {
   }
 
   /**
-   * Closes transport, storage, subscriptions and threads. If one cannot be closed, the others still
-   * are.
+   * Closes the transport, storage, subscriptions and threads. A failure to close one component does
+   * not prevent closing the others.
    */
   private void release() {
     logs.consumers.close();

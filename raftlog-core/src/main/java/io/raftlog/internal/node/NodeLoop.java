@@ -20,7 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the rounds of a node's {@link Scheduler}, one at a time.
+ * A node's event loop. It runs the {@link Scheduler} repeatedly, and each iteration is called a
+ * <i>round</i>. Only one round runs at a time.
  *
  * <p>The transport may <i>lend</i> the thread on which it delivers frames. A wake-up then runs the
  * round on that thread, which avoids thread switches: that thread has received most of the work,
@@ -115,7 +116,7 @@ public final class NodeLoop implements Runnable {
     }
   }
 
-  /** Makes the loop run a round soon; any thread. */
+  /** Makes the loop run a round soon. Any thread may call this. */
   void wakeUp() {
     Executor lent = lentThread;
     if (lent == null) {
@@ -256,7 +257,7 @@ public final class NodeLoop implements Runnable {
             thrown);
       }
     } catch (Throwable e) {
-      // Out of memory for the log line too.
+      // Logging failed too, probably for lack of memory. Nothing more can be done.
     }
     LockSupport.parkNanos(this, PAUSE_NANOS);
   }

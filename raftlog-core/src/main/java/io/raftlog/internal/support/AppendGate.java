@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe; futures complete outside of the lock.
  */
 public final class AppendGate {
-  /** How often timeouts are checked, and a call is retried after backpressure. */
+  /**
+   * The interval at which the gate checks for timeouts, and retries a call that was rejected with
+   * backpressure.
+   */
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /** What the gate needs to know about its log. */
@@ -172,7 +175,7 @@ public final class AppendGate {
         });
   }
 
-  /** Passes all waiting calls to a log that has been closed, and so fails them. */
+  /** Releases all waiting calls. The log must already be closed, so that it fails them. */
   public void close() {
     update(after -> barriers.clear());
   }

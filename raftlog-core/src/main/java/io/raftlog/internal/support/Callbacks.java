@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import org.slf4j.LoggerFactory;
 
-/** Runs the tasks that complete users' futures. Rejects none. Thread-safe. */
+/** Runs the tasks that complete users' futures. Never rejects a task. Thread-safe. */
 public interface Callbacks extends Executor {
   /**
    * Runs a task. If there is no memory to queue the task, the calling thread runs it, because the
@@ -30,7 +30,10 @@ public interface Callbacks extends Executor {
     return false;
   }
 
-  /** Gives the application's executor a task, so that {@link #isStalled} works on an idle node. */
+  /**
+   * Submits an empty task to the application's executor, so that {@link #isStalled} can detect a
+   * stall even on an idle node.
+   */
   default void probe() {}
 
   /** Adapts an executor that runs one task at a time, for tests and the simulator. */
@@ -46,7 +49,7 @@ public interface Callbacks extends Executor {
       try {
         LoggerFactory.getLogger(Callbacks.class).error("a future could not be completed", e);
       } catch (Throwable again) {
-        // Out of memory for the log line too.
+        // Logging failed too, probably for lack of memory. Nothing more can be done.
       }
     }
   }

@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.util.Objects;
 import java.util.function.Function;
 
-/** Calls an application's codec, and turns each of its failures into the caller's exception. */
+/**
+ * Calls an application's codec, and converts any failure to an exception that the caller supplies.
+ */
 public final class CodecCalls {
   private CodecCalls() {}
 

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Collects the outcomes of users' futures while the loop works, and hands them to the callback
- * executor together, so that no user code runs on the loop. Owned by the loop thread.
+ * Collects the outcomes of users' futures during one iteration of the event loop, and hands them to
+ * the callback executor together, so that no user code runs on the loop. Owned by the loop thread.
  */
 public final class Completions {
   private final Callbacks callbacks;

@@ -129,7 +129,10 @@ public record ConsumerProblem(String text, OptionalLong offset, boolean isBlocki
     return of(RETRY_LATER + " at offset %s: %s".formatted(offset, reason));
   }
 
-  /** What the application has reported about work outside a handler call. */
+  /**
+   * Creates the problem for a failure that the application has reported from outside a handler
+   * call.
+   */
   public static ConsumerProblem reported(RetryLaterException cause) {
     return of(
         (cause instanceof UnfitInstanceException ? UNFIT : RETRY_LATER + ": ")

@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 public final class Futures {
   private Futures() {}
 
-  /** A future with the same result, which fails with the cause itself. */
+  /**
+   * Returns a future with the same result as {@code stage}, whose failure is not wrapped in a
+   * {@code CompletionException}.
+   */
   public static <T> CompletableFuture<T> unwrapped(CompletableFuture<T> stage) {
     return unwrapped(stage, Runnable::run);
   }
@@ -53,7 +56,7 @@ public final class Futures {
         : null;
   }
 
-  /** The failure without the exception that a stage has wrapped around it. */
+  /** Returns the cause of a {@code CompletionException}, and any other exception unchanged. */
   public static Throwable cause(Throwable thrown) {
     @Nullable Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
     return cause == null ? thrown : cause;

@@ -1,6 +1,9 @@
 package io.raftlog.internal.support;
 
-/** Compares readings of a monotonic clock, which may overflow between two of them. */
+/**
+ * Compares {@code System.nanoTime}-style timestamps correctly even if the clock overflows between
+ * them.
+ */
 public final class Nanos {
   private Nanos() {}
 

@@ -5,7 +5,10 @@ package io.raftlog.internal.support;
  * complete futures. Code that waits for a future on such a thread may deadlock.
  */
 public final class NonBlockingThread extends Thread {
-  /** Set on a thread of the transport while it runs a round of the loop. */
+  /**
+   * True on another thread, such as the transport's I/O thread, while it temporarily does the work
+   * of the node's event loop.
+   */
   private static final ThreadLocal<Boolean> LENT = new ThreadLocal<>();
 
   /** Creates a daemon thread. */
@@ -15,8 +18,8 @@ public final class NonBlockingThread extends Thread {
   }
 
   /**
-   * Whether the calling thread must not block: it is a {@code NonBlockingThread}, or is running a
-   * round of the loop.
+   * Whether the calling thread must not block: it is a {@code NonBlockingThread}, or is temporarily
+   * doing the work of the event loop.
    */
   public static boolean isCurrent() {
     return Thread.currentThread() instanceof NonBlockingThread || Boolean.TRUE.equals(LENT.get());
@@ -35,12 +38,15 @@ public final class NonBlockingThread extends Thread {
     }
   }
 
-  /** Records that the calling thread begins a round of the loop. */
+  /**
+   * Marks the calling thread as doing the work of the event loop, so that it must not block until
+   * {@link #takeBack}.
+   */
   public static void lend() {
     LENT.set(true);
   }
 
-  /** Records that the calling thread has ended a round of the loop. */
+  /** Removes the mark that {@link #lend} has set on the calling thread. */
   public static void takeBack() {
     LENT.set(false);
   }

@@ -21,7 +21,10 @@ public final class RateLimit {
     this.lastNanos = new AtomicLong(startNanos);
   }
 
-  /** The usual limit for a warning: the first immediately, then one per 10 s. */
+  /**
+   * Returns the usual limit for warnings: the first warning is logged immediately, and then at most
+   * one every 10 s.
+   */
   public static RateLimit forWarnings() {
     return new RateLimit(TimeUnit.SECONDS.toNanos(10));
   }
@@ -33,7 +36,7 @@ public final class RateLimit {
         && lastNanos.compareAndSet(last, nowNanos);
   }
 
-  /** Begins an interval without an action. */
+  /** Restarts the interval, so that the next action is due one interval from now. */
   public void restart(long nowNanos) {
     lastNanos.set(nowNanos);
   }

@@ -1,8 +1,8 @@
 package io.raftlog.internal.support;
 
 /**
- * Reports through a call's future that a client or its member has rejected the call's arguments.
- * The call had no effect.
+ * Reports through a call's future that a client, or the member that it is connected to, has
+ * rejected the call's arguments. The call had no effect.
  */
 public final class RefusedArgumentException extends IllegalArgumentException {
   private static final long serialVersionUID = 1;

@@ -6,8 +6,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Runs tasks one at a time, in order, without a thread of its own: a caller that finds none running
- * runs all that are queued. A task that a task adds runs after it, not inside it. Thread-safe.
+ * Runs tasks one at a time, in order, on the threads that submit them. If no task is running, the
+ * submitting thread runs its own task and all tasks that are queued meanwhile. If a running task
+ * submits another task, the new task starts only after the running task has returned. Thread-safe.
  */
 public final class SerialTasks implements Executor {
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();

@@ -7,7 +7,11 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Selects the records of some slices, each from its own offset on. Immutable. */
+/**
+ * Selects the records that belong to certain slices of a consumer group, with a separate start
+ * offset for each slice. A slice is a subset of the log's records, chosen by key, like a partition.
+ * Immutable.
+ */
 public final class SliceFilter {
   private final SortedMap<Integer, Long> cursors;
   private final long[] firstOffsets;

@@ -5,8 +5,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assigns records to slices. The committed offsets stored in logs depend on this assignment, so it
- * must never change.
+ * Assigns records to the slices of a consumer group, as a Kafka partitioner assigns them to
+ * partitions. The committed offsets stored in logs depend on this assignment, so it must never
+ * change.
  */
 public final class Slicing {
   private Slicing() {}

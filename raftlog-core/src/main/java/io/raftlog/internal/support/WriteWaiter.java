@@ -7,7 +7,10 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Lets one thread wait for its writes. The storage calls the listener's methods on any thread. */
+/**
+ * Lets one thread wait until its storage writes are durable. The storage calls the listener's
+ * methods on any thread.
+ */
 public final class WriteWaiter implements StorageListener {
   private final Semaphore reports = new Semaphore(0);
   private final AtomicLong durableId = new AtomicLong();

@@ -1,4 +1,4 @@
-/** Small tools that know nothing of logs: futures, callbacks, and limits for log lines. */
+/** General utilities, such as helpers for futures, callbacks and rate-limited logging. */
 @NullMarked
 package io.raftlog.internal.support;
 

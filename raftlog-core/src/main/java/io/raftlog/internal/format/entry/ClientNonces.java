@@ -3,8 +3,10 @@ package io.raftlog.internal.format.entry;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Encodes in a registration's nonce whether a client's producer is open or closed. Every version
- * stores and replicates nonces without interpreting them, so these marks need no feature level.
+ * Records whether a client's producer is open or closed, so that unused producer ids can be
+ * evicted. The state is encoded in the <i>nonce</i> of the producer's registration, which is
+ * otherwise a random number that identifies the registration. Every raftlog version stores and
+ * replicates nonces without interpreting them, so this encoding is safe during a rolling update.
  */
 public final class ClientNonces {
   /**
@@ -32,8 +34,9 @@ public final class ClientNonces {
   }
 
   /**
-   * Returns the nonce that marks a producer as closed. It includes the next sequence, so a later
-   * append with an explicit sequence number cancels the mark.
+   * Returns the nonce that marks a producer as closed. The nonce includes the producer's next
+   * sequence number, so it no longer matches if someone later appends under the same id with an
+   * explicit sequence number. The id then counts as in use again.
    */
   public static long closed(long nextSequence) {
     return CLOSED | (nextSequence & SEQUENCE_BITS);

@@ -4,9 +4,10 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compresses and decompresses records entries. A compressed entry has format version 2, of feature
- * level 8. Its header is that of {@link EntryLayout}, with the length and the CRC of the compressed
- * form, so corruption is found without decompressing.
+ * Compresses and decompresses entries that contain records. A <i>plain</i> entry is an uncompressed
+ * entry. A compressed entry has format version 2, which needs feature level 8. Its header is that
+ * of {@link EntryLayout}, with the length and the CRC of the compressed form, so corruption is
+ * found without decompressing.
  *
  * <pre>
  * 56  u32  length of the plain entry
@@ -15,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  *          one LZ4 block: the whole plain entry, with its own header and CRC
  * </pre>
  *
- * The outline is a copy of the entry's runs without the record bodies. It has everything that the
- * tables need, so only readers of records decompress an entry.
+ * The outline is a copy of the entry's runs without the record bodies. It is enough to update the
+ * producer sequence numbers and committed offsets, so only readers of records decompress an entry.
  */
 public final class CompressedEntry {
   /** The longest plain entry that is compressed or decompressed: 16 MiB, the largest batch. */
@@ -34,7 +35,7 @@ public final class CompressedEntry {
    * @param header the plain entry's header
    * @param plain the plain entry with that header, from position 0 to its limit
    * @return the compressed entry; null if it would be longer than {@code maxBytes}, or the plain
-   *     one is longer than {@link #MAX_UNCOMPRESSED_BYTES}
+   *     entry is longer than {@link #MAX_UNCOMPRESSED_BYTES}
    */
   public static @Nullable ByteBuffer tryCompress(
       EntryHeader header, ByteBuffer plain, int maxBytes) {
@@ -52,7 +53,8 @@ public final class CompressedEntry {
     }
     scratch.position(UNCOMPRESSED_LENGTH).putInt(header.length()).putInt(outlineBytes);
     putOutline(plain, scratch);
-    // Copy into an array of the exact size, since caches keep the whole array.
+    // Copy into an array of the exact size, because a cached entry keeps its whole backing array on
+    // the heap.
     ByteBuffer entry = ByteBuffer.allocate(length).put(0, scratch, 0, length);
     EntryLayout.putHeader(entry, header.withLength(length), EntryLayout.COMPRESSED_VERSION);
     return entry;

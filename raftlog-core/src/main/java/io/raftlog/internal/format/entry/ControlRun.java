@@ -6,23 +6,25 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * A run that changes the state of a producer or of a durable subscription. The leader checks each
- * one against the tables before it enters the log, so a retried run has no effect.
+ * An operation in the log that changes the state of a producer or of a durable subscription, such
+ * as an offset commit. It is stored as a <i>run</i>, one item in the body of an entry; see {@link
+ * EntryLayout}. The leader checks each operation against the current state before appending it, so
+ * a retried operation has no further effect.
+ *
+ * <p>A consumer group has one subscription for each <i>slice</i>, which is like a partition. A
+ * subscription's <i>generation</i> identifies its current owner, and fences earlier owners.
  */
 public sealed interface ControlRun {
   /**
-   * A special confirmed offset, which means that the log does not track the slice's external store.
+   * The value of a confirmed offset that means "not tracked". A confirmed offset records how far a
+   * consumer's external store, such as its database, has committed.
    */
   long UNTRACKED = -1;
 
   /** The producer or subscription that the run is about. */
   Subject subject();
 
-  /**
-   * The run's length in an entry.
-   *
-   * @return bytes
-   */
+  /** Returns the number of bytes that this run occupies in an entry. */
   default int encodedBytes() {
     return EntryLayout.RUN_ID + subject().name().length() + kind().fixedBodyBytes();
   }
@@ -55,7 +57,7 @@ public sealed interface ControlRun {
 
   /**
    * Removes a registered producer from the producer table, unless the producer has been used since
-   * it was selected.
+   * it was selected for eviction.
    *
    * @param registration the registration that must still be current, not 0
    * @param nextSequence the sequence that must still be the producer's next
@@ -92,9 +94,9 @@ public sealed interface ControlRun {
 
   /**
    * A seek: changes all slices of a subscription atomically, and fences their owners. To make
-   * retries harmless, each seek names the log's previous seek, as if it claimed the internal
-   * subscription {@link SubscriptionId#SEEKS}. A seek that has been applied or superseded has no
-   * further effect.
+   * retries harmless, a seek works like a compare-and-set: it names the log's previous seek, which
+   * is recorded as the generation of the internal subscription {@link SubscriptionId#SEEKS}. A seek
+   * that has been applied or superseded has no further effect.
    *
    * @param replaces the current generation of {@link SubscriptionId#SEEKS}, 0 for none
    * @param nonce a random number, not 0, by which the caller recognises its seek
@@ -109,7 +111,10 @@ public sealed interface ControlRun {
      */
     static final int FIXED_BYTES = 1 + Short.BYTES + Long.BYTES;
 
-    /** What happens to the slices. The code is stored and sent. */
+    /**
+     * What a seek does to the group's slices. The codes are used on disk and on the wire, so they
+     * must not change.
+     */
     public enum Mode {
       /** Sets the committed offset of all slices. */
       MOVE(0),
@@ -123,14 +128,14 @@ public sealed interface ControlRun {
       REMOVE(3),
       /**
        * Pauses the group, so that the leader assigns none of its slices. Does not fence the current
-       * owners. Feature level 10.
+       * owners. Needs feature level 10.
        */
       PAUSE(4),
-      /** Ends a pause. Feature level 10. */
+      /** Ends a pause. Needs feature level 10. */
       RESUME(5),
       /**
-       * Changes the slice count of an existing group, and keeps each old slice's progress. Feature
-       * level 10.
+       * Changes the slice count of an existing group, and keeps each old slice's progress. Needs
+       * feature level 10.
        */
       RESLICE(6);
 
@@ -172,7 +177,6 @@ public sealed interface ControlRun {
 
   /** A control run about a subscription. */
   sealed interface OfSubscription extends ControlRun {
-    /** The subscription. */
     SubscriptionId subscription();
 
     @Override
@@ -235,7 +239,8 @@ public sealed interface ControlRun {
    * @param records their encoded form, from index 0 to the limit; never changed
    * @param mayWait whether the commit may wait briefly to share an entry; not stored
    * @param confirmed the offset that the external store has confirmed, at most {@code position};
-   *     {@link #UNTRACKED} to keep the stored value. A commit with records has none
+   *     {@link #UNTRACKED} to keep the stored value. A commit with records cannot carry a confirmed
+   *     offset
    */
   record Position(
       SubscriptionId subscription,
@@ -276,7 +281,7 @@ public sealed interface ControlRun {
       return new Position(subscription, generation, position, count, records, mayWait, offset);
     }
 
-    /** Returns this commit with a copy of the result records of several calls. */
+    /** Returns a copy of this commit that also appends the given result records. */
     public Position with(List<RecordBodies> results) {
       long bytes = results.stream().mapToLong(RecordBodies::encodedBytes).sum();
       ByteBuffer encoded = ByteBuffer.allocate(Math.toIntExact(bytes));

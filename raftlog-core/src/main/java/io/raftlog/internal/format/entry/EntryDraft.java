@@ -4,9 +4,10 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Builds a records entry by writing runs after the space for the header, which is filled in later.
- * Consecutive appends of one producer share a run. Owned by the thread that fills it; not
- * thread-safe.
+ * Builds an entry that contains records. The body is written first, and the header is left empty
+ * for the leader to fill in. The body consists of <i>runs</i>, each with consecutive records of one
+ * producer or one control operation; see {@link EntryLayout}. Consecutive appends of one producer
+ * share a run. Not thread-safe.
  */
 public final class EntryDraft {
   /** The minimum size of a draft's array, in bytes; the array grows as needed. */
@@ -208,7 +209,9 @@ public final class EntryDraft {
       int length = (int) Math.max(needed, Math.min(2L * bytes.length, 1 << 30));
       byte[] longer = Arrays.copyOf(bytes, length);
       buffer = ByteBuffer.wrap(longer).position(buffer.position());
-      bytes = longer; // after wrap(), so that both fields change or none if memory runs out
+      // Assign this field only after wrap() has succeeded, so that an OutOfMemoryError cannot leave
+      // the buffer and the array inconsistent.
+      bytes = longer;
     }
   }
 
@@ -228,7 +231,8 @@ public final class EntryDraft {
 
   /**
    * The finished entry, with its header still empty. The array is at most a quarter longer than the
-   * entry, since caches keep the whole array. The draft must not be used afterwards.
+   * entry, because a cached entry keeps its whole backing array on the heap. The draft must not be
+   * used afterwards.
    *
    * @return a heap buffer from position 0 to the entry's length
    */

@@ -22,7 +22,7 @@ public record EntryHeader(
     long firstOffset,
     long timestamp,
     long logTimeNanos) {
-  /** Checks what can be checked without the body. */
+  /** Validates the fields, as far as that is possible without the entry's body. */
   public EntryHeader {
     boolean plausible =
         length >= EntryLayout.HEADER_BYTES
@@ -57,7 +57,9 @@ public record EntryHeader(
     return firstOffset + recordCount;
   }
 
-  /** The header of the same entry in its other form, compressed or plain. */
+  /**
+   * Returns a copy with a different length, for use when the entry is compressed or decompressed.
+   */
   public EntryHeader withLength(int bytes) {
     return new EntryHeader(
         kind, bytes, recordCount, index, term, firstOffset, timestamp, logTimeNanos);

@@ -1,6 +1,9 @@
 package io.raftlog.internal.format.entry;
 
-/** What an entry holds. The code is stored and sent; codes are never reused. */
+/**
+ * The type of a Raft entry. The codes are used on disk and on the wire, so they must never be
+ * changed or reused.
+ */
 public enum EntryKind {
   /** Records of producers. */
   RECORDS(1),
@@ -11,7 +14,7 @@ public enum EntryKind {
   NO_OP(2),
   /** The log's voters and settings; the first such entry bootstraps the log. */
   MEMBERSHIP(3),
-  /** Where the log begins, and its retention: a {@link TrimState}. */
+  /** Sets the log's start offset and retention policy. The body is a {@link TrimState}. */
   TRIM(4);
 
   private final byte code;

@@ -18,7 +18,7 @@ import java.util.zip.CRC32C;
  * 24  u64  term
  * 32  u64  first offset: of the first record, or for a control entry, of the next record
  * 40  u64  timestamp: the leader's wall clock in milliseconds since 1970
- * 48  u64  log time: nanoseconds of monotonic clock under leaders
+ * 48  u64  log time: nanoseconds on a monotonic clock that runs while the log has a leader
  * 56       body
  * </pre>
  *

@@ -12,7 +12,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
 
-/** Writes and reads the fields of small formats, such as the catalog's, big-endian. */
+/**
+ * Encodes and decodes small data structures, such as the cluster's metadata, as a series of
+ * big-endian fields.
+ */
 public final class Fields {
   private Fields() {}
 
@@ -42,7 +45,7 @@ public final class Fields {
   }
 
   /**
-   * Reads a value, and ignores the bytes after it. The buffer's position stays.
+   * Reads a value, and ignores the bytes after it. The buffer's position is not changed.
    *
    * @throws MalformedEntryException when the bytes are not such a value
    */

@@ -7,7 +7,8 @@ import java.nio.ByteBuffer;
  * evict the same producers. The limits are fixed when the log is bootstrapped.
  *
  * @param maxProducers how many producers are remembered
- * @param producerExpiryNanos how much log time without an append makes a producer expire
+ * @param producerExpiryNanos the idle time after which a producer expires, counting only time
+ *     during which the log has a leader
  */
 public record LogSettings(int maxProducers, long producerExpiryNanos) {
   /** Length of the encoded form, in bytes. */

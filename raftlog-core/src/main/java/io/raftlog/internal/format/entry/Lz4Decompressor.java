@@ -5,9 +5,9 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * Reads the LZ4 block format. The JVM checks every access, since a block may be corrupt. The
- * checked decompressor of lz4-java copies single bytes, and would halve the speed of a reader. Any
- * thread.
+ * Reads the LZ4 block format. This class uses only bounds-checked array accesses, because a block
+ * may be corrupt. lz4-java has a bounds-checked decompressor too, but it copies one byte at a time,
+ * and would halve the speed of a reader. Any thread may call this class.
  *
  * <p>A block is a series of sequences. Each has literals, and then a match: a copy of earlier
  * bytes. The last sequence ends after its literals.
@@ -39,9 +39,10 @@ final class Lz4Decompressor {
   private Lz4Decompressor() {}
 
   /**
-   * Decompresses the block between two positions.
+   * Decompresses the bytes of {@code block} from index {@code from} to index {@code to}, exclusive,
+   * into {@code plain}.
    *
-   * @return whether it is a block of exactly the length of {@code plain}
+   * @return whether the block is valid and fills {@code plain} exactly
    */
   static boolean tryDecompress(byte[] block, int from, int to, byte[] plain) {
     int at = from;

@@ -1,6 +1,6 @@
 package io.raftlog.internal.format.entry;
 
-/** Thrown for bytes that are not a valid entry: corrupted, cut off, or of an unknown format. */
+/** Thrown for bytes that are not a valid entry: corrupted, truncated, or of an unknown format. */
 public class MalformedEntryException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -15,8 +15,8 @@ import java.util.UUID;
  * @param voters the voters, or during a change the new voters; sorted by node id
  * @param outgoing during a change the old voters, else empty
  * @param settings the limits of the producer table
- * @param planVersion the version of the cluster's membership plan that these voters implement; 0 if
- *     the cluster has no plan
+ * @param planVersion the version of the cluster-wide list of intended voters (the membership plan)
+ *     that this membership implements; 0 if the cluster has only its statically configured members
  */
 public record Membership(
     List<Member> voters, List<Member> outgoing, LogSettings settings, long planVersion) {
@@ -83,7 +83,8 @@ public record Membership(
   }
 
   /**
-   * The incarnation under which a node votes, during a change the new incarnation.
+   * Returns the incarnation (storage id) under which a node votes. If the old and new voters list
+   * different incarnations, returns the new incarnation.
    *
    * @param node a node id
    * @return its incarnation, or nothing when the node is no voter
@@ -108,7 +109,7 @@ public record Membership(
   }
 
   /**
-   * Whether exactly this incarnation votes, in either set.
+   * Whether this node, with exactly this incarnation, is among the old or the new voters.
    *
    * @param member a node's incarnation
    * @return whether it votes

@@ -5,7 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * A producer's name in its stored form, UTF-8. Comparing and hashing need not decode it. Immutable.
+ * A producer's id, kept as UTF-8 bytes so that ids can be compared and hashed without decoding
+ * them. Immutable.
  */
 public final class ProducerId implements Subject {
   /** A placeholder that is not equal to any real producer id. */
@@ -45,7 +46,10 @@ public final class ProducerId implements Subject {
     return new ProducerId(utf8);
   }
 
-  /** Creates an internal id. Readers do not see its records. */
+  /**
+   * Creates an id for raftlog's own use. Records that are appended under such an id are hidden from
+   * readers.
+   */
   public static ProducerId internal(String name) {
     byte[] bytes = encode(" " + name);
     bytes[0] = INTERNAL;
@@ -60,7 +64,7 @@ public final class ProducerId implements Subject {
   private static byte[] encode(String name) {
     for (int i = 0; i < name.length(); i += Character.charCount(name.codePointAt(i))) {
       if (Character.getType(name.codePointAt(i))
-          == Character.SURROGATE) { // getBytes would write '?'
+          == Character.SURROGATE) { // getBytes would replace an unpaired surrogate with '?'.
         throw new IllegalArgumentException(
             "the name of a producer or subscription must be valid Unicode text");
       }

@@ -29,7 +29,7 @@ public final class RecordBodies {
   private final List<byte[]> bodies;
   private final int[] crcs;
 
-  /** The numbers of the records that have a key or headers. */
+  /** The indexes in {@link #bodies} of the records that have a key or headers. */
   private final BitSet structured;
 
   private RecordBodies(List<byte[]> bodies) {
@@ -117,7 +117,7 @@ public final class RecordBodies {
     return crcs;
   }
 
-  /** Returns the bytes that these records occupy in a run, including each record's header. */
+  /** Returns the bytes that these records occupy in an entry, including each record's header. */
   public long encodedBytes() {
     long sum = 0;
     for (byte[] body : bodies) {

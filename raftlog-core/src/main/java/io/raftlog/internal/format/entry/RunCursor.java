@@ -6,12 +6,14 @@ import java.util.UUID;
 import java.util.zip.CRC32C;
 
 /**
- * Walks over the runs of a records entry, and over the records of a run; see {@link EntryLayout}.
- * It checks every length before it follows it, since the bytes may come from another node. Owned by
- * one thread; the buffer is only read.
+ * Iterates over the body of an entry. The body consists of <i>runs</i>, each with consecutive
+ * records of one producer or one control operation; see {@link EntryLayout}. The cursor validates
+ * every length field before using it, since the bytes may come from another node. Owned by one
+ * thread; the buffer is only read.
  *
- * <p>In the outline of a {@link CompressedEntry}, the runs have {@link #crcs} but no records. A run
- * of {@link PackedCommits} appears as one run for each of its commits.
+ * <p>The cursor can also read the <i>outline</i> of a {@link CompressedEntry}, an uncompressed
+ * summary in which the runs have {@link #crcs} but no records. A run of {@link PackedCommits}
+ * appears as one run for each of its commits.
  */
 public final class RunCursor {
   private final ByteBuffer entry;
@@ -175,20 +177,12 @@ public final class RunCursor {
     return producer;
   }
 
-  /**
-   * Whether the run is not a producer's records.
-   *
-   * @return whether it is a {@link ControlRun}
-   */
+  /** Whether the current run is a {@link ControlRun} instead of a producer's records. */
   public boolean isControl() {
     return kind != RunKind.RECORDS;
   }
 
-  /**
-   * The run, if it is a control run.
-   *
-   * @return the decoded run
-   */
+  /** Decodes the current run, which must be a control run. */
   public ControlRun control() {
     long first = firstSequence;
     long second = registration;
@@ -318,7 +312,7 @@ public final class RunCursor {
   /** Writes this run's outline at the buffer's position. */
   void putOutline(ByteBuffer to) {
     if (packedIndex > 0) {
-      return; // written with the first commit
+      return; // The whole packed run was already written when the cursor was at its first commit.
     }
     to.putInt(outlineBytes()).put(entry.slice(runAt + Integer.BYTES, keptBytes() - Integer.BYTES));
     for (int crc : crcs()) {

@@ -1,6 +1,10 @@
 package io.raftlog.internal.format.entry;
 
-/** What a run holds. The code is stored and sent; codes are never reused. */
+/**
+ * The type of a <i>run</i>, one item in the body of an entry; see {@link EntryLayout}. The codes
+ * are used on disk and on the wire, so they must never be changed or reused. A type that names a
+ * feature level may be written only when all members support that level.
+ */
 public enum RunKind {
   /** Records of a producer. */
   RECORDS(0),
@@ -22,9 +26,15 @@ public enum RunKind {
   EVICTION(8),
   /** Several {@link #POSITION} runs in one; see {@link PackedCommits}. Feature level 12. */
   PACKED_COMMITS(9),
-  /** A {@link ControlRun.Claim} that creates a group with a confirmed offset. Feature level 13. */
+  /**
+   * A {@link ControlRun.Claim} that creates a consumer group for which the log also tracks how far
+   * its external database has committed. Feature level 13.
+   */
   TRACKED_CLAIM(10),
-  /** A {@link ControlRun.Position} with a confirmed offset. Feature level 13. */
+  /**
+   * A {@link ControlRun.Position} that also records how far the consumer's external database has
+   * committed. Feature level 13.
+   */
   CONFIRMED_POSITION(11),
   /** See {@link ControlRun.StoreBinding}. Feature level 13. */
   STORE_BINDING(12);

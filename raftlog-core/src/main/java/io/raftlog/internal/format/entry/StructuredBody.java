@@ -75,7 +75,7 @@ public record StructuredBody(@Nullable ByteBuffer key, List<Header> headers, Byt
     }
   }
 
-  /** Returns a view of the key of a body that was checked, or null if it has no key. */
+  /** Returns a view of the key in an already validated body, or null if the body has no key. */
   public static @Nullable ByteBuffer keyAt(ByteBuffer bytes, int bodyAt) {
     int length = bytes.getInt(bodyAt);
     return length == NO_KEY ? null : bytes.slice(bodyAt + Integer.BYTES, length);

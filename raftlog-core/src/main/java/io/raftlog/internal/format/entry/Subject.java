@@ -1,8 +1,8 @@
 package io.raftlog.internal.format.entry;
 
 /**
- * The producer or subscription that a run is about. A producer never equals a subscription, even if
- * they have the same name.
+ * The producer or subscription that an append or a control operation applies to. A producer never
+ * equals a subscription, even if they have the same name.
  */
 public sealed interface Subject permits ProducerId, SubscriptionId {
   /**

@@ -2,8 +2,8 @@ package io.raftlog.internal.format.entry;
 
 /**
  * A durable subscription's name. A consumer group has one subscription, with its own committed
- * offset, for each slice. Slice 3 of 16 of "mails" has the internal name {@code 16/3/mails}. A
- * group with a single slice uses the plain name.
+ * offset, for each slice (a subset of the records, like a partition). Slice 3 of 16 of "mails" has
+ * the internal name {@code 16/3/mails}. A group with a single slice uses the plain name.
  *
  * @param name the name in its stored form; the rules for producer ids apply
  */
@@ -21,14 +21,14 @@ public record SubscriptionId(ProducerId name) implements Subject {
   public static final SubscriptionId APPLIED = new SubscriptionId(ProducerId.internal("applied"));
 
   /**
-   * The internal subscription whose existence shows that the log has had a run of {@link
-   * RunKind#RESULTS}. It does not block trimming.
+   * The internal subscription whose existence shows that an offset commit with result records
+   * ({@link RunKind#RESULTS}) has been appended to the log. It does not block trimming.
    */
   public static final SubscriptionId RESULTS = new SubscriptionId(ProducerId.internal("results"));
 
   /**
-   * The internal subscription whose existence shows that the log has had a run of {@link
-   * RunKind#SEEK}. It does not block trimming.
+   * The internal subscription whose existence shows that a seek ({@link RunKind#SEEK}) has been
+   * appended to the log. It does not block trimming.
    */
   public static final SubscriptionId SEEKS = new SubscriptionId(ProducerId.internal("seeks"));
 
@@ -64,7 +64,10 @@ public record SubscriptionId(ProducerId name) implements Subject {
         : new SubscriptionId(ProducerId.internal(slices + "/" + index + "/" + name));
   }
 
-  /** The group of this slice. Any other subscription is its own group. */
+  /**
+   * Returns the consumer group that this slice belongs to. Returns this id itself if it does not
+   * name one of several slices.
+   */
   public SubscriptionId group() {
     if (!name.isInternal()) {
       return this;

@@ -6,9 +6,12 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of a trim entry; the newest one applies. Big-endian: u64 start offset, u64 revision, u8
- * whether there is a retention, and its numbers of 64 bits each ({@link RetentionCodec}), or three
- * zeros.
+ * A log's start offset and retention policy. They are stored in the body of each trim entry, and
+ * the newest such entry is the valid one.
+ *
+ * <p>The encoding is big-endian: u64 start offset, u64 revision, a u8 flag that says whether a
+ * retention is set, and then either the retention's 64-bit fields ({@link RetentionCodec}) or three
+ * u64 zeros.
  *
  * @param startOffset the first record that is retained
  * @param revision 0 before the log's first trim entry, 1 from then on, and one more for each change
@@ -21,7 +24,10 @@ public record TrimState(long startOffset, long revision, @Nullable Retention ret
   /** The length of the encoded form if the retention has no maximum size. */
   private static final int BYTES = 5 * Long.BYTES + 1;
 
-  /** Whether the log has a trim entry, so that all of its members must be able to trim. */
+  /**
+   * Whether a trim entry has ever been appended to the log. If so, all members must run a version
+   * that supports trimming.
+   */
   public boolean isUsed() {
     return revision > 0;
   }

@@ -14,9 +14,10 @@ import java.util.List;
  * @param commitIndex the leader's commit index
  * @param isDeferrable whether the response may be delayed; true only for a heartbeat without new
  *     information
- * @param acknowledgedIndex the last index that the receiver, in the addressed incarnation, has
+ * @param acknowledgedIndex the last index that the receiver, with its current storage, has
  *     acknowledged to this leader in this term; 0 for none, and from versions that do not send it
- * @param isPlanned whether the cluster's catalog controls the log's members
+ * @param isPlanned whether the log's members come from the cluster's replicated metadata (the
+ *     catalog) instead of the static configuration
  * @param entries the entries, contiguous from prevIndex + 1; their bytes travel in the frame's
  *     body, so this is empty while a message is encoded
  */

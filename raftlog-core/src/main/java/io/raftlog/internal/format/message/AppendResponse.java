@@ -32,7 +32,7 @@ public record AppendResponse(
     boolean isReluctant)
     implements RaftMessage {
 
-  /** A response that does not say that its sender is reluctant. */
+  /** Creates a response with {@code isReluctant} set to false. */
   public AppendResponse(
       long term,
       long requestId,

@@ -4,20 +4,24 @@ import io.raftlog.NodeId;
 import java.util.UUID;
 
 /**
- * A message with its sender and receiver. The receiver checks the formation id and the incarnations
- * before it looks at any term. It ignores nodes with a different formation id. A node whose disk
- * was wiped must not vote or count towards a quorum until it is readmitted.
+ * A message with its sender and receiver.
+ *
+ * <p>A <i>formation id</i> is the random id that a log receives at bootstrap, and an
+ * <i>incarnation</i> is the random id that a node's storage receives when it is formatted. The
+ * receiver checks both before it looks at any term. It ignores nodes with a different formation id,
+ * because they have a different log. A new incarnation reveals a wiped disk, and such a node must
+ * not vote or count towards a quorum until the leader has made it a voter again.
  *
  * @param from the sender
  * @param to the receiver
  * @param formation the formation id of the sender's log; see {@link #isFormed(UUID)}
  * @param fromIncarnation the sender's incarnation
- * @param toIncarnation the receiver's incarnation. In a response to a vote or pre-vote request, it
- *     is the one that sent the request. In an append request, it is the one that the leader last
- *     heard of. In other messages, it is the one in the sender's membership, {@link
- *     #NO_INCARNATION} if there is none
+ * @param toIncarnation the receiver's incarnation. In a response to a vote or pre-vote request,
+ *     this is the incarnation that sent the request. In an append request, it is the incarnation
+ *     that the leader last heard from. In other messages, it is the incarnation in the sender's
+ *     membership, or {@link #NO_INCARNATION} if there is none
  * @param message the message
- * @param featureLevel the sender's feature level; in an append request, the lowest one of all
+ * @param featureLevel the sender's feature level; in an append request, the lowest level of all
  *     members. 0 from versions that do not send it
  * @param disks what the sender says about full disks
  */

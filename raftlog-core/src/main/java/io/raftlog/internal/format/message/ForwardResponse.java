@@ -3,8 +3,9 @@ package io.raftlog.internal.format.message;
 import java.util.List;
 
 /**
- * Answers a forward request, when the leader has decided on all its appends. A response may come in
- * several parts, in any order; it counts only when all parts have arrived.
+ * The response to a {@link ForwardRequest}, sent once the leader has accepted or rejected each of
+ * its appends. A response may come in several parts, in any order; it counts only when all parts
+ * have arrived.
  *
  * @param term the leader's term
  * @param session the request's session; with SUPERSEDED, the later session that the leader knows
@@ -26,8 +27,9 @@ public record ForwardResponse(
   /** The outcome of a forward request. */
   public enum Status {
     /**
-     * Every append is in the leader's log or has a verdict. Fenced appends, and control runs that
-     * would have no effect, have neither: the sender recognises them when it applies the log.
+     * The leader has either added each append to its log, or explains in a {@link Verdict} why it
+     * has not. The exceptions are fenced appends, and control operations that would have no effect.
+     * The forwarding node detects those outcomes itself when it applies the log.
      */
     ACCEPTED,
     /** The receiver does not lead in that term; nothing was appended by this request. */
@@ -39,8 +41,9 @@ public record ForwardResponse(
      */
     SEND_AGAIN,
     /**
-     * The leader knows a later session of the sender. It has appended nothing of this request, and
-     * accepts no further request of its session.
+     * The leader has seen a higher session number from the forwarding node, so this request appears
+     * to come from before a restart. The leader has appended nothing of this request, and accepts
+     * no further request with its session number.
      */
     SUPERSEDED
   }

@@ -1,8 +1,9 @@
 package io.raftlog.internal.format.message;
 
 /**
- * InstallSnapshot (§7): a part of the leader's checkpoint, which travels in the frame's body. With
- * an empty body it only asks how much has arrived.
+ * InstallSnapshot (§7): carries, in the frame's body, a part of the leader's checkpoint (the saved
+ * metadata of its log). A request with an empty body only asks how many bytes the follower has
+ * received.
  *
  * @param term the leader's term
  * @param requestId grows with every snapshot request of this leader

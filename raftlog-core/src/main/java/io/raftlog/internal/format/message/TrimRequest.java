@@ -3,8 +3,8 @@ package io.raftlog.internal.format.message;
 import io.raftlog.internal.format.entry.TrimState;
 
 /**
- * Asks the leader for a trim entry. There is no response: the sender retries the request until it
- * finds the result in the log.
+ * Asks the leader to append an entry that changes the log's start offset or retention. There is no
+ * response: the sender retries the request until it finds the result in the log.
  *
  * @param term the leader's term
  * @param wanted the minimum start offset, or a new retention with the revision that it replaces

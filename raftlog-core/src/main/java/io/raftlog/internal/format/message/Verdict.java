@@ -3,7 +3,8 @@ package io.raftlog.internal.format.message;
 import io.raftlog.internal.format.entry.ProducerId;
 
 /**
- * The leader's decision not to append consecutive sequences of a producer.
+ * Tells the appending node why the leader did not append a range of one producer's sequence
+ * numbers.
  *
  * @param producer the producer
  * @param firstSequence the first sequence

@@ -10,8 +10,8 @@ import java.util.List;
  * @param lastIndex the index of the candidate's last entry
  * @param lastTerm the term of the candidate's last entry
  * @param transfer whether the leader itself asked for this election (thesis §3.10)
- * @param members from a node whose storage is empty, the members that it was configured with,
- *     sorted; else empty
+ * @param members the sender's configured members, sorted, if its log is not bootstrapped yet;
+ *     otherwise empty
  */
 public record VoteRequest(
     long term, long lastIndex, long lastTerm, boolean transfer, List<NodeId> members)

@@ -11,7 +11,8 @@ import java.util.Set;
 
 /**
  * A heartbeat from one node to another that covers all logs, and so replaces the Raft heartbeats of
- * idle logs. It carries a set of <i>tokens</i>, each a hash of the state of one log.
+ * idle logs. It carries a set of <i>tokens</i>, each a hash of the state of one idle log. If both
+ * nodes send the same token, their replicas of that log agree, and need no heartbeats of their own.
  *
  * @param digest the exclusive or of the sender's tokens
  * @param knownDigest the digest of the receiver's tokens, as the sender last received them

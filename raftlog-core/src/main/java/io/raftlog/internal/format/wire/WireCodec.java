@@ -11,7 +11,7 @@ import java.util.UUID;
 
 /**
  * Converts envelopes to frame headers and back, as {@code raft.proto} defines them. The frame's
- * body is not handled here: it has the entries of an append request or the runs of a forward
+ * body is not handled here: it has the entries of an append request or the records of a forward
  * request.
  *
  * <p>Thread-safe, so one codec serves all logs of a node; never blocks. Its only state is a bounded
@@ -25,10 +25,11 @@ public final class WireCodec {
   public static final int PROTOCOL_VERSION = 1;
 
   /**
-   * The maximum number of verdicts in a forward response, chosen so that its header always fits
-   * into {@link Frame#MAX_HEADER_BYTES}. One verdict takes at most 301 bytes, with a producer id of
-   * 255 bytes. The rest of a header takes at most 290 bytes, with a log id and node ids of 64
-   * characters. 200 verdicts therefore leave about 5,000 bytes for future fields.
+   * The maximum number of verdicts (reports of duplicate or rejected appends) in a forward
+   * response, chosen so that its header always fits into {@link Frame#MAX_HEADER_BYTES}. One
+   * verdict takes at most 301 bytes, with a producer id of 255 bytes. The rest of a header takes at
+   * most 290 bytes, with a log id and node ids of 64 characters. 200 verdicts therefore leave about
+   * 5,000 bytes for future fields.
    */
   public static final int MAX_VERDICTS = 200;
 

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Where the events of one log come from: a replica, or a client's connection.
  *
- * @param probes receives the probe that reports to the observers, or null when the last observer is
- *     removed
+ * @param probes receives the callback through which the source reports its events to the observers,
+ *     or null when the last observer is removed
  * @param writingNanos see {@link Probe#writingNanos}
  */
 public record EventSource(

@@ -105,7 +105,7 @@ public final class Observers {
     try {
       logs.keySet().forEach(logId -> locked(() -> refresh(logId)));
     } catch (RuntimeException | Error e) {
-      failures.report("*", e); // usually out of memory; the next round tries again
+      failures.report("*", e); // The usual cause is lack of memory. The next refresh tries again.
     }
     return REFRESH_NANOS;
   }

@@ -25,7 +25,7 @@ final class Sampler {
 
   private final AtomicLong samples = new AtomicLong();
 
-  /** One in this many appends is timed; a power of two. */
+  /** On average, one of every {@code stride} appends is timed. The value is a power of two. */
   private volatile int stride = 1;
 
   boolean shouldTime() {

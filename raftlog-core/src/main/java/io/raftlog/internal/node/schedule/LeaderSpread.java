@@ -106,7 +106,8 @@ final class LeaderSpread {
       return isChanging;
     }
     movable.sort(
-        Comparator.comparing(log -> !log.isAsleep)); // no caller notices the move of an idle log
+        // Move idle logs first, because their transfer delays no caller.
+        Comparator.comparing(log -> !log.isAsleep));
     List<NodeId> targets = ownMoves(counts);
     targets.forEach(target -> moveOne(movable, target, nowNanos));
     return !targets.isEmpty();
@@ -157,8 +158,8 @@ final class LeaderSpread {
   }
 
   /**
-   * Transfers this node's leaderships, including the catalog's, after one of its network links has
-   * failed. Prefers the peers that reach the most nodes.
+   * Transfers this node's leaderships, including that of the internal catalog log, after one of its
+   * network links has failed. Prefers the peers that reach the most nodes.
    */
   private void evacuate(long nowNanos) {
     List<NodeId> targets =
@@ -191,7 +192,8 @@ final class LeaderSpread {
   private static boolean canTakeOver(ScheduledLog log, NodeId target, long nowNanos) {
     log.vouch(nowNanos);
     Role role = log.core.role();
-    // Also check the match index, because a sleeping leader does not update isCaughtUp.
+    // Also check the match index, because the leader of an idle log is suspended, and does not
+    // update isCaughtUp.
     boolean isCaughtUp =
         role.isCaughtUp(target) || role.matchIndex(target) >= log.core.commitIndex();
     return isCaughtUp && role.hasHeard(target, nowNanos - log.core.config().electionTimeoutNanos());

@@ -9,8 +9,9 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The state of the node-level heartbeats between this node and one peer, including the idle tokens
- * that they exchange; see {@link ScheduledLog}. Used only by the event loop.
+ * The state of the node-level heartbeats between this node and one peer. These heartbeats replace
+ * the Raft heartbeats of idle logs, which then <i>sleep</i>. They carry a <i>token</i>, a hash of
+ * the log's state, for each idle log; see {@link ScheduledLog}. Used only by the event loop.
  */
 final class PeerLink {
   /**
@@ -124,7 +125,9 @@ final class PeerLink {
 
   private static long confirmedBy(NodeHeartbeat heartbeat, long arrivedNanos) {
     if (heartbeat.stampNanos().isEmpty()) {
-      return arrivedNanos; // an older version echoes nothing
+      // An older version does not echo timestamps, so treat the arrival of its heartbeat as the
+      // confirmation.
+      return arrivedNanos;
     }
     // An echoed timestamp that lies in the future was sent before this node restarted, so it
     // confirms nothing.

@@ -11,7 +11,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
 /**
- * Exchanges heartbeats with the other nodes. Used only by the event loop, except {@link #receive}.
+ * Exchanges node-level heartbeats with the other nodes. They replace the Raft heartbeats of idle
+ * logs, whose replicas can then <i>sleep</i>; see {@link ScheduledLog}. Used only by the event
+ * loop, except {@link #receive}.
  */
 final class PeerLinks {
   private record Arrival(NodeHeartbeat heartbeat, long nanos) {}
@@ -90,7 +92,8 @@ final class PeerLinks {
 
   /**
    * Returns the time on a clock that excludes long pauses of this process. Sleeping replicas
-   * advance their log time by this clock, since log time must not count such pauses.
+   * advance their log time (the clock for producer expiry and retention) by this clock, because log
+   * time must not count such pauses.
    */
   long runningNanos(long nowNanos) {
     return runningAtBeatNanos + Math.min(nowNanos - beatNanos, 2 * timeoutNanos);
@@ -121,8 +124,8 @@ final class PeerLinks {
 
   /**
    * Detects silent peers, and sends the heartbeats. A peer is declared silent before a full
-   * election timeout has passed, so that the replicas woken by this can still act on their own
-   * timeouts in time.
+   * election timeout has passed, because that wakes the sleeping replicas, which must be awake when
+   * their own election timeouts expire.
    */
   void beat(boolean mayLead, long nowNanos) {
     // A pause of this process must not count as an outage of its peers.

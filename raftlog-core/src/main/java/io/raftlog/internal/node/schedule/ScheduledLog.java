@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ScheduledLog {
   /**
-   * The time after a change, in election timeouts, during which each sleep is limited to one
-   * election timeout, because a trim may become due.
+   * For this many election timeouts after a log has changed, its replica sleeps at most one
+   * election timeout at a time, because the change may make a trim due.
    */
   private static final int SETTLING_TIMEOUTS = 2;
 
@@ -50,13 +50,18 @@ public final class ScheduledLog {
   volatile boolean isAsleep;
   boolean isRemoved;
 
-  /** Whether the replica's only timer is its election timeout, as of the last round. */
+  /**
+   * Whether the replica's only timer is its election timeout, as of the last call of {@link #run}.
+   */
   volatile boolean awaitsElection;
 
   /** Whether the replica is in the scheduler's queue of deferred timers. */
   boolean isDeferred;
 
-  /** The log's leader as of the last round. Null if it is unknown, or leaders are not balanced. */
+  /**
+   * The log's leader as of the last call of {@link #run}. Null if it is unknown, or leaders are not
+   * balanced.
+   */
   @Nullable NodeId leader;
 
   /**
@@ -80,7 +85,7 @@ public final class ScheduledLog {
   /** The links on which {@link #token} is sent. */
   private List<PeerLink> partners = List.of();
 
-  /** {@link PeerLinks#runningNanos} at the last round. */
+  /** The value of {@link PeerLinks#runningNanos} when the replica last fell asleep. */
   private long ranNanos;
 
   ScheduledLog(Slot slot, Replica replica, PeerLinks links) {
@@ -105,11 +110,13 @@ public final class ScheduledLog {
     return z ^ (z >>> 31);
   }
 
-  /** See {@link Replica#receive}; any thread. */
+  /** See {@link Replica#receive}. Any thread may call this. */
   public void receive(Envelope envelope, List<ByteBuffer> body) {
     replica.receive(envelope, body);
     if (isAsleep || awaitsElection) {
-      slot.wakeUp(); // Wake up even for a deferrable message.
+      // Wake the replica even for a message that is not urgent, because no heartbeat timer will run
+      // it soon.
+      slot.wakeUp();
     }
   }
 
@@ -141,10 +148,10 @@ public final class ScheduledLog {
   }
 
   /**
-   * Tells the core that it has heard from each peer whose node-level heartbeat carries this log's
-   * token. Returns true if no peer needs this log's own Raft heartbeats. A leader does not have to
-   * send any to a node that has been down for an election timeout; if that had cost it its quorum,
-   * it would already have stepped down.
+   * Reports each node-level heartbeat that carries this log's token to the Raft core, as if it were
+   * a Raft heartbeat from that peer. Returns true if no peer needs this log's own Raft heartbeats.
+   * A leader also need not send heartbeats to a node that has been down for an election timeout: if
+   * the leader needed that node for its quorum, it would already have stepped down.
    */
   boolean vouch(long nowNanos) {
     boolean isCovered = true;

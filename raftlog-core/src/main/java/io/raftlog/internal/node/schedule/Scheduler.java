@@ -22,8 +22,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs those replicas of a node that were woken or whose timers have expired. Used only by the
- * event loop, except where a method says otherwise.
+ * Runs those replicas of a node that were woken or whose timers have expired. One pass over them is
+ * called a <i>round</i>. Used only by the event loop, except where a method says otherwise.
  */
 public final class Scheduler {
   /**
@@ -130,8 +130,10 @@ public final class Scheduler {
     logs.add(log);
     byStorageId.put(replica.config().storageId(), log);
     links.count(log);
-    isReluctant = log.core.config().isReluctant(); // the same for all logs
-    maybeEvict(log); // Make space for the entries that recovery has replayed.
+    // This setting is the same for all logs of a node.
+    isReluctant = log.core.config().isReluctant();
+    // Evict old cache entries to make space for the entries that recovery has replayed.
+    maybeEvict(log);
     log.awaitsElection = links.hasManyLogs && !log.core.peers().isEmpty();
     log.deadlineNanos = log.awaitsElection ? log.core.nextDeadlineNanos() : clock.getAsLong();
     timers.set(log);
@@ -182,7 +184,7 @@ public final class Scheduler {
     byStorageId.values().forEach(log -> log.replica.disconnected(peer));
   }
 
-  /** Begins to close all replicas; any thread. */
+  /** Begins to close all replicas. Any thread may call this. */
   public void beginClose() {
     isClosing = true;
     byStorageId.values().forEach(log -> log.replica.beginClose());
@@ -214,7 +216,8 @@ public final class Scheduler {
     long now = began;
     for (int left = count; left > 0 && now - began < MAX_ROUND_NANOS; left--) {
       Slot slot = woken.remove();
-      slot.isQueued.set(false); // before the replica looks for work, so that none is missed
+      // Clear the flag before the replica looks for work, so that a concurrent wake-up is not lost.
+      slot.isQueued.set(false);
       ScheduledLog log = slot.log;
       if (log == null) {
         slot.wasWokenEarly = true;

@@ -11,7 +11,7 @@ public final class Slot {
   final AtomicBoolean isQueued = new AtomicBoolean();
   private final Scheduler scheduler;
 
-  /** Null until the replica is recovered. */
+  /** The log to run, or null until its replica has been recovered and added to the scheduler. */
   volatile @Nullable ScheduledLog log;
 
   /** Whether the slot was woken before its replica was added. Loop thread only. */
@@ -28,7 +28,7 @@ public final class Slot {
     }
   }
 
-  /** Queues the replica for a round. Returns false if it is queued already. */
+  /** Queues the replica for the loop's next iteration. Returns false if it is queued already. */
   boolean enqueue() {
     if (isQueued.getAndSet(true)) {
       return false;

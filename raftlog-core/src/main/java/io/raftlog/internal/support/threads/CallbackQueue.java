@@ -76,7 +76,10 @@ public final class CallbackQueue implements Callbacks {
     this.pool = NodeThreads.callbacks(node, onEnd);
   }
 
-  /** Tasks that were handed over together. One thread runs them, until another one takes over. */
+  /**
+   * Tasks that were submitted together. One thread runs them in order, unless a task blocks and
+   * another thread takes over the rest.
+   */
   private static final class Batch {
     private static final int TAKEN_OVER = -1;
 
@@ -156,7 +159,7 @@ public final class CallbackQueue implements Callbacks {
     try {
       look(nowNanos);
     } catch (Throwable e) {
-      // There is no memory or no thread. The next call tries again.
+      // The JVM ran out of memory or could not start a thread. The next call tries again.
     } finally {
       lock.unlock();
     }

@@ -31,7 +31,10 @@ public final class NodeThreads {
   /** A thread ends after this time without work. */
   public static final int IDLE_SECONDS = 10;
 
-  /** How long a closing node waits for reads, and for callbacks: they may block. */
+  /**
+   * The maximum time for which a closing node waits for storage reads and for callbacks, either of
+   * which may block.
+   */
   private static final int MAX_SECONDS_TO_END = 5;
 
   /** How often a closing node checks for blocked callbacks. */
@@ -151,14 +154,15 @@ public final class NodeThreads {
             }
           });
     } catch (Throwable e) {
-      pool.shutdown(); // no memory for a thread, so there is nothing to run either
+      // The pool could not start a thread, so it cannot run any remaining tasks either.
+      pool.shutdown();
     }
   }
 
   /**
-   * Waits until an executor that was shut down has ended, for some seconds at most. Does not wait
-   * at all on a thread of a node, which may be one of the executor's own. Does not return early for
-   * an interrupt.
+   * Waits until an executor that was shut down has ended, for some seconds at most. Returns
+   * immediately if called on one of a node's non-blocking threads, because that thread may belong
+   * to the executor and would wait for itself. Does not return early for an interrupt.
    */
   public static void awaitEnd(ExecutorService pool) {
     awaitEnd(pool, () -> {});

@@ -26,7 +26,10 @@ public final class NodeTimer implements TaskTimer {
   private static final Logger LOG = LoggerFactory.getLogger(NodeTimer.class);
   private static final long BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /** Keeps deadlines from overflowing. */
+  /**
+   * The longest supported delay. Longer delays are reduced to it, so that deadlines do not
+   * overflow.
+   */
   private static final long MAX_DELAY_NANOS = Long.MAX_VALUE / 2;
 
   private enum Repeat {
@@ -59,7 +62,7 @@ public final class NodeTimer implements TaskTimer {
   private volatile long sleepsUntilNanos;
   private volatile boolean isShutDown;
 
-  // The timer's thread owns the remaining fields.
+  // The tasks, ordered by due time. Only the timer's thread uses this field and the fields below.
   private final Queue<Task> scheduled =
       new PriorityQueue<>(
           Comparator.<Task>comparingLong(task -> task.dueNanos)
@@ -145,20 +148,24 @@ public final class NodeTimer implements TaskTimer {
       try {
         isRunning = step();
       } catch (Throwable e) {
-        LockSupport.parkNanos(this, BACKOFF_NANOS); // no memory for the queue or for a log line
+        // Memory ran out while queuing a task or logging a failure. Back off, and try again.
+        LockSupport.parkNanos(this, BACKOFF_NANOS);
       }
     }
   }
 
   /** Runs the next task or waits for it. Returns false when the thread should end. */
   private boolean step() {
-    boolean isEnding = isShutDown; // read first, so that no accepted task is missed
+    // Read the flag before draining the queue, so that no task that was accepted before the
+    // shutdown is missed.
+    boolean isEnding = isShutDown;
     scheduleSubmitted();
     Task next = scheduled.peek();
     if (next == null && isEnding) {
       return false;
     }
-    Thread.interrupted(); // an interrupt would end every wait immediately
+    // Clear the interrupt flag, which would make every park return immediately.
+    Thread.interrupted();
     if (next != null && isEnding && next.repeat == Repeat.ALWAYS) {
       scheduled.remove();
     } else if (next != null && next.dueNanos <= elapsedNanos()) {

@@ -45,7 +45,10 @@ public final class RoundThread {
     this.round = round;
   }
 
-  /** Starts the thread. The first round follows a pause, or a wake-up. */
+  /**
+   * Starts the thread. The first round runs after {@code firstPauseNanos}, or earlier if the thread
+   * is woken.
+   */
   public void start(long firstPauseNanos) {
     pauseNanos = firstPauseNanos;
     isEnabled = true;
@@ -84,16 +87,18 @@ public final class RoundThread {
         try {
           LOG.error("thread={} an iteration failed and will be retried", thread.getName(), e);
         } catch (Throwable again) {
-          // Out of memory for the log line too.
+          // Logging failed too, probably for lack of memory. Nothing more can be done.
         }
       }
     }
   }
 
-  /** Pauses; returns false if the thread should end. */
+  /** Sleeps until the next round is due. Returns false if the thread should exit. */
   private boolean awaitRound() {
     Thread
-        .interrupted(); // an interrupt by the application's code would end every pause immediately
+        // Clear the interrupt flag. Application code may have set it, and it would make every park
+        // return immediately.
+        .interrupted();
     if (isEnabled && !isWoken.get()) {
       LockSupport.parkNanos(this, pauseNanos);
     }

@@ -13,14 +13,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Completes futures on an application's executor, which may have many threads. Each task runs by
- * itself, so that a callback may wait for a future that another task completes. With one thread the
- * tasks keep their order.
+ * Completes futures on an application's executor, which may have many threads. Each task is
+ * submitted separately, so that a callback may wait for a future that another task completes. With
+ * one thread the tasks keep their order.
  *
  * <p>Each submission to the executor, a <i>turn</i>, runs one task. A thread that takes a task
- * first makes sure that another turn is submitted for the next task. So the log's loop calls the
- * executor once, however many tasks there are, and all further calls come from the executor's own
- * threads. The executor never holds more turns than there are tasks.
+ * first makes sure that another turn is submitted for the next task. So the node's event loop calls
+ * the executor once, however many tasks there are, and all further calls come from the executor's
+ * own threads. The executor never holds more turns than there are tasks.
  */
 public final class SharedCallbacks implements Callbacks {
   private static final Logger LOG = LoggerFactory.getLogger(SharedCallbacks.class);
@@ -43,7 +43,8 @@ public final class SharedCallbacks implements Callbacks {
 
   private final RateLimit warnings = RateLimit.forWarnings();
 
-  // Used by the watching thread only.
+  // The oldest waiting task at the last call of {@link #watch}. Used only by the thread that calls
+  // that method.
   private @Nullable Runnable seen;
   private long seenSinceNanos;
 
@@ -122,7 +123,7 @@ public final class SharedCallbacks implements Callbacks {
   private final class Turn implements Runnable {
     private final Thread submitter = Thread.currentThread();
 
-    // Used by the submitting thread only.
+    // Whether the call that submitted this turn has returned. Used only by the submitting thread.
     private boolean submitted;
     private boolean ranInline;
 
