@@ -21,7 +21,7 @@ final class CommitLag {
   }
 
   /**
-   * Updates the measurement; to be called in every round of the loop.
+   * Updates the measurement. Must be called in every iteration of the event loop.
    *
    * @param hasLeader whether there is a leader; without one it is not known what is committed
    * @param leaderCommitIndex the leader's commit index, as last received

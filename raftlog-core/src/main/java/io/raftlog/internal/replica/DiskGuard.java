@@ -88,8 +88,8 @@ final class DiskGuard {
       AppendAccumulator accumulator,
       ReplicaLogger log) {
     this.core = core;
-    // Only the application's logs are guarded. The catalog may use the disk reserve, because
-    // deleting a log and replacing a node, the remedies for a full disk, both write to it.
+    // Only the application's logs are guarded. The internal catalog log may use the disk reserve,
+    // because deleting a log and replacing a node, the remedies for a full disk, both write to it.
     this.disk = config.isOfUser() ? storage::space : Optional::empty;
     this.tail = tail;
     this.accumulator = accumulator;
@@ -97,8 +97,9 @@ final class DiskGuard {
     followMembers();
   }
 
-  /** Reassigns the members' bit positions when the membership or the plan has changed. */
-  @SuppressWarnings("ReferenceEquality") // the core makes a new list for each change
+  /** Reassigns the members' bit positions when the set of members has changed. */
+  // Comparing by identity detects every change, because the Raft core creates a new list each time.
+  @SuppressWarnings("ReferenceEquality")
   private void followMembers() {
     if (peers == core.peers()) {
       return;
@@ -133,7 +134,10 @@ final class DiskGuard {
     return true;
   }
 
-  /** Refreshes the disk measurement outside a loop round. Returns whether the disk is full. */
+  /**
+   * Measures the free disk space without doing the rest of {@link #work}, for a replica that may be
+   * idle. Returns whether the disk is full.
+   */
   boolean measure() {
     Optional<DiskSpace> now = disk.get();
     space = now;
@@ -144,7 +148,7 @@ final class DiskGuard {
     handoverNanos += nanos;
   }
 
-  /** The latest measurement of this node's disk; any thread. */
+  /** The latest measurement of this node's disk. Any thread may call this. */
   Optional<DiskSpace> space() {
     return space;
   }
@@ -179,9 +183,10 @@ final class DiskGuard {
   }
 
   /**
-   * Decides whether to accept records, pause followers or transfer leadership. Must be called after
-   * the round's proposals, and before the core's effects are taken. {@code admission} is null
-   * unless this replica is the leader.
+   * Decides whether to accept records, pause followers or transfer leadership. In each iteration of
+   * the event loop, this must be called after new entries have been proposed, and before the Raft
+   * core's messages are collected for sending. {@code admission} is null unless this replica is the
+   * leader.
    */
   void work(@Nullable Admission admission, long nowNanos) {
     followMembers();
@@ -222,8 +227,9 @@ final class DiskGuard {
       committedEnd = tail.appliedEndOffset();
     }
     pauseExhaustedFollowers();
-    // Prefer a majority whose disks are not full. Failing that, prefer a majority whose disks are
-    // not exhausted, since it can still store a snapshot.
+    // Decide whether to transfer leadership, and to whom. Prefer a majority whose disks are not
+    // full. Failing that, prefer a majority whose disks are not exhausted, since it can still store
+    // a snapshot.
     int toAvoid = hasMajorityBeside(full) ? full : exhausted;
     int candidates = reachable & ~toAvoid;
     if ((toAvoid & (1 << self)) == 0 || !hasMajorityBeside(toAvoid)) {

@@ -22,8 +22,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
 /**
- * Fetches corrupt entries from the other members, stores them again, and then checks the whole log.
- * Owned by the loop thread; the storage is used on the catch-up executor.
+ * Fetches corrupt entries from the other members, overwrites the local copies, and then scans the
+ * whole log for further corruption. Owned by the loop thread; the storage is accessed on the
+ * <i>catch-up executor</i>, the background thread that also reads entries for lagging followers.
  *
  * <p>Any member's copy will do: entries with the same index and term are equal (§5.3), and the
  * terms of this log are in memory. Nothing is truncated, so the replica continues voting and

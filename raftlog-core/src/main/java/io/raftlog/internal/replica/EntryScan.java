@@ -10,15 +10,15 @@ import java.util.concurrent.Executor;
 /**
  * Scrubs the log: reads all stored entries periodically, so that corruption is repaired while
  * another member still has an intact copy. An entry that cannot be repaired is logged, and does not
- * stop the replica. Owned by the loop thread; the storage is read on the catch-up executor.
+ * stop the replica. Owned by the loop thread; the storage is read on a background thread.
  *
  * <p>A pass takes the same time for a log of any size. So a node reads its disk once in that time,
  * however many logs it has.
  */
 final class EntryScan {
   /**
-   * The time between two steps of the scan, in election timeouts. A sleeping replica wakes at least
-   * this often.
+   * The time between two steps of the scan, in election timeouts. Even an idle, suspended replica
+   * runs at least this often.
    */
   private static final int STEP_TIMEOUTS = 120;
 
@@ -108,7 +108,7 @@ final class EntryScan {
   }
 
   private void passed(long index, int entries) {
-    if (index == fromIndex) { // otherwise another pass has begun during the read
+    if (index == fromIndex) { // Ignore the read if another pass began while it was in progress.
       fromIndex += entries;
       due -= isUrgent ? 0 : (long) entries * STEPS;
     }

@@ -25,7 +25,7 @@ final class FollowerLags {
   /** A position in the log: an entry's index, and the offset after the entry's last record. */
   private record Place(long index, long endOffset) {}
 
-  /** An entry that was sent to a follower which may not support the entry's feature level. */
+  /** An entry that was sent to a follower whose raftlog version may be too old to decode it. */
   private record TooNew(long index, int level, BooleanSupplier isStillOlder) {}
 
   private final RaftCore core;
@@ -87,7 +87,8 @@ final class FollowerLags {
     try {
       return entry.featureLevel();
     } catch (MalformedEntryException e) {
-      return FeatureLevels.BASIC; // upgrading the follower would not help
+      // No version can decode a malformed entry, so do not blame the follower's version.
+      return FeatureLevels.BASIC;
     }
   }
 

@@ -38,7 +38,6 @@ final class Handover {
     deadlineNanos = nowNanos + 2 * core.config().electionTimeoutNanos();
   }
 
-  /** The deadline of the handover. */
   long deadlineNanos() {
     return deadlineNanos;
   }

@@ -32,14 +32,14 @@ final class Inbox implements Executor {
   static final long MAX_BYTES = 128L << 20;
 
   /**
-   * The maximum number of urgent tasks per round. Without a limit, other threads could keep a round
-   * from ending.
+   * The maximum number of urgent tasks per <i>round</i>, which is one iteration of the event loop.
+   * Without a limit, other threads could add tasks fast enough to keep a round from ending.
    */
   static final int MAX_TASKS_OF_A_ROUND = 4096;
 
   /**
    * The estimated heap size of a message without its body, in bytes. The same amount is added for
-   * each verdict in a forward response.
+   * each duplicate or rejected append that a {@link ForwardResponse} lists.
    */
   private static final int MESSAGE_BYTES = 256;
 
@@ -82,8 +82,8 @@ final class Inbox implements Executor {
   }
 
   /**
-   * Runs a queue's first task. A task that throws stays queued, so that it runs again after the
-   * replica has stopped, and can then fail its caller.
+   * Runs a queue's first task. If the task throws, the replica stops. The task stays queued and
+   * runs once more, so that it can see that the replica has stopped, and fail its caller's future.
    */
   private void runFirst(Queue<Queued> queue) {
     queue.element().task().run();

@@ -16,8 +16,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes a replica's members to other threads, and passes membership plans from other threads to
- * the Raft core. Any thread, except for {@link #refresh}.
+ * Publishes a replica's members to other threads, and passes the intended voters and learners
+ * ({@link MemberPlan}) from other threads to the Raft core. Any thread may call the methods, except
+ * for {@link #refresh}.
  */
 public final class ReplicaMembers {
   final FeatureLevels levels = new FeatureLevels();
@@ -41,7 +42,8 @@ public final class ReplicaMembers {
   }
 
   /** Publishes the core's current members. Called once per round, on the loop thread. */
-  @SuppressWarnings("ReferenceEquality") // a change always makes a new object
+  // Comparing by identity is enough, because every change creates a new object.
+  @SuppressWarnings("ReferenceEquality")
   void refresh() {
     if (peers != core.peers() || isPlanned != core.isPlanned()) {
       peers = core.peers();
@@ -76,7 +78,8 @@ public final class ReplicaMembers {
   }
 
   /**
-   * Sets a task to run when a membership with a plan version is committed. The task must not block.
+   * Sets a task to run when a membership that implements a cluster-wide {@link MemberPlan} is
+   * committed. The task must not block.
    */
   public void onPlanCommitted(Runnable task) {
     listener = task;
@@ -88,9 +91,9 @@ public final class ReplicaMembers {
   }
 
   /**
-   * Initializes the peers' feature levels of a new log from the node's other logs. Otherwise the
-   * level of a member that is down would stay unknown. Must be called before the replica's first
-   * round, which evaluates the supplier.
+   * Tells a new log which features its peers' raftlog versions support, based on what the node's
+   * other logs know. Otherwise the new log could not learn this about a member that is down. Must
+   * be called before the event loop first runs the replica; the supplier is evaluated at that time.
    */
   public void inheritLevels(Supplier<Stream<Replica>> replicas) {
     if (!core.hardState().isFormed()) {
@@ -106,7 +109,10 @@ public final class ReplicaMembers {
     loop.execute(() -> core.plan(plan));
   }
 
-  /** See {@link RaftCore#found}. To be called before the replica's first round. */
+  /**
+   * Gives a new log its initial voters without an election; see {@link RaftCore#found}. Must be
+   * called before the event loop first runs the replica.
+   */
   public void found(UUID formation, Membership founders) {
     loop.execute(
         () -> {

@@ -113,7 +113,8 @@ final class Replicator implements MessageSender {
     try {
       ports.catchUpReads().execute(() -> read(send));
     } catch (RejectedExecutionException e) {
-      // This has the effect of a lost message: the next heartbeat shows that entries are missing.
+      // The executor is full, so drop the message as if the network had lost it. The follower's
+      // response to the next heartbeat shows that it still needs the entries.
       return;
     }
   }

@@ -14,7 +14,8 @@ import io.raftlog.internal.support.Nanos;
 
 /**
  * Tells the event loop when a replica must run, and whether it may <i>sleep</i>: stay suspended
- * while node-level heartbeats replace its own. Owned by the loop thread.
+ * while the heartbeats between nodes, which cover all logs, replace its own Raft heartbeats. Owned
+ * by the loop thread.
  */
 public final class SleepPolicy {
   /** The maximum duration of one sleep, in election timeouts: a minute by default. */
@@ -51,7 +52,9 @@ public final class SleepPolicy {
 
   long nextDeadlineNanos(long nowNanos) {
     long next = core.nextDeadlineNanos();
-    if (core.role().kind() != Role.Kind.LEADER) { // heartbeats run a leader's loop anyway
+    // Run a follower once per heartbeat interval. A leader already runs that often to send its
+    // heartbeats.
+    if (core.role().kind() != Role.Kind.LEADER) {
       next = Nanos.earlier(next, core.config().nextBeatNanos(nowNanos));
     }
     next = Nanos.earlier(next, dispatcher.nextDeadlineNanos(nowNanos));
@@ -137,7 +140,7 @@ public final class SleepPolicy {
     dispatcher.setCrowded(crowded);
   }
 
-  /** The memory that this log's cache shares with the others. */
+  /** The memory that this log's cache shares with the caches of the node's other logs. */
   public CacheBudget budget() {
     return parts.tail().cache().budget();
   }

@@ -65,13 +65,17 @@ final class StatusBoard {
   }
 
   /**
-   * The status from the last loop round, with current offsets and connection states; any thread.
+   * The status from the last loop round, with current offsets and connection states. Any thread may
+   * call this.
    */
   LogStatus current() {
     LogStatus last = current;
-    CommittedRange view = applier.view(); // Readers can see new offsets before the round ends.
+    // Read the current offsets, because readers can see new records before the loop publishes its
+    // next status.
+    CommittedRange view = applier.view();
     Map<NodeId, PeerConnection> known = connections.get();
-    Optional<DiskSpace> disk = disks.space(); // Disk space changes even while the replica sleeps.
+    // Disk space changes even while the replica is idle and publishes no status.
+    Optional<DiskSpace> disk = disks.space();
     return new LogStatus(
         last.role(),
         last.term(),
@@ -167,9 +171,9 @@ final class StatusBoard {
 
   /**
    * Whether this node counts as a voter of a membership. The status checks both the current and the
-   * last committed membership, so a node that is being readmitted is shown as voting only once the
-   * joint consensus has ended. Before that, the loss of one other node may keep the rest from
-   * electing a leader.
+   * last committed membership, so a node that is regaining its vote after its disk was wiped is
+   * shown as voting only once the joint consensus has ended. Before that, the loss of one other
+   * node may keep the rest from electing a leader.
    */
   private boolean isVoting(@Nullable Membership membership) {
     return membership != null && membership.counts(self);

@@ -23,12 +23,15 @@ public final class TenureBoard {
 
   /**
    * Returns the tenure, or null unless this replica leads and a majority has confirmed that. From
-   * the first call on, the tenure stays current even while the log sleeps.
+   * the first call on, the tenure stays current even while the log is idle and its replica is
+   * suspended.
    */
   public @Nullable Tenure watch() {
     if (!isWatched) {
       isWatched = true;
-      loop.execute(() -> {}); // the scheduler notices the flag when the replica runs
+      // Submit an empty task, because the scheduler checks isWatched only after running the
+      // replica.
+      loop.execute(() -> {});
     }
     return current;
   }
@@ -38,8 +41,8 @@ public final class TenureBoard {
   }
 
   /**
-   * Updates the published tenure. A busy log runs many rounds, so a recently confirmed tenure of
-   * the current term is updated at most four times per heartbeat interval.
+   * Updates the published tenure. A busy log calls this method very often, so a recently confirmed
+   * tenure of the current term is updated at most four times per heartbeat interval.
    */
   public void refresh(long nowNanos) {
     Tenure last = current;

@@ -24,20 +24,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The leader's check of incoming appends. Decides which appends enter the log, one {@link
- * AdmissionBatch} at a time, and responds to the nodes that sent them. Each instance lives for one
- * term of leadership. Owned by the loop thread.
+ * AdmissionBatch} at a time, and responds to the nodes that sent them. It checks them against the
+ * <i>tables</i>, which hold each producer's sequence numbers and each subscription's owner and
+ * committed offset. Each instance lives for one term of leadership. Owned by the loop thread.
  *
- * <p>An append that is already in the log, committed or not, is dropped; its node sees the original
- * entry once that is committed. An append that must be rejected is first <i>parked</i>: held until
- * a quorum has confirmed that this replica is still the leader. It is then checked again, since a
- * missing earlier append may have arrived meanwhile. A producer is reported as unknown only when
- * the committed tables do not know it either. Otherwise a caller that restarts at sequence 0 would
- * get the results of its earlier records.
+ * <p>An append that is already in the log, committed or not, is dropped; the sending node sees the
+ * original entry once that is committed. An append that must be rejected is first <i>parked</i>:
+ * held until a quorum has confirmed that this replica is still the leader. It is then checked
+ * again, since a missing earlier append may have arrived meanwhile. A producer is reported as
+ * unknown only when the committed tables do not know it either. Otherwise a caller that restarts at
+ * sequence 0 would get the results of its earlier records.
  */
 public final class Admission {
   /**
-   * The sender of a batch of appends, to which the verdicts are returned: a node, and the request
-   * that carried the batch.
+   * The sender of a batch of appends, to which the leader's decisions are returned: a node, and the
+   * request that carried the batch.
    *
    * @param appliedIndex the last entry that the sending node had applied; the node knows the
    *     outcomes of all appends up to that entry
@@ -114,8 +115,8 @@ public final class Admission {
   }
 
   /**
-   * Appends a control entry that the core has requested. Must not be called while a batch is being
-   * admitted.
+   * Appends a no-op or membership entry that the Raft core has requested. Must not be called while
+   * a batch is being admitted.
    */
   void append(WantedControl wanted) {
     LogEntry entry = tail.control(wanted, core.nextIndex(), core.term());
@@ -152,9 +153,10 @@ public final class Admission {
   }
 
   /**
-   * Appends the records and control runs of a batch that pass the sequence checks.
+   * Appends the records and control operations, such as offset commits, of a batch that pass the
+   * sequence checks.
    *
-   * @param draft an entry with an empty header. If all its runs are accepted, the draft itself
+   * @param draft an entry with an empty header. If all its contents are accepted, the draft itself
    *     becomes the entry, so its records must not change afterwards
    */
   Answer admit(ByteBuffer draft, Origin origin) {
@@ -203,7 +205,8 @@ public final class Admission {
 
   /**
    * Whether the last entry with this node's own appends is neither durable here nor committed.
-   * Forwarded appends do not count, since some of them may always be in progress.
+   * Local appends wait for that entry in order to form a larger batch. Forwarded appends are
+   * ignored, because a steady stream of them would make local appends wait all the time.
    */
   boolean isOwnEntryInFlight() {
     Extent last = ownUncommitted.peekLast();
@@ -229,8 +232,8 @@ public final class Admission {
   }
 
   /**
-   * Appends the runs that pass the checks. The others are rejected if {@code isLeaderConfirmed} is
-   * true, and parked otherwise.
+   * Appends the parts of a batch that pass the checks. The others are rejected if {@code
+   * isLeaderConfirmed} is true, and parked otherwise.
    */
   private Answer decide(
       ByteBuffer draft, Origin origin, List<Verdict> verdicts, boolean isLeaderConfirmed) {
@@ -255,8 +258,8 @@ public final class Admission {
       }
     }
     if (entry == null && batch.needsTime()) {
-      // Append a no-op to advance the log time. Applying it removes the expired producers from the
-      // committed tables too.
+      // Producers expire by the time that is recorded in entries, so append a no-op with the
+      // current time. Applying it removes the expired producers from the committed tables too.
       append(new WantedControl(null));
     }
     if (batch.originLags()) {

@@ -19,8 +19,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns one batch into an entry: checks each append against the leader's tables, and accepts or
- * drops it. Used once, by {@link Admission}. Owned by the loop thread.
+ * Turns one batch into an entry: checks each append against the leader's tables of producers and
+ * subscriptions, and accepts or drops it. Used once, by {@link Admission}. Owned by the loop
+ * thread.
+ *
+ * <p>The batch arrives as a <i>draft</i>, an entry whose header is still empty. It consists of
+ * <i>runs</i>, each with consecutive appends of one producer or one control operation, such as an
+ * offset commit. An append that fails the check is first <i>parked</i>: held until a quorum has
+ * confirmed that this node is still the leader. Only then is it rejected with a {@link Verdict}.
  */
 final class AdmissionBatch {
   private final RaftCore core;
@@ -123,17 +129,18 @@ final class AdmissionBatch {
   }
 
   /**
-   * Whether the leader must write an entry just to advance the log time. That is the case when an
-   * append waits for a producer's expiry, and no entry has recorded the time of that expiry yet.
+   * Whether the leader must write an entry just to advance the log time, the clock in the entries
+   * by which producers expire. That is the case when an append waits for a producer's expiry, and
+   * no entry has recorded the time of that expiry yet.
    */
   boolean needsTime() {
     return needsTime;
   }
 
   /**
-   * Accepts a control run if the tables show no outcome for it yet, and otherwise drops it. A
-   * dropped run needs no verdict: the sending node, like every fenced client, learns the outcome
-   * when it applies the earlier run that decided it.
+   * Accepts a control run unless the tables show that it was already applied or can never be
+   * applied. A dropped run needs no verdict. An earlier entry has decided its outcome, and the
+   * sending node learns that outcome when it applies that entry.
    */
   private void takeControl(RunCursor run) {
     ControlRun control = run.control();

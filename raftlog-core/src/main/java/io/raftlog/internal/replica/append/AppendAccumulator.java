@@ -70,8 +70,9 @@ public final class AppendAccumulator {
   private volatile @Nullable RaftLogException closed;
 
   /**
-   * Buffers of earlier batches, kept for reuse: one is filled while the other is copied. Each is at
-   * most {@link AppendBatch#MAX_KEPT_BUFFER_BYTES} long.
+   * Buffers of earlier batches, kept for reuse: callers fill one buffer while the loop copies a
+   * finished batch out of the other. Each is at most {@link AppendBatch#MAX_KEPT_BUFFER_BYTES}
+   * long.
    */
   private final Queue<byte[]> spareBuffers = new ArrayBlockingQueue<>(2);
 
@@ -138,7 +139,10 @@ public final class AppendAccumulator {
     return rejection;
   }
 
-  /** Appends a control run. It does not enter the log if a conflicting run gets there first. */
+  /**
+   * Appends a control operation, such as a producer registration or an offset commit. The operation
+   * has no effect if a conflicting operation enters the log first.
+   */
   public CompletableFuture<ControlOutcome> append(ControlRun run) {
     BackpressureException refused = run.kind() == RunKind.RESULTS ? rejectionOfResults() : null;
     if (refused != null) {
@@ -226,7 +230,9 @@ public final class AppendAccumulator {
     } finally {
       lock.unlock();
       if (!isAdded) {
-        unreserve(bytes); // closed, or there was no memory to encode it
+        // The append was not added, because the accumulator is closed or memory ran out while
+        // encoding it.
+        unreserve(bytes);
       }
     }
     if (worthWaking) {

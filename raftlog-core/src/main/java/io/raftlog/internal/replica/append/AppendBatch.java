@@ -21,8 +21,8 @@ final class AppendBatch {
   static final int MAX_KEPT_BUFFER_BYTES = 2 << 20;
 
   /**
-   * The maximum number of appends in a batch. Many small appends cost the loop as much as a few
-   * large ones.
+   * The maximum number of appends in a batch. A byte limit alone is not enough, because each append
+   * costs the event loop time, however small it is.
    */
   static final int MAX_APPENDS = 4096;
 
@@ -81,7 +81,7 @@ final class AppendBatch {
     return appends.size() >= MAX_APPENDS;
   }
 
-  /** Bytes that its appends have reserved in the accumulator. */
+  /** Returns the bytes that this batch's appends count against the in-flight limit. */
   long reservedBytes() {
     return reservedBytes;
   }

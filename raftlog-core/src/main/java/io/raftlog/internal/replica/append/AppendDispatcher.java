@@ -66,13 +66,20 @@ public final class AppendDispatcher {
     this.wakeUp = wakeUp;
   }
 
-  /** Sends the appends that may be sent now. The admission is null unless this replica leads. */
+  /**
+   * Sends the appends that may be sent now.
+   *
+   * @param admission the leader's check of incoming appends, or null unless this replica is the
+   *     leader
+   */
   public void dispatch(@Nullable Admission admission, long nowNanos) {
     NodeId leader = core.role().leader();
     if (leader != null && (route == null || core.term() != sentTerm || !leader.equals(sentTo))) {
       changeRoute(leader, admission);
     } else if (admission == null && route instanceof LocalRoute) {
-      route = null; // frees the leader's copy of the tables
+      // This node is no longer the leader. Drop the local route, so that the leader's copy of the
+      // producer table can be garbage collected.
+      route = null;
     }
     if (route != null) {
       route.tick(nowNanos);
@@ -118,7 +125,8 @@ public final class AppendDispatcher {
 
   /**
    * Sets whether many logs are waiting for this node's event loop. Fewer, larger entries then
-   * reduce the latency of all logs, so a batch counts as in flight until it is committed.
+   * reduce the latency of all logs, so a small batch waits until the previous batch is committed,
+   * not just accepted or written.
    */
   public void setCrowded(boolean crowded) {
     isCrowded = crowded;
@@ -168,7 +176,10 @@ public final class AppendDispatcher {
     }
   }
 
-  /** Handles the final decision on this node's own parked appends, when this node is the leader. */
+  /**
+   * Handles the decision on local appends that this node, as the leader, could not reject until a
+   * quorum had confirmed its leadership.
+   */
   public void onConfirmed(Admission.Confirmed confirmed, long nowNanos) {
     if (route instanceof LocalRoute local) {
       local.onAnswer(confirmed.answer(), confirmed.origin().requestId(), nowNanos);

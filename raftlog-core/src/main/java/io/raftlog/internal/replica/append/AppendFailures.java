@@ -94,8 +94,9 @@ public final class AppendFailures {
   }
 
   /**
-   * Returns the prefix for an error message about a control run, which names the producer or
-   * subscription as the caller knows it. Returns an empty string for an append of records.
+   * Returns the prefix for an error message about a control operation, such as an offset commit.
+   * The prefix names the producer or subscription as the caller knows it. Returns an empty string
+   * for an append of records.
    */
   private static String what(PendingAppend append) {
     if (append instanceof PendingAppend.Control control) {

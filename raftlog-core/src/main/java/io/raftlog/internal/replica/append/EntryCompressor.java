@@ -11,9 +11,9 @@ import java.nio.ByteBuffer;
 /**
  * Decides which of a leader's new entries are compressed. Owned by the loop thread.
  *
- * <p>The leader compresses an entry after admitting it. Forwarded and partly accepted batches
- * therefore need no special handling, and the format is chosen by the node that best knows the
- * members' versions.
+ * <p>The leader compresses an entry after validating its appends. Forwarded and partly accepted
+ * batches therefore need no special handling, and the format is chosen by the node that best knows
+ * the members' versions.
  */
 public final class EntryCompressor {
   /** An entry stays uncompressed unless compression saves at least 1/8 of its size. */
@@ -38,8 +38,9 @@ public final class EntryCompressor {
   }
 
   /**
-   * Returns an uncompressed records entry with its offset commits merged by {@link PackedCommits}.
-   * Returns the entry unchanged if the log does not permit packing or there is nothing to pack.
+   * Merges the offset commits in an uncompressed entry into the compact format of {@link
+   * PackedCommits}. Returns the entry unchanged if the log does not permit packing or there is
+   * nothing to pack.
    */
   LogEntry maybePack(LogEntry entry) {
     if (levels.common() < FeatureLevels.PACKED_COMMITS || !isPackingWanted()) {
@@ -51,13 +52,15 @@ public final class EntryCompressor {
           ? entry
           : LogEntry.seal(entry.header().withLength(packed.limit()), packed);
     } catch (OutOfMemoryError e) {
-      return entry; // the leader's tables already include the entry, so it must be appended
+      // Fall back to the unpacked entry. Failing is not an option, because the leader has already
+      // applied the entry to its tables of producers and committed offsets.
+      return entry;
     }
   }
 
   /**
-   * Returns a records entry compressed if the log permits compression and it saves enough space,
-   * and otherwise unchanged.
+   * Compresses an entry if the log permits compression and enough space is saved. Otherwise returns
+   * the entry unchanged.
    */
   LogEntry maybeCompress(LogEntry plain) {
     if (plain.length() < config.minCompressedBytes()
@@ -100,7 +103,9 @@ public final class EntryCompressor {
     try {
       return plain.compressedTo(plain.length() - plain.length() / LEAST_SAVING);
     } catch (OutOfMemoryError e) {
-      return plain; // the leader's tables have the entry already, so it must be appended
+      // Fall back to the uncompressed entry. Failing is not an option, because the leader has
+      // already applied the entry to its tables of producers and committed offsets.
+      return plain;
     }
   }
 }

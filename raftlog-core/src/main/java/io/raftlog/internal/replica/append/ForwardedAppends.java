@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
  * Handles the appends that other nodes forward to this one as the leader. Owned by the loop thread.
  *
  * <p>Each request is processed at most once, and never after a later request from the same node.
- * Otherwise this could happen: (1) a request with sequence 6 is delayed in the network; (2) its
- * origin resends 6, which is rejected because 5 is missing; (3) the caller learns that 6 is
- * definitely not in the log, and sends 5 and a different 6; (4) 5 arrives, followed by the delayed
- * request, and the original 6 is appended.
+ * Otherwise this could happen: (1) a request with sequence 6 is delayed in the network; (2) the
+ * forwarding node resends 6, which is rejected because 5 is missing; (3) the caller learns that 6
+ * is definitely not in the log, and sends 5 and a different 6; (4) 5 arrives, followed by the
+ * delayed request, and the original 6 is appended.
  */
 public final class ForwardedAppends {
   /**
@@ -85,7 +85,10 @@ public final class ForwardedAppends {
     }
   }
 
-  /** Sends a complete response, in parts if it has more verdicts than fit into one message. */
+  /**
+   * Sends a complete response, in parts if it lists more duplicate or rejected appends than fit
+   * into one message.
+   */
   public void respond(Admission.Origin origin, Admission.Answer answer, long term) {
     respond(
         origin, term, answer.accepted() ? Status.ACCEPTED : Status.SEND_AGAIN, answer.verdicts());

@@ -11,8 +11,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages the state that a replica has only while it leads: creates the {@link Admission} for each
- * term, and appends the control entries that the core requests. Owned by the loop thread.
+ * Manages the state that a replica has only while it leads: creates the {@link Admission}, which
+ * checks incoming appends, for each term, and appends the no-op and membership entries that the
+ * Raft core requests. Owned by the loop thread.
  */
 public final class Leadership {
   private final RaftCore core;

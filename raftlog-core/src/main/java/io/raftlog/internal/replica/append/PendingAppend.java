@@ -15,8 +15,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An append, or a control run, that was called on this node and has no outcome yet. Made by the
- * caller's thread, from then on owned by the loop thread.
+ * An append of records, or a control operation such as an offset commit, that was called on this
+ * node and has no outcome yet. The caller's thread creates it, and the loop thread owns it from
+ * then on. Its result is looked up in the <i>committed tables</i>, which hold the state of all
+ * producers and subscriptions as of the last applied entry.
  */
 public abstract sealed class PendingAppend {
   /**
@@ -137,7 +139,8 @@ public abstract sealed class PendingAppend {
   abstract void fail(RaftLogException cause);
 
   /**
-   * The append's sequence numbers; empty for a control run, for which a leader sends no verdicts.
+   * Returns the append's sequence numbers, by which the leader's response refers to it. The range
+   * is empty for a control operation, which the response never mentions.
    */
   abstract Span span();
 
@@ -190,7 +193,9 @@ public abstract sealed class PendingAppend {
       this.caller = caller;
     }
 
-    /** Sets where its records are within its batch; the end is exclusive. */
+    /**
+     * Sets the byte range of this append's records within the encoded batch; the end is exclusive.
+     */
     void encodedAt(int from, int to) {
       recordsFrom = from;
       recordsTo = to;
@@ -246,7 +251,7 @@ public abstract sealed class PendingAppend {
     }
   }
 
-  /** A control run. */
+  /** A control operation, such as a producer registration or an offset commit. */
   static final class Control extends PendingAppend {
     final ControlRun run;
     final CompletableFuture<ControlOutcome> future = new CompletableFuture<>();

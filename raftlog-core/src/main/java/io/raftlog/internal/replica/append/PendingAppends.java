@@ -28,11 +28,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds every append that was called on this node, in the order of the calls, until it has an
- * outcome. Owned by the loop thread; bounded by the accumulator.
+ * outcome. Owned by the loop thread; {@link AppendAccumulator} limits the number of appends.
  *
  * <p>This node is a replica, so it learns an append's outcome from the committed entries that it
  * applies, not from the leader's response. A read on this node therefore finds every record whose
- * append has completed. The leader's verdicts only reject appends, or mark them as duplicates.
+ * append has completed. The {@link Verdict}s in the leader's response only reject appends, or mark
+ * them as duplicates.
  */
 public final class PendingAppends implements CommitListener {
   private final AppendFailures failures;
@@ -125,8 +126,8 @@ public final class PendingAppends implements CommitListener {
 
   /**
    * Marks all appends for resending in order, after a leader change or a lost message. Appends
-   * already found in the log are treated as answered instead: if their producer has since been
-   * evicted, resending would duplicate them.
+   * already found in the log are not resent, and stop waiting for the leader's response: if their
+   * producer has since been evicted, resending would duplicate them.
    */
   void rewind() {
     order.rewind();
@@ -207,8 +208,9 @@ public final class PendingAppends implements CommitListener {
       boolean wasFull = isFull;
       isFull = committed.positions().isFull();
       if (isFull && !wasFull) {
-        // When the subscription table is full, the leader drops claims without a verdict. Fail them
-        // here, now that this node's table is full too.
+        // When the subscription table is full, the leader silently drops requests to create a
+        // subscription. This node's table has just become full too, so check all pending
+        // subscription calls, which fails those requests.
         Set<Subject> subjects = new LinkedHashSet<>();
         for (PendingAppend append = order.first(); append != null; append = append.next) {
           if (append.subject instanceof SubscriptionId) {
@@ -263,7 +265,8 @@ public final class PendingAppends implements CommitListener {
     AppendResult result = new AppendResult(found.offset(), found.timestamp(), outcome);
     completions.add(
         () -> {
-          // Release first, because the callback may append again.
+          // Release the in-flight capacity before running the callback, because the callback may
+          // append again.
           accumulator.release(append.reservedBytes);
           append.stopTiming();
           append.caller.succeeded(result);

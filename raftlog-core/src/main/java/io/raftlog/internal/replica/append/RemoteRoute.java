@@ -36,8 +36,9 @@ final class RemoteRoute extends Route {
     long awaitedSinceNanos;
 
     /**
-     * The parts of a split response received so far. The key is the position of a part's first
-     * verdict within the whole response.
+     * The parts of a split response received so far. Each part lists some of the leader's verdicts
+     * on duplicate or rejected appends. The key is the position of the part's first verdict within
+     * the whole list.
      */
     private @Nullable TreeMap<Integer, List<Verdict>> parts;
 

@@ -21,11 +21,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A producer's records enter the log in sequence order, regardless of call order. Only the calls
  * up to the log's last sequence therefore need a lookup, however many are waiting. This matters
- * because lookups happen after each run of an entry, and concurrent producers cause as many runs as
- * calls.
+ * because lookups happen each time a group of consecutive records of this producer is applied, and
+ * when concurrent producers interleave, every call forms its own group.
  */
 final class SubjectCalls implements Iterable<PendingAppend> {
-  /** Initial capacity of the queues: most subjects have one call at a time. */
+  /**
+   * Initial capacity of the queues: most producers and subscriptions have only one pending call at
+   * a time.
+   */
   private static final int FEW = 1;
 
   private final Subject subject;
@@ -44,7 +47,9 @@ final class SubjectCalls implements Iterable<PendingAppend> {
 
   private final List<Control> missingControls = new ArrayList<>();
 
-  /** The producer's registration at the time of the last lookup. */
+  /**
+   * The producer's registration, which acts like a producer epoch, at the time of the last lookup.
+   */
   private long registration;
 
   SubjectCalls(Subject subject, ReplicatedTables committed) {

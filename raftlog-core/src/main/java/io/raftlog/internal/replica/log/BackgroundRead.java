@@ -28,8 +28,8 @@ public final class BackgroundRead {
   }
 
   /**
-   * Begins a read, unless one is in progress. The job calls this in each round until it gets the
-   * entries.
+   * Begins a read, unless one is in progress. The job calls this in each iteration of the event
+   * loop until it gets the entries.
    *
    * @param unreadable called on the loop instead, if the first entry cannot be read or repaired
    */
@@ -42,7 +42,7 @@ public final class BackgroundRead {
       reads.execute(() -> read(fromIndex, onLoop, unreadable));
       isReading = true;
     } catch (RejectedExecutionException e) {
-      // The next round tries again.
+      // The executor is full. The job's next call tries again.
     }
   }
 

@@ -16,18 +16,21 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tables, the membership and the clocks at an applied index. A restart replays only the entries
- * after it. Format version 2, big-endian: u32 CRC32C of what follows, u8 version, u64 applied
- * index, u64 end offset, u64 timestamp, u64 log time, u64 membership index (0 for none) and
+ * The saved metadata of a log at an applied index: the producer table (sequence numbers), the
+ * position table (committed offsets), the membership and the clocks. A restart replays only the
+ * entries after it. Format version 2, big-endian: u32 CRC32C of what follows, u8 version, u64
+ * applied index, u64 end offset, u64 timestamp, u64 log time, u64 membership index (0 for none) and
  * membership, the position table, and the producer table.
  *
  * <p>Version 3 is written once the log has a trim entry; until then an older version can read the
- * storage. It has the {@link TrimState}, the {@link SparseIndex} and the {@link TimeSteps} before
- * the position table. A follower that lacks trimmed entries gets such a checkpoint as its snapshot.
+ * storage. Version 3 has the {@link TrimState}, the {@link SparseIndex} and the {@link TimeSteps}
+ * before the position table. A follower that lacks trimmed entries gets such a checkpoint as its
+ * snapshot.
  *
  * <p>Version 4 is written once the log has used a feature level above 12, so that builds of level
- * 12 reject exactly these logs. The version is followed by u8 that level, and then by a checkpoint
- * of version 2 or 3 without its CRC. Its position table is followed by the external stores.
+ * 12 reject exactly these logs. The version is followed by that level as a u8, and then by a
+ * checkpoint of version 2 or 3 without its CRC. Its position table is followed by what the log
+ * records about consumers' external databases.
  *
  * @param appliedIndex the last applied entry
  * @param endOffset the offset after its records
@@ -69,7 +72,10 @@ public record Checkpoint(
     return encoder().finish();
   }
 
-  /** Begins to encode in steps. Entries may be applied between them. */
+  /**
+   * Returns an encoder that encodes this checkpoint incrementally. Further entries may be applied
+   * between its steps without affecting the result.
+   */
   public CheckpointEncoder encoder() {
     boolean trims = tables.trim().isUsed();
     int level = tables.usedLevel();

@@ -8,9 +8,10 @@ import io.raftlog.internal.format.entry.Subject;
  */
 public interface CommitListener {
   /**
-   * Called when a run has been applied to the tables.
+   * Called after each operation in an entry, such as one producer's records or an offset commit,
+   * has been applied.
    *
-   * @param subject the producer or durable subscription of the run
+   * @param subject the producer or durable subscription that the operation belongs to
    */
   void settle(Subject subject);
 

@@ -3,7 +3,8 @@ package io.raftlog.internal.replica.log;
 import io.raftlog.internal.replica.tables.PositionTable;
 
 /**
- * The outcome of a control run.
+ * The outcome of a {@code ControlRun}: a control operation such as a producer registration or an
+ * offset commit.
  *
  * @param answer DONE if the run or its effect is in the log; otherwise the reason why it never will
  *     be

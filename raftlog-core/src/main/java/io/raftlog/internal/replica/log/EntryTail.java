@@ -15,14 +15,16 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the end of the log: the entries in memory, the next offset, and the two clocks of entries,
- * timestamp and log time. Owned by the loop thread; readers see only its cache.
+ * Tracks the end of the log: the newest entries, which are in memory, and the offset and times for
+ * the next entry. Each entry carries two times. Its timestamp comes from the leader's wall clock.
+ * Its <i>log time</i> comes from a monotonic clock that runs only while the log has a leader. Owned
+ * by the loop thread; other threads use only the {@link #cache}.
  */
 public final class EntryTail {
   private final TailCache cache;
   private final Timestamps timestamps;
 
-  /** The maximum advance of log time between two rounds of the loop. */
+  /** The maximum advance of log time between two iterations (rounds) of the event loop. */
   private final long maxNanosPerRound;
 
   /** The end offset of the last applied entry. */
@@ -64,7 +66,10 @@ public final class EntryTail {
     nowNanos = now;
   }
 
-  /** Counts a period as log time, because the node was running while this replica slept. */
+  /**
+   * Counts a period in which this idle replica was suspended as log time. It was not a pause of the
+   * process, because the node kept running.
+   */
   public void slept(long nanos) {
     nowNanos += nanos;
   }
@@ -127,7 +132,7 @@ public final class EntryTail {
     timestamps.received(leader, entry.header().timestamp(), nowNanos);
   }
 
-  /** Makes the control entry that the core asks for. */
+  /** Creates the no-op or membership entry that the Raft core has requested. */
   public LogEntry control(WantedControl wanted, long index, long term) {
     Membership membership = wanted.membership();
     int bodyBytes = membership == null ? 0 : membership.encodedBytes();
@@ -139,8 +144,8 @@ public final class EntryTail {
   }
 
   /**
-   * Creates the first entry for {@code RaftCore.found}. It has no timestamps, so it is identical on
-   * all nodes.
+   * Creates the first entry of a log that starts with a given set of voters instead of an election.
+   * The entry has no timestamps, so every node creates identical bytes.
    */
   public static LogEntry founding(Membership founders) {
     ByteBuffer entry = ByteBuffer.allocate(EntryLayout.HEADER_BYTES + founders.encodedBytes());
@@ -149,7 +154,7 @@ public final class EntryTail {
         new EntryHeader(EntryKind.MEMBERSHIP, entry.limit(), 0, 1, 1, 0, 0, 0), entry);
   }
 
-  /** Makes a trim entry. */
+  /** Creates an entry that sets the log's start offset and retention. */
   public LogEntry trim(TrimState state, long index, long term) {
     ByteBuffer entry = ByteBuffer.allocate(EntryLayout.HEADER_BYTES + state.encodedBytes());
     entry.duplicate().position(EntryLayout.HEADER_BYTES).put(state.encode());

@@ -14,10 +14,10 @@ import java.util.zip.CRC32C;
 /**
  * Encodes the hard state for the storage, together with the commit index at the time of the write.
  * Format version 1, big-endian: u32 CRC32C of what follows, u8 version, u64 term, u64 commit index,
- * two u64 formation, u8 length of votedFor (0 for none), votedFor; u8 number of time steps, u64
- * each; a {@link ReachedLevel}; u8 the feature level that the log has used, if it is above 1. Empty
- * fields after votedFor are omitted from the end. A reader ignores bytes after the fields that it
- * knows.
+ * the log's formation id (its UUID) as two u64, u8 length of votedFor (0 for none), votedFor; u8
+ * number of time steps, u64 each; a {@link ReachedLevel}; u8 the feature level that the log has
+ * used, if it is above 1. Empty fields after votedFor are omitted from the end. A reader ignores
+ * bytes after the fields that it knows.
  */
 final class HardStateCodec {
   private static final byte VERSION = 1;

@@ -8,7 +8,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.LongStream;
 
-/** Reads and creates the hard states that exports and imports need. */
+/**
+ * Reads and creates the persistent Raft state ({@link HardState}) of a log that is being exported
+ * or imported.
+ */
 public final class ImportState {
   private ImportState() {}
 
@@ -57,7 +60,8 @@ public final class ImportState {
   }
 
   /**
-   * Whether the log is a complete import with the given origin that has never been bootstrapped.
+   * Whether the log is a complete import that has never been bootstrapped, and that came from the
+   * file or backup identified by {@code origin}.
    */
   public static boolean isUnused(StoredState stored, long origin) {
     return LongStream.of(origin, HardState.markMayCompress(origin))

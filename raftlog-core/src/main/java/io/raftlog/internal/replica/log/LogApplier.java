@@ -10,12 +10,15 @@ import io.raftlog.internal.replica.tables.HiddenRanges;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies committed entries to the tables, each once and in order, and notifies the appends that
- * wait for them. Owned by the loop thread; readers see {@link #view}.
+ * Applies committed entries to the tables of producers and committed offsets, each once and in
+ * order, and notifies the appends that wait for them. Owned by the loop thread; readers see {@link
+ * #view}.
  *
- * <p>A snapshot's tables are newer than the retained entries that follow it. Those entries are not
- * applied to the tables; they only become readable as they arrive. The snapshot's tables replace
- * this replica's tables once the log reaches the snapshot's index.
+ * <p>A follower that installs a snapshot then also receives the leader's retained entries from
+ * before the snapshot's index, so that it can serve their records. The snapshot's tables already
+ * include their effects, so those entries are not applied to the tables; they only become readable
+ * as they arrive. The snapshot's tables replace this replica's tables once the log reaches the
+ * snapshot's index.
  */
 public final class LogApplier {
   private final EntryTail tail;
@@ -54,7 +57,7 @@ public final class LogApplier {
     this.view = new CommittedRange(tables.trim().startOffset(), tail.appliedEndOffset(), timeSteps);
   }
 
-  /** Applies all entries up to an index; they must be in the tail. */
+  /** Applies all entries up to an index; they must all be in memory. */
   public void applyTo(long commitIndex, CommitListener listener) {
     if (appliedIndex < commitIndex) {
       while (appliedIndex < commitIndex) {
@@ -96,8 +99,8 @@ public final class LogApplier {
     timeSteps = snapshot.timeSteps();
     appliedTimestamp = snapshot.timestamp();
     tables.setTrim(snapshot.tables().trim());
-    // Publish the new start offset first, so that a reader that misses an entry sees that it was
-    // trimmed.
+    // Publish the new start offset first, so that a reader that cannot find an entry sees that the
+    // entry was trimmed.
     publish();
     appliedIndex = reached.index();
     tail.restartAfter(reached, snapshot);
@@ -199,12 +202,12 @@ public final class LogApplier {
         timeSteps);
   }
 
-  /** The state that this replica shares with its state machine; any thread. */
+  /** The state that this replica shares with its state machine. Any thread may call this. */
   public MachineLink machine() {
     return machine;
   }
 
-  /** The offset ranges that hold only internal records; any thread. */
+  /** The offset ranges that hold only internal records. Any thread may call this. */
   public HiddenRanges hidden() {
     return hidden;
   }
@@ -245,7 +248,7 @@ public final class LogApplier {
     return appliedBytes;
   }
 
-  /** The records that readers may see; any thread. */
+  /** The records that readers may see. Any thread may call this. */
   public CommittedRange view() {
     return view;
   }

@@ -106,8 +106,8 @@ public final class LogEntry {
   }
 
   /**
-   * Returns this records entry compressed, or unchanged if the result would exceed {@code
-   * maxBytes}.
+   * Returns a compressed copy of this entry, which must contain records. Returns this entry itself
+   * if the copy would exceed {@code maxBytes}.
    */
   public LogEntry compressedTo(int maxBytes) {
     ByteBuffer compressed = CompressedEntry.tryCompress(header, bytes, maxBytes);
@@ -168,8 +168,8 @@ public final class LogEntry {
   }
 
   /**
-   * The size that caches account for. It includes both forms, since a reader may decompress the
-   * entry at any time.
+   * The size that caches account for. It includes both the compressed and the uncompressed form,
+   * since a reader may decompress the entry at any time.
    */
   public int heapBytes() {
     return isCompressed() ? length() + uncompressedLength() : length();
@@ -232,7 +232,8 @@ public final class LogEntry {
   }
 
   /**
-   * Returns a cursor over the runs. For a compressed entry, the cursor provides each record's
+   * Returns a cursor over the entry's body, which consists of runs: groups of one producer's
+   * records, and control operations. For a compressed entry, the cursor provides each record's
    * checksum but not its contents.
    */
   public RunCursor runs() {

@@ -7,7 +7,7 @@ import java.util.concurrent.RejectedExecutionException;
 /**
  * Converts a read limit in uncompressed bytes into the stored, possibly compressed, bytes that the
  * storage counts. It assumes the compression ratio of the last read, so that few entries are read
- * only to be discarded. Any thread.
+ * only to be discarded. Any thread may call this class.
  */
 public final class ReadAhead {
   /** The ratio of stored to uncompressed bytes in the last read. */

@@ -13,8 +13,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives random access to the records of an entry, without iterating over its runs. A record's
- * <i>number</i> is its position within the entry, starting at 0. Immutable.
+ * Gives random access to the records of an entry, without iterating over its runs (the groups of
+ * consecutive records from one producer). A record's <i>number</i> is its position within the
+ * entry, starting at 0. Immutable.
  */
 final class RecordIndex {
   private final LogEntry entry;
@@ -33,7 +34,8 @@ final class RecordIndex {
   private final BitSet internal;
 
   /**
-   * The slicing hash of each record, computed on first use. Threads that race compute equal arrays.
+   * The hash that assigns each record to a consumer group's slice, computed on first use. Threads
+   * that race compute equal arrays.
    */
   private volatile long @Nullable [] hashes;
 
@@ -64,7 +66,9 @@ final class RecordIndex {
     int records = 0;
     for (RunCursor run = entry.runs(); run.nextRun(); ) {
       if (run.count() == 0) {
-        continue; // An empty run would share its first record number with the next run.
+        // Skip a run without records. It would have the same first record number as the next run,
+        // which would break the binary search.
+        continue;
       }
       if (runs == runFirst.length) {
         runFirst = Arrays.copyOf(runFirst, runs * 2);

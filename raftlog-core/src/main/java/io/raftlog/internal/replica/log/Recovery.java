@@ -24,12 +24,14 @@ import org.jspecify.annotations.Nullable;
  * entries after it, each read and checked once.
  *
  * @param core the state of the Raft core
- * @param checkpoint the tables, to which {@code committed} must be applied
+ * @param checkpoint the saved state of producers and subscriptions, to which {@code committed} must
+ *     be applied
  * @param committed entries after the checkpoint that are known to be committed
  * @param uncommitted the entries after those
  * @param timeSteps the offsets at which timestamps decrease, at least up to the checkpoint
  * @param usedLevel the feature level that the hard state lists as used
- * @param restoring null unless the storage has a snapshot whose index its log has not reached
+ * @param restoring null unless the replica had installed a leader's snapshot, but had not yet
+ *     received all entries up to the snapshot's index
  */
 public record Recovery(
     Recovered core,
@@ -94,7 +96,7 @@ public record Recovery(
   }
 
   /**
-   * Restores the tail and the tables: adds the entries to the tail, and applies the committed ones.
+   * Loads the recovered entries into memory, and applies those that are committed.
    *
    * @return the Raft core, which continues from the recovered state
    * @throws NodeStartException when the stored state contradicts itself
@@ -203,8 +205,8 @@ public record Recovery(
   }
 
   /**
-   * The first index of each term, from the base on. A storage that ignores trims still has earlier
-   * entries.
+   * Returns the first index of each term, starting at the last trimmed entry. Earlier terms are
+   * filtered out, because a storage that does not support trimming still reports them.
    */
   private static List<StoredState.TermStart> termsFromBase(SparseIndex marks, StoredState stored) {
     long base = marks.base().index();

@@ -18,9 +18,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tables that result from all entries up to an index. Every replica keeps those of the
- * committed entries. The leader also has a copy that includes its uncommitted entries. Owned by the
- * loop thread.
+ * The state that results from applying a log's entries up to some index: the producers' sequence
+ * numbers, the subscriptions' committed offsets, and the log's start offset. Every replica has one
+ * instance for the committed entries. The leader also has a copy that includes its uncommitted
+ * entries. Owned by the loop thread.
  */
 public final class ReplicatedTables {
   private ProducerTable producers;
@@ -43,12 +44,12 @@ public final class ReplicatedTables {
     return producers.registration(producer);
   }
 
-  /** The committed offsets of the durable subscriptions; any thread. */
+  /** The committed offsets of the durable subscriptions. Any thread may call this. */
   public PositionTable positions() {
     return positions;
   }
 
-  /** Where the log begins, and its retention; any thread. */
+  /** Where the log begins, and its retention. Any thread may call this. */
   public TrimState trim() {
     return trim;
   }
@@ -58,9 +59,9 @@ public final class ReplicatedTables {
   }
 
   /**
-   * The highest feature level of the applied entries; any thread. Checkpoints store this level only
-   * if it is above 12. A value of 12 or less may therefore be too low, because it may not reflect
-   * the entries before the checkpoint that this replica started from.
+   * The highest feature level of the applied entries. Any thread may call this. Checkpoints store
+   * this level only if it is above 12. A value of 12 or less may therefore be too low, because it
+   * may not reflect the entries before the checkpoint that this replica started from.
    */
   public int usedLevel() {
     return usedLevel;
@@ -89,9 +90,10 @@ public final class ReplicatedTables {
   }
 
   /**
-   * Applies the next entry.
+   * Applies the next entry, one <i>run</i> at a time. A run is a group of one producer's records,
+   * or a control operation such as an offset commit.
    *
-   * @param afterRun gets the subject of each run when the run has been applied
+   * @param afterRun called after each run with every producer or subscription that the run affects
    */
   public void feed(LogEntry entry, Consumer<Subject> afterRun) {
     control(entry);
@@ -117,8 +119,8 @@ public final class ReplicatedTables {
 
   /**
    * Returns the subscriptions whose owners a run may fence, so that their pending calls must be
-   * checked again. A seek or a store binding affects all slices of its group; other runs affect
-   * only their own subject.
+   * checked again. A seek, or the binding of a group to its external database, affects all slices
+   * of its group; other runs affect only their own subject.
    */
   private List<SubscriptionId> fencedBy(ControlRun run) {
     if (run instanceof ControlRun.StoreBinding binding) {
@@ -146,7 +148,10 @@ public final class ReplicatedTables {
     producers.advanceTo(entry.header().logTimeNanos(), entry.index());
   }
 
-  /** Applies a control run that has no outcome yet. */
+  /**
+   * Applies a control run. It must be applicable, which means that {@link #outcome(ControlRun)}
+   * returns null for it.
+   */
   public void apply(ControlRun run, long index) {
     if (run instanceof ControlRun.Registration registration) {
       producers.register(

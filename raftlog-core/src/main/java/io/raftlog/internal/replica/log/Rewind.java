@@ -10,9 +10,10 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Derives a checkpoint for an earlier entry of a trimmed log whose later entries are lost. The
- * tables at that entry cannot be reconstructed, so the result has no producers, and its committed
- * offsets are capped at its end offset. Owned by one thread.
+ * Salvages a trimmed log whose newer entries are lost, by converting its checkpoint into a
+ * checkpoint at the last surviving entry. The exact state of producers and subscriptions at that
+ * entry cannot be reconstructed, so the result has no producers, and its committed offsets are
+ * capped at its end offset. Owned by one thread.
  */
 public final class Rewind {
   private final Checkpoint later;
@@ -25,8 +26,8 @@ public final class Rewind {
   private long startOffset;
 
   /**
-   * Starts at the base of the given checkpoint. The caller then adds the surviving entries in
-   * order.
+   * Starts just before the first entry that the given checkpoint lists as retained. The caller then
+   * adds the surviving entries in order.
    */
   public Rewind(Checkpoint later) {
     this.later = later;
@@ -51,7 +52,10 @@ public final class Rewind {
     last = last.after(entry.header());
   }
 
-  /** The last entry that was added; at first the base. */
+  /**
+   * Returns the position of the last entry that was added, or of the last trimmed entry if none was
+   * added yet.
+   */
   public Mark last() {
     return last;
   }

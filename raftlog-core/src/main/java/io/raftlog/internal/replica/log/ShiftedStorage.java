@@ -12,10 +12,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Wraps a {@link LogStorage} so that a log can jump forward to the base of a snapshot. The storage
- * SPI allows no gaps in indexes or offsets, so the storage continues its own numbering, and this
- * class adds or subtracts the difference, called the <i>shift</i>. The threading rules are those of
- * {@link LogStorage}.
+ * Wraps a {@link LogStorage} so that a follower that installs a snapshot can skip ahead to the
+ * leader's <i>base</i>, the last entry that the leader has trimmed. The storage SPI allows no gaps
+ * in indexes or offsets, so the storage continues its own numbering, and this class adds or
+ * subtracts the difference, called the <i>shift</i>. The threading rules are those of {@link
+ * LogStorage}.
  *
  * <p>After a jump, the shift is stored as a prefix of the hard state, which is then format version
  * 2: u32 CRC32C of what follows, u8 version, u64 shift of indexes, u64 shift of offsets, the hard

@@ -68,8 +68,8 @@ public final class SparseIndex {
   }
 
   /**
-   * Returns the size of the entries after the base, or empty if some of them are not indexed yet;
-   * any thread.
+   * Returns the size of the entries after the base, or empty if some of them are not indexed yet.
+   * Any thread may call this.
    */
   public OptionalLong retainedBytes() {
     long bytes = retainedBytes;

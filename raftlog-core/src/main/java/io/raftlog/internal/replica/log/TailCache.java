@@ -179,9 +179,12 @@ public final class TailCache {
       if (entry == null) {
         long from = range.from();
         if (from > middle) {
-          low = from; // it was evicted meanwhile
+          // The entry was evicted during this search, so continue with the newer entries.
+          low = from;
         } else {
-          high = middle - 1; // it was truncated, so it was not committed
+          // The entry was truncated during this search. It was therefore not committed, and the
+          // committed record must be in an earlier entry.
+          high = middle - 1;
         }
         continue;
       }

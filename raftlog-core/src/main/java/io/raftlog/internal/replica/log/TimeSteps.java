@@ -14,8 +14,8 @@ public record TimeSteps(List<Long> offsets) {
   public static final TimeSteps NONE = new TimeSteps(List.of());
 
   /**
-   * The maximum number of steps, limited because they are stored with every write. The oldest are
-   * dropped first.
+   * The maximum number of steps, limited because they are stored with every write. The oldest steps
+   * are dropped first.
    */
   static final int MAX_STEPS = 32;
 

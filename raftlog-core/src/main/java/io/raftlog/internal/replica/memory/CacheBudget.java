@@ -6,7 +6,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Divides the cache memory among the logs of a node. The oldest entry across all caches is evicted
- * first, so a busy log can use the memory that quiet logs do not need. Any thread.
+ * first, so a busy log can use the memory that quiet logs do not need. Any thread may call this
+ * class.
  *
  * <p>The budget keeps a running total of all bytes ever added. An entry's <i>age</i> is the value
  * of that total just after the entry was added, so a lower age means an older entry. An entry is

@@ -57,7 +57,7 @@ public final class CacheDemand {
     }
   }
 
-  /** Records a cache miss. Any thread. */
+  /** Records a cache miss. Any thread may call this. */
   public void missed(long offset) {
     if (offset >= reachableOffset) {
       wantedUntilAge = Math.max(wantedUntilAge, budget.now() + TURNS_AFTER_MISS * turnBytes);

@@ -10,14 +10,14 @@ import java.util.Collection;
  */
 public final class HeapShares {
   /**
-   * Appends in flight may use 1/8 of the heap. In a cluster of three nodes, each heap may hold up
-   * to four times that amount.
+   * Appends in flight may use 1/8 of the heap. Each node also receives the other nodes' appends, so
+   * in a cluster of three, each heap may hold up to four times that amount.
    */
   private static final int IN_FLIGHT_PARTS = 8;
 
   /**
-   * A sixteenth of the heap is for the newest entries, and another one for old entries that were
-   * read.
+   * The cache of the newest entries may use 1/16 of the heap. The cache of older entries that were
+   * read from storage may use another 1/16.
    */
   private static final int CACHE_PARTS = 16;
 
@@ -66,7 +66,7 @@ public final class HeapShares {
     logs.forEach(this::add);
   }
 
-  /** Adds a log to the shares; one thread at a time. */
+  /** Adds a log, and divides the memory again. Only one thread at a time may call this. */
   public void add(LogOptions options) {
     count(1, options);
   }

@@ -5,7 +5,8 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Limits the bytes that one log has in flight. Each log has a guaranteed quota, so that no other
- * log can keep it from appending, and borrows the rest from a pool that all logs share. Any thread.
+ * log can keep it from appending, and borrows the rest from a pool that all logs share. Any thread
+ * may call this class.
  *
  * <p>It borrows and gives back in pieces of {@link #PIECE_BYTES}, so that appends of different logs
  * do not contend for a counter.

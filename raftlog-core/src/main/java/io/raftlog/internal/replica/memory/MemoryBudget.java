@@ -4,7 +4,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Limits the memory that all logs of a node use together. Each log has limits of its own, but with
- * many logs these add up to more than the heap. Any thread.
+ * many logs these add up to more than the heap. Any thread may call this class.
  */
 public final class MemoryBudget {
   /**
@@ -41,8 +41,8 @@ public final class MemoryBudget {
   }
 
   /**
-   * Changes the budget; one thread at a time. Memory already in use above the new limits is not
-   * reclaimed.
+   * Changes the budget. Only one thread at a time may call this. Memory already in use above the
+   * new limits is not reclaimed.
    */
   public void resize(int logs, long inFlightBytes, long cacheBytes) {
     long own = inFlightBytes / OWN_PARTS / logs;

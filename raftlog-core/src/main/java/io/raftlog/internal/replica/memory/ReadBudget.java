@@ -65,8 +65,8 @@ public final class ReadBudget {
   }
 
   /**
-   * The memory that a lease holds: either for a result, or reserved for its next result after a
-   * wait.
+   * The memory that one read (represented by its {@link ReadLease}) holds: either for a result, or
+   * reserved for its next result after a wait.
    */
   record Hold(Pool pool, Cost cost) {}
 
@@ -193,8 +193,8 @@ public final class ReadBudget {
           if (setAside != null && pools.contains(setAside.pool())) {
             return hold(lease, setAside.pool(), cost);
           }
-          // Release the reserved memory, since the result may be larger than the one that the lease
-          // waited for.
+          // The result may be larger than expected, and so may not qualify for the pool in which
+          // memory was reserved. Release that reservation, and choose a pool again.
           giveBack(lease);
           return hold(
               lease,
@@ -215,7 +215,9 @@ public final class ReadBudget {
 
   private boolean hold(ReadLease lease, @Nullable Pool pool, Cost cost) {
     if (!lease.joins(this)) {
-      return true; // The lease's reader has ended, and will drop the result.
+      // The lease is already released, so its reader will discard the result. Nothing needs to be
+      // reserved.
+      return true;
     }
     if (pool != null) {
       Hold hold = new Hold(pool, cost);

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One read's reservation of memory in a {@link ReadBudget}. The memory counts as used until the
- * lease is released. Any thread.
+ * lease is released. Any thread may call this class.
  */
 public final class ReadLease {
   /** The kind of reader, which decides what happens when memory is scarce. */
@@ -63,8 +63,8 @@ public final class ReadLease {
   }
 
   /**
-   * Whether this lease's budget is more than half used, so that other readers get only short
-   * results.
+   * Whether this lease's budget is more than half used, so that other readers receive only a few
+   * records per read.
    */
   public boolean isBudgetTight() {
     ReadBudget joined = budget;

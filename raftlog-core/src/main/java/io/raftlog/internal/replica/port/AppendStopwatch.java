@@ -36,7 +36,8 @@ public final class AppendStopwatch {
     if (wasHandedOn) {
       diskNanos = Math.min(probe.writingNanos() - writingBeforeNanos, committedNanos - handedNanos);
     } else {
-      handedNanos = committedNanos; // a duplicate that this node has recognised
+      // The append was never sent to a leader, because this node recognized it as a duplicate.
+      handedNanos = committedNanos;
     }
   }
 

@@ -2,7 +2,7 @@ package io.raftlog.internal.replica.port;
 
 /**
  * Checks that a record is a command that the log's state machine can decode, before the record is
- * appended. Any thread.
+ * appended. Any thread may call this class.
  */
 @FunctionalInterface
 public interface CommandCheck {

@@ -11,9 +11,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * Tracks which kinds of entries and messages the other members understand. A leader uses a feature
- * for the first time only when all members support its feature level. Changed by the loop thread;
- * any thread may read.
+ * Tracks which kinds of entries and messages the other members understand. Each raftlog version has
+ * a <i>feature level</i>, a number that increases with each new format. A leader uses a feature for
+ * the first time only when all members support its feature level. Changed by the loop thread; any
+ * thread may read.
  *
  * <p>Each message carries its sender's level. Append requests instead carry the lowest level of all
  * members, so that the next leader knows that level even if a member is down by then. Each replica
@@ -32,7 +33,10 @@ public final class FeatureLevels {
    */
   public static final int STATE_MACHINES = 3;
 
-  /** Adds the catalog, and memberships with a plan version. */
+  /**
+   * Adds the catalog, which allows logs and members to change at runtime, and membership entries
+   * that refer to it.
+   */
   public static final int MEMBERS = 4;
 
   /** Adds rebuilds of a state machine, and request ids with individual expiry times. */
@@ -62,7 +66,7 @@ public final class FeatureLevels {
   /** Adds the explicit eviction of producer ids that clients no longer use. */
   public static final int EVICTIONS = 11;
 
-  /** Adds offset commits of several slices in one run. */
+  /** Adds a compact encoding for the offset commits of several slices of a consumer group. */
   public static final int PACKED_COMMITS = 12;
 
   /**
@@ -88,7 +92,10 @@ public final class FeatureLevels {
   private boolean areEqual = true;
   private volatile ReachedLevel reached = ReachedLevel.NONE;
 
-  /** The level that a member needs to decode a run. A seek may need more, depending on its mode. */
+  /**
+   * The level that a member needs to decode this kind of item in an entry's body. A seek may need
+   * more, depending on its mode.
+   */
   public static int of(RunKind kind) {
     return switch (kind) {
       case RECORDS, REGISTRATION, CLAIM, POSITION, REMOVAL -> BASIC;

@@ -5,7 +5,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Hands work from other threads to a replica's loop. Any thread.
+ * Hands work from other threads to a replica's loop. Any thread may call this class.
  *
  * @param always runs a task on the loop even if the replica has stopped, so that the task can fail
  *     its caller's future
@@ -23,7 +23,7 @@ public record LoopTasks(
     always.execute(() -> runIfRunning(task));
   }
 
-  /** Makes the loop run another round soon. */
+  /** Makes the event loop run this replica again soon. */
   public void wakeUp() {
     always.execute(() -> {});
   }

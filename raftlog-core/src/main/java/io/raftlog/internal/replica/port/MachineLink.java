@@ -7,7 +7,10 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** The state that a replica shares with its state machine, if it has one. Any thread. */
+/**
+ * The state that a replica shares with its state machine, if it has one. Any thread may call this
+ * class.
+ */
 public final class MachineLink {
   /**
    * One state machine's side of the link. Each gets its own, so that a closed state machine whose

@@ -4,8 +4,8 @@ import io.raftlog.spi.LogObserver;
 
 /**
  * Reports a replica's events to its observers. A replica without observers has no probe. Nothing
- * that a probe returns affects a decision, so the replica stays deterministic. Any thread; never
- * throws.
+ * that a probe returns affects a decision, so the replica stays deterministic. Any thread may call
+ * the methods, and they never throw.
  */
 public interface Probe extends LogObserver {
   /** Whether to time the next append. */

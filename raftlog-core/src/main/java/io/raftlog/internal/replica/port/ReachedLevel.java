@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * The feature level that all peers of a replica have reached, as stored with its hard state. It
- * lists the peers, so that the level is never assumed of a member that was added later.
+ * The highest {@linkplain FeatureLevels feature level} that all peers of a replica are known to
+ * support. It is stored with the replica's term and vote. It lists the peers, so that the level is
+ * never assumed of a member that was added later.
  *
  * <p>Format, big-endian: u8 level, u8 number of peers, and the u32 CRC32C of each peer's id. The
  * ids themselves could exceed the hard state's limit of 1 KiB.

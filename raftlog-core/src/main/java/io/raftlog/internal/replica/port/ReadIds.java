@@ -1,9 +1,9 @@
 package io.raftlog.internal.replica.port;
 
 /**
- * Generates ids for the leader confirmations that a replica requests from its core or from the
- * leader: for its own reads, for other nodes' reads, and before rejecting appends. Owned by the
- * loop thread.
+ * Generates the ids of ReadIndex requests, in which a quorum confirms that the leader is still the
+ * leader. A replica makes such requests for its own reads, for other nodes' reads, and before it
+ * rejects appends. Owned by the loop thread.
  */
 public final class ReadIds {
   private long last;

@@ -1,6 +1,8 @@
 package io.raftlog.internal.replica.port;
 
-/** Lets a thread that reads from the storage measure time, and wait. */
+/**
+ * The clock and the sleep function with which reads of old entries from the storage are throttled.
+ */
 public interface ReadPauses {
   /** A clock that never advances, so no read is throttled. */
   ReadPauses NONE =

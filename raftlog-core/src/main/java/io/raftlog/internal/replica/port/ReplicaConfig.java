@@ -55,7 +55,10 @@ public record ReplicaConfig(
   /** The prefix of the storage ids of logs that are not statically configured. */
   public static final String RESERVED_PREFIX = "_raftlog.";
 
-  /** Whether this is a log of the application, rather than the catalog's. */
+  /**
+   * Whether this is one of the application's logs, rather than the internal catalog log that stores
+   * the cluster's metadata.
+   */
   public boolean isOfUser() {
     return !logId.startsWith(RESERVED_PREFIX);
   }

@@ -15,7 +15,8 @@ import java.util.Map;
  */
 final class ForgottenProducers {
   /**
-   * The maximum number of producers remembered by id: two megabytes, or six with the longest ids.
+   * The maximum number of producers that are remembered individually. They occupy about two
+   * megabytes of heap, or six megabytes if all ids have the maximum length.
    */
   static final int MAX_PRODUCERS = 16_384;
 

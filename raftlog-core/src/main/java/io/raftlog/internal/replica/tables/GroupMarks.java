@@ -12,18 +12,20 @@ import java.util.UUID;
 import java.util.function.BiPredicate;
 
 /**
- * The markers that a {@link PositionTable} stores about a consumer group besides its slices. They
- * are unrelated to the marks of the sparse index. Each marker is stored as an internal subscription
- * that does not block trimming, so it reaches checkpoints and clients like any other subscription.
- * Changed by the loop thread; any thread may read.
+ * The markers that a {@link PositionTable} stores about a consumer group besides the committed
+ * offsets of its slices (the group's partitions). They are unrelated to the marks of the sparse
+ * index. Each marker is stored as an internal subscription that does not block trimming, so it
+ * reaches checkpoints and clients like any other subscription. Changed by the loop thread; any
+ * thread may read.
  *
  * <ul>
  *   <li>{@code mark:GROUP:paused} exists while the group is paused.
  *   <li>{@code mark:GROUP:COUNT:INDEX} describes an <i>earlier slice</i>: a slice from before the
  *       group's slice count changed. Its generation field holds the offset that the slice had
  *       reached.
- *   <li>{@code mark:GROUP:COUNT:INDEX:confirmed} keeps the confirmed offset of an earlier slice.
- *       Feature level 13.
+ *   <li>{@code mark:GROUP:COUNT:INDEX:confirmed} keeps the <i>confirmed offset</i> of an earlier
+ *       slice: the offset up to which the consumer's external database is known to have committed.
+ *       Needs feature level 13.
  * </ul>
  *
  * <p>GROUP is a UUID derived from the group's name, because the name itself may be as long as a

@@ -7,9 +7,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 /**
- * Ranges of committed offsets that are known to hold only internal records, trimmed or not. They
- * come from the entries applied since the start, and from reads. An offset outside of them may be
- * internal too. Any thread, under a lock.
+ * Remembers ranges of committed offsets that hold only internal records, such as a state machine's
+ * snapshots, so that readers can skip them even after they have been trimmed. The ranges are
+ * learned from reads, and from the entries applied since this replica started. They may therefore
+ * be incomplete. Thread-safe.
  */
 public final class HiddenRanges {
   /**
@@ -24,7 +25,10 @@ public final class HiddenRanges {
   /** Each range's exclusive end, by its first offset. No two ranges touch. */
   private final TreeMap<Long, Long> ranges = new TreeMap<>();
 
-  /** The end of the last range. Avoids locking in a log without a state machine. */
+  /**
+   * The end of the last range. Lookups at or beyond this offset need no lock, which covers all
+   * lookups in a log without internal records.
+   */
   private volatile long lastEnd;
 
   public HiddenRanges(Supplier<PositionTable> positions) {

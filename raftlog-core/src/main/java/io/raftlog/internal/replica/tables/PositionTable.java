@@ -22,6 +22,10 @@ import org.jspecify.annotations.Nullable;
  * depend only on the entries that were applied to it, in order, so all replicas have the same table
  * at the same index. Changed by the loop thread only; any thread may read it.
  *
+ * <p>Each change is a {@link ControlRun}, or <i>run</i> for short. A <i>claim</i> makes a caller
+ * the owner of a subscription, and gives the subscription a new <i>generation</i>, which fences the
+ * previous owner. A consumer group has one subscription for each of its slices.
+ *
  * <p>Unlike a producer, a subscription never expires, because its reader may pause for a month and
  * then continue. The table is therefore bounded by rejecting new subscriptions.
  */
@@ -30,8 +34,8 @@ public final class PositionTable {
   public static final int MAX_SUBSCRIPTIONS = 1_000;
 
   /**
-   * Once the table has this many {@link GroupMarks}, a slice count can change only when no slice
-   * lags.
+   * The limit on {@link GroupMarks}. Changing a group's slice count adds markers if its slices are
+   * at different offsets, so at this limit the count can change only when no slice lags.
    */
   private static final int MAX_MARKS = 2 * MAX_SUBSCRIPTIONS;
 
@@ -169,7 +173,7 @@ public final class PositionTable {
         .anyMatch(known -> known.position() >= fromOffset && known.position() <= toOffset);
   }
 
-  /** Whether a state machine has claimed the log, which may then get internal records. */
+  /** Whether the log has a state machine, and may therefore contain internal records. */
   public boolean hasMachine() {
     return subscriptions.containsKey(SubscriptionId.SNAPSHOT);
   }
@@ -357,9 +361,10 @@ public final class PositionTable {
   }
 
   /**
-   * Carries a group's external-store state over a change of its slice count. Saves the confirmed
-   * offset of each old slice as a marker, and returns a function that creates the state of a new
-   * slice from its start offset.
+   * Preserves what the log knows about a group's external database when the group's slice count
+   * changes. A slice's <i>confirmed offset</i> records how far that database has committed, so that
+   * a database that loses commits can be detected. Saves the confirmed offset of each old slice as
+   * a marker, and returns a function that creates the state of a new slice from its start offset.
    *
    * <p>The offsets are saved per slice because no single number could detect lost commits
    * correctly. The lowest would hide a loss, and the highest would report a loss in a slice that
@@ -417,19 +422,28 @@ public final class PositionTable {
     old.forEach(subscriptions::remove);
   }
 
-  /** Lowers a committed offset. Only for a table that no replica uses yet. */
+  /**
+   * Lowers a committed offset. This bypasses the log, so it must not be called on the table of a
+   * running replica.
+   */
   public void limit(SubscriptionId subscription, long position) {
     subscriptions.computeIfPresent(
         subscription, (id, known) -> known.withPosition(Math.min(known.position(), position)));
   }
 
-  /** Lowers a confirmed offset. Only for a table that no replica uses yet. */
+  /**
+   * Lowers a confirmed offset. This bypasses the log, so it must not be called on the table of a
+   * running replica.
+   */
   public void limitConfirmed(SubscriptionId subscription, long offset) {
     subscriptions.computeIfPresent(
         subscription, (id, known) -> known.withConfirmed(Math.min(known.confirmed(), offset)));
   }
 
-  /** Removes a subscription. Only for a table that no replica uses. */
+  /**
+   * Removes a subscription. This bypasses the log, so it must not be called on the table of a
+   * running replica.
+   */
   public void drop(SubscriptionId subscription) {
     subscriptions.remove(subscription);
   }

@@ -22,15 +22,15 @@ final class ProducerState {
   long lastUsedNanos;
 
   /**
-   * The offsets and checksums of this producer's newest runs, oldest first. Empty only if the
-   * producer has no records.
+   * The offsets and checksums of this producer's newest records, grouped into runs of consecutive
+   * records, oldest first. Empty only if the producer has no records.
    */
   final RememberedRuns runs = new RememberedRuns();
 
   /**
-   * How many of {@link #runs}, counted from the newest, are listed in the table's queue of runs to
-   * drop. A run that is not listed has already left that queue, and is kept only for the producer's
-   * last record.
+   * How many of {@link #runs}, counted from the newest, are in the table's expiry queue. A run
+   * leaves that queue when it becomes too old to remember. It then stays here only if it holds the
+   * producer's last record.
    */
   int orderedRuns;
 

@@ -20,12 +20,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows which sequences of each producer are in the log, and so finds duplicates and gaps. Its
- * contents depend only on the entries that were applied to it, in order, so all replicas have the
- * same table at the same index. Owned by the loop thread.
+ * Tracks which sequence numbers of each producer are in the log, in order to detect duplicates and
+ * gaps. Its contents depend only on the entries that were applied to it, in order, so all replicas
+ * have the same table at the same index. Owned by the loop thread.
  *
  * <p>Every replica has a table of the committed entries, which never rolls back. The leader has a
- * second one, a copy to which it adds its own uncommitted entries, and checks appends against that.
+ * second table, a copy to which it also applies its uncommitted entries, and checks appends against
+ * that copy. A producer may <i>register</i>, which fences earlier writers with the same id, like a
+ * new producer epoch in Kafka.
  *
  * <p>The table is bounded. When a new producer would exceed {@link LogSettings#maxProducers}, the
  * producer that has been idle longest is evicted. After {@link #givePrecedence}, only unregistered
@@ -70,8 +72,9 @@ public final class ProducerTable {
   private final List<ProducerTableEncoder> encoders = new ArrayList<>();
 
   /**
-   * The queue in which remembered runs are dropped, oldest offset first. Each element is the
-   * producer of one run.
+   * The expiry queue of the remembered offsets and checksums, oldest first. They are stored per
+   * <i>run</i>, a group of one producer's consecutive records. Each element is the producer of one
+   * run.
    */
   private final ArrayDeque<ProducerState> runOrder = new ArrayDeque<>();
 
@@ -158,9 +161,9 @@ public final class ProducerTable {
   }
 
   /**
-   * Checks a registration, without changing the table. It is accepted if it replaces the current
-   * registration, or if there is none, since the registration that it replaces may have been
-   * evicted.
+   * Checks a registration, without changing the table. The registration is accepted if it names the
+   * current registration as the one to replace. It is also accepted if the producer has no
+   * registration, because the named registration may have been evicted.
    *
    * @param replaces the registration that it replaces, 0 for none
    * @return NEXT if it can be applied; DUPLICATE if it is the current registration, with the last
@@ -282,7 +285,8 @@ public final class ProducerTable {
   }
 
   /**
-   * Applies a run. It must be its producer's next: the log never holds a duplicate or a gap.
+   * Applies a run of records. Its first sequence number must be the producer's next, because the
+   * log never holds a duplicate or a gap.
    *
    * @throws IllegalStateException when the log holds a duplicate or a gap
    */
@@ -293,7 +297,8 @@ public final class ProducerTable {
   /**
    * Applies consecutive records of a producer; see {@link #apply(RunCursor, long, long)}.
    *
-   * @param payloadCrcs one checksum per record; kept
+   * @param payloadCrcs one checksum per record; the table keeps the array, so the caller must not
+   *     change it
    * @throws IllegalStateException when the log holds a duplicate or a gap
    */
   public void apply(
@@ -366,9 +371,9 @@ public final class ProducerTable {
   }
 
   /**
-   * Whether accepting a draft could evict a registered producer, so that the leader should first
-   * enable the rule that evicts unregistered producers first ({@link #givePrecedence}). Does not
-   * change the table.
+   * Whether accepting a batch of appends could evict a registered producer, so that the leader
+   * should first enable the rule that evicts unregistered producers first ({@link
+   * #givePrecedence}). Does not change the table.
    */
   public boolean needsPrecedence(ByteBuffer draft) {
     int free = settings.maxProducers() - producers.size();

@@ -60,8 +60,8 @@ public final class ProducerTableCodec {
 
   /**
    * Reads the encoded form from the buffer's position to its limit. The caller has checked its
-   * checksum, so an error here means a format that this version does not know. The encoded form
-   * does not have the producers that the table had forgotten.
+   * checksum, so an error here means a format that this version does not know. The list of recently
+   * evicted or expired producers is not part of the encoded form.
    *
    * @param appliedIndex the last entry that was applied to the table
    * @throws MalformedEntryException when the bytes are not a table

@@ -6,8 +6,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue of one producer's remembered runs, oldest first, which can be searched by sequence. Owned
- * by its table.
+ * The offsets and checksums of one producer's recent records, which can be searched by sequence
+ * number. They are kept as a queue of <i>runs</i> of consecutive records, oldest first. Owned by
+ * the producer table.
  *
  * <p>Each run's sequences are higher than those of the one before it. Where several producers
  * append at the same time, runs are short, and a producer may have tens of thousands of them.

@@ -7,8 +7,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of a durable subscription, or of one slice of a consumer group.
  *
- * @param generation the index of the entry that holds its owner's claim; after a seek, a number
- *     that no claim has
+ * @param generation identifies the current owner, and fences earlier owners. It is the index of the
+ *     entry in which the owner claimed the subscription or, after a seek, a number that matches no
+ *     owner
  * @param nonce the random number that identifies that claim
  * @param position the committed offset: the offset of the first record that is not processed
  * @param confirmed the offset that the group's external store, such as its database, has confirmed.

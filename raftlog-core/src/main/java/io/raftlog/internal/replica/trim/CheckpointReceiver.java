@@ -19,8 +19,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the parts of a checkpoint in memory, and replaces the follower's log when all have
- * arrived and the checksum matches. Owned by the loop thread.
+ * The follower's side of Raft's InstallSnapshot. Collects the parts of the leader's checkpoint in
+ * memory, and replaces the follower's log when all have arrived and the checksum matches. Owned by
+ * the loop thread.
  */
 final class CheckpointReceiver {
   private final ReplicaParts parts;
@@ -68,7 +69,10 @@ final class CheckpointReceiver {
         .send(from, new SnapshotResponse(term, request.requestId(), received), List.of());
   }
 
-  /** Installs a complete checkpoint. To be called when the core's effects have been carried out. */
+  /**
+   * Installs the checkpoint if all its parts have arrived. Must be called after the writes and
+   * messages that the Raft core has requested so far have been issued.
+   */
   void work() {
     if (term != core.term()) {
       bytes = null;
@@ -77,7 +81,9 @@ final class CheckpointReceiver {
       return;
     }
     if (core.nextIndex() == core.baseIndex() + 1 && isDiskExhausted()) {
-      return; // Installing the checkpoint would use disk space without freeing any.
+      // This replica has no entries to discard, so installing the checkpoint would use disk space
+      // without freeing any.
+      return;
     }
     ByteBuffer whole = bytes.duplicate().flip();
     Checkpoint checkpoint;

@@ -13,8 +13,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the leader's checkpoint to each follower that needs entries which the leader has trimmed,
- * one part at a time. The retained entries follow by normal replication. Owned by the loop thread.
+ * The leader's side of Raft's InstallSnapshot. Sends the leader's checkpoint to each follower that
+ * needs entries which the leader has trimmed, one part at a time. The retained entries follow by
+ * normal replication. Owned by the loop thread.
  *
  * <p>When a response is late, the sender does not resend the part, but sends an empty request that
  * asks how much has arrived. A transfer therefore resumes where it was interrupted, and a slow link
@@ -25,7 +26,7 @@ final class CheckpointSender {
 
   /**
    * The part size doubles up to this many times while responses are quick. Otherwise the log could
-   * grow faster than the transfer.
+   * grow faster than the checkpoint is transferred, and the follower would never catch up.
    */
   private static final int MAX_DOUBLINGS = 3;
 
@@ -89,7 +90,7 @@ final class CheckpointSender {
 
   /**
    * Runs the next step of encoding a checkpoint. Returns the checkpoint if this step finished it
-   * and the log's base has not changed meanwhile, and otherwise null.
+   * and no further entries were trimmed meanwhile, and otherwise null.
    */
   private @Nullable ByteBuffer encodeFurther() {
     if (encoder == null) {

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes checkpoints, so that a restart replays few entries. The same write deletes the entries
- * before the log's start offset, so no entry is deleted before the tables that replace it are
- * durable. Owned by the loop thread.
+ * before the log's start offset, so no entry is deleted before the checkpoint that includes its
+ * effects is durable. Owned by the loop thread.
  */
 final class Checkpoints {
   /**
@@ -171,7 +171,9 @@ final class Checkpoints {
     boolean isOverdue =
         (nowNanos - writtenNanos) / MAX_DELAY_TIMEOUTS >= timeout
             || parts.corruptEntries().firstAfter(0)
-                <= base.index(); // a follower may wait for this deletion
+                // Delete a trimmed corrupt entry promptly. A follower that needs this entry is
+                // stuck until the deletion lets it receive a snapshot instead.
+                <= base.index();
     return freed > 0
         && (isOverdue ? parts.journal().isCheckpointDue(Long.MAX_VALUE, 0) : isDue(freed, 0));
   }
@@ -211,9 +213,9 @@ final class Checkpoints {
    *
    * <ul>
    *   <li>A leader keeps the entries that a reachable follower still needs, up to a limit.
-   *       Otherwise a follower that starts at the base would fall behind it again after each trim.
-   *       The leader does not wait for a follower with a full disk, because a snapshot frees that
-   *       disk, nor for a follower that needs a corrupt entry.
+   *       Otherwise a follower that is catching up from the oldest retained entry would need a new
+   *       snapshot after each trim. The leader does not wait for a follower with a full disk,
+   *       because a snapshot frees that disk, nor for a follower that needs a corrupt entry.
    *   <li>Entries that this node's state machine has not read are kept up to the same limit,
    *       because its callers need the results.
    *   <li>Entries that an export has not read are kept.

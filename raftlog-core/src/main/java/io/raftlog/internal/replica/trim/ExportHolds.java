@@ -23,7 +23,8 @@ public final class ExportHolds {
 
   /**
    * Returns a view of the log up to its current applied index, whose entries are not deleted until
-   * they have been read; any thread. If the replica has stopped, the future never completes.
+   * they have been read. Any thread may call this. If the replica has stopped, the future never
+   * completes.
    */
   public CompletableFuture<HeldLog> hold() {
     CompletableFuture<HeldLog> result = new CompletableFuture<>();
@@ -51,8 +52,8 @@ public final class ExportHolds {
   }
 
   /**
-   * Fetches a corrupt entry from another member; any thread. The future's result says whether to
-   * retry the read. A stopped replica never completes it.
+   * Fetches a corrupt entry from another member. Any thread may call this. The future's result says
+   * whether to retry the read. A stopped replica never completes it.
    */
   public CompletableFuture<Boolean> repair(long index, Throwable corruption) {
     CompletableFuture<Boolean> result = new CompletableFuture<>();

@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Builds the {@link SparseIndex} of a log's old entries by reading them once, when the log gets its
  * first trim entry. This is needed because an untrimmed log writes its checkpoints in the format of
- * older versions, which has no sparse index. Owned by the loop thread. The storage is read on the
- * catch-up executor, in steps, so that reads for followers are not blocked.
+ * older versions, which has no sparse index. Owned by the loop thread. The storage is read in
+ * steps, because the background thread that reads it also reads entries for lagging followers.
  *
  * <p>A corrupt entry is left out of the index. It is not repaired here, because the trim may be
  * meant to remove it.

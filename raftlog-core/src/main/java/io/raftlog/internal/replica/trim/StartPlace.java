@@ -11,12 +11,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the exact position in the log just before the entry that holds the first retained record,
- * so that all earlier entries can be deleted. Owned by the loop thread; the storage is read on the
- * catch-up executor.
+ * so that all earlier entries can be deleted. Owned by the loop thread; the storage is read on a
+ * background thread.
  *
- * <p>The nearest mark of the sparse index may be many entries earlier. Deleting only up to that
- * mark would keep those entries, and an empty follower would have to receive them. That would
- * defeat a trim whose purpose is to remove a corrupt entry.
+ * <p>The {@link SparseIndex} records only some positions, called marks, and the nearest mark may be
+ * many entries earlier. Deleting only up to that mark would keep those entries, and an empty
+ * follower would have to receive them. That would defeat a trim whose purpose is to remove a
+ * corrupt entry.
  */
 final class StartPlace {
   private final ReplicaParts parts;
@@ -63,7 +64,7 @@ final class StartPlace {
       }
       soughtOffset = offset;
     } catch (RejectedExecutionException e) {
-      // The next round tries again.
+      // The executor is full. The next call tries again.
     }
   }
 

@@ -62,8 +62,8 @@ public final class TrimCalls {
   }
 
   /**
-   * Returns the entry point for exports that need to delay the deletion of trimmed entries; any
-   * thread.
+   * Returns the entry point for exports that need to delay the deletion of trimmed entries. Any
+   * thread may call this.
    */
   public ExportHolds holds() {
     return holds;
@@ -124,7 +124,9 @@ public final class TrimCalls {
       } else if (nowNanos - call.deadlineNanos() >= 0) {
         completions.fail(call.future(), unanswered(tooOld, admission != null && !state.isUsed()));
       } else {
-        if (tooOld.isEmpty()) { // an older leader cannot even read the request
+        // Send the request only when all members support it, because an older leader could not even
+        // decode it.
+        if (tooOld.isEmpty()) {
           ask(wanted, admission, nowNanos);
         }
         return;

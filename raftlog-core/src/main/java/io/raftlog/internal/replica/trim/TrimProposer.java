@@ -24,7 +24,8 @@ final class TrimProposer {
 
   /**
    * The maximum time for which an idle log with an age limit goes without an entry that records the
-   * log time. This bounds the log time that is lost when the leader changes.
+   * log time. Log time, the clock that measures the age of records, resumes from the last entry
+   * after a leader change, so this bounds how much of it can be lost.
    */
   private static final long MAX_UNRECORDED_NANOS = TimeUnit.HOURS.toNanos(1);
 
@@ -41,8 +42,8 @@ final class TrimProposer {
   }
 
   /**
-   * Applies the retention once per election timeout, or sooner after a checkpoint interval of new
-   * bytes.
+   * Trims the log according to its retention policy. The check runs once per election timeout, or
+   * sooner if the log has grown by {@code checkpointBytes}.
    */
   void applyRetention(@Nullable Admission admission, long nowNanos) {
     long appliedBytes = parts.applier().appliedBytes();

@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs a replica's checkpoints, trims and snapshots. Owned by the loop thread. */
 public final class Trimming {
-  /** How many times a sleeping leader checks an age limit during the retention period. */
+  /**
+   * How many times per retention period the leader of an idle log wakes up to check for expired
+   * records.
+   */
   private static final int CHECKS_PER_AGE = 256;
 
   private final ReplicaParts parts;
@@ -46,7 +49,7 @@ public final class Trimming {
     receiver = new CheckpointReceiver(parts, pending);
   }
 
-  /** Returns the entry point for the callers' trims; any thread. */
+  /** Returns the entry point for the callers' trims. Any thread may call this. */
   public TrimCalls calls() {
     return calls;
   }
