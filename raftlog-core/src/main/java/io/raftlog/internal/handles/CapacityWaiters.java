@@ -51,7 +51,8 @@ public final class CapacityWaiters {
     try {
       first.forEach(this::wake);
     } catch (OutOfMemoryError e) {
-      // The caller must continue, to complete a future. Waiting threads try again by themselves.
+      // Do not throw, because the caller still has to complete a future. The waiting threads retry
+      // periodically even without a wake-up.
     }
   }
 

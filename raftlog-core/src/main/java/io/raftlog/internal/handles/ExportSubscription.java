@@ -18,7 +18,8 @@ import java.util.concurrent.CompletableFuture;
  * an idle log. It can therefore be ahead of the external offset. After a trim, the exporter must be
  * able to tell this harmless gap from lost records.
  *
- * <p>For that purpose, the nonce of the subscription's claim encodes the external offset. Such a
+ * <p>The operation that takes ownership of a subscription, a <i>claim</i>, stores a normally random
+ * number called the <i>nonce</i>. This class encodes the external offset in that number. Such a
  * nonce certifies that no record between the external offset and the committed offset needs
  * exporting. A seek, a skip or a claim by another owner replaces the nonce, which withdraws that
  * guarantee.
@@ -31,8 +32,8 @@ public final class ExportSubscription {
   private static final long NONCE_MASK = 0x5a3c_96e1_7b2d_48f0L;
 
   /**
-   * A generation that no claim or seek ever gets, so that a commit which carries it is always
-   * fenced.
+   * An owner generation (fencing token) that is never assigned, so that a commit which carries it
+   * is always fenced.
    */
   private static final long NO_GENERATION = Long.MAX_VALUE;
 

@@ -14,7 +14,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** Sends an instance's records to a log through its {@link AppendGate}. Thread-safe. */
+/**
+ * Sends an instance's records to a log through the log's {@link AppendGate}, which holds them back
+ * while a consumer group is being created. Thread-safe.
+ */
 record GatedAppends(LogBackend log, AppendGate gate) {
   /** See {@link LogBackend#append(ProducerId, long, RecordBodies)}. */
   CompletableFuture<AppendResult> append(ProducerId producer, long sequence, RecordBodies records) {

@@ -9,7 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Sends a client's state machine commands through the log's {@link AppendGate}, because commands
+ * Sends a client's state machine commands through the log's {@link AppendGate}, which holds back
+ * new records while a consumer group is being created. Commands must pass the gate because they
  * become records, just as appends do.
  */
 public record GatedCommands(Commands machine, AppendGate gate, UnflushedRecords unflushed)

@@ -63,8 +63,8 @@ final class OpenProducers {
     try {
       log.withRegistrations(this::renew);
     } catch (OutOfMemoryError e) {
-      // Swallow the error, since the timer would never rerun a task that throws. The next check is
-      // still early enough.
+      // Swallow the error, because a periodic timer task must not throw. The next check still comes
+      // before the producers expire.
     }
   }
 
@@ -94,7 +94,8 @@ final class OpenProducers {
     } finally {
       lock.unlock();
     }
-    all.sort(Comparator.comparing(ProducerHandle::id)); // a reproducible order, for simulations
+    // Sort the producers so that simulation runs are reproducible.
+    all.sort(Comparator.comparing(ProducerHandle::id));
     all.forEach(handle -> handle.release(true));
   }
 

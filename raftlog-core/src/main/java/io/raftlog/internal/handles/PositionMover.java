@@ -11,8 +11,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 
 /**
- * Advances the committed offsets of the subscriptions claimed on this node past internal records.
- * Subscribers never receive those records, so they would never commit them. Thread-safe.
+ * Advances the committed offsets of the subscriptions claimed on this node past internal records,
+ * such as a state machine's snapshots. Subscribers never receive those records, so they would never
+ * commit them. Thread-safe.
  *
  * <p>The offset is advanced by an ordinary commit through the handle that owns the subscription,
  * even if that handle is closed. Another node must not make this commit. If the owner then sent a
@@ -54,8 +55,8 @@ final class PositionMover {
   }
 
   /**
-   * Reads the records at the recovered committed offsets, so that internal records there do not
-   * count as lag.
+   * Reads one record at each subscription's committed offset after a restart. The reads discover
+   * any internal records at those offsets, which then no longer count as lag.
    */
   void readPositions() {
     if (!log.positions().hasMachine()) {

@@ -32,9 +32,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements a registered producer. It assigns sequence numbers to the appends. The replica retries
- * an append until the append timeout; after that, this class resends it, in order. Guarded by its
- * lock, except futures, which complete outside of it.
+ * Implements {@link Producer}. The producer is <i>registered</i> in the log, which fences earlier
+ * producers with the same id, and it assigns sequence numbers to its appends. The replica retries
+ * an append until the append timeout; after that, this class resends it, in order. A lock guards
+ * the state, but futures are completed outside of that lock.
  *
  * <p>An idle handle renews its registration, so that the producer does not expire:
  *
@@ -370,7 +371,9 @@ final class ProducerHandle implements Producer {
     log.room().freed();
     try {
       if (othersWait) {
-        sendWaiting(); // Send first, since this append's callback may wait for the queued appends.
+        // Send the waiting appends before completing this append's future, because its callback may
+        // wait for them.
+        sendWaiting();
       }
       if (closed != null) {
         release(false);
@@ -406,7 +409,8 @@ final class ProducerHandle implements Producer {
         again = true;
       } else {
         told =
-            // the log has a different record at this sequence
+            // A reused sequence proves that this append is not in the log, because a different
+            // record is stored under its sequence number.
             thrown instanceof SequenceReusedException
                 ? thrown
                 : verdict(append, repeatable && ended != null ? ended : thrown);

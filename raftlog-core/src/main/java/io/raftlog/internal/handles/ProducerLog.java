@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The operations that a {@link ProducerHandle} needs from its log. Thread-safe. */
 interface ProducerLog {
-  /** Appends a control run; see {@link AppendAccumulator#append(ControlRun)}. */
+  /**
+   * Appends a control operation, such as a producer registration; see {@link
+   * AppendAccumulator#append(ControlRun)}.
+   */
   CompletableFuture<ControlOutcome> append(ControlRun run);
 
   /**
@@ -29,7 +32,7 @@ interface ProducerLog {
   /** Throws if records exceed a limit, so that they can never be appended. */
   void checkLimits(ProducerId producer, long firstSequence, RecordBodies records);
 
-  /** Tells the observers of an append that the producer itself has rejected. */
+  /** Reports to the log's observers that the producer itself has rejected an append. */
   default void refused(RaftLogException cause) {}
 
   /** Returns a random number above 0, which identifies a registration or a claim. */

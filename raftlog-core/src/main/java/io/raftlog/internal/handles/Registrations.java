@@ -6,7 +6,11 @@ import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.internal.replica.log.ControlOutcome;
 import java.util.concurrent.CompletableFuture;
 
-/** Creates the registrations that open, renew and close a producer. Thread-safe. */
+/**
+ * Creates the log operations that open, renew and close a producer. Each is a <i>registration</i>,
+ * which replaces the previous registration of the same producer id and fences its writer.
+ * Thread-safe.
+ */
 final class Registrations {
   private Registrations() {}
 

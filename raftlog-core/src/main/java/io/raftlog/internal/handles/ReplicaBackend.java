@@ -136,8 +136,8 @@ public final class ReplicaBackend implements LogBackend {
   }
 
   /**
-   * Whether the log already contains a seek entry that needs the same feature level. Such an entry
-   * proves that all members support the level, even members that are down.
+   * Whether the log already contains a seek that needs the same raftlog version as this seek. That
+   * proves that all members support the operation, even members that are down.
    */
   private boolean isInUse(ControlRun.Seek seek) {
     return FeatureLevels.of(seek) == FeatureLevels.SEEKS

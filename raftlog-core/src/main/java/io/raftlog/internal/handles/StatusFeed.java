@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
  */
 final class StatusFeed implements Feed {
   /**
-   * The maximum number of changes queued for a slow listener. A further change replaces the newest.
+   * The maximum number of changes queued for a slow listener. When the queue is full, a new change
+   * replaces the last queued change.
    */
   static final int MAX_WAITING = 1024;
 
@@ -61,8 +62,8 @@ final class StatusFeed implements Feed {
   }
 
   /**
-   * Sets the supplier of the exception for a dropped log. Must be called before the first {@link
-   * #refresh}.
+   * Sets the supplier of the exception with which this feed ends if the log is deleted. Must be
+   * called before the first {@link #refresh}.
    */
   void whenDropped(Supplier<@Nullable RaftLogException> failure) {
     dropped = failure;

@@ -112,8 +112,8 @@ final class SubscriptionHandle implements Subscription, RecordSource {
   }
 
   /**
-   * Returns the subscription's generation as this node knows it, or 0 if the subscription does not
-   * exist.
+   * Returns the subscription's generation, the number that identifies its current owner, as this
+   * node knows it, or 0 if the subscription does not exist.
    */
   private static long generation(NodeLog log, SubscriptionId id) {
     Subscribed known = log.subscribed(id);
@@ -320,9 +320,9 @@ final class SubscriptionHandle implements Subscription, RecordSource {
   }
 
   /**
-   * Advances the committed offset over internal records, even after {@link #close}. Does nothing
-   * while one of the owner's commits is in flight, or a rejected commit with results awaits its
-   * retry.
+   * Advances the committed offset past internal records, which subscribers never see, even after
+   * {@link #close}. Does nothing while one of the owner's commits is in flight, or a rejected
+   * commit with results awaits its retry.
    */
   void passInternal(long nextOffset) {
     CommitBatch batch;
@@ -395,8 +395,8 @@ final class SubscriptionHandle implements Subscription, RecordSource {
               "subscription \"%s\" is closed because the member rejected its results: %s"
                   .formatted(id, cause.getMessage())));
     }
-    // Check for fencing here, because a commit that is rejected for a full disk never reaches the
-    // tables that would fence it.
+    // Check whether another owner has fenced this handle. A commit that is rejected for a full disk
+    // never reaches the leader, so retrying it would not reveal that.
     RaftLogException over = over();
     if (over != null) {
       finish(batch, over);
@@ -423,7 +423,9 @@ final class SubscriptionHandle implements Subscription, RecordSource {
       lock.unlock();
     }
     if (following != null) {
-      send(following); // Send first, since a callback of this commit may wait for the next commit.
+      // Send the next commit before completing this commit's futures, because their callbacks may
+      // wait for the next commit.
+      send(following);
     }
     log.writes.room().freed();
     tell(batch, failure != null && batch.doubtful ? unknown(failure) : failure);
@@ -498,7 +500,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
             "subscription \"%s\" was closed by its owner".formatted(id)));
   }
 
-  // ---- RecordSource, for the publishers of this subscription
+  // The methods below implement RecordSource for the publishers of this subscription.
 
   @Override
   public CompletableFuture<Long> firstOffset() {

@@ -16,7 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log as its readers and consumers use it. Any thread; no method blocks.
+ * A log as its readers and consumers use it. Any thread may call the methods, and none of them
+ * blocks.
  *
  * <p>Synchronous methods return local state, which is at least as recent as the result of any
  * completed future.
@@ -87,7 +88,10 @@ public interface LogPort {
   /** See {@link io.raftlog.RaftLog#offsetAt}. */
   CompletableFuture<Long> offsetAt(long epochMillis);
 
-  /** Appends a control run. It does not enter the log if a conflicting run gets there first. */
+  /**
+   * Appends a control operation, such as an offset commit or a seek. The operation has no effect if
+   * a conflicting operation enters the log first.
+   */
   CompletableFuture<ControlOutcome> append(ControlRun run);
 
   long appendTimeoutNanos();
@@ -96,8 +100,9 @@ public interface LogPort {
   @Nullable Probe probe();
 
   /**
-   * Returns the times that limit the consumer leases which this leader may grant. Returns null
-   * unless a majority has confirmed this instance as the log's leader.
+   * Returns when this leader was elected and last confirmed by a majority, which limits the leases
+   * that it may grant to consumers. Returns null unless a majority has confirmed this instance as
+   * the log's leader.
    */
   default @Nullable Tenure tenure() {
     return null;

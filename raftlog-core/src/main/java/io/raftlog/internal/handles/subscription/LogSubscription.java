@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Delivers a log's records to one subscriber, reading the next batch when the subscriber has
  * received the last one and has more demand. Any thread may call it, but only one thread at a time
- * runs the delivery loop, which is called having the <i>turn</i>. That thread owns the fields below
- * the "turn" marker and signals the subscriber, so signals are serial.
+ * runs the delivery loop, which is called having the <i>turn</i>. That thread owns the non-final
+ * fields and signals the subscriber, so signals are serial.
  *
  * <p>An idle subscription holds no thread, only a read that waits for the log to grow.
  */
@@ -79,7 +79,7 @@ final class LogSubscription implements Flow.Subscription {
   /** The number of unhandled wake-ups. The thread that adds the first one starts the turn. */
   private final AtomicInteger reasons = new AtomicInteger();
 
-  // ---- turn
+  // Only the thread that has the turn uses the fields below.
 
   /** Null after the subscription has ended. */
   private Flow.@Nullable Subscriber<? super LogRecord> subscriber;
@@ -87,7 +87,10 @@ final class LogSubscription implements Flow.Subscription {
   /** Records that were read; those before index {@link #delivered} were delivered. */
   private List<LogRecord> buffer = List.of();
 
-  /** Counts the buffer, or the read for the next one, in the node's budget. */
+  /**
+   * The reservation in the node's read budget for the buffered records, or for the read that will
+   * refill the buffer.
+   */
   private ReadLease lease = new ReadLease(ReadLease.Kind.SLOW);
 
   /** Whether the subscriber was prompt or slow with its last batch. */
@@ -355,7 +358,10 @@ final class LogSubscription implements Flow.Subscription {
     threads.timer().execute(() -> over.complete(null), delay);
   }
 
-  /** Calls the application, whose exceptions end its subscription and nothing else (§2.13). */
+  /**
+   * Calls the application, whose exceptions end its subscription and nothing else (Reactive Streams
+   * §2.13).
+   */
   private void call(String what, Runnable signal) {
     try {
       signal.run();
@@ -366,8 +372,8 @@ final class LogSubscription implements Flow.Subscription {
   }
 
   /**
-   * Drops all references, including that to the subscriber (§3.13), and signals the failure if
-   * there is one.
+   * Drops all references, including that to the subscriber (Reactive Streams §3.13), and signals
+   * the failure if there is one.
    */
   private void end(Flow.Subscriber<? super LogRecord> target, Ending over) {
     subscriber = null;

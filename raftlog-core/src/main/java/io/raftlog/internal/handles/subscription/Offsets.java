@@ -10,7 +10,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 
-/** Finds offsets of one log, and waits until this node knows them. Thread-safe. */
+/**
+ * Looks up offsets in one log, for example by time, and waits for this node to catch up with them.
+ * Thread-safe.
+ */
 public final class Offsets {
   private static final ReadOptions LINEARIZABLE =
       ReadOptions.DEFAULT.withConsistency(Consistency.LINEARIZABLE);
@@ -48,7 +51,7 @@ public final class Offsets {
   }
 
   /**
-   * Completes when this node knows the log up to an offset. Fails with {@link
+   * Completes when this node has applied the log up to {@code offset}. Fails with {@link
    * OffsetOutOfRangeException} only when a leader confirms that the log ends before it: the caller
    * may have read further on another node while this one lags.
    */
@@ -73,7 +76,8 @@ public final class Offsets {
    * <ol>
    *   <li>A node that was down for a long time registers a producer; the leader fences the current
    *       owner.
-   *   <li>The outcome comes from the node's own replica, which needs hours to catch up.
+   *   <li>The node learns the outcome only when its own replica applies the registration, which
+   *       takes hours of catching up.
    *   <li>Until then no client can use the id.
    * </ol>
    */

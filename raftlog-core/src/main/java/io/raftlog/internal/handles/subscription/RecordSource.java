@@ -7,7 +7,9 @@ import io.raftlog.internal.replica.memory.ReadLease;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Where a publisher's records come from. Any thread; no method blocks. */
+/**
+ * Where a publisher's records come from. Any thread may call the methods, and none of them blocks.
+ */
 public interface RecordSource {
   /**
    * Finds where a subscription begins. Called once when a subscriber subscribes, and again after a

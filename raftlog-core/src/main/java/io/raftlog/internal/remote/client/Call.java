@@ -81,7 +81,10 @@ final class Call {
    */
   @Nullable Fault heldFault;
 
-  /** Whether the caller has been told that the call timed out, although the member still has it. */
+  /**
+   * Whether the caller has been told that the call timed out, although the member may still execute
+   * it.
+   */
   boolean isExpired;
 
   /** How many failovers the call has caused. */
@@ -126,7 +129,8 @@ final class Call {
    */
   RuntimeException verdict(RuntimeException cause) {
     if (!isDoubtful
-        // the log has a different record at this sequence
+        // A reused sequence proves that this append is not in the log, because a different record
+        // is stored under its sequence number.
         || cause instanceof SequenceReusedException
         || cause instanceof CommandSkippedException
         || cause instanceof AppendOutcomeUnknownException) {

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClientBulk {
   /**
-   * The maximum size of a control run or query that is sent immediately, ahead of queued appends.
-   * Larger ones are sent as bulk data.
+   * The maximum size of a query or a control operation (such as an offset commit) that is sent
+   * immediately, ahead of queued appends. Larger requests are sent as bulk data.
    */
   private static final int MAX_CONTROL_BYTES = 4 << 10;
 
@@ -101,7 +101,8 @@ final class ClientBulk {
 
   /**
    * Drops the queued requests of a log that the client has detached from. They must not arrive
-   * after the next Attach request, which may find a different log of the same name.
+   * after the client has opened the log again, because it may then be a different log of the same
+   * name.
    */
   void discardAll(int log) {
     sender.discard(head -> head.getLog() == log);

@@ -38,8 +38,8 @@ final class Connection implements ClientChannel.Receiver {
   volatile boolean isAsked;
 
   /**
-   * Whether a frame was lost because memory ran out. Setting it needs no allocation. The connection
-   * then stays unused until the next tick replaces it.
+   * Whether a frame was lost because memory ran out. A flag is used because setting it allocates no
+   * memory. The connection then stays unused until the link's next periodic check replaces it.
    */
   volatile boolean hasLostFrame;
 

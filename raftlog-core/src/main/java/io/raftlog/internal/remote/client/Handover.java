@@ -13,7 +13,10 @@ final class Handover {
   private enum Cause {
     /** The member is closing, and ends the connection itself before this timeout. */
     SHUTDOWN(5),
-    /** The member cannot serve one log. The client waits only for the other logs. */
+    /**
+     * The member cannot serve one log. The client waits only for the responses to writes on the
+     * other logs.
+     */
     FAILURE(1),
     /** Another member has fewer clients. After the timeout the client stays where it is. */
     REBALANCE(1);
@@ -81,7 +84,7 @@ final class Handover {
 
   /**
    * Disconnects if all writes that were sent have their responses, or if the handover has timed
-   * out. A timed-out rebalance is abandoned instead. Called for each response and each tick.
+   * out. A timed-out rebalance is abandoned instead. Called for each response and periodically.
    */
   void maybeFinish() {
     Plan current = plan;

@@ -41,7 +41,10 @@ final class LogChannel implements Outbox.Sender {
 
   private static final long ATTACH_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** How long after a call's timeout the client waits for the member's more precise failure. */
+  /**
+   * How long the client waits beyond a call's timeout before failing the call itself. The member
+   * may still send a failure that explains the cause more precisely.
+   */
   private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   final int number;
@@ -248,7 +251,9 @@ final class LogChannel implements Outbox.Sender {
       onFault(call, reply.getFault());
     } else {
       if (call.isCommand) {
-        failHeldCalls(); // a retry would put an earlier command behind this one
+        // This command has been applied. Fail the earlier commands that await a retry on another
+        // member, because they would now be applied out of order.
+        failHeldCalls();
       }
       int records = call.isCommand ? 1 : call.about.count();
       // Allocate the completion before removing the call. If the heap is full, the call then stays
@@ -283,10 +288,14 @@ final class LogChannel implements Outbox.Sender {
     call.heldFault = fault;
     holdsFaults = true;
     if (isOfMachine) {
-      return; // The search ends by moving to another member, or by calling stay().
+      // Keep the call while the client searches for a member with a working state machine. The call
+      // is resent if the search succeeds, and otherwise fails in stay().
+      return;
     }
     if (call.isInOrder()) {
-      link.leave(fault.getMessage()); // the appends behind this call must be retried with it
+      // Disconnect immediately. The appends after this call must be retried together with it, so
+      // there is no point in waiting for their responses.
+      link.leave(fault.getMessage());
     } else {
       link.handover.failOver(fault.getMessage());
     }
@@ -440,8 +449,8 @@ final class LogChannel implements Outbox.Sender {
   }
 
   /**
-   * Fails a sent call that has timed out. An append stays in the outbox, because the reply to it
-   * may throttle the appends behind it.
+   * Fails a sent call that has timed out. An append stays in the outbox, because its reply still
+   * matters: if the member throttles it, the later appends must be resent.
    */
   private void expire(Call call) {
     Fault fault = call.heldFault;

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An application may ask for any number of logs that do not exist. All but the most recent of
  * them become dormant: they cause no work, and are garbage-collected with the application's last
- * reference. A dormant log becomes active when it is called, or when the member lists it.
+ * reference. A dormant log becomes active when the application uses it, or when it appears in the
+ * member's list of logs.
  */
 final class LogChannels {
   /**
@@ -25,8 +26,9 @@ final class LogChannels {
   private static final int MAX_MISSING = 64;
 
   /**
-   * The maximum number of Attach requests in flight. A member counts them toward its limit of logs
-   * per connection, and closes a connection that exceeds the limit.
+   * The maximum number of Attach requests, each of which opens one log, that may be in flight. A
+   * member counts them toward its limit of logs per connection, and closes a connection that
+   * exceeds the limit.
    */
   private static final int MAX_ATTACHING = 2_048;
 

@@ -27,8 +27,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's copy of one log's state, offsets and subscriptions, updated from the views in the
- * member's replies. Changed under the lock of the {@link MemberLink}; any thread may read it.
+ * A client's copy of one log's state, offsets and subscriptions, updated from the member's replies.
+ * Changed under the lock of the {@link MemberLink}; any thread may read it.
  */
 final class LogMirror {
   /** The state until a member reports one: the largest sizes, and the default timeouts. */
@@ -68,7 +68,8 @@ final class LogMirror {
    * Applies a view: the log's offsets, and any changes to its state and subscriptions, that a
    * member sends with a reply.
    *
-   * @param isWhole whether this is the first view after an Attach, which lists all subscriptions
+   * @param isWhole whether this is the first view since the log was opened on this connection,
+   *     which lists all subscriptions
    */
   void apply(View view, boolean isWhole) {
     boolean hasGrown = view.getEndOffset() > endOffset;

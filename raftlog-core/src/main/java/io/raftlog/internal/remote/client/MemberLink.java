@@ -51,7 +51,10 @@ public final class MemberLink {
 
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** The longer tick interval of a connected client that expects no reply. */
+  /**
+   * The interval between periodic checks (ticks) while the client is connected and expects no
+   * reply.
+   */
   private static final long IDLE_TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   /** The ping interval while a reply or a slice assignment is expected. */
@@ -73,8 +76,8 @@ public final class MemberLink {
       new Backoff(TimeUnit.MILLISECONDS.toNanos(10), LONGEST_PAUSE_NANOS);
 
   /**
-   * Calls fail after this many consecutive rejected connections. One is not enough, since a single
-   * member may have an outdated ACL.
+   * Calls fail after this many consecutive rejected connections. A single rejection is not enough,
+   * since a single member may have an outdated ACL.
    */
   private static final int MAX_REJECTIONS = 5;
 
@@ -151,7 +154,10 @@ public final class MemberLink {
     scheduleTick(TICK_NANOS);
   }
 
-  /** Adds a log. The task runs when the log turns out to be deleted. */
+  /**
+   * Opens a log on this client. {@code onDeleted} runs if the client later learns that the log was
+   * deleted.
+   */
   public RemoteLog open(String logId, Runnable onDeleted) {
     return ask(
         () -> {
@@ -470,7 +476,8 @@ public final class MemberLink {
     return timer.nowNanos();
   }
 
-  // ---- for the logs, under the lock
+  // The methods below are for the other classes of this package. Unless a method takes the lock
+  // itself, its caller holds the lock.
 
   boolean isOpen() {
     return connection != null && connection.member != null;

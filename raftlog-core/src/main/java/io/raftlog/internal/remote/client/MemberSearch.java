@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class MemberSearch {
   /**
-   * The maximum number of connections that one search opens. It ends a search that never gets back
-   * to the current member, as can happen behind a load balancer.
+   * The maximum number of connections that one search opens. The limit ends a search that never
+   * gets back to the current member, as can happen behind a load balancer.
    */
   private static final int MAX_DIALS = 9;
 
@@ -92,7 +92,8 @@ final class MemberSearch {
         dialNext();
       }
     } else if (isRebalanceDue() && countRequests.isDue(nowNanos)) {
-      link.send(Request.newBuilder().setPing(true)); // the reply has the current client count
+      // Ping the member, because its reply includes its current number of clients.
+      link.send(Request.newBuilder().setPing(true));
     }
   }
 

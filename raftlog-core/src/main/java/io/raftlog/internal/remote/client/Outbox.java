@@ -24,15 +24,15 @@ final class Outbox {
   private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   /**
-   * The cap on how far the backoff of a throttled producer registration grows. Near a quota, a
-   * member admits only a few producers per round of retries, so an exponential backoff would delay
-   * a burst of registrations by many seconds.
+   * The cap on how far the backoff of a throttled producer registration grows. When the client is
+   * close to its quota of producer ids, a member admits only a few producers per round of retries,
+   * so an exponential backoff would delay a burst of registrations by many seconds.
    */
   private static final long REGISTRATION_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
   /**
-   * The amount by which each pending call raises that cap, which limits the retries of a large
-   * burst of registrations to 5,000 per second.
+   * The amount by which each pending call raises {@link #REGISTRATION_PAUSE_NANOS}. This limits the
+   * retries of a large burst of registrations to 5,000 per second.
    */
   private static final long PAUSE_PER_CALL_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
 

@@ -95,8 +95,8 @@ final class RemoteAppends {
   CompletableFuture<Answer> submit(@Nullable String requestId, byte[] command) {
     Submit.Builder builder = Submit.newBuilder().setCommand(ByteString.copyFrom(command));
     if (requestId != null) {
-      // Validate the request id like a name, because Protobuf would silently replace an unpaired
-      // surrogate.
+      // Reuse the validation of producer ids to reject invalid Unicode, because Protobuf would
+      // silently replace an unpaired surrogate.
       builder.setRequestId(ProducerId.of(requestId).toString());
     }
     Submit submit = builder.build();

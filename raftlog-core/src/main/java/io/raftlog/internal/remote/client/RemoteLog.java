@@ -83,8 +83,6 @@ public final class RemoteLog implements LogBackend, Commands {
     return link.unflushed;
   }
 
-  // ---- writes
-
   @Override
   public CompletableFuture<AppendResult> append(
       ProducerId producer, long firstSequence, RecordBodies records) {
@@ -125,8 +123,8 @@ public final class RemoteLog implements LogBackend, Commands {
   }
 
   /**
-   * Converts a failure for a producer. A member's rejection of an append's size or content closes
-   * the producer.
+   * Converts a failure to the exception that a producer expects. If the member has rejected an
+   * append's size or content, the returned exception closes the producer.
    */
   private static RaftLogException forHandle(Throwable cause) {
     if (cause instanceof RaftLogException known) {
@@ -154,10 +152,11 @@ public final class RemoteLog implements LogBackend, Commands {
   }
 
   /**
-   * Returns a control run's outcome, and applies a successful commit to the client's copy of the
-   * subscriptions. If the run was rejected but an earlier attempt may have succeeded, throws an
-   * exception that reports an unknown outcome. A rejected registration or claim does not throw,
-   * because its caller retries it anyway.
+   * Returns the outcome of a control operation (a registration, subscription claim, offset commit
+   * or seek), and applies a successful commit to the client's copy of the subscriptions. If the
+   * operation was rejected but an earlier attempt may have succeeded, throws an exception that
+   * reports an unknown outcome. A rejected registration or claim does not throw, because its caller
+   * retries it anyway.
    */
   private ControlOutcome outcome(ControlRun run, Call call, ControlOutcome outcome) {
     if (outcome.isDone() && run instanceof ControlRun.Position commit) {
@@ -222,8 +221,6 @@ public final class RemoteLog implements LogBackend, Commands {
             "a client cannot transfer leadership; call transferLeadership on the leader"));
   }
 
-  // ---- reads
-
   @Override
   public CompletableFuture<ReadResult> read(
       long offset, ReadOptions options, @Nullable ReadLease lease, @Nullable SliceFilter filter) {
@@ -249,8 +246,6 @@ public final class RemoteLog implements LogBackend, Commands {
   public CompletableFuture<byte[]> ask(String name, byte[] arguments, ReadOptions options) {
     return reads.ask(name, arguments, options);
   }
-
-  // ---- local state
 
   @Override
   public String logId() {
@@ -360,7 +355,8 @@ public final class RemoteLog implements LogBackend, Commands {
 
   @Override
   public void onProducerTurnover(Runnable task) {
-    // A client does not see the producer table, so it renews only periodically.
+    // A client cannot observe new producers in the log, so it never runs this task. Its producers
+    // renew their registrations only on a timer.
   }
 
   @Override

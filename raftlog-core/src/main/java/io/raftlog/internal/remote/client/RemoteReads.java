@@ -41,9 +41,10 @@ final class RemoteReads {
   private final LogChannel log;
 
   /**
-   * The feature level up to which this client accepts whole log entries in a reply. Set to 0 after
-   * an entry could not be decoded, so that the member decodes the entries, and finds and reports
-   * the corruption.
+   * The newest entry format (feature level) that this client can decode. The member may send such
+   * entries as they are stored, instead of converting them to individual records. Set to 0 after an
+   * entry could not be decoded, so that the member decodes the entries, and finds and reports the
+   * corruption.
    */
   private volatile int entryLevel = FeatureLevels.OWN;
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class BulkSender {
   /**
    * The minimum size of a frame that is worth compressing. Smaller frames gain nothing from
-   * compression, and are too short to delay other frames.
+   * compression, and are so short that they do not delay other frames.
    */
   public static final int MIN_BYTES = 256;
 
@@ -41,7 +41,9 @@ public final class BulkSender {
    * A frame that waits to be sent. {@code plainLength} is its length before compression, or 0 if
    * this class has not compressed it.
    */
-  @SuppressWarnings("ArrayRecordComponent") // never compared or changed
+  // The array component is safe, because instances are never compared and the array is never
+  // changed.
+  @SuppressWarnings("ArrayRecordComponent")
   private record Queued(Request head, byte[] bytes, int plainLength) {}
 
   private final Consumer<byte[]> channel;
@@ -143,7 +145,10 @@ public final class BulkSender {
     return frameOf(Bulk.newBuilder().setPart(part));
   }
 
-  /** Handles a probe or an echo from the other end. */
+  /**
+   * Handles a flow-control message from the other end. A <i>probe</i> asks for an acknowledgement
+   * of the data before it, and an <i>echo</i> is that acknowledgement; see {@link SendWindow}.
+   */
   public void onSignal(Bulk signal) {
     if (signal.hasProbe()) {
       channel.accept(ECHO);
@@ -154,7 +159,10 @@ public final class BulkSender {
     }
   }
 
-  /** Drops the queued frames whose heads match, even a frame that is partly sent. */
+  /**
+   * Drops the queued frames whose {@code head}, as passed to {@link #send}, matches the predicate.
+   * This includes a frame that is partly sent.
+   */
   public void discard(Predicate<Request> which) {
     if (sentOfFirst > 0 && which.test(queue.element().head)) {
       sentOfFirst = 0;
@@ -170,12 +178,15 @@ public final class BulkSender {
     queuedBytes = 0;
   }
 
-  /** Whether frames are queued, and no echo has arrived since a time. */
+  /**
+   * Whether frames are queued, and the other end has acknowledged nothing since the time {@code
+   * nanos}.
+   */
   public boolean isBlockedSince(long nanos) {
     return !queue.isEmpty() && progressNanos - nanos <= 0;
   }
 
-  /** Whether a queued frame has a matching head. */
+  /** Whether any queued frame's {@code head}, as passed to {@link #send}, matches the predicate. */
   public boolean holds(Predicate<Request> which) {
     return !queue.isEmpty() && queue.stream().anyMatch(frame -> which.test(frame.head));
   }

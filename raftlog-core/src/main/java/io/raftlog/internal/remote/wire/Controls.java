@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 
-/** Converts control runs and their outcomes to and from protocol messages. Thread-safe. */
+/**
+ * Converts control operations ({@link ControlRun}), such as producer registrations and offset
+ * commits, and their outcomes to and from protocol messages. Thread-safe.
+ */
 public final class Controls {
   private static final Map<ControlRun.Seek.Mode, Control.Kind> SEEKS =
       Map.of(
@@ -79,8 +82,8 @@ public final class Controls {
   }
 
   /**
-   * Decodes a request's control run, without its result records. The run never refers to an
-   * internal id of raftlog.
+   * Decodes a request's control operation, without any records that are attached to an offset
+   * commit. A client cannot use this to address raftlog's internal producers or subscriptions.
    *
    * @param endOffset the log's end offset, which no offset in the request may exceed
    * @throws IllegalArgumentException if the run is invalid
@@ -95,7 +98,9 @@ public final class Controls {
       case REGISTER -> new ControlRun.Registration(group.name(), generation, nonce(control));
       case CLAIM -> {
         check(
-            generation > 0 || control.getSlices() == 1, "generation"); // only a seek creates slices
+            // A claim with generation 0 creates its subscription. That is allowed only for a group
+            // with one slice, because several slices must be created together, by a seek.
+            generation > 0 || control.getSlices() == 1, "generation");
         yield new ControlRun.Claim(slice(group, control), generation, nonce(control), position);
       }
       case CLAIM_TRACKED -> {

@@ -27,7 +27,10 @@ import java.util.regex.Pattern;
 
 /** Converts exceptions to and from protocol faults. Thread-safe. */
 public final class Faults {
-  /** The longest message, in characters: a query's exception may have any text. */
+  /**
+   * The maximum length of a fault's message, in characters. A limit is needed because the
+   * application's query code may throw an exception with a message of any length.
+   */
   private static final int MAX_MESSAGE_CHARS = 2_000;
 
   /**

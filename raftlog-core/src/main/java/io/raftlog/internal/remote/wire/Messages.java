@@ -72,7 +72,10 @@ public final class Messages {
     return UnsafeByteOperations.unsafeWrap(bytes);
   }
 
-  /** Encodes a read's conditions, with {@code passedNanos} subtracted from its timeouts. */
+  /**
+   * Encodes a read's consistency requirements and timeouts, with {@code passedNanos} subtracted
+   * from the timeouts.
+   */
   public static Conditions conditions(ReadOptions options, long passedNanos) {
     long waitNanos = LogReader.nanos(options.waitFor());
     Conditions.Builder conditions =

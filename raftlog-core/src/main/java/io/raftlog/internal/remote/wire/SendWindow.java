@@ -82,8 +82,8 @@ final class SendWindow {
   }
 
   /**
-   * Returns whether a frame may be sent now. After false, a probe is always in flight, and the
-   * caller should try again when its echo arrives.
+   * Returns whether a frame may be sent now. If the result is false, a probe is always in flight,
+   * and the caller should try again when its echo arrives.
    */
   boolean tryOpen(long nowNanos) {
     boolean isRebaseDue = nowNanos - rebaseNanos >= 0;

@@ -49,7 +49,10 @@ public final class Trimming {
     receiver = new CheckpointReceiver(parts, pending);
   }
 
-  /** Returns the entry point for the callers' trims. Any thread may call this. */
+  /**
+   * Returns the queue that accepts the application's trim and retention calls. Any thread may call
+   * this.
+   */
   public TrimCalls calls() {
     return calls;
   }
@@ -59,7 +62,10 @@ public final class Trimming {
     return !calls.isEmpty();
   }
 
-  /** Handles a message of the current term. The admission is null unless this replica leads. */
+  /**
+   * Handles a message of the current term. {@code admission}, through which the leader appends
+   * entries, is null on other replicas.
+   */
   public void receive(
       Envelope envelope, ByteBuffer body, @Nullable Admission admission, long nowNanos) {
     if (envelope.message() instanceof TrimRequest request && admission != null) {
@@ -71,7 +77,10 @@ public final class Trimming {
     }
   }
 
-  /** Proposes the trims that are due. To be called before the core's effects are taken. */
+  /**
+   * Proposes the trims that are due. Must be called before the Raft core's pending writes and
+   * messages are collected, so that they include the new entries.
+   */
   public void propose(@Nullable Admission admission, long nowNanos) {
     calls.work(admission, nowNanos);
     proposer.applyRetention(admission, nowNanos);
@@ -79,7 +88,7 @@ public final class Trimming {
 
   /**
    * Does the work that is due: sends and installs snapshots, indexes old entries, and writes
-   * checkpoints. To be called after the core's effects were carried out.
+   * checkpoints. Must be called after the Raft core's pending writes and messages have been issued.
    */
   public void work(long nowNanos) {
     sender.work(nowNanos);
@@ -90,7 +99,8 @@ public final class Trimming {
   }
 
   /**
-   * How long an idle replica may sleep before a trim or a checkpoint can be due; 0 for not at all.
+   * How long an idle replica may sleep before a trim or a checkpoint can be due, or 0 if the
+   * replica must stay awake.
    */
   public long longestSleepNanos() {
     if (!calls.isEmpty()) {

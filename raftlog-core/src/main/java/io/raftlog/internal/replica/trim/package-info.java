@@ -2,8 +2,8 @@
  * Trimming, retention and checkpoints. {@code Trimming} is the entry point.
  *
  * <ul>
- *   <li>Where the log begins: {@code TrimProposer} decides on the leader, by the retention or for
- *       {@code TrimCalls}.
+ *   <li>Where the log begins: {@code TrimProposer} runs on the leader, and trims according to the
+ *       retention policy or to the requests from {@code TrimCalls}.
  *   <li>The disk: {@code Checkpoints} deletes entries; {@code LogMeasurement} finds their sizes and
  *       ages.
  *   <li>Followers that need trimmed entries: {@code CheckpointSender} and {@code
