@@ -4,10 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
 import io.raftlog.BackpressureException;
+import io.raftlog.Consistency;
 import io.raftlog.CorruptedLogException;
 import io.raftlog.LogFailedException;
 import io.raftlog.NoLeaderException;
 import io.raftlog.NodeClosedException;
+import io.raftlog.RaftLog;
 import io.raftlog.RaftLogException;
 import io.raftlog.StaleReadException;
 import io.raftlog.admin.internal.Problem;
@@ -121,6 +123,26 @@ final class AdminRequest {
     }
     throw new IllegalArgumentException(
         "%s must be a number from %s to %s, but was %s".formatted(name, min, max, required(name)));
+  }
+
+  /** The maximum number of records in the response. */
+  int limit() {
+    return number("limit", 1, Protocol.MAX_RECORDS).orElse(100L).intValue();
+  }
+
+  /**
+   * The number of bytes to which each key, header value and payload of the response is shortened.
+   */
+  int maxValueBytes() {
+    return number("shorten", 0, Integer.MAX_VALUE).map(Long::intValue).orElse(Integer.MAX_VALUE);
+  }
+
+  /**
+   * Returns a log's end offset. Unless the request is {@code local}, waits until the replica has
+   * caught up with the leader.
+   */
+  long endOffset(RaftLog log) throws InterruptedIOException {
+    return await(log.endOffset(flag("local") ? Consistency.LOCAL : Consistency.LINEARIZABLE));
   }
 
   long offset(String name) {

@@ -5,7 +5,10 @@ import io.raftlog.DeadLetter;
 import io.raftlog.GroupStatus;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
+import io.raftlog.Redeliveries;
 import io.raftlog.admin.internal.GroupsView;
+import io.raftlog.admin.internal.Problem;
+import io.raftlog.admin.internal.ProblemException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,18 +28,10 @@ final class Groups {
   private Groups() {}
 
   static GroupsView view(RaftLogNode node, AdminRequest request) throws IOException {
-    long deadlineNanos = System.nanoTime() + request.remaining().toNanos() / 2;
-    Map<RaftLog, CompletableFuture<Backlog>> backlogs = new LinkedHashMap<>();
-    node.logs().stream()
-        .flatMap(name -> node.findLog(name).stream())
-        .forEach(
-            log ->
-                backlogs.put(
-                    log, CompletableFuture.completedFuture(log.id()).thenCompose(node::backlog)));
     GroupsView view = new GroupsView(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
-    for (var each : backlogs.entrySet()) {
+    for (var each : backlogs(node, request).entrySet()) {
       RaftLog log = each.getKey();
-      Optional<Backlog> backlog = await(each.getValue(), deadlineNanos);
+      Optional<Backlog> backlog = each.getValue();
       backlog.ifPresentOrElse(
           known -> view.deadLetters().addAll(deadLetters(node, log, known)),
           () -> view.unmeasured().add(log.id()));
@@ -52,6 +47,44 @@ final class Groups {
     return view;
   }
 
+  /**
+   * Measures the backlogs of all logs in at most half of the request's remaining time. A backlog is
+   * empty if it could not be read.
+   */
+  static Map<RaftLog, Optional<Backlog>> backlogs(RaftLogNode node, AdminRequest request)
+      throws IOException {
+    long deadlineNanos = System.nanoTime() + request.remaining().toNanos() / 2;
+    Map<RaftLog, CompletableFuture<Backlog>> backlogs = new LinkedHashMap<>();
+    node.logs().stream()
+        .flatMap(name -> node.findLog(name).stream())
+        .forEach(
+            log ->
+                backlogs.put(
+                    log, CompletableFuture.completedFuture(log.id()).thenCompose(node::backlog)));
+    Map<RaftLog, Optional<Backlog>> results = new LinkedHashMap<>();
+    for (var each : backlogs.entrySet()) {
+      results.put(each.getKey(), await(each.getValue(), deadlineNanos));
+    }
+    return results;
+  }
+
+  /**
+   * Returns the groups of a log that {@linkplain GroupsView#processesRecords process its records}.
+   */
+  static List<GroupStatus> processing(RaftLog log) {
+    return log.groups().stream()
+        .filter(group -> GroupsView.processesRecords(group.name()))
+        .toList();
+  }
+
+  static Redeliveries redeliveries(RaftLogNode node, RaftLog log, String group) {
+    try {
+      return Redeliveries.read(node, log.id(), group);
+    } catch (IOException e) {
+      throw new ProblemException(Problem.Kind.UNAVAILABLE, String.valueOf(e.getMessage()));
+    }
+  }
+
   private static Optional<Backlog> await(CompletableFuture<Backlog> backlog, long deadlineNanos)
       throws IOException {
     try {
@@ -64,7 +97,7 @@ final class Groups {
   }
 
   /**
-   * Lists the pending dead-letter records of a log. Omits those of deleted source logs, which
+   * Counts the pending dead-letter records of a log. Omits those of deleted source logs, which
    * cannot be replayed.
    */
   private static List<GroupsView.DeadLetters> deadLetters(
@@ -80,7 +113,7 @@ final class Groups {
                         all.add(
                             new GroupsView.DeadLetters(
                                 source, name, deadLetterLog.id(), count, end))));
-    all.removeIf(each -> each.count() == 0 || node.findLog(each.log()).isEmpty());
+    all.removeIf(each -> node.findLog(each.log()).isEmpty());
     return all;
   }
 

@@ -18,12 +18,15 @@ import io.raftlog.Redeliveries;
 import io.raftlog.Retention;
 import io.raftlog.admin.internal.Appends;
 import io.raftlog.admin.internal.ClientsView;
+import io.raftlog.admin.internal.GroupsView;
 import io.raftlog.admin.internal.MembersView;
 import io.raftlog.admin.internal.NodeView;
+import io.raftlog.admin.internal.Overview;
+import io.raftlog.admin.internal.Preview;
 import io.raftlog.admin.internal.Problem;
 import io.raftlog.admin.internal.ProblemException;
-import io.raftlog.admin.internal.Protocol;
 import io.raftlog.admin.internal.RecordView;
+import io.raftlog.admin.internal.TraceView;
 import io.raftlog.tls.Certificates;
 import java.io.IOException;
 import java.time.Duration;
@@ -55,6 +58,8 @@ final class Operations {
   void run(AdminRequest request) throws IOException {
     switch (request.route()) {
       case "GET /v1/status" -> request.respond(status(request));
+      case "GET /v1/overview" -> request.respond(overview(request));
+      case "GET /v1/trace" -> request.respond(trace(request));
       case "GET /v1/records" -> request.respond(read(request));
       case "POST /v1/records" -> append(request);
       case "POST /v1/transfer" -> request.respond(transfer(request));
@@ -74,22 +79,32 @@ final class Operations {
           request.respond(Repairs.retention(log(request), request));
       case "POST /v1/subscriptions" ->
           request.respond(Repairs.subscription(node, log(request), request));
-      case "GET /v1/groups" -> request.respond(Groups.view(node, request));
+      case "GET /v1/groups" ->
+          request.respond(Groups.view(node, request).withOnlyPendingDeadLetters());
       // Pause and resume have their own route instead of being actions of /v1/subscriptions. An
       // older node then responds with "no such operation", which the command line reports as a
       // version problem, instead of with a bad request.
       case "POST /v1/groups" -> request.respond(Repairs.pauseOrResume(log(request), request));
-      case "GET /v1/replay" -> request.respond(replay(ALL_GROUPS, request).plan(null).counts());
-      case "POST /v1/replay" -> request.respond(replay(ALL_GROUPS, request).step(false));
-      case "POST /v1/replay/skip" -> request.respond(replay(ALL_GROUPS, request).step(true));
+      case "GET /v1/replay" ->
+          request.respond(replay(ALL_GROUPS, request).plan(from(request), null).counts());
+      case "POST /v1/replay" ->
+          request.respond(replay(ALL_GROUPS, request).step(Replay.Mode.REPLAY));
+      case "POST /v1/replay/skip" ->
+          request.respond(replay(ALL_GROUPS, request).step(Replay.Mode.SKIP));
       // Replays to one group have their own routes instead of a parameter, because an older node
       // would ignore the parameter and replay to all groups.
       case "GET /v1/replay/group" ->
-          request.respond(replay(FAILED_GROUP, request).plan(redeliveries(request)));
-      case "POST /v1/replay/group" -> request.respond(replay(FAILED_GROUP, request).step(false));
+          request.respond(replay(FAILED_GROUP, request).plan(from(request), redeliveries(request)));
+      case "POST /v1/replay/group" ->
+          request.respond(replay(FAILED_GROUP, request).step(Replay.Mode.REPLAY));
       case "POST /v1/replay/group/skip" ->
-          request.respond(replay(FAILED_GROUP, request).step(true));
+          request.respond(replay(FAILED_GROUP, request).step(Replay.Mode.SKIP));
       case "POST /v1/replay/group/one" -> request.respond(replay(FAILED_GROUP, request).one());
+      case "GET /v1/dead-letters" -> request.respond(deadLetters(log(request), request).list());
+      case "GET /v1/dead-letters/preview" -> request.respond(preview(request));
+      case "POST /v1/dead-letters/discard" -> request.respond(discard(request).discardOne());
+      case "POST /v1/dead-letters/discard-before" ->
+          request.respond(discard(request).step(Replay.Mode.DISCARD));
       case "POST /v1/machine" -> request.respond(Repairs.machine(node, log(request), request));
       default -> throw new ProblemException(Problem.ofUnknownOperation(request.route()));
     }
@@ -108,11 +123,15 @@ final class Operations {
                     "node %s has no log \"%s\"".formatted(node.id(), name)));
   }
 
+  private Stream<RaftLog> allLogs() {
+    return node.logs().stream().flatMap(name -> node.findLog(name).stream());
+  }
+
   private NodeView status(AdminRequest request) {
-    Stream<RaftLog> logs =
-        request.optional("log").isPresent()
-            ? Stream.of(log(request))
-            : node.logs().stream().flatMap(name -> node.findLog(name).stream());
+    return status(request.optional("log").isPresent() ? Stream.of(log(request)) : allLogs());
+  }
+
+  private NodeView status(Stream<RaftLog> logs) {
     boolean ready = node.isReady();
     return new NodeView(
         node.id().value(),
@@ -134,21 +153,59 @@ final class Operations {
   private Redeliveries redeliveries(AdminRequest request) throws IOException {
     RaftLog log = log(request);
     request.await(log.endOffset(Consistency.LINEARIZABLE));
-    try {
-      return Redeliveries.read(node, log.id(), request.required("name"));
-    } catch (IOException e) {
-      throw new ProblemException(Problem.Kind.UNAVAILABLE, String.valueOf(e.getMessage()));
-    }
+    return Groups.redeliveries(node, log, request.required("name"));
+  }
+
+  private static long from(AdminRequest request) {
+    return request.number("from", 0, Long.MAX_VALUE).orElse(0L);
+  }
+
+  private Overview overview(AdminRequest request) throws IOException {
+    GroupsView groups = Groups.view(node, request);
+    return Overview.of(status(allLogs()), groups, request.isReadOnly(), System.currentTimeMillis());
+  }
+
+  private TraceView trace(AdminRequest request) throws IOException {
+    RaftLog log = log(request);
+    long end = request.endOffset(log);
+    return new Trace(node, log, request).run(firstOffset(log, request), end);
+  }
+
+  private DeadLetterQueries deadLetters(RaftLog log, AdminRequest request) {
+    return new DeadLetterQueries(node, log, log(request.required("letters")), request);
+  }
+
+  private Preview preview(AdminRequest request) throws IOException {
+    return switch (request.required("action")) {
+      case "replay" -> deadLetters(replayTarget(request), request).previewReplay();
+      case "discard" -> deadLetters(log(request), request).previewDiscard();
+      default -> throw new IllegalArgumentException("action must be replay or discard");
+    };
+  }
+
+  private Replay discard(AdminRequest request) {
+    return new Replay(
+        log(request.required("letters")),
+        log(request),
+        FAILED_GROUP,
+        request.offset("until"),
+        request);
   }
 
   private Replay replay(Replay.Audience audience, AdminRequest request) {
+    RaftLog log = replayTarget(request);
+    return new Replay(
+        log(request.required("letters")), log, audience, request.offset("until"), request);
+  }
+
+  private RaftLog replayTarget(AdminRequest request) {
     RaftLog log = log(request);
     if (node.findReplicated(log.id()).isPresent()) {
       throw new IllegalStateException(
           "log %s has a state machine, which would apply replayed records again"
               .formatted(log.id()));
     }
-    return new Replay(log(request.required("letters")), log, audience, request);
+    return log;
   }
 
   private List<NodeView.Certificate> certificates() {
@@ -164,7 +221,8 @@ final class Operations {
 
   private RecordView.Page read(AdminRequest request) throws IOException {
     RaftLog log = log(request);
-    int limit = request.number("limit", 1, Protocol.MAX_RECORDS).orElse(100L).intValue();
+    int limit = request.limit();
+    int maxBytes = request.maxValueBytes();
     if (!request.flag("local")) {
       request.await(log.endOffset(Consistency.LINEARIZABLE));
     }
@@ -177,7 +235,7 @@ final class Operations {
       try {
         ReadResult result = request.await(log.read(from, options));
         return new RecordView.Page(
-            result.records().stream().map(RecordView::of).toList(),
+            result.records().stream().map(record -> RecordView.of(record, maxBytes)).toList(),
             result.nextOffset(),
             result.startOffset(),
             result.endOffset());
@@ -205,7 +263,7 @@ final class Operations {
     if (last.isPresent()) {
       return Math.max(0, request.await(log.endOffset(Consistency.LOCAL)) - last.get());
     }
-    return request.number("from", 0, Long.MAX_VALUE).orElse(0L);
+    return from(request);
   }
 
   private void append(AdminRequest request) throws IOException {

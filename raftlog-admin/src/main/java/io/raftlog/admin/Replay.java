@@ -4,12 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftlog.AppendResult;
 import io.raftlog.Consistency;
-import io.raftlog.CorruptedLogException;
 import io.raftlog.DeadLetter;
+import io.raftlog.GroupStatus;
 import io.raftlog.Header;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
-import io.raftlog.OffsetTrimmedException;
 import io.raftlog.RaftLog;
 import io.raftlog.Redeliveries;
 import io.raftlog.StartAt;
@@ -17,14 +16,13 @@ import io.raftlog.SubscribeOptions;
 import io.raftlog.Subscription;
 import io.raftlog.SubscriptionFencedException;
 import io.raftlog.SubscriptionStatus;
+import io.raftlog.admin.StoredDeadLetter.Source;
 import io.raftlog.admin.internal.NodeView;
 import io.raftlog.admin.internal.Protocol;
 import io.raftlog.admin.internal.ReplayPlan;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -62,19 +60,22 @@ final class Replay {
     ALL_GROUPS
   }
 
+  /** What a {@link #step} does. */
+  enum Mode {
+    REPLAY,
+    /**
+     * Skips dead letters as part of a replay. If an earlier attempt has begun a window that extends
+     * further, replays that whole window instead.
+     */
+    SKIP,
+    /** Skips dead letters, and fails where {@link #SKIP} would replay. */
+    DISCARD
+  }
+
   /**
    * The number of offsets in a window. One request must append all its records within its timeout.
    */
   private static final int WINDOW = 100;
-
-  private static final List<String> ADDED_HEADERS =
-      List.of(
-          DeadLetter.LOG,
-          DeadLetter.SUBSCRIPTION,
-          DeadLetter.OFFSET,
-          DeadLetter.EXCEPTION,
-          DeadLetter.ROOT_CAUSE,
-          DeadLetter.INSTANCE);
 
   private static final List<String> REPLAY_HEADERS =
       List.of(DeadLetter.REPLAY_OFFSET, DeadLetter.REPLAY_LOG, DeadLetter.REPLAY_SUBSCRIPTION);
@@ -94,24 +95,7 @@ final class Replay {
    */
   private final long until;
 
-  private record Source(String log, String subscription) {
-    static Optional<Source> of(LogRecord letter) {
-      return DeadLetter.header(letter, DeadLetter.LOG)
-          .flatMap(
-              log ->
-                  DeadLetter.header(letter, DeadLetter.SUBSCRIPTION)
-                      .map(name -> new Source(log, name)));
-    }
-  }
-
-  /**
-   * A dead-letter record ({@code content}), and the record whose headers name its source ({@code
-   * description}). They are the same record unless the dead letter was too large to carry those
-   * headers, in which case the next record carries them.
-   */
-  private record Letter(LogRecord content, LogRecord description) {}
-
-  Replay(RaftLog deadLetterLog, RaftLog log, Audience audience, AdminRequest request) {
+  Replay(RaftLog deadLetterLog, RaftLog log, Audience audience, long until, AdminRequest request) {
     if (deadLetterLog.id().equals(log.id())) {
       throw new IllegalArgumentException(
           "log %s cannot be its own dead-letter log; specify the log that holds the dead letters"
@@ -124,27 +108,29 @@ final class Replay {
     source = new Source(log.id(), request.required("name"));
     cursorName = Protocol.replayCursor(source.log(), source.subscription());
     endName = "replay-end/" + source.log() + "/" + source.subscription();
-    until = request.offset("until");
+    this.until = until;
     singles = new SingleReplays(deadLetterLog, source.log(), source.subscription(), request);
   }
 
   /** Lists one page of the pending dead letters, and changes nothing. */
-  ReplayPlan plan(@Nullable Redeliveries seeks) throws IOException {
-    long from = Math.max(position(), request.number("from", 0, Long.MAX_VALUE).orElse(0L));
+  ReplayPlan plan(long first, @Nullable Redeliveries seeks) throws IOException {
+    long from = Math.max(position(), first);
     long to = Math.min(until, from + Protocol.MAX_RECORDS);
-    Reader reader = new Reader(from, to, singles.done());
+    DeadLetterReader reader = reader(from, to);
     long logEnd = request.await(log.endOffset(Consistency.LINEARIZABLE));
     List<ReplayPlan.Pending> pending = new ArrayList<>();
+    List<GroupStatus> readers = Groups.processing(deadLetterLog);
     long strays = 0;
     long straysEnd = 0;
-    for (Letter letter = reader.next(); letter != null; letter = reader.next()) {
-      boolean isStray = isStray(letter, logEnd);
+    for (StoredDeadLetter letter = reader.next(); letter != null; letter = reader.next()) {
+      boolean isStray = letter.isStray(log, logEnd, request);
       pending.add(
           new ReplayPlan.Pending(
               letter.content().offset(),
               origin(letter),
               isStray || seeks == null ? 0 : seeks.count(letter.description()),
-              !isStray && seeks != null && seeks.isPossible(letter.description())));
+              !isStray && seeks != null && seeks.isPossible(letter.description()),
+              letter.committedBy(readers)));
       if (isStray) {
         strays++;
         straysEnd = letter.description().offset() + 1;
@@ -158,7 +144,7 @@ final class Replay {
    * Identifies a dead letter's source record. The result includes a hash of the content, because a
    * restored or recreated log reuses offsets.
    */
-  private String origin(Letter letter) {
+  private String origin(StoredDeadLetter letter) {
     LogRecord content = letter.content();
     return "%s/%s/%x"
         .formatted(
@@ -171,7 +157,7 @@ final class Replay {
    * Returns the source-log offset of the record that failed first. If the dead letter comes from a
    * replayed copy that failed again, this is the offset of the original, not of the copy.
    */
-  private Optional<String> originalOffset(Letter letter) {
+  private Optional<String> originalOffset(StoredDeadLetter letter) {
     LogRecord content = letter.content();
     // Use the replay headers only if they name this log and group. A handler may have forwarded
     // them from a copy that was replayed to another log, or for another group.
@@ -185,33 +171,11 @@ final class Replay {
   }
 
   /**
-   * Whether a dead letter is a stray, which means that the source log has a different record, or
-   * none, at the dead letter's source offset. This happens when a log is deleted and created again.
-   * Comparing formation ids would not work, because a restore from a backup also changes the id.
+   * Replays the next window of dead letters, or moves the cursor to {@link #until} without
+   * replaying.
    */
-  private boolean isStray(Letter letter, long logEnd) throws IOException {
-    Optional<Long> offset =
-        DeadLetter.header(letter.description(), DeadLetter.OFFSET)
-            .filter(text -> text.matches("[0-9]{1,18}"))
-            .map(Long::valueOf);
-    if (offset.isEmpty()) {
-      return false;
-    }
-    try {
-      return offset.get() >= logEnd
-          || request.await(log.read(offset.get(), 1)).records().stream()
-              .noneMatch(record -> record.payload().equals(letter.content().payload()));
-    } catch (OffsetTrimmedException | CorruptedLogException e) {
-      return false;
-    }
-  }
-
-  /**
-   * Replays the next window of dead letters or, if {@code isSkip} is true, moves the cursor to
-   * {@link #until} without replaying. If an earlier attempt has begun a window that extends beyond
-   * {@code until}, a skip replays that whole window instead.
-   */
-  NodeView.Replayed step(boolean isSkip) throws IOException {
+  NodeView.Replayed step(Mode mode) throws IOException {
+    boolean isSkip = mode != Mode.REPLAY;
     long position = position();
     if (position >= until && positionOf(endName).isEmpty()) {
       return new NodeView.Replayed(0, 0, position);
@@ -220,6 +184,11 @@ final class Replay {
     try (Subscription end =
             request.await(deadLetterLog.subscription(endName, wanted, SubscribeOptions.DEFAULT));
         Subscription cursor = request.await(deadLetterLog.subscription(cursorName))) {
+      if (mode == Mode.DISCARD && end.position() > until) {
+        throw new IllegalStateException(
+            "a replay or discard of the dead letters before offset %s is running or was interrupted; finish it first"
+                .formatted(end.position()));
+      }
       NodeView.Replayed done =
           isSkip && end.position() <= until
               ? new NodeView.Replayed(0, 0, Math.max(position, end.position()))
@@ -238,19 +207,13 @@ final class Replay {
   /** Replays only the dead letter just before {@link #until}; see {@link SingleReplays}. */
   NodeView.Replayed one() throws IOException {
     long offset = until - 1;
-    Letter letter = position() > offset ? null : new Reader(offset, until, singles.done()).next();
+    StoredDeadLetter letter = position() > offset ? null : reader(offset, until).next();
     if (letter == null) {
       return new NodeView.Replayed(0, 0, until);
     }
     try (Subscription reservation = singles.begin(offset)) {
-      if (reservation.position() == offset) {
-        request.await(deadLetterLog.endOffset(Consistency.LINEARIZABLE));
-        if (positionOf(endName).isPresent() || position() > offset) {
-          request.awaitChange(reservation.remove());
-          throw new IllegalStateException(
-              "another replay of these dead letters is running or was interrupted; finish it by replaying without --offset");
-        }
-        request.awaitChange(reservation.commit(until));
+      if (!tryReserve(offset, reservation)) {
+        return new NodeView.Replayed(0, 0, until);
       }
       AppendResult result = request.awaitChange(appendSingle(letter));
       singles.finish(offset, reservation);
@@ -259,6 +222,61 @@ final class Replay {
     } catch (SubscriptionFencedException e) {
       throw takenOver(e);
     }
+  }
+
+  /** Discards only the dead letter just before {@link #until}; see {@link SingleReplays}. */
+  NodeView.Replayed discardOne() throws IOException {
+    long offset = until - 1;
+    if (position() > offset || reader(offset, until).next() == null) {
+      return new NodeView.Replayed(0, 0, until);
+    }
+    try (Subscription reservation = singles.begin(offset)) {
+      if (!tryReserve(offset, reservation)) {
+        return new NodeView.Replayed(0, 0, until);
+      }
+      // An earlier attempt may have made the reservation, and a window may since have chosen to
+      // replay the record.
+      request.await(deadLetterLog.endOffset(Consistency.LINEARIZABLE));
+      if (hasWindowInterfered(offset)) {
+        throw unfinishedWindow();
+      }
+      singles.finish(offset, reservation);
+      return new NodeView.Replayed(1, 0, until);
+    } catch (SubscriptionFencedException e) {
+      throw takenOver(e);
+    }
+  }
+
+  /**
+   * Takes steps 2 and 3 of {@link SingleReplays}. Returns false if a concurrent request has already
+   * replayed or discarded the record.
+   */
+  private boolean tryReserve(long offset, Subscription reservation) throws IOException {
+    request.await(deadLetterLog.endOffset(Consistency.LINEARIZABLE));
+    boolean isNew = reservation.position() == offset;
+    if (singles.done().contains(offset)) {
+      if (isNew) {
+        request.awaitChange(reservation.remove());
+      }
+      return false;
+    }
+    if (isNew) {
+      if (hasWindowInterfered(offset)) {
+        request.awaitChange(reservation.remove());
+        throw unfinishedWindow();
+      }
+      request.awaitChange(reservation.commit(until));
+    }
+    return true;
+  }
+
+  private boolean hasWindowInterfered(long offset) throws IOException {
+    return positionOf(endName).isPresent() || position() > offset;
+  }
+
+  private static IllegalStateException unfinishedWindow() {
+    return new IllegalStateException(
+        "another replay of these dead letters is running or was interrupted; finish it by replaying without --offset");
   }
 
   private static IllegalStateException takenOver(@Nullable Throwable cause) {
@@ -303,7 +321,7 @@ final class Replay {
     request.await(deadLetterLog.endOffset(Consistency.LINEARIZABLE));
     Set<Long> reserved = singles.fence(from, to);
     request.await(deadLetterLog.endOffset(Consistency.LINEARIZABLE));
-    Reader reader = new Reader(from, to, singles.done());
+    DeadLetterReader reader = reader(from, to);
     if (positionOf(cursorName).orElse(0L) > from) {
       throw takenOver(null); // The other replay may have removed marks of this window.
     }
@@ -311,7 +329,7 @@ final class Replay {
     long sequence = 0;
     long count = 0;
     long duplicates = 0;
-    for (Letter letter = reader.next(); letter != null; letter = reader.next()) {
+    for (StoredDeadLetter letter = reader.next(); letter != null; letter = reader.next()) {
       AppendResult result =
           request.awaitChange(
               reserved.contains(letter.content().offset())
@@ -325,7 +343,7 @@ final class Replay {
     return new NodeView.Replayed(count, duplicates, Math.max(from, to));
   }
 
-  private CompletableFuture<AppendResult> appendSingle(Letter letter) {
+  private CompletableFuture<AppendResult> appendSingle(StoredDeadLetter letter) {
     String producer = producer("@" + letter.content().offset(), Audience.FAILED_GROUP);
     return appendCopy(producer, 0, letter, Audience.FAILED_GROUP);
   }
@@ -335,7 +353,7 @@ final class Replay {
    * replay headers as fit within the log's limits.
    */
   private CompletableFuture<AppendResult> appendCopy(
-      String producer, long sequence, Letter letter, Audience receivers) {
+      String producer, long sequence, StoredDeadLetter letter, Audience receivers) {
     List<Map.Entry<String, String>> headers = new ArrayList<>();
     if (receivers == Audience.FAILED_GROUP) {
       originalOffset(letter)
@@ -359,76 +377,25 @@ final class Replay {
     return log.append(producer, sequence, original);
   }
 
-  /** Reads the group's dead letters in a range of offsets, whose end is exclusive. */
-  private final class Reader {
-    private final Deque<LogRecord> page = new ArrayDeque<>();
-    private final long to;
-    private final Set<Long> excluded;
-    private long nextOffset;
-
-    Reader(long from, long to, Set<Long> excluded) {
-      this.excluded = excluded;
-      this.nextOffset = from;
-      this.to = to;
-    }
-
-    @Nullable Letter next() throws IOException {
-      for (LogRecord record = peek(); record != null && record.offset() < to; record = peek()) {
-        page.removeFirst();
-        // Skip records that have only the dead-letter headers. Such a record may carry the headers
-        // of a large dead letter that was trimmed or is in the previous window, and an empty dead
-        // letter cannot be told apart from it.
-        if (isOnlyHeaders(record) || excluded.contains(record.offset())) {
-          continue;
-        }
-        LogRecord following = peek();
-        LogRecord described =
-            following != null && describes(following, record) ? following : record;
-        if (Source.of(described).equals(Optional.of(source))) {
-          return new Letter(record, described);
-        }
-      }
-      return null;
-    }
-
-    /**
-     * Returns the next record without consuming it, or null. Reads past the end of the range,
-     * because the record that follows may hold the headers of the range's last dead letter.
-     */
-    private @Nullable LogRecord peek() throws IOException {
-      while (page.isEmpty()
-          && nextOffset <= to
-          && nextOffset < deadLetterLog.status().endOffset()) {
-        var result = request.await(deadLetterLog.read(nextOffset, WINDOW));
-        page.addAll(result.records());
-        nextOffset = result.nextOffset();
-      }
-      return page.peekFirst();
-    }
-  }
-
-  private static boolean isOnlyHeaders(LogRecord record) {
-    return !record.payload().hasRemaining()
-        && record.key() == null
-        && record.headers().stream().allMatch(header -> ADDED_HEADERS.contains(header.name()));
-  }
-
   /**
-   * Whether {@code following} holds the source headers of the dead letter {@code copy}. The copy
-   * may itself have such headers from an earlier dead-letter log, but those name another source.
+   * Reads the group's dead letters in a range of offsets, except those that were replayed or
+   * discarded individually.
    */
-  private static boolean describes(LogRecord following, LogRecord copy) {
-    return isOnlyHeaders(following)
-        && following.offset() == copy.offset() + 1
-        && following.producerId().equals(copy.producerId())
-        && !Source.of(following).equals(Source.of(copy));
+  private DeadLetterReader reader(long from, long to) {
+    Set<Long> done = singles.done();
+    return new DeadLetterReader(
+        deadLetterLog,
+        from,
+        to,
+        request,
+        letter -> letter.source().equals(source) && !done.contains(letter.offset()));
   }
 
   private static Message original(LogRecord letter, boolean hasAddedHeaders) {
     List<Header> headers = new ArrayList<>(letter.headers());
     headers.removeIf(header -> REPLAY_HEADERS.contains(header.name()));
     if (hasAddedHeaders) {
-      for (String name : ADDED_HEADERS) {
+      for (String name : StoredDeadLetter.ADDED_HEADERS) {
         int last = headers.stream().map(Header::name).toList().lastIndexOf(name);
         if (last >= 0) {
           headers.remove(last);

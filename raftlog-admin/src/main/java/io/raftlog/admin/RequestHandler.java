@@ -1,6 +1,5 @@
 package io.raftlog.admin;
 
-
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import io.raftlog.NodeId;
@@ -99,7 +98,10 @@ final class RequestHandler implements HttpHandler {
     if (request.isChange() || isExport) {
       LOG.info("node={} admin request {} from={}", node, request, caller);
     }
-    int permits = isExport || request.route().matches(".*/(records|replay(/.*)?)") ? 1 : 0;
+    int permits =
+        isExport || request.route().matches(".*/(records|trace|(replay|dead-letters)(/.*)?)")
+            ? 1
+            : 0;
     if (!dataRequests.tryAcquire(permits)) {
       request.discardBody();
       throw new ProblemException(

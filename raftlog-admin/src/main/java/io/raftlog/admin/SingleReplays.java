@@ -13,9 +13,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Tracks the dead-letter records that are replayed individually, before the group's replay bookmark
- * has reached them. Each such record is marked by a subscription of the dead-letter log. Owned by a
- * request's thread.
+ * Tracks the dead-letter records that are replayed or discarded individually, before the group's
+ * replay bookmark has reached them. Each such record is marked by a subscription of the dead-letter
+ * log. Owned by a request's thread.
  *
  * <p>All attempts at a {@link Replay} window must agree on which records to leave out, so replaying
  * the record at offset N takes these steps:
@@ -28,6 +28,9 @@ import java.util.stream.Collectors;
  *   <li>Append the copy, with a producer id that depends on N.
  *   <li>Create {@code replay/@N/LOG/GROUP}, and remove the reservation.
  * </ol>
+ *
+ * <p>Discarding a record omits step 4. It still needs the reservation, because a mark that appeared
+ * during a window would shift the sequence numbers of that window's copies.
  */
 final class SingleReplays {
   /**
@@ -49,7 +52,7 @@ final class SingleReplays {
     this.request = request;
   }
 
-  /** The offsets whose replay is complete. */
+  /** The offsets whose replay or discard is complete. */
   Set<Long> done() {
     return offsets(DONE);
   }
@@ -59,13 +62,13 @@ final class SingleReplays {
     if (deadLetterLog.subscriptions().stream().filter(each -> each.name().startsWith(DONE)).count()
         >= MAX_MARKS) {
       throw new IllegalStateException(
-          "log %s has reached the limit of %s individually replayed dead letters; replay or skip the remaining ones without --offset"
+          "log %s has reached the limit of %s individually replayed or discarded dead letters; replay or discard the remaining ones without --offset"
               .formatted(deadLetterLog.id(), MAX_MARKS));
     }
     return claim(RESERVED, offset);
   }
 
-  /** Marks a record as replayed, and removes its reservation (step 5). */
+  /** Marks a record as replayed or discarded, and removes its reservation (step 5). */
   void finish(long offset, Subscription reservation) throws IOException {
     claim(DONE, offset).close();
     request.awaitChange(reservation.remove());

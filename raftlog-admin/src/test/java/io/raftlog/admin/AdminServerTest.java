@@ -90,6 +90,76 @@ class AdminServerTest {
   }
 
   @Test
+  void shouldPermitOnlyReadsWithTheReadOnlyToken() throws IOException {
+    String viewer = "viewer-" + TOKEN;
+    try (AdminServer both = builder().readOnlyToken(viewer).start()) {
+      assertThat(call(both, viewer, "POST /v1/trim?log=orders&before=0", ""))
+          .startsWith("HTTP/1.1 403");
+      assertThat(call(both, viewer, "GET /v1/overview", "")).contains("\"readOnly\":true");
+      assertThat(call(both, TOKEN, "GET /v1/overview", "")).contains("\"readOnly\":false");
+    }
+    assertThatThrownBy(() -> builder().readOnlyToken(TOKEN).start())
+        .hasMessageContaining("must differ");
+    assertThatThrownBy(() -> builder().readOnlyToken(""))
+        .hasMessageContaining("read-only token must have");
+    assertThatThrownBy(
+            () ->
+                AdminServer.builder(node)
+                    .address("127.0.0.1:0")
+                    .console(true)
+                    .readOnlyToken(viewer)
+                    .start())
+        .hasMessageContaining("needs a token");
+  }
+
+  @Test
+  void shouldRequireTheTokenForEverythingButTheConsoleFiles() throws IOException {
+    assertThat(call(server, "", "GET /", "")).startsWith("HTTP/1.1 401");
+    try (AdminServer console = builder().console(true).start()) {
+      for (String route :
+          List.of(
+              "GET /v1/overview",
+              "OPTIONS /v1/overview",
+              "GET /v1/trace?log=orders&key=k",
+              "GET /../AdminServer.class",
+              "POST /")) {
+        assertThat(call(console, "", route, ""))
+            .as(route)
+            .startsWith("HTTP/1.1 401")
+            .containsIgnoringCase("X-Frame-Options: DENY")
+            .doesNotContainIgnoringCase("Access-Control");
+      }
+    }
+  }
+
+  @Test
+  void shouldShortenTextBetweenCharacters() throws IOException {
+    post("{'payloads':[{'text':'a\\u20acb'}]}");
+
+    assertThat(get("records?log=orders&shorten=3")).contains("{\"text\":\"a\",\"size\":5}");
+    assertThat(get("records?log=orders&shorten=5")).contains("{\"text\":\"a€b\"}");
+    assertThat(post("{'payloads':[{'text':'a','size':5}]}")).contains("was shortened");
+  }
+
+  @Test
+  void shouldReportAnUnreachablePeerWithoutAMajority() throws IOException {
+    try (RaftLogNode alone =
+            RaftLogNode.builder("n1")
+                .cluster("test")
+                .member("n1", "n1")
+                .member("n2", "n2")
+                .transport(new MemoryNetwork().transport())
+                .storage(new MemoryStorage())
+                .log("orders")
+                .start();
+        AdminServer endpoint =
+            AdminServer.builder(alone).address("127.0.0.1:0").token(TOKEN).start()) {
+      assertThat(call(endpoint, TOKEN, "GET /v1/overview", ""))
+          .contains("n1 cannot reach n2", "{\"node\":\"n2\",\"connected\":false");
+    }
+  }
+
+  @Test
   void shouldRefuseBadAndOversizedRequests() throws IOException {
     for (String body : List.of("", "{", "{}", "[]", "{'payloads':[null]}", payloads(1_001))) {
       assertThat(post(body)).as(body).startsWith("HTTP/1.1 400");

@@ -8,6 +8,7 @@ import io.raftlog.admin.internal.Bytes;
 import io.raftlog.admin.internal.HeaderView;
 import io.raftlog.admin.internal.Problem;
 import io.raftlog.admin.internal.Protocol;
+import io.raftlog.admin.internal.Words;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -108,7 +109,7 @@ final class AppendCommand extends Action {
         long confirmed =
             cluster.any(producer != null, node -> send(node, waiting, parsed, terminal));
         terminal.flush();
-        terminal.progress("stored " + Values.count(confirmed, "record"));
+        terminal.progress("stored " + Words.count(confirmed, "record"));
       }
     } catch (Failure | IOException e) {
       throw explained(Failure.of(e));
@@ -116,7 +117,7 @@ final class AppendCommand extends Action {
     terminal.text(
         "Appended %s to %s%s%s"
             .formatted(
-                Values.count(stored - duplicates, "record"),
+                Words.count(stored - duplicates, "record"),
                 log,
                 duplicates == 0 ? "" : "; it already had " + duplicates,
                 lastOffset < 0 ? "." : ". The last is at offset " + lastOffset + "."));
@@ -160,7 +161,7 @@ final class AppendCommand extends Action {
         throw new Failure(
             Exit.FAILED,
             "record %s of the input exceeds the limit of %s"
-                .formatted(stored + batch.size() + 1, Values.size(MAX_PAYLOAD_BYTES)));
+                .formatted(stored + batch.size() + 1, Words.size(MAX_PAYLOAD_BYTES)));
       }
       batch.add(Bytes.of(ByteBuffer.wrap(payload)));
       bytes += payload.length;
@@ -220,12 +221,12 @@ final class AppendCommand extends Action {
     String state =
         stored == 0
             ? "Nothing was appended"
-            : "The log has the first %s of the input".formatted(Values.count(stored, "record"));
+            : "The log has the first %s of the input".formatted(Words.count(stored, "record"));
     if (e.exit == Exit.OUTCOME_UNKNOWN) {
       state =
           "Confirmed: %s. More may be in the log: %s"
               .formatted(
-                  Values.count(stored, "record"),
+                  Words.count(stored, "record"),
                   producer == null ? "read it before you repeat them" : "repeat the same command");
     }
     return new Failure(e.exit, e.getMessage() + ". " + state);

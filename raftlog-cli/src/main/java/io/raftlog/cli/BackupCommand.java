@@ -1,6 +1,7 @@
 package io.raftlog.cli;
 
 import io.raftlog.ClusterBackup;
+import io.raftlog.admin.internal.Words;
 import io.raftlog.internal.backup.BackupFile;
 import io.raftlog.internal.backup.StoppedBackup;
 import io.raftlog.rocksdb.StoppedDirectory;
@@ -60,7 +61,7 @@ final class BackupCommand extends Action {
       target.publish();
     }
     BackupSummary.of(backup).print(terminal);
-    terminal.text("Wrote %s, %s.".formatted(file, Values.size(Files.size(file))));
+    terminal.text("Wrote %s, %s.".formatted(file, Words.size(Files.size(file))));
     return Exit.OK;
   }
 

@@ -1,6 +1,7 @@
 package io.raftlog.cli;
 
 import io.raftlog.LogBackup;
+import io.raftlog.admin.internal.Words;
 import io.raftlog.internal.backup.BackupTarget;
 import io.raftlog.internal.backup.LogImport;
 import java.io.IOException;
@@ -61,7 +62,7 @@ final class ExportCommand extends Action {
       return Exit.OK;
     }
     StoredLogs.Summary.of(backup).print(terminal);
-    terminal.text("Wrote %s, %s.".formatted(file, Values.size(Files.size(file))));
+    terminal.text("Wrote %s, %s.".formatted(file, Words.size(Files.size(file))));
     return Exit.OK;
   }
 

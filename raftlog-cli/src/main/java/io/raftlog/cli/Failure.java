@@ -1,6 +1,7 @@
 package io.raftlog.cli;
 
 import io.raftlog.admin.internal.Problem;
+import io.raftlog.admin.internal.ProblemException;
 import java.net.UnknownHostException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
@@ -29,6 +30,9 @@ final class Failure extends RuntimeException {
   }
 
   static Failure of(Exception e) {
+    if (e instanceof ProblemException rejected) {
+      return of(rejected.problem());
+    }
     return e instanceof Failure known ? known : new Failure(Exit.FAILED, describe(e));
   }
 

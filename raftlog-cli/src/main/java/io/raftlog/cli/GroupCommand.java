@@ -2,6 +2,7 @@ package io.raftlog.cli;
 
 import io.raftlog.SubscriptionStatus;
 import io.raftlog.admin.internal.NodeView;
+import io.raftlog.admin.internal.ProblemException;
 import java.io.IOException;
 import picocli.CommandLine.Parameters;
 
@@ -25,12 +26,7 @@ abstract class GroupCommand extends Subcommand {
     return view.subscriptions().stream()
         .filter(each -> each.name().equals(name))
         .findAny()
-        .orElseThrow(
-            () ->
-                new Failure(
-                    Exit.FAILED,
-                    "log %s has no subscription \"%s\"; see `raftlog subscriptions`"
-                        .formatted(log, name)));
+        .orElseThrow(() -> ProblemException.ofUnknownGroup(log, name));
   }
 
   /** Pauses or resumes the group, according to the name of this subcommand. */

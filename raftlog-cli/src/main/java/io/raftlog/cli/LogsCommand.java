@@ -1,6 +1,7 @@
 package io.raftlog.cli;
 
 import io.raftlog.admin.internal.NodeView;
+import io.raftlog.admin.internal.Words;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -139,7 +140,7 @@ final class LogsCommand {
       parts.add("records for " + Values.text(Duration.ofMillis(millis)));
     }
     if (minBytes != null && minBytes > 0) {
-      parts.add("at least the newest " + Values.size(minBytes));
+      parts.add("at least the newest " + Words.size(minBytes));
     }
     if (parts.isEmpty()) {
       parts.add(minBytes == null ? "all records" : "only the records that are still needed");
@@ -147,7 +148,7 @@ final class LogsCommand {
     return "It keeps %s%s"
         .formatted(
             String.join(" and ", parts),
-            maxBytes == null ? "." : ", but never more than " + Values.size(maxBytes) + ".");
+            maxBytes == null ? "." : ", but never more than " + Words.size(maxBytes) + ".");
   }
 
   private static NodeView.LogChange send(

@@ -27,6 +27,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       StatusCommand.class,
       ReadCommand.class,
       TailCommand.class,
+      TraceCommand.class,
       AppendCommand.class,
       LogsCommand.class,
       SubscriptionsCommand.class,
@@ -51,7 +52,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       "3:no node or no leader is available",
       "4:the change may or may not take effect",
       "5:status, machine or verify has found a problem",
-      "6:wrong token, or a read-only endpoint"
+      "6:wrong token, or a read-only token or endpoint"
     })
 public final class Main {
   @Option(

@@ -7,6 +7,12 @@ import picocli.CommandLine.Option;
 
 /** The options that say how to print records. Owned by the main thread. */
 final class RecordFormat {
+  /**
+   * The length to which summaries shorten keys, header values and payloads, except with {@code
+   * --json}.
+   */
+  static final int SUMMARY_BYTES = 200;
+
   @Option(
       names = "--raw",
       description = "Print only the payloads, unescaped, each followed by a line feed.")
@@ -38,8 +44,9 @@ final class RecordFormat {
     return line.add(shown(record.payload())).toString();
   }
 
-  private static String shown(Bytes bytes) {
+  static String shown(Bytes bytes) {
     String text = bytes.text();
-    return text == null ? "base64:" + bytes.base64() : text;
+    return (text == null ? "base64:" + bytes.base64() : text)
+        + (bytes.size() == null ? "" : "... (%s bytes)".formatted(bytes.size()));
   }
 }

@@ -1,6 +1,7 @@
 package io.raftlog.cli;
 
 import io.raftlog.admin.internal.NodeView;
+import io.raftlog.admin.internal.Words;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -107,12 +108,12 @@ final class RetentionCommand extends Action {
     return List.of(
         title,
         millis == null ? FOREVER : Values.text(Duration.ofMillis(millis)),
-        Values.size(limits.minBytes()),
+        Words.size(limits.minBytes()),
         size(limits.heldBytes()),
         size(limits.maxBytes()));
   }
 
   private static String size(@Nullable Long bytes) {
-    return bytes == null ? UNLIMITED : Values.size(bytes);
+    return bytes == null ? UNLIMITED : Words.size(bytes);
   }
 }

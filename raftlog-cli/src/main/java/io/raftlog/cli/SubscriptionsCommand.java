@@ -3,9 +3,11 @@ package io.raftlog.cli;
 import io.raftlog.DeadLetter;
 import io.raftlog.ProblemKind;
 import io.raftlog.SubscriptionStatus;
+import io.raftlog.admin.internal.Blockages;
 import io.raftlog.admin.internal.GroupsView;
 import io.raftlog.admin.internal.NodeView;
 import io.raftlog.admin.internal.Protocol;
+import io.raftlog.admin.internal.Words;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,7 +24,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "subscriptions",
     description =
-        "List, pause, move or remove subscriptions (consumer groups), or replay their dead letters.",
+        "List, pause, move or remove subscriptions (consumer groups), or manage their dead letters.",
     subcommands = {
       SubscriptionsCommand.Show.class,
       SubscriptionsCommand.Pause.class,
@@ -30,7 +32,9 @@ import picocli.CommandLine.Parameters;
       SubscriptionsCommand.Skip.class,
       SubscriptionsCommand.Seek.class,
       SubscriptionsCommand.Remove.class,
-      ReplayCommand.class
+      DeadLettersCommand.class,
+      ReplayCommand.class,
+      DiscardCommand.class
     })
 final class SubscriptionsCommand {
   private SubscriptionsCommand() {}
@@ -101,9 +105,9 @@ final class SubscriptionsCommand {
         printSlices(all, terminal);
       }
       ReplayCommand.printBookmarks(view.logs(), terminal);
-      Blockages.of(List.of(view)).forEach(problem -> terminal.text("PROBLEM: " + problem));
+      Blockages.of(List.of(view)).forEach(problem -> terminal.text("PROBLEM: " + problem.text()));
       groups.warnings(List.of(view)).forEach(warning -> terminal.text("WARNING: " + warning));
-      Blockages.waits(List.of(view)).forEach(wait -> terminal.text("WAITING: " + wait));
+      Blockages.waits(List.of(view)).forEach(wait -> terminal.text("WAITING: " + wait.text()));
       if (view.logs().stream().anyMatch(log -> log.consumers() == null)) {
         terminal.note(
             "%s runs an older version of raftlog, which does not report consumers"
@@ -250,12 +254,12 @@ final class SubscriptionsCommand {
       if (to != from) {
         text +=
             (to > from ? ". It never handles %s" : ". It handles %s again")
-                .formatted(Values.count(Math.abs(to - from), "record"));
+                .formatted(Words.count(Math.abs(to - from), "record"));
       }
       if (Math.max(from, to) < end) {
         text +=
             ". Any slice that is further ahead is rewound too, so up to %s may be redelivered"
-                .formatted(Values.count(end - to, "record"));
+                .formatted(Words.count(end - to, "record"));
       }
       return text;
     }
@@ -286,7 +290,7 @@ final class SubscriptionsCommand {
           ? "this deletes the replay bookmark \"%s\" on log \"%s\". The next replay may then duplicate the dead letters before offset %s, and the retention may trim the later ones"
               .formatted(name, log, status.position())
           : "this deletes %s with its committed offset %s. The retention may then trim the %s that it has not handled. A consumer that returns starts as a new group"
-              .formatted(subject(), status.position(), Values.count(status.lag(), "record"));
+              .formatted(subject(), status.position(), Words.count(status.lag(), "record"));
     }
   }
 
@@ -325,9 +329,7 @@ final class SubscriptionsCommand {
                         + (each.problemKind().equals(ProblemKind.DELAYED)
                             ? "waiting for its delay"
                             : Terminal.cell(each.state()))
-                        + (isSliced
-                            ? " (" + Values.count(each.slices().size(), "slice") + ")"
-                            : ""))
+                        + (isSliced ? " (" + Words.count(each.slices().size(), "slice") + ")" : ""))
             .collect(Collectors.joining(", "));
   }
 }

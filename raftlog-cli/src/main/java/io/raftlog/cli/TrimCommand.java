@@ -2,6 +2,7 @@ package io.raftlog.cli;
 
 import io.raftlog.SubscriptionStatus;
 import io.raftlog.admin.internal.NodeView;
+import io.raftlog.admin.internal.Words;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -71,7 +72,7 @@ final class TrimCommand extends Action {
             .toList();
     return "this deletes %s of %s on every node, offsets %s to %s%s"
         .formatted(
-            Values.count(place.offset() - start, "record"),
+            Words.count(place.offset() - start, "record"),
             log,
             start,
             place.offset() - 1,

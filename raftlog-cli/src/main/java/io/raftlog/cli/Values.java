@@ -24,7 +24,6 @@ final class Values {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSX", Locale.ROOT)
           .withZone(ZoneOffset.UTC);
-  private static final List<String> UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB");
 
   private Values() {}
 
@@ -149,21 +148,7 @@ final class Values {
     }
   }
 
-  /** Quotes a name if necessary, so that a POSIX shell reads it as one word. */
-  static String word(String name) {
-    return name.matches("[\\w./:@-]+") ? name : "'" + name.replace("'", "'\\''") + "'";
-  }
-
   static String time(long epochMillis) {
     return TIME.format(Instant.ofEpochMilli(epochMillis));
-  }
-
-  static String size(long bytes) {
-    int unit = (63 - Long.numberOfLeadingZeros(bytes | 1)) / 10;
-    return String.format(Locale.ROOT, "%.1f %s", bytes / Math.pow(1024, unit), UNITS.get(unit));
-  }
-
-  static String count(long count, String noun) {
-    return count + " " + noun + (count == 1 ? "" : "s");
   }
 }

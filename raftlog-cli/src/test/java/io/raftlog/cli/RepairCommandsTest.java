@@ -24,6 +24,8 @@ import io.raftlog.StateStatus;
 import io.raftlog.SubscribeOptions;
 import io.raftlog.SubscriptionStatus;
 import io.raftlog.admin.AdminServer;
+import io.raftlog.admin.internal.Blockages;
+import io.raftlog.admin.internal.Finding;
 import io.raftlog.admin.internal.NodeView;
 import io.raftlog.admin.internal.Protocol;
 import io.raftlog.memory.MemoryNetwork;
@@ -489,6 +491,7 @@ class RepairCommandsTest {
 
     assertThat(Blockages.of(nodes)).isEmpty();
     assertThat(Blockages.warnings(nodes, (source, group) -> false))
+        .extracting(Finding::text)
         .singleElement()
         .asString()
         .contains("its disk is full");
@@ -582,6 +585,7 @@ class RepairCommandsTest {
         """;
 
     assertThat(Blockages.of(List.of(Protocol.JSON.fromJson(status, NodeView.class))))
+        .extracting(Finding::text)
         .singleElement()
         .asString()
         .doesNotContain("skip");
@@ -740,6 +744,16 @@ class RepairCommandsTest {
       String command = "retention orders --node 127.0.0.1:" + older.getAddress().getPort();
       assertThat(shell.fails(Exit.UNAVAILABLE, command)).contains("runs an older version");
       shell.ok(command + "," + shell.environment.get("RAFTLOG_NODES"));
+      for (String newer :
+          List.of(
+              "trace orders --key k",
+              "subscriptions dead-letters",
+              "subscriptions discard orders mails failed --offset 0")) {
+        assertThat(
+                shell.fails(
+                    Exit.UNAVAILABLE, newer + " --node 127.0.0.1:" + older.getAddress().getPort()))
+            .contains("runs an older version");
+      }
     } finally {
       older.stop(0);
     }

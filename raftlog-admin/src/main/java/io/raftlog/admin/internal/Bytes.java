@@ -10,8 +10,30 @@ import org.jspecify.annotations.Nullable;
 /**
  * A payload, key or header value: text if it is UTF-8 without unusual control characters, else
  * Base64.
+ *
+ * @param size the full length in bytes if the value was shortened, and otherwise null
  */
-public record Bytes(@Nullable String text, @Nullable String base64) {
+public record Bytes(@Nullable String text, @Nullable String base64, @Nullable Integer size) {
+  public Bytes(@Nullable String text, @Nullable String base64) {
+    this(text, base64, null);
+  }
+
+  /** Encodes at most the first {@code maxBytes} of a value. */
+  public static Bytes of(ByteBuffer bytes, int maxBytes) {
+    if (bytes.remaining() <= maxBytes) {
+      return of(bytes);
+    }
+    // Cutting before one of the up to three continuation bytes of a character would make text look
+    // binary.
+    int length = maxBytes;
+    while (length > Math.max(0, maxBytes - 3)
+        && (bytes.get(bytes.position() + length) & 0xC0) == 0x80) {
+      length--;
+    }
+    Bytes prefix = of(bytes.slice(bytes.position(), length));
+    return new Bytes(prefix.text, prefix.base64, bytes.remaining());
+  }
+
   public static Bytes of(ByteBuffer bytes) {
     try {
       String text = UTF_8.newDecoder().decode(bytes.duplicate()).toString();
@@ -25,6 +47,10 @@ public record Bytes(@Nullable String text, @Nullable String base64) {
   }
 
   public byte[] decode() {
+    if (size != null) {
+      throw new IllegalArgumentException(
+          "the value was shortened from %s bytes; use the whole value".formatted(size));
+    }
     if (text != null && base64 == null && UTF_8.newEncoder().canEncode(text)) {
       return text.getBytes(UTF_8);
     }

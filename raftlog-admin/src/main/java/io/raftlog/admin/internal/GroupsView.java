@@ -1,6 +1,8 @@
 package io.raftlog.admin.internal;
 
+import io.raftlog.DeadLetter;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,4 +22,26 @@ public record GroupsView(
   /** The pending records of one group in one dead-letter log, all before {@code endOffset}. */
   public record DeadLetters(
       String log, String name, String deadLetterLog, long count, long endOffset) {}
+
+  public Optional<Group> group(String log, String name) {
+    return groups.stream()
+        .filter(each -> each.log().equals(log) && each.name().equals(name))
+        .findAny();
+  }
+
+  /**
+   * Whether a subscription processes records, unlike a replay bookmark, a retention hold or the
+   * subscription of an outbox's relay.
+   */
+  public static boolean processesRecords(String subscription) {
+    return !DeadLetter.isReplayBookmark(subscription)
+        && LetterHold.parse(subscription).isEmpty()
+        && !subscription.startsWith("outbox/");
+  }
+
+  /** Leaves out the entries of {@code deadLetters} whose count is 0. */
+  public GroupsView withOnlyPendingDeadLetters() {
+    return new GroupsView(
+        groups, deadLetters.stream().filter(each -> each.count() > 0).toList(), unmeasured);
+  }
 }

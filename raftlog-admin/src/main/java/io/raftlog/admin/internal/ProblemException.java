@@ -15,6 +15,20 @@ public final class ProblemException extends RuntimeException {
     this.problem = problem;
   }
 
+  public static ProblemException ofUnknownGroup(String log, String group) {
+    return new ProblemException(
+        Problem.Kind.NOT_FOUND,
+        "log %s has no subscription \"%s\"; see `raftlog subscriptions`".formatted(log, group));
+  }
+
+  public static ProblemException ofNotPending(
+      String log, String group, String deadLetterLog, long offset) {
+    return new ProblemException(
+        Problem.Kind.REFUSED,
+        "offset %s of log %s is not a pending dead letter of subscription \"%s\" on log \"%s\"; it may already have been replayed or discarded. Find the offset with `raftlog subscriptions dead-letters`"
+            .formatted(offset, deadLetterLog, group, log));
+  }
+
   public Problem problem() {
     return problem;
   }

@@ -18,16 +18,23 @@ public record RecordView(
   public record Page(List<RecordView> records, long nextOffset, long startOffset, long endOffset) {}
 
   public static RecordView of(LogRecord record) {
+    return of(record, Integer.MAX_VALUE);
+  }
+
+  /**
+   * Describes a record, with its key, header values and payload shortened to {@code maxBytes} each.
+   */
+  public static RecordView of(LogRecord record, int maxBytes) {
     ByteBuffer key = record.key();
     return new RecordView(
         record.offset(),
         record.timestamp(),
         record.producerId(),
         record.sequence(),
-        key == null ? null : Bytes.of(key),
+        key == null ? null : Bytes.of(key, maxBytes),
         record.headers().stream()
-            .map(header -> new HeaderView(header.name(), Bytes.of(header.value())))
+            .map(header -> new HeaderView(header.name(), Bytes.of(header.value(), maxBytes)))
             .toList(),
-        Bytes.of(record.payload()));
+        Bytes.of(record.payload(), maxBytes));
   }
 }

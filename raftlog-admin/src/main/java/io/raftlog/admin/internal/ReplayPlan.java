@@ -1,6 +1,7 @@
 package io.raftlog.admin.internal;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One page of the dead-letter records that wait for a replay.
@@ -16,6 +17,13 @@ public record ReplayPlan(NodeView.Replayed counts, List<Pending> pending) {
    *     of its replayed copies
    * @param redeliveries how many later seeks are known to redeliver the source record
    * @param maybeRedelivered whether any later seek may have redelivered it
+   * @param committedBy the consumer groups of the dead-letter log that have committed it; null if
+   *     the node runs an earlier version
    */
-  public record Pending(long offset, String origin, long redeliveries, boolean maybeRedelivered) {}
+  public record Pending(
+      long offset,
+      String origin,
+      long redeliveries,
+      boolean maybeRedelivered,
+      @Nullable List<String> committedBy) {}
 }

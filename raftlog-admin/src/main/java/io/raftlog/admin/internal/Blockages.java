@@ -1,10 +1,8 @@
-package io.raftlog.cli;
+package io.raftlog.admin.internal;
 
 import io.raftlog.ConsumerStatus;
 import io.raftlog.ProblemKind;
 import io.raftlog.SubscriptionStatus;
-import io.raftlog.admin.internal.LetterHold;
-import io.raftlog.admin.internal.NodeView;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -19,7 +17,7 @@ import java.util.stream.Stream;
  * retention hold is a subscription that keeps a dead-letter log from being trimmed while a consumer
  * writes a dead letter; see {@link LetterHold}.
  */
-final class Blockages {
+public final class Blockages {
   /**
    * The problem kinds that need no warning while the consumer is not BLOCKED: a delay, or the
    * backoff after a failed record. They end by themselves, or when the record goes to the
@@ -29,12 +27,16 @@ final class Blockages {
 
   private Blockages() {}
 
-  private record Report(NodeView.Log log, NodeView.Consumer consumer) {}
+  private record Report(NodeView.Log log, NodeView.Consumer consumer) {
+    Finding finding(String text) {
+      return Finding.ofGroup(log.log(), consumer.name(), text);
+    }
+  }
 
-  static List<String> of(Collection<NodeView> nodes) {
+  public static List<Finding> of(Collection<NodeView> nodes) {
     return reports(nodes)
         .filter(each -> isBlocked(each.log(), each.consumer()))
-        .map(each -> describe(each.log(), each.consumer()))
+        .map(each -> each.finding(describe(each.log(), each.consumer())))
         .distinct()
         .toList();
   }
@@ -43,7 +45,8 @@ final class Blockages {
    * Describes the problems of consumers that are neither blocked nor paused, except for the kinds
    * in {@link #WAITS}.
    */
-  static List<String> warnings(Collection<NodeView> nodes, BiPredicate<String, String> isPaused) {
+  public static List<Finding> warnings(
+      Collection<NodeView> nodes, BiPredicate<String, String> isPaused) {
     return summarize(
         reports(nodes)
             .filter(
@@ -53,7 +56,7 @@ final class Blockages {
   }
 
   /** Describes the consumers that wait for a delay or a backoff, which explains their lag. */
-  static List<String> waits(Collection<NodeView> nodes) {
+  public static List<Finding> waits(Collection<NodeView> nodes) {
     return summarize(
         reports(nodes)
             .filter(
@@ -62,21 +65,22 @@ final class Blockages {
                         && WAITS.contains(each.consumer().problemKind())));
   }
 
-  private static List<String> summarize(Stream<Report> reports) {
+  private static List<Finding> summarize(Stream<Report> reports) {
     return reports
         .map(
             each ->
-                "consumer %s of log %s on %s (%s): %s%s"
-                    .formatted(
-                        each.consumer().name(),
-                        each.log().log(),
-                        each.consumer().node(),
-                        Terminal.cell(each.consumer().state()),
-                        each.consumer().blockedOffset() == null
-                            ? ""
-                            : "retries offset %s after a backoff: "
-                                .formatted(each.consumer().blockedOffset()),
-                        each.consumer().problem()))
+                each.finding(
+                    "consumer %s of log %s on %s (%s): %s%s"
+                        .formatted(
+                            each.consumer().name(),
+                            each.log().log(),
+                            each.consumer().node(),
+                            Words.of(each.consumer().state()),
+                            each.consumer().blockedOffset() == null
+                                ? ""
+                                : "retries offset %s after a backoff: "
+                                    .formatted(each.consumer().blockedOffset()),
+                            each.consumer().problem())))
         .distinct()
         .toList();
   }
@@ -109,7 +113,7 @@ final class Blockages {
    * will remove them. {@code node} must list all of the node's logs. Returns nothing for an older
    * node, which does not report consumers.
    */
-  static List<String> ofHolds(NodeView node) {
+  public static List<String> ofHolds(NodeView node) {
     List<String> problems = new ArrayList<>();
     for (NodeView.Log letters : node.logs()) {
       for (SubscriptionStatus each : letters.subscriptions()) {
@@ -134,11 +138,11 @@ final class Blockages {
             hold.subscription(),
             hold.log(),
             letters.log(),
-            Values.word(letters.log()),
-            Values.word(name));
+            Words.word(letters.log()),
+            Words.word(name));
   }
 
-  static List<NodeView.Consumer> consumers(NodeView.Log log) {
+  public static List<NodeView.Consumer> consumers(NodeView.Log log) {
     return Objects.requireNonNullElse(log.consumers(), List.of());
   }
 
@@ -167,7 +171,7 @@ final class Blockages {
   }
 
   private static String remedy(NodeView.Log log, NodeView.Consumer consumer, long offset) {
-    String operands = Values.word(log.log()) + " " + Values.word(consumer.name());
+    String operands = Words.word(log.log()) + " " + Words.word(consumer.name());
 
     String command = "raftlog subscriptions skip %s %s --yes".formatted(operands, offset);
     return offset < log.startOffset()
@@ -179,7 +183,7 @@ final class Blockages {
    * Whether a consumer's batch handler hangs. Such a consumer reports no blocked offset, because
    * any record of the batch may be the cause.
    */
-  static boolean hangsInBatch(NodeView.Consumer consumer) {
+  public static boolean hangsInBatch(NodeView.Consumer consumer) {
     return consumer.problemKind().equals(ProblemKind.HUNG_HANDLER)
         && consumer.blockedOffset() == null;
   }

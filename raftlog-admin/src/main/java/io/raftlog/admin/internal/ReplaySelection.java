@@ -1,6 +1,5 @@
-package io.raftlog.cli;
+package io.raftlog.admin.internal;
 
-import io.raftlog.admin.internal.ReplayPlan;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

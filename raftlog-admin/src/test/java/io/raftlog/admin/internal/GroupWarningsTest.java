@@ -1,16 +1,15 @@
-package io.raftlog.cli;
+package io.raftlog.admin.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlog.admin.internal.GroupsView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class GroupReportTest {
+class GroupWarningsTest {
   private static Optional<String> connectorWarning(Duration lag) {
-    return GroupReport.idleWarning(
+    return GroupWarnings.idleWarning(
         new GroupsView.Group("orders", "connect/copy", false, lag.toMillis(), List.of()),
         List.of());
   }

@@ -1,0 +1,197 @@
+package io.raftlog.admin;
+
+import io.raftlog.Consistency;
+import io.raftlog.DeadLetter;
+import io.raftlog.GroupStatus;
+import io.raftlog.RaftLog;
+import io.raftlog.RaftLogNode;
+import io.raftlog.Redeliveries;
+import io.raftlog.SubscriptionStatus;
+import io.raftlog.admin.StoredDeadLetter.Source;
+import io.raftlog.admin.internal.DeadLetterView;
+import io.raftlog.admin.internal.NodeView;
+import io.raftlog.admin.internal.Preview;
+import io.raftlog.admin.internal.ProblemException;
+import io.raftlog.admin.internal.RecordView;
+import io.raftlog.admin.internal.ReplayPlanner;
+import io.raftlog.admin.internal.Words;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Lists a consumer group's dead letters, and previews their replay or discard. Owned by a request's
+ * thread.
+ */
+final class DeadLetterQueries {
+  private final RaftLogNode node;
+  private final RaftLog log;
+  private final RaftLog deadLetterLog;
+  private final AdminRequest request;
+  private final Source source;
+
+  DeadLetterQueries(RaftLogNode node, RaftLog log, RaftLog deadLetterLog, AdminRequest request) {
+    this.node = node;
+    this.log = log;
+    this.deadLetterLog = deadLetterLog;
+    this.request = request;
+    source = new Source(log.id(), request.required("name"));
+  }
+
+  DeadLetterView.Page list() throws IOException {
+    long end = request.endOffset(deadLetterLog);
+    long logEnd = request.endOffset(log);
+    boolean all = request.flag("all");
+    ReplayProgress progress = ReplayProgress.of(deadLetterLog, source, request);
+    Redeliveries seeks = Groups.redeliveries(node, log, source.subscription());
+    List<GroupStatus> readers = Groups.processing(deadLetterLog);
+    long from =
+        Math.max(
+            request.number("from", 0, end).orElse(0L),
+            all ? deadLetterLog.status().startOffset() : progress.firstOffset());
+    long to = Math.min(end, from + ScanBudget.MAX_OFFSETS);
+    ScanBudget budget = new ScanBudget(request);
+    DeadLetterReader reader = new DeadLetterReader(deadLetterLog, from, to, request, any -> true);
+    List<DeadLetterView> letters = new ArrayList<>();
+    for (StoredDeadLetter letter = reader.next(); letter != null; letter = reader.next()) {
+      boolean isPending = progress.isPending(letter.offset());
+      if (letter.source().equals(source) && (all || isPending)) {
+        List<String> committedBy = letter.committedBy(readers);
+        letters.add(
+            new DeadLetterView(
+                RecordView.of(letter.content(), request.maxValueBytes()),
+                letter.sourceOffset().orElse(null),
+                letter.exception(),
+                letter.rootCause(),
+                DeadLetter.header(letter.description(), DeadLetter.INSTANCE).orElse(null),
+                isPending
+                    ? pendingState(letter, logEnd, seeks, committedBy)
+                    : DeadLetterView.State.REPLAYED_OR_DISCARDED,
+                committedBy));
+        budget.keep(letter.content());
+      }
+      if (budget.isSpent()) {
+        return new DeadLetterView.Page(letters, letter.offset() + 1, end);
+      }
+    }
+    return new DeadLetterView.Page(letters, to, end);
+  }
+
+  private DeadLetterView.State pendingState(
+      StoredDeadLetter letter, long logEnd, Redeliveries seeks, List<String> committedBy)
+      throws IOException {
+    if (!committedBy.isEmpty()) {
+      return DeadLetterView.State.CONSUMED;
+    }
+    if (letter.isStray(log, logEnd, request)) {
+      return DeadLetterView.State.SOURCE_MISSING;
+    }
+    return seeks.count(letter.description()) > 0
+        ? DeadLetterView.State.REDELIVERED
+        : DeadLetterView.State.PENDING;
+  }
+
+  Preview previewReplay() throws IOException {
+    request.await(deadLetterLog.endOffset(Consistency.LINEARIZABLE));
+    request.await(log.endOffset(Consistency.LINEARIZABLE));
+    NodeView.Log letters = NodeView.Log.of(node, deadLetterLog, false);
+    if (letters.endOffset() - ReplayProgress.of(deadLetterLog, source, request).firstOffset()
+        > ScanBudget.MAX_OFFSETS) {
+      throw new IllegalStateException(
+          "log %s has more than %s records to check, which is too many for one request; use `raftlog subscriptions replay`"
+              .formatted(deadLetterLog.id(), ScanBudget.MAX_OFFSETS));
+    }
+    Redeliveries seeks = Groups.redeliveries(node, log, source.subscription());
+    ReplayPlanner planner =
+        new ReplayPlanner(
+            NodeView.Log.of(node, log, false),
+            source.subscription(),
+            letters,
+            ReplayPlanner.Options.DEFAULT,
+            (from, until) ->
+                new Replay(deadLetterLog, log, Replay.Audience.FAILED_GROUP, until, request)
+                    .plan(from, seeks));
+    return request.optional("offset").isPresent()
+        ? planner.one(request.offset("offset"))
+        : planner.all().orElseGet(() -> nothingTo("replay"));
+  }
+
+  Preview previewDiscard() throws IOException {
+    long end = request.await(deadLetterLog.endOffset(Consistency.LINEARIZABLE));
+    ReplayProgress progress = ReplayProgress.of(deadLetterLog, source, request);
+    if (request.optional("offset").isEmpty()) {
+      return previewDiscardBefore(request.number("before", 0, end).orElse(end), progress);
+    }
+    if (request.optional("before").isPresent()) {
+      throw new IllegalArgumentException("specify only one of offset and before");
+    }
+    long offset = request.offset("offset");
+    StoredDeadLetter letter =
+        offset < end && progress.isPending(offset)
+            ? pending(offset, offset + 1, progress).next()
+            : null;
+    if (letter == null) {
+      throw ProblemException.ofNotPending(
+          log.id(), source.subscription(), deadLetterLog.id(), offset);
+    }
+    return new Preview(
+        discardText("the dead letter at offset %s (%s)".formatted(offset, letter.rootCause())),
+        1,
+        List.of(new Preview.Step("dead-letters/discard", offset + 1)));
+  }
+
+  private Preview previewDiscardBefore(long until, ReplayProgress progress) throws IOException {
+    DeadLetterReader reader = pending(progress.firstOffset(), until, progress);
+    long count = 0;
+    while (reader.next() != null) {
+      count++;
+    }
+    if (count == 0 && !hasUnfinishedChange()) {
+      request.await(log.endOffset(Consistency.LINEARIZABLE));
+      if (log.groups().stream().noneMatch(group -> group.name().equals(source.subscription()))) {
+        throw ProblemException.ofUnknownGroup(log.id(), source.subscription());
+      }
+      return nothingTo("discard before offset " + until);
+    }
+    return new Preview(
+        discardText("%s before offset %s".formatted(Words.count(count, "dead letter"), until)),
+        count,
+        List.of(new Preview.Step("dead-letters/discard-before", until)));
+  }
+
+  private DeadLetterReader pending(long from, long to, ReplayProgress progress) {
+    return new DeadLetterReader(
+        deadLetterLog,
+        from,
+        to,
+        request,
+        letter -> letter.source().equals(source) && progress.isPending(letter.offset()));
+  }
+
+  private String discardText(String what) {
+    String text =
+        "this permanently discards %s for subscription %s of log %s. A discarded dead letter cannot be replayed, but stays readable in %s until it is trimmed"
+            .formatted(what, source.subscription(), log.id(), deadLetterLog.id());
+    return hasUnfinishedChange()
+        ? text
+            + ". Warning: another replay or discard is running or was interrupted. Copies that it has appended are still delivered"
+        : text;
+  }
+
+  private boolean hasUnfinishedChange() {
+    return deadLetterLog.subscriptions().stream()
+        .map(SubscriptionStatus::name)
+        .anyMatch(
+            name ->
+                name.startsWith("replay-end/")
+                    && name.endsWith("/" + log.id() + "/" + source.subscription()));
+  }
+
+  private Preview nothingTo(String action) {
+    return new Preview(
+        "log %s has no dead letters of subscription %s to %s"
+            .formatted(deadLetterLog.id(), source.subscription(), action),
+        0,
+        List.of());
+  }
+}

@@ -1,0 +1,92 @@
+package io.raftlog.admin;
+
+import io.raftlog.LogRecord;
+import io.raftlog.RaftLog;
+import io.raftlog.admin.StoredDeadLetter.Source;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the dead letters that match a filter in a range of offsets, whose end is exclusive. Owned
+ * by a request's thread.
+ */
+final class DeadLetterReader {
+  private static final int PAGE_RECORDS = 100;
+
+  private final RaftLog deadLetterLog;
+  private final AdminRequest request;
+  private final Deque<LogRecord> page = new ArrayDeque<>();
+  private final long to;
+  private final Predicate<StoredDeadLetter> filter;
+  private long nextOffset;
+
+  DeadLetterReader(
+      RaftLog deadLetterLog,
+      long from,
+      long to,
+      AdminRequest request,
+      Predicate<StoredDeadLetter> filter) {
+    this.deadLetterLog = deadLetterLog;
+    this.request = request;
+    this.filter = filter;
+    this.nextOffset = from;
+    this.to = to;
+  }
+
+  @Nullable StoredDeadLetter next() throws IOException {
+    for (LogRecord record = peek(); record != null && record.offset() < to; record = peek()) {
+      page.removeFirst();
+      // Skip records that have only the dead-letter headers. Such a record may carry the headers
+      // of a large dead letter that was trimmed or is in the previous window, and an empty dead
+      // letter cannot be told apart from it.
+      if (isOnlyHeaders(record)) {
+        continue;
+      }
+      LogRecord following = peek();
+      LogRecord described = following != null && describes(following, record) ? following : record;
+      Optional<Source> source = Source.of(described);
+      if (source.isPresent()) {
+        StoredDeadLetter letter = new StoredDeadLetter(record, described, source.get());
+        if (filter.test(letter)) {
+          return letter;
+        }
+      }
+    }
+    return null;
+  }
+
+  /**
+   * Returns the next record without consuming it, or null. Reads past the end of the range, because
+   * the record that follows may hold the headers of the range's last dead letter.
+   */
+  private @Nullable LogRecord peek() throws IOException {
+    while (page.isEmpty() && nextOffset <= to && nextOffset < deadLetterLog.status().endOffset()) {
+      var result = request.await(deadLetterLog.read(nextOffset, PAGE_RECORDS));
+      page.addAll(result.records());
+      nextOffset = result.nextOffset();
+    }
+    return page.peekFirst();
+  }
+
+  private static boolean isOnlyHeaders(LogRecord record) {
+    return !record.payload().hasRemaining()
+        && record.key() == null
+        && record.headers().stream()
+            .allMatch(header -> StoredDeadLetter.ADDED_HEADERS.contains(header.name()));
+  }
+
+  /**
+   * Whether {@code following} holds the source headers of the dead letter {@code copy}. The copy
+   * may itself have such headers from an earlier dead-letter log, but those name another source.
+   */
+  private static boolean describes(LogRecord following, LogRecord copy) {
+    return isOnlyHeaders(following)
+        && following.offset() == copy.offset() + 1
+        && following.producerId().equals(copy.producerId())
+        && !Source.of(following).equals(Source.of(copy));
+  }
+}

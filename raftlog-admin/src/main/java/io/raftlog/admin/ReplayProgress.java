@@ -1,0 +1,34 @@
+package io.raftlog.admin;
+
+import io.raftlog.RaftLog;
+import io.raftlog.SubscriptionStatus;
+import io.raftlog.admin.StoredDeadLetter.Source;
+import io.raftlog.admin.internal.Protocol;
+import java.util.Set;
+
+/**
+ * Which dead letters of a consumer group are still pending, according to the local replica of the
+ * dead-letter log.
+ *
+ * @param firstOffset the offset before which all dead letters were replayed, discarded or trimmed
+ * @param done the offsets that were replayed or discarded individually
+ */
+record ReplayProgress(long firstOffset, Set<Long> done) {
+  static ReplayProgress of(RaftLog deadLetterLog, Source source, AdminRequest request) {
+    // Read the marks first, because a replay removes them after it has moved the bookmark.
+    Set<Long> done =
+        new SingleReplays(deadLetterLog, source.log(), source.subscription(), request).done();
+    String bookmark = Protocol.replayCursor(source.log(), source.subscription());
+    long first =
+        deadLetterLog.subscriptions().stream()
+            .filter(each -> each.name().equals(bookmark))
+            .mapToLong(SubscriptionStatus::position)
+            .findAny()
+            .orElse(0);
+    return new ReplayProgress(Math.max(first, deadLetterLog.status().startOffset()), done);
+  }
+
+  boolean isPending(long offset) {
+    return offset >= firstOffset && !done.contains(offset);
+  }
+}

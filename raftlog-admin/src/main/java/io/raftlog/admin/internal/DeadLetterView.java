@@ -1,0 +1,36 @@
+package io.raftlog.admin.internal;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A record of a dead-letter log, with its cause and state.
+ *
+ * @param committedBy the consumer groups of the dead-letter log that have committed the record
+ */
+public record DeadLetterView(
+    RecordView record,
+    @Nullable Long sourceOffset,
+    String exception,
+    String rootCause,
+    @Nullable String instance,
+    State state,
+    List<String> committedBy) {
+  /** What has happened since the failure. A dead letter is pending in every state but the last. */
+  public enum State {
+    PENDING,
+    /** A consumer group of the dead-letter log has committed the record. */
+    CONSUMED,
+    /** A later seek redelivers the source record. */
+    REDELIVERED,
+    /** The source log has a different record, or none, at the source offset. */
+    SOURCE_MISSING,
+    REPLAYED_OR_DISCARDED
+  }
+
+  /**
+   * One page, which may be empty. More pages follow while {@code nextOffset} is less than {@code
+   * endOffset}.
+   */
+  public record Page(List<DeadLetterView> letters, long nextOffset, long endOffset) {}
+}

@@ -1,0 +1,118 @@
+package io.raftlog.admin.internal;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One node's view of the cluster, which the console polls. It leaves out the details of each
+ * replica, so that it stays small with many logs.
+ *
+ * @param readOnly whether the caller lacks the permission to make changes
+ */
+public record Overview(
+    String node,
+    long timeMillis,
+    boolean readOnly,
+    Findings findings,
+    List<Member> members,
+    List<Log> logs,
+    List<Group> groups,
+    List<GroupsView.DeadLetters> deadLetters) {
+  /** The PROBLEM, WARNING and WAITING lines of {@code raftlog status}. */
+  public record Findings(List<Finding> problems, List<Finding> warnings, List<Finding> waiting) {}
+
+  /** A member, and the number of logs that it leads. */
+  public record Member(String node, boolean connected, @Nullable String problem, long leads) {}
+
+  /** The local replica of a log. */
+  public record Log(
+      String log, @Nullable String leader, boolean ready, long startOffset, long endOffset) {}
+
+  /** A {@link GroupsView.Group} with its consumers. */
+  public record Group(
+      String log,
+      String name,
+      boolean paused,
+      @Nullable Long lagMillis,
+      List<GroupsView.Slice> slices,
+      List<NodeView.Consumer> consumers) {}
+
+  public static Overview of(NodeView node, GroupsView groups, boolean isReadOnly, long timeMillis) {
+    List<NodeView> nodes = List.of(node);
+    List<Finding> problems =
+        new ArrayList<>(
+            NodeProblems.blockingUpdate(nodes, true).stream().map(Finding::of).toList());
+    problems.addAll(NodeProblems.toleratedDuringUpdate(nodes, true));
+    return new Overview(
+        node.node(),
+        timeMillis,
+        isReadOnly,
+        new Findings(
+            problems,
+            GroupWarnings.of(groups.withOnlyPendingDeadLetters(), nodes),
+            Blockages.waits(nodes)),
+        membersOf(node),
+        node.logs().stream()
+            .map(
+                log ->
+                    new Log(
+                        log.log(),
+                        log.leader(),
+                        NodeProblems.isReady(node, log),
+                        log.startOffset(),
+                        log.endOffset()))
+            .toList(),
+        groupsOf(node, groups),
+        groups.deadLetters());
+  }
+
+  /** Derives the members from the peers of the local replicas, which needs no majority. */
+  private static List<Member> membersOf(NodeView node) {
+    Map<String, NodeView.Peer> peers = new TreeMap<>();
+    Map<String, Long> leads = new HashMap<>();
+    peers.put(node.node(), new NodeView.Peer(node.node(), true, null, null));
+    for (NodeView.Log log : node.logs()) {
+      log.peers().forEach(peer -> peers.merge(peer.node(), peer, Overview::lessHealthy));
+      if (log.leader() != null) {
+        leads.merge(log.leader(), 1L, Long::sum);
+      }
+    }
+    return peers.values().stream()
+        .map(
+            peer ->
+                new Member(
+                    peer.node(),
+                    peer.connected(),
+                    peer.problem(),
+                    leads.getOrDefault(peer.node(), 0L)))
+        .toList();
+  }
+
+  private static NodeView.Peer lessHealthy(NodeView.Peer first, NodeView.Peer second) {
+    return !first.connected() || (second.connected() && second.problem() == null) ? first : second;
+  }
+
+  private static List<Group> groupsOf(NodeView node, GroupsView view) {
+    Map<String, List<NodeView.Consumer>> consumers =
+        node.logs().stream().collect(Collectors.toMap(NodeView.Log::log, Blockages::consumers));
+    return view.groups().stream()
+        .filter(group -> LetterHold.parse(group.name()).isEmpty())
+        .map(
+            group ->
+                new Group(
+                    group.log(),
+                    group.name(),
+                    group.paused(),
+                    group.lagMillis(),
+                    group.slices(),
+                    consumers.getOrDefault(group.log(), List.of()).stream()
+                        .filter(consumer -> consumer.name().equals(group.name()))
+                        .toList()))
+        .toList();
+  }
+}

@@ -1,0 +1,115 @@
+package io.raftlog.admin.internal;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The records with one key in a range of a log, and their state in each consumer group.
+ *
+ * @param toOffset the exclusive end of the scanned range
+ * @param more whether a limit stopped the scan, which continues before {@code fromOffset}
+ * @param notes what could not be checked
+ * @param records in the order of the log
+ */
+public record TraceView(
+    String log,
+    long fromOffset,
+    long toOffset,
+    long startOffset,
+    long endOffset,
+    boolean more,
+    List<String> notes,
+    List<Match> records) {
+  /** What the log knows about a record in one consumer group. */
+  public enum State {
+    /** The committed offset has passed the record, which was handled or skipped. */
+    COMMITTED,
+    WAITING,
+    DEAD_LETTERED,
+    /** The record's dead letter is no longer pending, and its copy was found. */
+    REPLAYED,
+    /** The record's dead letter is no longer pending, and no copy was found. */
+    REPLAYED_OR_DISCARDED
+  }
+
+  /**
+   * A record. If it is a replayed copy, {@code replayOf} is the offset of the original, and only
+   * the group that receives it is listed.
+   */
+  public record Match(RecordView record, @Nullable Long replayOf, List<Delivery> groups) {}
+
+  /**
+   * A record's state in one group. {@code position} is the committed offset of the record's slice.
+   */
+  public record Delivery(
+      String name,
+      int slice,
+      long position,
+      State state,
+      String detail,
+      @Nullable Failed deadLetter,
+      @Nullable Long copyOffset) {
+    private Delivery replayedAs(long offset) {
+      return new Delivery(
+          name,
+          slice,
+          position,
+          State.REPLAYED,
+          "copy at offset %s; %s".formatted(offset, detail),
+          deadLetter,
+          offset);
+    }
+  }
+
+  /** The newest dead letter of a record. */
+  public record Failed(String log, long offset, String rootCause) {}
+
+  /** Adds the scan of the range that directly precedes this one. */
+  public TraceView withEarlier(TraceView earlier) {
+    return new TraceView(
+        log,
+        earlier.fromOffset,
+        toOffset,
+        earlier.startOffset,
+        endOffset,
+        earlier.more,
+        Stream.concat(notes.stream(), earlier.notes.stream()).distinct().toList(),
+        linkCopies(Stream.concat(earlier.records.stream(), records.stream()).toList()));
+  }
+
+  /**
+   * Changes {@code REPLAYED_OR_DISCARDED} to {@code REPLAYED} wherever the copy is among the
+   * matches.
+   */
+  public static List<Match> linkCopies(List<Match> matches) {
+    record Origin(long offset, String group) {}
+    // A copy that fails and is replayed again keeps its origin, so each record is linked to the
+    // nearest later copy.
+    Map<Origin, Long> nextCopies = new HashMap<>();
+    Deque<Match> linked = new ArrayDeque<>();
+    for (int i = matches.size() - 1; i >= 0; i--) {
+      Match match = matches.get(i);
+      long offset = match.record().offset();
+      List<Delivery> groups = new ArrayList<>();
+      for (Delivery group : match.groups()) {
+        Long copy =
+            nextCopies.put(
+                new Origin(Objects.requireNonNullElse(match.replayOf(), offset), group.name()),
+                offset);
+        groups.add(
+            copy != null && group.state() == State.REPLAYED_OR_DISCARDED
+                ? group.replayedAs(copy)
+                : group);
+      }
+      linked.addFirst(new Match(match.record(), match.replayOf(), groups));
+    }
+    return List.copyOf(linked);
+  }
+}

@@ -1,0 +1,33 @@
+package io.raftlog.cli;
+
+import io.raftlog.admin.internal.NodeView;
+import io.raftlog.admin.internal.Preview;
+import java.util.List;
+import picocli.CommandLine.Parameters;
+
+/** A subcommand that replays or discards a consumer group's dead letters. */
+abstract class DeadLetterChange extends GroupCommand {
+  @Parameters(
+      index = "2",
+      paramLabel = "DEAD-LETTER-LOG",
+      description = "The group's dead-letter log.")
+  String letters = "";
+
+  final Endpoint.Query request(String route) {
+    return Endpoint.Query.of(route).with("log", log).with("name", name).with("letters", letters);
+  }
+
+  /** Sends the requests of a preview, and returns the sum of their results. */
+  final NodeView.Replayed execute(Cluster cluster, List<Preview.Step> steps, Terminal terminal) {
+    NodeView.Replayed sum = new NodeView.Replayed(0, 0, 0);
+    for (Preview.Step step : steps) {
+      Endpoint.Query query = request(step.route()).with("until", step.until());
+      do {
+        sum = sum.plus(cluster.any(true, node -> node.post(query, NodeView.Replayed.class)));
+        terminal.progress(
+            "%s: at offset %s of %s".formatted(commandName(), sum.nextOffset(), step.until()));
+      } while (sum.nextOffset() < step.until());
+    }
+    return sum;
+  }
+}

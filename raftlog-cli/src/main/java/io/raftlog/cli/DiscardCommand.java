@@ -1,0 +1,55 @@
+package io.raftlog.cli;
+
+import io.raftlog.admin.internal.NodeView;
+import io.raftlog.admin.internal.Preview;
+import io.raftlog.admin.internal.Words;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+    name = "discard",
+    description = "Discard dead letters, so that they are never replayed. Requires --yes.")
+final class DiscardCommand extends DeadLetterChange {
+  @Option(
+      names = "--offset",
+      paramLabel = "OFFSET",
+      description = "Discard only the record at this offset of the dead-letter log.")
+  @Nullable Long offset;
+
+  @Option(
+      names = "--before",
+      paramLabel = "OFFSET",
+      description = "Discard the group's records before this offset of the dead-letter log.")
+  @Nullable Long before;
+
+  record Result(long discarded) {}
+
+  @Override
+  Exit run(Terminal terminal) throws IOException {
+    if ((offset == null) == (before == null)) {
+      throw new Failure(Exit.USAGE, "specify either --offset or --before");
+    }
+    Cluster cluster = connection.open(terminal);
+    Endpoint.Query query =
+        request("dead-letters/preview")
+            .with("action", "discard")
+            .with("offset", offset)
+            .with("before", before);
+    Preview preview = cluster.any(node -> node.get(query, Preview.class));
+    if (preview.steps().isEmpty()) {
+      terminal.note(preview.text());
+    } else {
+      announce(yes, preview.text(), terminal);
+    }
+    NodeView.Replayed done = execute(cluster, preview.steps(), terminal);
+    long count = offset == null ? preview.letters() : done.letters();
+    terminal.data(new Result(count));
+    terminal.text(
+        offset != null && count == 0
+            ? "Another request has just replayed or discarded that dead letter."
+            : "Discarded %s.".formatted(Words.count(count, "dead letter")));
+    return Exit.OK;
+  }
+}

@@ -1,0 +1,159 @@
+package io.raftlog.cli;
+
+import io.raftlog.admin.internal.Protocol;
+import io.raftlog.admin.internal.RecordView;
+import io.raftlog.admin.internal.TraceView;
+import io.raftlog.admin.internal.Words;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "trace",
+    description = "Show what each consumer group has done with the records of a key.")
+final class TraceCommand extends Action {
+  /** The number of records that are searched without {@code --from} or {@code --since}. */
+  private static final long DEFAULT_RANGE = 1_000_000;
+
+  @Mixin final Connection connection = new Connection();
+
+  @Parameters(paramLabel = "LOG", description = "The name of the log.")
+  String log = "";
+
+  @Option(
+      names = "--key",
+      required = true,
+      paramLabel = "KEY",
+      description = "The key to trace. Write a binary key as base64:DATA.")
+  String key = "";
+
+  @Option(
+      names = "--from",
+      paramLabel = "OFFSET",
+      description = "Search back to this offset. Default: the newest 1,000,000 records.")
+  @Nullable Long from;
+
+  @Option(
+      names = "--since",
+      paramLabel = "TIME",
+      description = "Search back to this age or time, such as 1h30m or 2026-01-31.")
+  @Nullable Instant since;
+
+  @Option(
+      names = "--before",
+      paramLabel = "OFFSET",
+      description = "Search only before this offset. Default: the end of the log.")
+  @Nullable Long before;
+
+  @Option(
+      names = {"-n", "--limit"},
+      paramLabel = "COUNT",
+      description = "Stop after this many matches, at most 1,000. Default: 100.")
+  long limit = 100;
+
+  @Option(
+      names = "--local",
+      description = "Read the node's own replicas, which needs no leader but may lag.")
+  boolean local;
+
+  @Override
+  Exit run(Terminal terminal) throws IOException {
+    if (from != null && since != null) {
+      throw new Failure(Exit.USAGE, "--from and --since cannot be combined");
+    }
+    if (limit < 1 || limit > Protocol.MAX_RECORDS) {
+      throw new Failure(
+          Exit.USAGE,
+          "--limit must be from 1 to %s, but was %s".formatted(Protocol.MAX_RECORDS, limit));
+    }
+    Cluster cluster = connection.open(terminal);
+    Endpoint.Query query =
+        Endpoint.Query.of("trace")
+            .with("log", log)
+            .with("key", key)
+            .with("local", local)
+            .with("sinceMillis", since == null ? null : Math.max(0, since.toEpochMilli()))
+            .with("shorten", terminal.json ? null : RecordFormat.SUMMARY_BYTES);
+    TraceView trace = page(cluster, query.with("from", from).with("before", before), limit);
+    Long lowest =
+        from == null && since == null
+            ? Long.valueOf(Math.max(0, trace.toOffset() - DEFAULT_RANGE))
+            : from;
+    while (trace.more() && trace.records().size() < limit) {
+      terminal.progress(
+          "searched back to offset %s, found %s"
+              .formatted(trace.fromOffset(), Words.count(trace.records().size(), "record")));
+      trace =
+          trace.withEarlier(
+              page(
+                  cluster,
+                  query.with("from", lowest).with("before", trace.fromOffset()),
+                  limit - trace.records().size()));
+    }
+    terminal.data(trace);
+    trace.records().forEach(match -> print(match, terminal));
+    printSummary(trace, terminal);
+    return Exit.OK;
+  }
+
+  private static TraceView page(Cluster cluster, Endpoint.Query query, long limit) {
+    return cluster.any(node -> node.get(query.with("limit", limit), TraceView.class));
+  }
+
+  private static void print(TraceView.Match match, Terminal terminal) {
+    RecordView record = match.record();
+    terminal.text(
+        "Offset %s%s  %s  %s"
+            .formatted(
+                record.offset(),
+                match.replayOf() == null ? "" : " (replay of %s)".formatted(match.replayOf()),
+                Values.time(record.timestamp()),
+                RecordFormat.shown(record.payload())));
+    if (match.groups().isEmpty()) {
+      terminal.text("No consumer group receives this record.");
+    } else {
+      terminal.table(
+          "GROUP SLICE STATE DETAIL",
+          match.groups().stream()
+              .map(
+                  group ->
+                      List.of(group.name(), group.slice(), Words.of(group.state()), group.detail()))
+              .toList());
+    }
+    terminal.text("");
+  }
+
+  private static void printSummary(TraceView trace, Terminal terminal) {
+    terminal.text(
+        trace.fromOffset() == trace.toOffset()
+            ? "Log %s has no records in the requested range.".formatted(trace.log())
+            : "Found %s with this key in offsets %s to %s of log %s."
+                .formatted(
+                    Words.count(trace.records().size(), "record"),
+                    trace.fromOffset(),
+                    trace.toOffset() - 1,
+                    trace.log()));
+    if (trace.fromOffset() > trace.startOffset()) {
+      terminal.text(
+          "Offsets %s to %s were not searched; to search them, use --from %s --before %s."
+              .formatted(
+                  trace.startOffset(),
+                  trace.fromOffset() - 1,
+                  trace.startOffset(),
+                  trace.fromOffset()));
+    } else if (trace.startOffset() > 0) {
+      terminal.text("The records before offset %s were trimmed.".formatted(trace.startOffset()));
+    }
+    if (trace.records().stream()
+        .flatMap(match -> match.groups().stream())
+        .anyMatch(group -> group.state() == TraceView.State.COMMITTED)) {
+      terminal.text("A committed record was handled or skipped, or its dead letter was trimmed.");
+    }
+    trace.notes().forEach(note -> terminal.text("WARNING: " + note));
+  }
+}

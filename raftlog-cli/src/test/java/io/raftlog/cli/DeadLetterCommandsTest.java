@@ -1,0 +1,152 @@
+package io.raftlog.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlog.ConsumeOptions;
+import io.raftlog.StartAt;
+import io.raftlog.SubscribeOptions;
+import io.raftlog.admin.internal.DeadLetterView;
+import io.raftlog.admin.internal.Finding;
+import io.raftlog.admin.internal.Overview;
+import io.raftlog.admin.internal.Preview;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class DeadLetterCommandsTest extends OrdersNodeTest {
+  private static final String LIST = "subscriptions dead-letters";
+  private static final String REPLAY = "subscriptions replay" + GROUP;
+  private static final String DISCARD = "subscriptions discard" + GROUP;
+
+  @BeforeEach
+  void failThreeRecords() {
+    shell.ok("append orders --key k tea bad0 bad1 bad2");
+    consume(ONE_ATTEMPT);
+    awaitCaughtUp(orders, "mails");
+    until(() -> failed.subscriptions().isEmpty());
+    isFixed = true;
+  }
+
+  @Test
+  void shouldListPendingDeadLettersAndRejectMistypedNames() {
+    assertThat(shell.ok(LIST))
+        .containsPattern("\n2 +\\S+ +3 +k +pending +java.io.IOException: mailbox full")
+        .isEqualTo(shell.ok(LIST + " failed"));
+    assertThat(shell.ok(LIST + " orders mails --json -n 2")).hasLineCount(2).contains("bad1");
+    assertThat(shell.fails(Exit.FAILED, LIST + " order")).contains("has no log");
+    assertThat(shell.fails(Exit.FAILED, LIST + " orders mail")).contains("has no subscription");
+  }
+
+  @Test
+  void shouldNeverReplayADiscardedDeadLetter() {
+    assertThat(shell.fails(Exit.USAGE, DISCARD + "--offset 1"))
+        .contains("mailbox full", "Nothing was changed");
+    assertThat(shell.fails(Exit.USAGE, DISCARD + "--yes")).contains("either --offset or --before");
+    assertThat(shell.ok(DISCARD + "--offset 1 --yes")).contains("Discarded 1 dead letter");
+
+    assertThat(shell.ok(LIST + " --json")).hasLineCount(2).doesNotContain("bad1");
+    assertThat(
+            endpoint
+                .get(query("dead-letters").with("all", true), DeadLetterView.Page.class)
+                .letters())
+        .extracting(letter -> letter.state().name())
+        .containsExactly("PENDING", "REPLAYED_OR_DISCARDED", "PENDING");
+    for (String command :
+        List.of(REPLAY + "--offset 1", DISCARD + "--offset 1", DISCARD + "--offset 9")) {
+      assertThat(shell.fails(Exit.FAILED, command + " --yes"))
+          .contains("not a pending dead letter");
+    }
+    shell.ok(REPLAY + "--yes");
+    awaitCaughtUp(orders, "mails");
+    assertThat(handled).containsExactly("tea", "bad0", "bad2");
+    assertThat(shell.ok(LIST)).contains("no pending dead letters");
+  }
+
+  @Test
+  void shouldNotDiscardDuringAnUnfinishedReplay() {
+    failed
+        .subscription("replay-end/orders/mails", StartAt.offset(3), SubscribeOptions.DEFAULT)
+        .join()
+        .close();
+
+    assertThat(shell.fails(Exit.FAILED, DISCARD + "--offset 1 --yes")).contains("finish it");
+    assertThat(shell.fails(Exit.FAILED, DISCARD + "--before 2 --yes")).contains("finish it");
+
+    assertThat(orders.status().endOffset()).isEqualTo(4);
+    assertThat(shell.ok(REPLAY + "--yes")).contains("Replayed 3");
+  }
+
+  @Test
+  void shouldFinishAnInterruptedDiscard() {
+    failed
+        .subscription("replay-end/@1/orders/mails", StartAt.offset(2), SubscribeOptions.DEFAULT)
+        .join()
+        .close();
+
+    assertThat(shell.fails(Exit.USAGE, DISCARD + "--offset 1")).contains("was interrupted");
+    shell.ok(DISCARD + "--offset 1 --yes");
+
+    assertThat(shell.ok(REPLAY + "--yes")).contains("Replayed 2");
+  }
+
+  @Test
+  void shouldNotAdviseReplayingWhatADelayedGroupHasCommitted() {
+    failed.consume(
+        "retry",
+        ConsumeOptions.DEFAULT.withSlices(2).withDelay(Duration.ofMillis(1)),
+        record -> {});
+    awaitCaughtUp(failed, "retry");
+
+    assertThat(shell.ok("status"))
+        .contains("group retry reads failed and has committed all", DISCARD + "--before 3")
+        .doesNotContain("subscriptions replay");
+    assertThat(shell.fails(Exit.USAGE, REPLAY.strip()))
+        .contains("group retry reads failed and has committed 3 of these");
+    assertThat(shell.fails(Exit.USAGE, REPLAY + "--offset 1")).contains("committed 1 of these");
+    assertThat(shell.fails(Exit.USAGE, REPLAY + "--all-groups")).contains("group retry");
+    assertThat(shell.ok(LIST)).contains("consumed by retry");
+    assertThat(shell.ok("trace orders --key k")).contains("committed there by retry");
+
+    assertThat(shell.ok(DISCARD + "--before 3 --yes")).contains("Discarded 3");
+    assertThat(shell.ok("status")).contains("Healthy");
+    assertThat(orders.status().endOffset()).isEqualTo(4);
+  }
+
+  @Test
+  void shouldShowThatASeekHasRedeliveredARecord() {
+    shell.ok("subscriptions seek orders mails 3 --yes");
+
+    assertThat(shell.ok(LIST)).containsOnlyOnce("redelivered");
+    assertThat(shell.ok("trace orders --key k")).containsOnlyOnce("before a seek");
+  }
+
+  @Test
+  void shouldGiveTheConsoleTheSameFindingsAndPreview() {
+    Finding warning =
+        endpoint.get(Endpoint.Query.of("overview"), Overview.class).findings().warnings().get(0);
+    assertThat(warning).isEqualTo(new Finding(warning.text(), "orders", "mails", "failed"));
+    assertThat(shell.ok("status")).contains("WARNING: " + warning.text());
+
+    Preview preview =
+        endpoint.get(query("dead-letters/preview").with("action", "replay"), Preview.class);
+    assertThat(shell.fails(Exit.USAGE, REPLAY.strip())).contains(preview.text());
+    assertThat(preview.steps()).containsExactly(new Preview.Step("replay/group", 3));
+  }
+
+  @Test
+  void shouldListButNotDiscardWithTheReadOnlyToken() {
+    shell.environment.put("RAFTLOG_TOKEN", READ_ONLY_TOKEN);
+
+    assertThat(shell.fails(Exit.DENIED, DISCARD + "--offset 1 --yes"))
+        .contains("token is read-only");
+    assertThat(shell.ok(LIST)).contains("3 pending");
+  }
+
+  private static Endpoint.Query query(String route) {
+    return Endpoint.Query.of(route)
+        .with("log", "orders")
+        .with("name", "mails")
+        .with("letters", "failed");
+  }
+}

@@ -1,0 +1,97 @@
+package io.raftlog.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
+
+import io.raftlog.ConsumeOptions;
+import io.raftlog.ConsumerFeed;
+import io.raftlog.LogOptions;
+import io.raftlog.RaftLog;
+import io.raftlog.RaftLogNode;
+import io.raftlog.admin.AdminServer;
+import io.raftlog.memory.MemoryNetwork;
+import io.raftlog.memory.MemoryStorage;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+
+/**
+ * A node with the logs "orders" and "failed", and a consumer group "mails" that fails on payloads
+ * that begin with "bad".
+ */
+abstract class OrdersNodeTest {
+  static final String GROUP = " orders mails failed ";
+  static final ConsumeOptions ONE_ATTEMPT =
+      ConsumeOptions.DEFAULT.withAttempts(1).withDeadLetters("failed");
+  static final String READ_ONLY_TOKEN = "fedcba9876543210";
+  private static final LogOptions OPTIONS =
+      LogOptions.builder()
+          .electionTimeout(Duration.ofMillis(100))
+          .heartbeatInterval(Duration.ofMillis(10))
+          .build();
+
+  final Shell shell = new Shell();
+  final RaftLogNode node =
+      RaftLogNode.builder("n1")
+          .cluster("test")
+          .member("n1", "n1")
+          .transport(new MemoryNetwork().transport())
+          .storage(new MemoryStorage())
+          .log("orders", OPTIONS)
+          .log("failed", OPTIONS)
+          .start();
+  final RaftLog orders = node.log("orders");
+  final RaftLog failed = node.log("failed");
+  final List<String> handled = new CopyOnWriteArrayList<>();
+  volatile boolean isFixed;
+  private final AdminServer server =
+      AdminServer.builder(node)
+          .address("127.0.0.1:0")
+          .token(Shell.TOKEN)
+          .readOnlyToken(READ_ONLY_TOKEN)
+          .start();
+  private final String address = "127.0.0.1:" + server.address().getPort();
+  final Endpoint endpoint =
+      new Endpoint(URI.create("http://" + address), Shell.TOKEN, null, Duration.ofSeconds(30));
+
+  @BeforeEach
+  void start() {
+    shell.environment.put("RAFTLOG_NODES", address);
+    until(node::isReady);
+  }
+
+  @AfterEach
+  void close() {
+    server.close();
+    node.close();
+  }
+
+  final ConsumerFeed consume(ConsumeOptions options) {
+    return orders.consume(
+        "mails",
+        options,
+        record -> {
+          String text = new String(record.payloadBytes(), UTF_8);
+          if (!isFixed && text.startsWith("bad")) {
+            throw new IllegalStateException("cannot send", new IOException("mailbox full"));
+          }
+          handled.add(text);
+        });
+  }
+
+  static void awaitCaughtUp(RaftLog log, String group) {
+    until(
+        () ->
+            log.subscriptions().stream()
+                .anyMatch(each -> each.name().equals(group) && each.lag() == 0));
+  }
+
+  static void until(Callable<Boolean> condition) {
+    await().pollInterval(Duration.ofMillis(10)).atMost(Duration.ofSeconds(30)).until(condition);
+  }
+}

@@ -1,0 +1,119 @@
+package io.raftlog.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlog.Batch;
+import io.raftlog.ConsumeOptions;
+import io.raftlog.ConsumerFeed;
+import io.raftlog.ConsumerStatus;
+import io.raftlog.Message;
+import io.raftlog.admin.internal.Protocol;
+import io.raftlog.admin.internal.TraceView;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+class TraceCommandTest extends OrdersNodeTest {
+  private static final String TRACE = "trace orders --key k";
+
+  @Test
+  void shouldFollowARecordThroughFailuresAndReplays() {
+    shell.ok("append orders --key other tea");
+    shell.ok("append orders --key k bad");
+    consume(ONE_ATTEMPT);
+    orders.subscription("audit").join().close();
+    awaitCaughtUp(orders, "mails");
+    assertThat(shell.ok(TRACE))
+        .containsPattern(
+            "mails +0 +dead lettered +dead letter at offset 0 of failed: .*mailbox full")
+        .containsPattern("audit +0 +waiting +behind offset 0: no known consumer")
+        .contains("1 record with this key in offsets 0 to 1");
+
+    replay();
+    isFixed = true;
+    replay();
+
+    assertThat(shell.ok(TRACE))
+        .containsSubsequence(
+            "Offset 1",
+            "copy at offset 2",
+            "Offset 2 (replay of 1)",
+            "copy at offset 3",
+            "Offset 3 (replay of 1)",
+            "committed")
+        .containsOnlyOnce("audit");
+    assertThat(shell.ok(TRACE + " --before 2")).contains("replayed or discarded");
+    assertThat(trace("--from 2").withEarlier(trace("--before 2"))).isEqualTo(trace("--from 0"));
+  }
+
+  @Test
+  void shouldSayWhyARecordIsWaiting() {
+    shell.ok("append orders --key k bad tea");
+    ConsumerFeed feed = consume(ConsumeOptions.DEFAULT.withSlices(4));
+    until(() -> feed.status().state() == ConsumerStatus.State.BLOCKED);
+
+    assertThat(shell.ok(TRACE))
+        .contains(
+            "at this record, which fails on n1",
+            "behind offset 0, which fails on n1",
+            "IllegalStateException");
+    assertThat(trace("--local").records().get(0).groups().get(0).slice())
+        .isEqualTo(Batch.sliceOf(orders.read(0).join().records().get(0), 4));
+
+    orders.pause("mails").join();
+    assertThat(shell.ok(TRACE)).contains("behind offset 0: the group is paused");
+  }
+
+  @Test
+  void shouldSayWhichRangeItSearched() {
+    assertThat(shell.ok(TRACE)).contains("no records in the requested range");
+    shell.ok("append orders --key k a b c d");
+    orders.trimBefore(1).join();
+
+    assertThat(shell.ok(TRACE + " -n 1")).contains("offsets 3 to 3", "--from 1 --before 3");
+    assertThat(shell.ok(TRACE + " --since 1h"))
+        .contains("3 records", "before offset 1 were trimmed");
+    assertThat(shell.ok(TRACE + " --from 9")).contains("no records in the requested range");
+    assertThat(shell.ok("trace orders --key base64:aw==")).contains("3 records");
+    assertThat(shell.ok("trace orders --key base64:&?")).contains("0 records");
+    shell.fails(Exit.USAGE, TRACE + " -n 0");
+  }
+
+  @Test
+  void shouldFindEveryLargeRecordAcrossPages() {
+    for (int i = 0; i < 12; i++) {
+      orders.append("p", i, Message.of(new byte[600_000]).withKey("k".getBytes(UTF_8))).join();
+    }
+
+    assertThat(firstPage().more()).isTrue();
+    assertThat(shell.ok(TRACE))
+        .contains("12 records with this key in offsets 0 to 11", "... (600000 bytes)")
+        .hasSizeLessThan(10_000);
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldContinueBeyondTheRangeOfOneRequest() {
+    shell.ok("append orders --key k first");
+    shell.input = "x\n".repeat(100_000);
+    shell.ok("append orders");
+
+    assertThat(firstPage().records()).isEmpty();
+    assertThat(shell.ok(TRACE)).contains("1 record with this key in offsets 0 to 100000");
+  }
+
+  private TraceView firstPage() {
+    return endpoint.get(
+        Endpoint.Query.of("trace").with("log", "orders").with("key", "k").with("shorten", 1),
+        TraceView.class);
+  }
+
+  private TraceView trace(String options) {
+    return Protocol.JSON.fromJson(shell.ok(TRACE + " --json " + options), TraceView.class);
+  }
+
+  private void replay() {
+    shell.ok("subscriptions replay" + GROUP + "--yes");
+    awaitCaughtUp(orders, "mails");
+  }
+}
