@@ -1,8 +1,9 @@
 package io.raftlog;
 
 /**
- * Thrown when a durable subscription cannot be created because the log has reached its limit.
- * Remove an unused subscription ({@link RaftLog#subscriptions} lists all), then retry.
+ * Thrown when a durable subscription cannot be created because the log has reached its limit. Each
+ * slice of a consumer group counts as one subscription. Use fewer slices or remove an unused
+ * subscription ({@link RaftLog#subscriptions} lists all), then retry.
  */
 public final class TooManySubscriptionsException extends RaftLogException {
   private static final long serialVersionUID = 1;
@@ -17,9 +18,9 @@ public final class TooManySubscriptionsException extends RaftLogException {
     super(
         "subscription \""
             + name
-            + "\" was not created: the log has "
+            + "\" does not fit: it would exceed the log's fixed limit of "
             + limit
-            + " durable subscriptions already; remove an unused one with `raftlog subscriptions remove`",
+            + " durable subscriptions, in which each slice counts. Use fewer slices or another log, or remove an unused subscription with `raftlog subscriptions remove`",
         null);
   }
 

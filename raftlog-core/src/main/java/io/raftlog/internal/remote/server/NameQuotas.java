@@ -368,12 +368,15 @@ final class NameQuotas {
             .map(SubscriptionId::group)
             .filter(id -> !id.name().isInternal() && who.maySubscribe(log.logId(), id.toString()))
             .count();
-    if (own + slicesInFlight.getOrDefault(principal, 0) + added > who.rights().maxSubscriptions()) {
+    int quota = who.rights().maxSubscriptions();
+    if (own + added > quota) {
       throw new AccessRefusedException(
-          "log %s rejected the new subscription \"%s\": principal \"%s\" would exceed its quota of %s (max-subscriptions), in which each slice counts. Raise the quota, or remove a subscription with `raftlog subscriptions remove`"
-              .formatted(log.logId(), group, principal, who.rights().maxSubscriptions()));
+          "log %s rejected subscription \"%s\": it would exceed the principal's quota, in which each slice counts. On the members, raise max-subscriptions of principal \"%s\" from %s to at least %s, or use fewer slices, or remove a subscription with `raftlog subscriptions remove`"
+              .formatted(log.logId(), group, principal, quota, own + added));
     }
-    if (!leavesReserve(who.rights(), group, added)) {
+    // Calls in flight only delay this call, because they may fail or create the same group.
+    if (!leavesReserve(who.rights(), group, added)
+        || own + slicesInFlight.getOrDefault(principal, 0) + added > quota) {
       return null;
     }
     slicesInFlight.merge(principal, added, Integer::sum);
@@ -401,8 +404,8 @@ final class NameQuotas {
             .count();
     if (used + added > limit) {
       throw new AccessRefusedException(
-          "log %s rejected the new subscription \"%s\": it needs %s slices, %s are in use, and those above %s are reserved for members. Remove a subscription with `raftlog subscriptions remove`"
-              .formatted(log.logId(), group, added, used, limit));
+          "log %s rejected subscription \"%s\": the log's slices above %s are reserved for members. On the members, raise max-subscriptions of principal \"%s\" to at least %s, or use fewer slices, or remove a subscription with `raftlog subscriptions remove`"
+              .formatted(log.logId(), group, limit, rights.principal(), used + added));
     }
     int inFlight = slicesInFlight.values().stream().mapToInt(Integer::intValue).sum();
     // Members do not see each other's calls in flight. Each member therefore limits its own, so
