@@ -1,6 +1,7 @@
 package io.raftlog.jdbc;
 
 import io.raftlog.Message;
+import io.raftlog.OutboxBacklog;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -32,6 +33,9 @@ final class OutboxTable {
    */
   private static final String IN_ORDER = " ORDER BY log, name, due, n";
 
+  private static final String SELECT_BACKLOG =
+      "SELECT COUNT(*), MIN(GREATEST(added, due)), CURRENT_TIMESTAMP";
+
   record Poll(long mark, boolean hasDueRows) {}
 
   record DueRow(UUID id, long bytes) {}
@@ -39,6 +43,8 @@ final class OutboxTable {
   record Row(UUID id, Message message) {}
 
   record Backlog(long rows, Duration oldestAge) {}
+
+  record Summary(OutboxBacklog backlog, long mark) {}
 
   @SuppressWarnings("ArrayRecordComponent") // only passes arguments, and is never compared
   private record NewRow(
@@ -220,20 +226,39 @@ final class OutboxTable {
 
   Backlog backlog(Connection connection) throws SQLException {
     return tables
+        .query(connection, SELECT_BACKLOG + DUE_ROWS, OutboxTable::toBacklog, group.logId(), name)
+        .get(0);
+  }
+
+  /** Reads the backlog, the number of delayed rows and the mark in one statement. */
+  Summary summary(Connection connection) throws SQLException {
+    return tables
         .query(
             connection,
-            "SELECT COUNT(*), MIN(GREATEST(added, due)), CURRENT_TIMESTAMP" + DUE_ROWS,
+            SELECT_BACKLOG
+                + ", (SELECT COUNT(*) FROM raftlog_outbox WHERE log = ? AND name = ? AND due > CURRENT_TIMESTAMP)"
+                + ", (SELECT mark FROM raftlog_mark WHERE log = ? AND name = ?)"
+                + DUE_ROWS,
             row -> {
-              OffsetDateTime oldest = row.getObject(2, OffsetDateTime.class);
-              OffsetDateTime now = row.getObject(3, OffsetDateTime.class);
-              return new Backlog(
-                  row.getLong(1),
-                  oldest == null || oldest.isAfter(now)
-                      ? Duration.ZERO
-                      : Duration.between(oldest, now));
+              Backlog due = toBacklog(row);
+              return new Summary(
+                  OutboxBacklog.of(due.rows, row.getLong(4), due.oldestAge),
+                  row.getObject(5) == null ? NO_MARK : row.getLong(5));
             },
+            group.logId(),
+            name,
+            group.logId(),
+            group.rowName(),
             group.logId(),
             name)
         .get(0);
+  }
+
+  private static Backlog toBacklog(ResultSet row) throws SQLException {
+    OffsetDateTime oldest = row.getObject(2, OffsetDateTime.class);
+    OffsetDateTime now = row.getObject(3, OffsetDateTime.class);
+    return new Backlog(
+        row.getLong(1),
+        oldest == null || oldest.isAfter(now) ? Duration.ZERO : Duration.between(oldest, now));
   }
 }

@@ -42,7 +42,7 @@ final class Relay {
   private static final int LISTED_ROWS = 20_000;
 
   private static final int POLL_DELAY_FACTOR = 20;
-  private static final Duration MAX_POLL_DELAY = Duration.ofSeconds(10);
+  static final Duration MAX_POLL_DELAY = Duration.ofSeconds(10);
   private static final Duration CLOCK_SKEW = Duration.ofSeconds(5);
   private static final long MAX_BATCH_BYTES = 4_000_000;
   private static final Duration OWNERSHIP_CHECK = Duration.ofMillis(100);

@@ -44,6 +44,7 @@ final class TableOutbox implements Outbox {
   private final Semaphore wakeUps = new Semaphore(0);
   private final CompletableFuture<Void> stopping = new CompletableFuture<>();
   private final Relay relay;
+  private final OutboxMonitor monitor;
   private final Thread thread;
   private volatile ConsumerFeed feed;
 
@@ -65,8 +66,10 @@ final class TableOutbox implements Outbox {
     this.backlog = new BacklogProbe(connections, table);
     this.relay = new Relay(connections, group, options.maxBatch(), progress, this::isOwner);
     this.feed = joinGroup();
+    this.monitor = new OutboxMonitor(connections, group, options, () -> feed);
     this.thread = Threads.daemon("raftlog-" + group.name(), this::run);
     thread.start();
+    Threads.daemon("raftlog-monitor-" + group.name(), () -> monitor.runUntil(stopping)).start();
   }
 
   private ConsumerFeed joinGroup() {
@@ -195,7 +198,7 @@ final class TableOutbox implements Outbox {
         long delayNanos = Relay.pollDelay(options.pollInterval(), relay.lastPoll()).toNanos();
         expectsRows = hasMore || wakeUps.tryAcquire(delayNanos, TimeUnit.NANOSECONDS);
       }
-      report(null);
+      report(monitor.problem());
       return STANDBY_CHECK;
     } catch (Relay.TakeOverAgain e) {
       LOG.debug("{} starts over: {}", group, e.getMessage());

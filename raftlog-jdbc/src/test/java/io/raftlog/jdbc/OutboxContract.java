@@ -21,6 +21,7 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -362,6 +363,67 @@ abstract class OutboxContract extends DatabaseFixture {
       outbox.wake();
       assertRelayed(items(0, i + 1));
     }
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldShowAClientsBacklogOnTheMembersWhileTheRelayIsPaused() throws Exception {
+    useClientIf(true);
+    cluster.await(log.subscription("outbox/shop")).close();
+    cluster.await(log.pause("outbox/shop"));
+    Outbox outbox = open();
+    Connection connection = transaction();
+    outbox.add(connection, message("a"));
+    outbox.add(connection, message("b"));
+    outbox.add(connection, message("tomorrow"), Instant.now().plus(Duration.ofDays(1)));
+    Sql.update(connection, "UPDATE raftlog_outbox SET added = added - INTERVAL '1' HOUR");
+    connection.commit();
+
+    cluster.awaitAsserted(
+        () ->
+            assertThat(cluster.log().outboxBacklogs())
+                .hasEntrySatisfying(
+                    "outbox/shop",
+                    backlog -> {
+                      assertThat(backlog.dueRows()).isEqualTo(2);
+                      assertThat(backlog.delayedRows()).isEqualTo(1);
+                      assertThat(backlog.oldestAge()).hasHours(1);
+                    }));
+
+    pool.isDown = true;
+    cluster.await("an unknown backlog", () -> cluster.log().outboxBacklogs().isEmpty());
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldReportRowsThatWaitBecauseTheRelayReadsAnotherDatabase() throws Exception {
+    cluster =
+        closeLater(
+            TestCluster.builder().nodes(1).log("orders").timeout(Duration.ofSeconds(40)).start());
+    log = cluster.log();
+    Database other = Database.of(closeLater(new FaultyPool(createOtherDatabase(), 1)).dataSource());
+    other.createTables();
+    Outbox relay = closeLater(other.outbox(log, "shop"));
+    cluster.await(() -> relay.status().isRelaying());
+    useClientIf(true);
+    Outbox standby = open();
+    Outbox idleStandby = closeLater(other.outbox(log, "shop"));
+
+    commit(standby, "a");
+
+    awaitProblem(standby, "its own outbox name");
+    assertThat(idleStandby.status().problem()).isEmpty();
+    idleStandby.close();
+    cluster.awaitAsserted(
+        () ->
+            assertThat(cluster.log().consumers())
+                .anyMatch(
+                    each ->
+                        each.state() == ConsumerStatus.State.BLOCKED
+                            && each.problem().contains("its own outbox name")));
+    relay.close();
+    assertRelayed("a");
+    cluster.await(() -> standby.status().problem().isEmpty());
   }
 
   Outbox open() {
