@@ -22,7 +22,10 @@ public final class ProblemKind {
    */
   public static final ProblemKind EXAMINING = new ProblemKind("EXAMINING");
 
-  /** The group cannot switch to its new slice count yet, and one consumer handles all records. */
+  /**
+   * The group cannot switch to its new slice count yet. Meanwhile this consumer either is idle or
+   * handles all records.
+   */
   public static final ProblemKind SLICE_COUNT_CHANGE = new ProblemKind("SLICE_COUNT_CHANGE");
 
   /**

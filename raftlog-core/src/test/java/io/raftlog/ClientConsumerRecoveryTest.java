@@ -2,7 +2,10 @@ package io.raftlog;
 
 import static io.raftlog.ElasticCluster.soon;
 import static io.raftlog.TestCluster.get;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -61,5 +64,28 @@ class ClientConsumerRecoveryTest {
     cluster.rights.put("billing", all);
 
     soon(() -> feed.status().handled() > 0);
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldExplainWhyAConsumerWithANewSliceCountIsIdle() {
+    RaftLog member = cluster.node("n1").log(TestCluster.LOG);
+    ConsumerFeed old = member.consume("g", ConsumeOptions.DEFAULT.withSlices(2), record -> {});
+    soon(() -> old.status().slices().size() == 2);
+
+    List<ConsumerFeed> updated =
+        Stream.of(member, cluster.client("c1").log(TestCluster.LOG))
+            .map(log -> log.consume("g", ConsumeOptions.DEFAULT.withSlices(4), record -> {}))
+            .toList();
+
+    for (ConsumerFeed feed : updated) {
+      soon(() -> feed.status().problemKind().equals(ProblemKind.SLICE_COUNT_CHANGE));
+      assertThat(feed.status().problem()).contains("from 2 to 4");
+      assertThat(feed.status().state()).isEqualTo(ConsumerStatus.State.STANDBY);
+    }
+    old.close();
+    for (ConsumerFeed feed : updated) {
+      soon(() -> feed.status().slices().size() == 2 && feed.status().problem().isEmpty());
+    }
   }
 }

@@ -7,6 +7,9 @@ import static io.raftlog.TestCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
+import io.raftlog.internal.format.entry.Fields;
+import io.raftlog.internal.remote.proto.Request;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
 import java.io.IOException;
@@ -119,6 +122,57 @@ class ExternalStoreTest {
     store.rows.clear();
 
     awaitBlocked(feed, "lost commits");
+  }
+
+  @Test
+  void shouldWarnWhileAnOlderClientConsumesATrackedGroup() {
+    append(2);
+    log = cluster.client("c1").log(LOG);
+    log.consumeBatches(GROUP, TWO, store);
+    log.consume("untracked", TWO, record -> {});
+    awaitCommitted();
+    RaftLog observer = cluster.node("n2").log(LOG);
+    await()
+        .atMost(SOON)
+        .until(
+            () ->
+                observer.consumers().stream().filter(each -> each.slices().size() == 2).count()
+                    == 2);
+    assertThat(observer.consumers()).allMatch(each -> each.problem().isEmpty());
+
+    try (RawClient older = new RawClient(cluster, ServedCluster.TOKEN)) {
+      older.send(Request.newBuilder().setReport(heartbeatWithoutExtension(GROUP, "untracked")));
+      await().atMost(SOON).until(() -> observer.consumers().size() == 4);
+
+      assertThat(observer.consumers())
+          .filteredOn(each -> each.problemKind().equals(ProblemKind.WARNING))
+          .singleElement()
+          .matches(each -> each.name().equals(GROUP) && each.problem().contains("older version"));
+    }
+  }
+
+  /** Returns the heartbeat of an older client that owns slice 0 of 2 in each group. */
+  private static ByteString heartbeatWithoutExtension(String... groups) {
+    return ByteString.copyFrom(
+        Fields.encode(
+            out -> {
+              out.write(new byte[32]); // the session, the clock and the echo
+              out.writeInt(groups.length);
+              for (int i = 0; i < groups.length; i++) {
+                out.writeLong(i + 1L);
+                out.writeUTF(LOG);
+                out.writeUTF(groups[i]);
+                out.writeShort(2);
+                out.writeLong(SOON.toNanos());
+                out.write(new byte[] {1, 1, 1}); // wants slices, and holds slice 0
+                out.writeUTF("ACTIVE");
+                out.write(new byte[] {1, 1}); // owns slice 0
+                out.write(new byte[24]); // the counters
+                out.writeLong(-1);
+                out.writeUTF("");
+              }
+              out.writeInt(0);
+            }));
   }
 
   @Test

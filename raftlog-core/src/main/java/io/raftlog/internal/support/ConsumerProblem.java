@@ -26,6 +26,7 @@ public record ConsumerProblem(String text, OptionalLong offset, boolean isBlocki
   private static final String DELAYED = "waiting for the delay";
   private static final String EXAMINING = "examining slice ";
   private static final String COUNT_CHANGE = "handles all records alone, ";
+  private static final String COUNT_CHANGE_WAIT = "idle until the slice count changes ";
   private static final String HUNG = "the handler has not returned for a minute";
   private static final String HUNG_BATCH = "batch of offsets ";
   private static final String RETRY_LATER = "retry later";
@@ -38,6 +39,7 @@ public record ConsumerProblem(String text, OptionalLong offset, boolean isBlocki
           Map.entry(DELAYED, ProblemKind.DELAYED),
           Map.entry(EXAMINING, ProblemKind.EXAMINING),
           Map.entry(COUNT_CHANGE, ProblemKind.SLICE_COUNT_CHANGE),
+          Map.entry(COUNT_CHANGE_WAIT, ProblemKind.SLICE_COUNT_CHANGE),
           Map.entry(HUNG, ProblemKind.HUNG_HANDLER),
           Map.entry(HUNG_BATCH, ProblemKind.HUNG_HANDLER),
           Map.entry(RETRY_LATER, ProblemKind.ENVIRONMENT),
@@ -106,6 +108,13 @@ public record ConsumerProblem(String text, OptionalLong offset, boolean isBlocki
         EXAMINING
             + slice
             + ": its previous owner vanished, so records are delivered one at a time in case one of them crashes the process");
+  }
+
+  public static ConsumerProblem awaitsCountChange(int stored, int wanted) {
+    return notice(
+        COUNT_CHANGE_WAIT
+            + "from %s to %s. Finish the rolling update, so that all instances have the same withSlices (slices in Spring). If they already do, see the status of the instance that owns the slices"
+                .formatted(stored, wanted));
   }
 
   public static ConsumerProblem countChange(String cause) {

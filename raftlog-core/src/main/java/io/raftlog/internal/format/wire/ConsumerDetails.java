@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * What the protobuf extension of a consumer heartbeat says about one consumer.
  *
  * @param outbox the backlog of the consumer's outbox, or null if it reports none
- * @param knowsTracking whether the consumer knows that its group stores confirmed offsets, which
- *     earlier versions do not
+ * @param knowsTracking whether the consumer has an external store, or knows that its group stores
+ *     confirmed offsets; always false for an earlier version
  */
 public record ConsumerDetails(@Nullable Outbox outbox, boolean knowsTracking) {
   /** The details of a consumer that the extension does not mention. */

@@ -133,7 +133,7 @@ public final class Consumers {
   /** See {@link io.raftlog.RaftLog#consumers}. */
   public List<ConsumerStatus> statuses(String logId) {
     return runningOn(logId)
-        .map(ConsumerHeartbeat.Entry::status)
+        .map(entry -> TrackingWarning.statusOf(entry, ports))
         .sorted(Comparator.comparing(ConsumerStatus::name).thenComparing(ConsumerStatus::node))
         .toList();
   }

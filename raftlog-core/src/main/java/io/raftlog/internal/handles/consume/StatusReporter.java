@@ -25,6 +25,7 @@ final class StatusReporter {
 
   private final ConsumeCall call;
   private final SliceWork work;
+  private final CountChangeWait countChangeWait;
   private final RateLimit warnings = RateLimit.forWarnings();
   private volatile String handlerWarning = "";
   private volatile ConsumerDetails.@Nullable Outbox outbox;
@@ -34,6 +35,7 @@ final class StatusReporter {
   StatusReporter(ConsumeCall call, SliceWork work) {
     this.call = call;
     this.work = work;
+    this.countChangeWait = new CountChangeWait(call);
   }
 
   ConsumerStatus current() {
@@ -62,7 +64,7 @@ final class StatusReporter {
   }
 
   ConsumerDetails details() {
-    return new ConsumerDetails(outbox, false);
+    return new ConsumerDetails(outbox, TrackingWarning.knowsTracking(call));
   }
 
   /** Whether a problem only explains a wait that ends by itself, and needs no attention. */
@@ -100,6 +102,7 @@ final class StatusReporter {
           ConsumerProblem.notice(
               "has not heard from the log's leader for 10 s; check that this instance can reach a majority of the members");
     }
+    worst = worse(worst, countChangeWait.update(!owned.isEmpty(), now));
     if (!owned.equals(last.slices)
         && slices.stream().allMatch(slice -> slice.claim.isHeld() && !slice.isRetired)) {
       LOG.info(
@@ -148,7 +151,7 @@ final class StatusReporter {
 
   /** Whether the status needs no periodic update. */
   boolean isAtRest() {
-    return last.problem == null;
+    return last.problem == null && countChangeWait.isAtRest(ownsSlices());
   }
 
   boolean ownsSlices() {

@@ -92,6 +92,9 @@ public final class Timings {
    */
   static final long EXCLUSIVE_TURN_NANOS = SECONDS.toNanos(5);
 
+  /** How long an idle consumer waits for its slice count before it reports the wait. */
+  static final long COUNT_CHANGE_WAIT_NANOS = SECONDS.toNanos(5);
+
   /** How long a replica may lag before the consumers that it serves are unfit. */
   static final long MAX_LAG_NANOS = SECONDS.toNanos(5);
 

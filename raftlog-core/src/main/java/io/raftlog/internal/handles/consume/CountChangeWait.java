@@ -1,0 +1,42 @@
+package io.raftlog.internal.handles.consume;
+
+import io.raftlog.internal.replica.tables.PositionTable;
+import io.raftlog.internal.support.ConsumerProblem;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Explains why a consumer is idle while its group has another slice count than the consumer's
+ * options. Used only by the serial tasks of its {@link GroupConsumer}.
+ */
+final class CountChangeWait {
+  private final ConsumeCall call;
+  private OptionalLong sinceNanos = OptionalLong.empty();
+
+  CountChangeWait(ConsumeCall call) {
+    this.call = call;
+  }
+
+  /** Whether {@link #update} would find nothing to do. */
+  boolean isAtRest(boolean ownsSlices) {
+    return sinceNanos.isEmpty() && (ownsSlices || otherCount() == 0);
+  }
+
+  /** Returns the explanation once the wait has lasted longer than an ordinary change, or null. */
+  @Nullable ConsumerProblem update(boolean ownsSlices, long nowNanos) {
+    int stored = ownsSlices ? 0 : otherCount();
+    sinceNanos = stored == 0 ? OptionalLong.empty() : OptionalLong.of(sinceNanos.orElse(nowNanos));
+    return nowNanos - sinceNanos.orElse(nowNanos) >= Timings.COUNT_CHANGE_WAIT_NANOS
+        ? ConsumerProblem.awaitsCountChange(stored, call.options().slices())
+        : null;
+  }
+
+  /** Returns the group's slice count, or 0 if it matches, or if the group is missing or paused. */
+  private int otherCount() {
+    PositionTable table = call.log().positions();
+    return table.get(call.group().slice(0, call.options().slices())) != null
+            || table.marks().isPaused(call.group())
+        ? 0
+        : table.slicesOf(call.group()).size();
+  }
+}

@@ -1,0 +1,57 @@
+package io.raftlog.internal.handles.consume;
+
+import io.raftlog.ConsumerStatus;
+import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.handles.port.LogPort;
+import io.raftlog.internal.replica.tables.Subscribed;
+import io.raftlog.internal.support.ConsumerProblem;
+
+/**
+ * Warns of a consumer that is too old to advance its group's confirmed offsets. Feature levels keep
+ * such members out, but not such clients. The old client cannot report this itself, so the members
+ * add the warning to its status. Any thread may call the methods.
+ */
+final class TrackingWarning {
+  private static final ConsumerProblem WARNING =
+      ConsumerProblem.warning(
+          "this instance runs an older version of raftlog that does not record what its database has confirmed, so a loss of its commits can go undetected. Upgrade the instance. If the database is restored or fails over meanwhile, seek the group to an offset before the lost commits");
+
+  private TrackingWarning() {}
+
+  /** Whether a consumer's heartbeats must show that it is not of an older version. */
+  static boolean knowsTracking(ConsumeCall call) {
+    return call.options().store().isPresent()
+        || isTracked(call.log(), call.group(), call.options().slices());
+  }
+
+  /** Returns a consumer's status, with the warning if it applies and there is no other problem. */
+  static ConsumerStatus statusOf(ConsumerHeartbeat.Entry entry, ConsumerPorts ports) {
+    ConsumerStatus status = entry.status();
+    GroupMember member = entry.member();
+    if (entry.attachment() == 0
+        || entry.details().knowsTracking()
+        || status.slices().isEmpty()
+        || !status.problem().isEmpty()
+        || ports
+            .port(member.logId())
+            .filter(log -> isTracked(log, SubscriptionId.of(member.name()), member.slices()))
+            .isEmpty()) {
+      return status;
+    }
+    return new ConsumerStatus(
+        status.name(),
+        status.node(),
+        status.state(),
+        status.slices(),
+        status.handled(),
+        status.failures(),
+        status.deadLetters(),
+        status.blockedOffset(),
+        WARNING.text());
+  }
+
+  private static boolean isTracked(LogPort log, SubscriptionId group, int slices) {
+    Subscribed first = log.positions().get(group.slice(0, slices));
+    return first != null && first.isTracked();
+  }
+}
