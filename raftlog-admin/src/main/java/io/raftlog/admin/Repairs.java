@@ -103,7 +103,7 @@ final class Repairs {
   }
 
   private static CompletableFuture<Void> remove(RaftLog log, String name) {
-    Protocol.removalRefusal(name, log.consumers().stream().map(NodeView.Consumer::of).toList())
+    Protocol.removalRefusal(name, NodeView.Consumer.allOf(log))
         .ifPresent(
             why -> {
               throw new IllegalStateException(why);

@@ -2,8 +2,10 @@ package io.raftlog.cli;
 
 import io.raftlog.DeadLetter;
 import io.raftlog.DiskSpace;
+import io.raftlog.SubscriptionStatus;
 import io.raftlog.admin.internal.Blockages;
 import io.raftlog.admin.internal.Finding;
+import io.raftlog.admin.internal.GroupsView;
 import io.raftlog.admin.internal.NodeProblems;
 import io.raftlog.admin.internal.NodeView;
 import io.raftlog.admin.internal.Words;
@@ -60,6 +62,7 @@ final class StatusCommand extends Action {
     Report report = new Report(health.healthy(), health.problems(), groups.warnings(nodes), nodes);
     terminal.data(report);
     printTables(report.nodes(), groups, terminal);
+    printOutboxes(report.nodes(), terminal);
     printCertificates(report.nodes(), terminal);
     terminal.text("");
     report.problems().forEach(problem -> terminal.text("PROBLEM: " + problem));
@@ -163,6 +166,40 @@ final class StatusCommand extends Action {
       terminal.table("LOG SUBSCRIPTION POSITION LAG LAG-TIME", subscriptions);
     }
     ReplayCommand.printBookmarks(newest.values(), terminal);
+  }
+
+  /** Prints each outbox, with the figures from the first node that knows them. */
+  private static void printOutboxes(List<NodeView> nodes, Terminal terminal) {
+    Map<String, List<?>> rows = new TreeMap<>();
+    List<NodeView.Log> logs = nodes.stream().flatMap(node -> node.logs().stream()).toList();
+    for (NodeView.Log log : logs) {
+      for (NodeView.Consumer relay : Blockages.consumers(log)) {
+        NodeView.Outbox outbox = relay.outbox();
+        if (outbox != null) {
+          rows.putIfAbsent(
+              log.log() + " " + relay.name(),
+              List.of(
+                  log.log(),
+                  relay.name(),
+                  outbox.backlog(),
+                  outbox.delayed(),
+                  Values.age(outbox.oldestMillis())));
+        }
+      }
+    }
+    for (NodeView.Log log : logs) {
+      log.subscriptions().stream()
+          .map(SubscriptionStatus::name)
+          .filter(GroupsView::isOutbox)
+          .forEach(
+              name ->
+                  rows.putIfAbsent(
+                      log.log() + " " + name, Arrays.asList(log.log(), name, null, null, null)));
+    }
+    if (!rows.isEmpty()) {
+      terminal.text("");
+      terminal.table("LOG OUTBOX BACKLOG DELAYED OLDEST", List.copyOf(rows.values()));
+    }
   }
 
   /** Prints each node's certificate that expires first. */

@@ -5,7 +5,6 @@ import io.raftlog.SubscriptionStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,16 +65,19 @@ public final class GroupWarnings {
         Stream.of(letters.log(), letters.name(), letters.deadLetterLog())
             .map(Words::word)
             .collect(Collectors.joining(" "));
-    Optional<GroupsView.Group> reader =
+    List<GroupsView.Group> readers =
         view.groups().stream()
             .filter(
                 group ->
                     group.log().equals(letters.deadLetterLog())
                         && GroupsView.processesRecords(group.name()))
-            .min(Comparator.comparingLong(GroupWarnings::committedOffset));
+            .toList();
     String remedy;
-    if (reader.isPresent()) {
-      remedy = remedyWithReader(letters, reader.get(), operands);
+    if (!readers.isEmpty()) {
+      remedy =
+          readers.stream()
+              .map(reader -> remedyWithReader(letters, reader, operands))
+              .collect(Collectors.joining(". "));
     } else if (source.stream().anyMatch(log -> log.stateMachine() != null)) {
       remedy =
           "A log with a state machine accepts no replay, so handle them yourself and then trim "
@@ -95,9 +97,9 @@ public final class GroupWarnings {
   }
 
   /**
-   * Gives advice for a dead-letter log that has consumer groups of its own, of which {@code reader}
-   * is the slowest. The log does not know whether such a group retries the records or only reports
-   * them, so the warning remains, but it must not advise a replay.
+   * Gives advice for a dead-letter log that has a consumer group of its own. The log does not know
+   * whether such a group retries the records or only reports them, so the warning remains, but it
+   * must not advise a replay.
    */
   private static String remedyWithReader(
       GroupsView.DeadLetters letters, GroupsView.Group reader, String operands) {
@@ -156,7 +158,7 @@ public final class GroupWarnings {
                     each.name().equals(group.name())
                         && each.state() != ConsumerStatus.State.STOPPED);
     String format =
-        group.name().startsWith("outbox/")
+        GroupsView.isOutbox(group.name())
             ? "%s lags by %s and has no consumer, so it holds back retention. Start the outbox's application. If the outbox was renamed and has no rows left, remove the subscription with `raftlog subscriptions remove`"
             : "%s lags by %s and has no consumer. Start its application, unless that reads with subscription(), which is not listed as a consumer";
     return hasConsumer || lag == 0

@@ -36,12 +36,16 @@ public record GroupsView(
   public static boolean processesRecords(String subscription) {
     return !DeadLetter.isReplayBookmark(subscription)
         && LetterHold.parse(subscription).isEmpty()
-        && !subscription.startsWith("outbox/");
+        && !isOutbox(subscription);
   }
 
   /** Leaves out the entries of {@code deadLetters} whose count is 0. */
   public GroupsView withOnlyPendingDeadLetters() {
     return new GroupsView(
         groups, deadLetters.stream().filter(each -> each.count() > 0).toList(), unmeasured);
+  }
+
+  public static boolean isOutbox(String subscription) {
+    return subscription.startsWith("outbox/");
   }
 }

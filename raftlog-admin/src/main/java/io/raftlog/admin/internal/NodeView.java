@@ -5,6 +5,7 @@ import io.raftlog.ConsumerStatus;
 import io.raftlog.DiskSpace;
 import io.raftlog.LogStatus;
 import io.raftlog.NodeId;
+import io.raftlog.OutboxBacklog;
 import io.raftlog.PeerStatus;
 import io.raftlog.ProblemKind;
 import io.raftlog.RaftLog;
@@ -14,6 +15,7 @@ import io.raftlog.StateStatus;
 import io.raftlog.SubscriptionStatus;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -109,7 +111,7 @@ public record NodeView(
           status.peers().stream().map(Peer::of).toList(),
           log.subscriptions(),
           state == null ? null : Machine.of(state),
-          log.consumers().stream().map(Consumer::of).toList(),
+          Consumer.allOf(log),
           node.usedFeatureLevel(log.id()).stream().boxed().findAny().orElse(null));
     }
   }
@@ -121,7 +123,19 @@ public record NodeView(
    */
   public record Current(Log status, @Nullable Long offsetAtTime) {}
 
-  /** See {@link ConsumerStatus}. */
+  /** See {@link OutboxBacklog}. {@code backlog} counts the due rows. */
+  public record Outbox(long backlog, long delayed, long oldestMillis) {
+    static Outbox of(OutboxBacklog rows) {
+      return new Outbox(rows.dueRows(), rows.delayedRows(), rows.oldestAge().toMillis());
+    }
+  }
+
+  /**
+   * See {@link ConsumerStatus}.
+   *
+   * @param outbox the figures of the outbox that this consumer's group relays, which are the same
+   *     for all its consumers; null if they are unknown, or the group is not an outbox
+   */
   public record Consumer(
       String name,
       String node,
@@ -131,7 +145,8 @@ public record NodeView(
       long failures,
       long deadLetters,
       @Nullable Long blockedOffset,
-      String problem) {
+      String problem,
+      @Nullable Outbox outbox) {
     public ProblemKind problemKind() {
       OptionalLong offset =
           blockedOffset == null ? OptionalLong.empty() : OptionalLong.of(blockedOffset);
@@ -139,7 +154,12 @@ public record NodeView(
           .problemKind();
     }
 
-    public static Consumer of(ConsumerStatus status) {
+    public static List<Consumer> allOf(RaftLog log) {
+      Map<String, OutboxBacklog> outboxes = log.outboxBacklogs();
+      return log.consumers().stream().map(each -> of(each, outboxes.get(each.name()))).toList();
+    }
+
+    private static Consumer of(ConsumerStatus status, @Nullable OutboxBacklog outbox) {
       return new Consumer(
           status.name(),
           status.node().value(),
@@ -149,7 +169,8 @@ public record NodeView(
           status.failures(),
           status.deadLetters(),
           status.blockedOffset().isPresent() ? status.blockedOffset().getAsLong() : null,
-          status.problem());
+          status.problem(),
+          outbox == null ? null : Outbox.of(outbox));
     }
   }
 
