@@ -25,6 +25,12 @@
       <artifactId>raftlog-core</artifactId>
     </dependency>
     <dependency>
+      <!-- Only the command MoveTo needs a transport. -->
+      <groupId>io.raftlog</groupId>
+      <artifactId>raftlog-transport-netty</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>

@@ -6,6 +6,7 @@ module io.raftlog.jdbc {
   requires transitive io.raftlog.core;
   requires transitive java.sql;
   requires org.slf4j;
+  requires static io.raftlog.transport.netty;
   requires static org.jspecify;
 
   exports io.raftlog.jdbc;

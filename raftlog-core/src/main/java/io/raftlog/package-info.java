@@ -27,7 +27,7 @@
  *       Backlog}, {@link Redeliveries}
  *   <li><b>Status:</b> {@link LogStatus}, {@link PeerStatus}, {@link SubscriptionStatus}, {@link
  *       StateStatus}, {@link ClusterStatus}, {@link MemberStatus}, {@link DiskSpace}, {@link
- *       CertificateStatus}
+ *       CertificateStatus}, {@link OutboxBacklog}
  *   <li><b>Failures, and what to do about each:</b> {@link Failure}, {@link RaftLogException}
  *   <li><b>Failures of any call:</b> {@link NoLeaderException}, {@link BackpressureException},
  *       {@link NodeClosedException}, {@link LogFailedException}, {@link NodeStartException}

@@ -199,7 +199,8 @@ final class Alignment {
     String format =
         hasFailed
             ? "the database has missed offset %d after a restore; run `raftlog subscriptions seek %s %s %d --yes` to apply the missed records"
-            : "the database has missed offset %d after a restore or a forward seek; run `raftlog subscriptions seek %s %s %d --yes` to apply the missed records, or call Database.moveTo to skip them";
+            : "the database has missed offset %d after a restore or a forward seek; run `raftlog subscriptions seek %s %s %d --yes` to apply the missed records, or call Database.moveTo to skip them"
+                + Problems.MOVE_TOOLS;
     return Problems.blocked(
         format.formatted(record.offset(), group.logId(), group.shellName(), lowest));
   }

@@ -49,8 +49,8 @@ final class Confirmations {
     UUID stored = expected.storeId().orElse(id);
     if (!stored.equals(id)) {
       throw new UnfitInstanceException(
-          "the group belongs to database %s, but this instance uses database %s. Give each database its own group name. If the database was replaced or emptied, call Database.moveTo with the first offset that it needs"
-              .formatted(stored, id),
+          "the group belongs to database %s, but this instance uses database %s. Give each database its own group name. If the database was replaced or emptied, call Database.moveTo with the first offset that it needs%s"
+              .formatted(stored, id, Problems.MOVE_TOOLS),
           Problems.RETRY_DELAY,
           null);
     }
@@ -129,7 +129,7 @@ final class Confirmations {
     if (rows.isEmpty() && startsLate) {
       // The start offset to suggest is unknown, because only the lost rows recorded where the group
       // began.
-      throw Problems.blocked(
+      throw Problems.blockedUntilMove(
           "the database has lost commits, including all of the group's offsets, as after a failover or a restore; to apply the lost records, call Database.moveTo(log, \"%s\", offset) with the offset at which the group began, or with the log's start offset if that is higher"
               .formatted(group.name()));
     }
@@ -138,7 +138,7 @@ final class Confirmations {
     long committed = Collections.min(group.committedOffsets());
     long start = group.log().status().startOffset();
     if (firstLost >= start) {
-      throw Problems.blocked(
+      throw Problems.blockedUntilMove(
           "the database has lost commits from offset %d on, as after a failover or a restore; run `raftlog subscriptions seek %s %s %d --yes` to apply the lost records, or call Database.moveTo to skip them"
               .formatted(
                   firstLost,
@@ -147,7 +147,7 @@ final class Confirmations {
                   Math.max(start, Math.min(firstLost, committed))));
     }
     connections.transaction(connection -> table.markLost(connection, start));
-    throw Problems.blocked(
+    throw Problems.blockedUntilMove(
         "the database has lost commits from offset %d on, and the log has trimmed the records before offset %d; restore a newer copy of the database, or call Database.moveTo(log, \"%s\", %d) to continue without the trimmed records"
             .formatted(firstLost, start, group.name(), start));
   }

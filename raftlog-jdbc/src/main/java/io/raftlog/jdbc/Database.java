@@ -30,6 +30,8 @@ public final class Database {
   /** A consumer's default thread count, which leaves pooled connections for the application. */
   public static final int DEFAULT_THREADS = 4;
 
+  static final Duration DEFAULT_IDLE_TIMEOUT = Duration.ofSeconds(30);
+
   private static final Logger LOG = LoggerFactory.getLogger(Database.class);
   private static final int MAX_SUFFIX_CHARS = 32;
 
@@ -53,7 +55,7 @@ public final class Database {
    */
   public static Database of(DataSource dataSource) {
     Objects.requireNonNull(dataSource, "dataSource must not be null");
-    Connections connections = new Connections(dataSource, Duration.ofSeconds(30));
+    Connections connections = new Connections(dataSource, DEFAULT_IDLE_TIMEOUT);
     try {
       connections.tables.probe(connections);
     } catch (SQLException e) {
@@ -235,7 +237,8 @@ public final class Database {
   /**
    * Sets the offset of a consumer group or outbox, in both the database and the log, and accepts a
    * log that was restored or created again, or a database that has lost commits or was replaced.
-   * Blocks. Instances may keep running. If the call fails, repeat it.
+   * Blocks. Instances may keep running. If the call fails, repeat it. {@link MoveTo} does the same
+   * from the command line.
    *
    * <p>If the move skips records that a consumer group has not applied, no record is applied twice.
    * Otherwise the group applies all records from the offset on, even those it has applied before.

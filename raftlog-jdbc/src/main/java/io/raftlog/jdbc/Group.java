@@ -102,13 +102,14 @@ record Group(RaftLog log, String name, String suffix) {
     UUID current = formation();
     if (!stored.equals(current)) {
       throw Problems.blocked(
-          "the database has the offsets of another log named %s. If another cluster uses these tables, give each cluster its own schema. Only if the log was restored or created again, call Database.moveTo(log, \"%s\", %s). The log's formation id is %s, but the database has %s"
+          "the database has the offsets of another log named %s. If another cluster uses these tables, give each cluster its own schema. Only if the log was restored or created again, call Database.moveTo(log, \"%s\", %s)%s. The log's formation id ends in %08x, the database's in %08x"
               .formatted(
                   logId(),
                   name,
                   isOutbox() ? Long.toString(log.status().startOffset()) : "offset",
-                  current,
-                  stored));
+                  Problems.MOVE_TOOLS,
+                  (int) current.getLeastSignificantBits(),
+                  (int) stored.getLeastSignificantBits()));
     }
   }
 

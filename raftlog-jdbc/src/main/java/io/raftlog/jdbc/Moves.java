@@ -7,6 +7,7 @@ import io.raftlog.RaftLog;
 import io.raftlog.ReadResult;
 import io.raftlog.StartAt;
 import io.raftlog.SubscribeOptions;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collections;
 import java.util.List;
@@ -21,13 +22,7 @@ final class Moves {
    */
   static void move(Connections connections, RaftLog log, String name, String suffix, long offset)
       throws SQLException, InterruptedException {
-    long end = Threads.await(log.endOffset(Consistency.LINEARIZABLE));
-    long start = log.status().startOffset();
-    if (offset < start || offset > end) {
-      throw new IllegalArgumentException(
-          "the offset in log %s must be from %d to %d, but was %d"
-              .formatted(log.id(), start, end, offset));
-    }
+    checkOffset(log, offset);
     Group group = find(connections, log, name, suffix);
     boolean onlyForwards = skipsRecords(connections, group, offset);
     group.createMarkIfMissing(connections, offset);
@@ -51,6 +46,41 @@ final class Moves {
           .close();
     }
     Threads.await(log.seek(group.name(), StartAt.offset(offset)));
+  }
+
+  /** Checks the arguments of a move and describes its effect, without changing anything. */
+  static String preview(Connections connections, RaftLog log, String name, long offset)
+      throws SQLException, InterruptedException {
+    checkOffset(log, offset);
+    Group group = find(connections, log, name, "");
+    String effect;
+    if (group.isOutbox()) {
+      effect =
+          "The outbox relays all of its rows that it does not find in the log from that offset on.";
+    } else if (skipsRecords(connections, group, offset)) {
+      effect = "The group skips earlier records that it has not applied, and repeats no record.";
+    } else {
+      effect =
+          "The group applies all records from that offset on, even those that it has applied before, and no earlier record.";
+    }
+    return "This moves \"%s\" on log %s to offset %d, in database %s%s.%n%s"
+        .formatted(
+            group.name(),
+            log.id(),
+            offset,
+            connections.autoCommit(Connection::getCatalog),
+            group.hasMark(connections) ? "" : ", which has no offset for that name yet",
+            effect);
+  }
+
+  private static void checkOffset(RaftLog log, long offset) throws InterruptedException {
+    long end = Threads.await(log.endOffset(Consistency.LINEARIZABLE));
+    long start = log.status().startOffset();
+    if (offset < start || offset > end) {
+      throw new IllegalArgumentException(
+          "the offset in log %s must be from %d to %d, but was %d"
+              .formatted(log.id(), start, end, offset));
+    }
   }
 
   /**

@@ -24,9 +24,9 @@ final class OutboxMonitor {
 
   private static final Duration FIRST_DELAY = Duration.ofSeconds(1);
   private static final long MIN_DELAY_NANOS = TimeUnit.SECONDS.toNanos(5);
-  private static final long MAX_DELAY_NANOS = TimeUnit.MINUTES.toNanos(5);
+  private static final long MAX_DELAY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /** Limits counting to about 1% of the time, however large the table is. */
+  /** Limits counting to about 1% of the time, up to the maximum delay. */
   private static final int DELAY_FACTOR = 100;
 
   private final Connections connections;

@@ -12,6 +12,10 @@ import java.util.stream.Stream;
 final class Problems {
   static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
+  /** Follows advice to call {@link Database#moveTo}. A status shows only 400 characters in all. */
+  static final String MOVE_TOOLS =
+      ". Without code, use /actuator/raftlogmove or run io.raftlog.jdbc.MoveTo";
+
   /** Bounds the search through causes, which may form a cycle. */
   private static final int MAX_CAUSES = 16;
 
@@ -19,6 +23,11 @@ final class Problems {
 
   static RetryLaterException blocked(String reason) {
     return new RetryLaterException(reason, RETRY_DELAY);
+  }
+
+  /** Like {@link #blocked}, for a reason that ends with advice to call {@link Database#moveTo}. */
+  static RetryLaterException blockedUntilMove(String reason) {
+    return blocked(reason + MOVE_TOOLS);
   }
 
   static RetryLaterException retryLater(Throwable failure) {

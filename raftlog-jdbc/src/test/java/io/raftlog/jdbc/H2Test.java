@@ -26,6 +26,19 @@ class H2Test {
   }
 
   @Nested
+  class MoveCommand extends MoveToContract {
+    @Override
+    String createDatabase() {
+      return newUrl();
+    }
+
+    @Override
+    String createOtherDatabase() {
+      return newUrl();
+    }
+  }
+
+  @Nested
   class Outboxes extends OutboxContract {
     @Override
     String createDatabase() {

@@ -57,6 +57,19 @@ class PostgresTest {
   }
 
   @Nested
+  class MoveCommand extends MoveToContract {
+    @Override
+    String createDatabase() throws SQLException {
+      return newUrl();
+    }
+
+    @Override
+    String createOtherDatabase() throws SQLException {
+      return otherUrl(admin.getSchema());
+    }
+  }
+
+  @Nested
   class Outboxes extends OutboxContract {
     @Override
     String createDatabase() throws SQLException {

@@ -113,7 +113,7 @@ public record ConsumerProblem(String text, OptionalLong offset, boolean isBlocki
   public static ConsumerProblem awaitsCountChange(int stored, int wanted) {
     return notice(
         COUNT_CHANGE_WAIT
-            + "from %s to %s. Finish the rolling update, so that all instances have the same withSlices (slices in Spring). If they already do, see the status of the instance that owns the slices"
+            + "from %s to %s. Finish the rolling update, so that all instances have the same withSlices (concurrency in Spring). If they already do, see the status of the instance that owns the slices"
                 .formatted(stored, wanted));
   }
 

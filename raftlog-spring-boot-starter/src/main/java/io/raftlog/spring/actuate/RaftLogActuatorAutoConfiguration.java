@@ -2,8 +2,10 @@ package io.raftlog.spring.actuate;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftlog.RaftLogs;
+import io.raftlog.jdbc.Database;
 import io.raftlog.micrometer.RaftLogMetrics;
 import io.raftlog.spring.RaftLogAutoConfiguration;
+import io.raftlog.spring.RaftLogJdbcAutoConfiguration;
 import io.raftlog.spring.RaftLogListeners;
 import io.raftlog.spring.internal.InstanceHealth;
 import io.raftlog.spring.internal.OutboxReports;
@@ -17,15 +19,17 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 
 /**
- * Adds the health indicator, the metrics and the endpoint. Spring Boot 3 and 4 have their health
+ * Adds the health indicator, the metrics and the endpoints. Spring Boot 3 and 4 have their health
  * classes in different packages.
  */
-@AutoConfiguration(after = RaftLogAutoConfiguration.class)
+@AutoConfiguration(after = {RaftLogAutoConfiguration.class, RaftLogJdbcAutoConfiguration.class})
 @ConditionalOnBean(RaftLogListeners.class)
 public final class RaftLogActuatorAutoConfiguration {
   RaftLogActuatorAutoConfiguration() {}
@@ -47,6 +51,17 @@ public final class RaftLogActuatorAutoConfiguration {
     @ConditionalOnAvailableEndpoint
     RaftLogEndpoint raftLogEndpoint(NodeReport report) {
       return new RaftLogEndpoint(report);
+    }
+
+    /** Needs its own property, so that a default access for all endpoints does not enable it. */
+    @Bean
+    @ConditionalOnAvailableEndpoint
+    @ConditionalOnProperty(
+        name = "management.endpoint.raftlogmove.access",
+        havingValue = "unrestricted")
+    @ConditionalOnSingleCandidate(Database.class)
+    RaftLogMoveEndpoint raftLogMoveEndpoint(RaftLogs node, ObjectProvider<Database> database) {
+      return new RaftLogMoveEndpoint(node, database::getObject);
     }
   }
 

@@ -1,0 +1,69 @@
+package io.raftlog.spring.actuate;
+
+import io.raftlog.RaftLogs;
+import io.raftlog.jdbc.Database;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.actuate.endpoint.Access;
+import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
+
+/**
+ * Serves {@code POST /actuator/raftlogmove}, which calls {@link Database#moveTo}. A move can skip
+ * or repeat records, so the endpoint exists only if {@code management.endpoint.raftlogmove.access}
+ * is {@code unrestricted}.
+ */
+@WebEndpoint(id = "raftlogmove", defaultAccess = Access.NONE)
+public final class RaftLogMoveEndpoint {
+  private static final Logger LOG = LoggerFactory.getLogger(RaftLogMoveEndpoint.class);
+
+  private final RaftLogs node;
+  private final Supplier<Database> database;
+
+  RaftLogMoveEndpoint(RaftLogs node, Supplier<Database> database) {
+    this.node = node;
+    this.database = database;
+  }
+
+  /**
+   * Sets the offset of a consumer group or outbox in both the database and the log.
+   *
+   * @param log the log's name
+   * @param name the name of the consumer group or outbox
+   * @param offset a retained offset, or the end of the log
+   * @return the arguments with status 200; or the field {@code error}, with status 400 for an
+   *     invalid argument, and 503 if the database or the log has failed
+   * @throws InterruptedException if the thread is interrupted while it waits for the log
+   */
+  @WriteOperation
+  public WebEndpointResponse<Map<String, Object>> move(String log, String name, long offset)
+      throws InterruptedException {
+    try {
+      database.get().moveTo(node.log(log), name, offset);
+      LOG.info(
+          "node={} log={} name={} was moved to offset {} through Actuator",
+          node.id(),
+          log,
+          name,
+          offset);
+      return new WebEndpointResponse<>(Map.of("log", log, "name", name, "offset", offset));
+    } catch (IllegalArgumentException e) {
+      return error(WebEndpointResponse.STATUS_BAD_REQUEST, String.valueOf(e.getMessage()));
+    } catch (SQLException | RuntimeException e) {
+      LOG.warn("node={} could not move an offset", node.id(), e);
+      return error(
+          WebEndpointResponse.STATUS_SERVICE_UNAVAILABLE,
+          "the move was not completed; correct the cause, and repeat the request: "
+              + e.getMessage());
+    }
+  }
+
+  /** Puts the reason into the body, because Spring Boot hides an exception's message by default. */
+  private static WebEndpointResponse<Map<String, Object>> error(int status, String reason) {
+    return new WebEndpointResponse<>(Map.of("error", reason), status);
+  }
+}

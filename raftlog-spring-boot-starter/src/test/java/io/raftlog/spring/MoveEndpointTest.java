@@ -1,0 +1,71 @@
+package io.raftlog.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlog.spring.actuate.RaftLogMoveEndpoint;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.springframework.boot.convert.ApplicationConversionService;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+
+/** The Actuator operation that moves an offset. */
+@Timeout(60)
+class MoveEndpointTest {
+  private final TestDatabase database = new TestDatabase();
+  private final BlockingQueue<String> billed = new LinkedBlockingQueue<>();
+
+  class Billing {
+    @RaftLogListener(log = "orders", subscription = "billing", transactional = true)
+    void bill(String item) {
+      TestDatabase.afterCommit(() -> billed.add(item));
+    }
+  }
+
+  @AfterEach
+  void closeDatabase() {
+    database.close();
+  }
+
+  @Test
+  void shouldStayOffIfAllEndpointsAreOpened() {
+    try (var context = start("MANAGEMENT_ENDPOINTS_ACCESS_DEFAULT=unrestricted")) {
+      assertThat(context.getBeansOfType(RaftLogMoveEndpoint.class)).isEmpty();
+    }
+  }
+
+  @Test
+  void shouldMoveAListenerAndExplainFailures() throws InterruptedException {
+    try (var context = start("MANAGEMENT_ENDPOINT_RAFTLOGMOVE_ACCESS=unrestricted")) {
+      RaftLogMoveEndpoint endpoint = context.getBean(RaftLogMoveEndpoint.class);
+      RaftLogOutbox outbox = context.getBean(RaftLogOutbox.class);
+      database.commit(() -> outbox.add("orders", "a"));
+      assertThat(billed.take()).isEqualTo("a");
+
+      assertThat(endpoint.move("orders", "billing", 0).getStatus()).isEqualTo(200);
+      assertThat(billed.take()).isEqualTo("a");
+
+      var tooFar = endpoint.move("orders", "billing", 2);
+      assertThat(tooFar.getStatus()).isEqualTo(400);
+      assertThat(tooFar.getBody().get("error")).asString().contains("from 0 to 1");
+      assertThat(endpoint.move("typo", "billing", 0).getStatus()).isEqualTo(400);
+      database.isDown = true;
+      assertThat(endpoint.move("orders", "billing", 0).getStatus()).isEqualTo(503);
+    }
+  }
+
+  private AnnotationConfigApplicationContext start(String access) {
+    return Contexts.start(
+        context -> {
+          context.getEnvironment().setConversionService(new ApplicationConversionService());
+          context.registerBean(Billing.class, Billing::new);
+          database.addTo(context);
+        },
+        "in-memory=true",
+        "logs=orders",
+        "MANAGEMENT_ENDPOINTS_WEB_EXPOSURE_INCLUDE=*",
+        access);
+  }
+}
