@@ -253,7 +253,10 @@ final class BatchWriter implements Runnable {
         bytes += task.bytes();
         if (failure == null) {
           if (batch.isEmpty()) {
-            committer.begin(batch, task.needsOwnFile());
+            committer.begin(batch, task);
+          }
+          if (!task.onlyAppends()) {
+            batch.markOtherChange();
           }
           task.addTo(batch);
         }

@@ -10,9 +10,9 @@ interface Committer {
   /**
    * Prepares an empty batch to be filled. An exception is fatal, as in {@link #commit}.
    *
-   * @param inOwnFile whether the batch must have a write-ahead log file to itself
+   * @param first the first task of the batch
    */
-  void begin(Batch batch, boolean inOwnFile) throws IOException, RocksDBException;
+  void begin(Batch batch, Task first) throws IOException, RocksDBException;
 
   /**
    * Writes a batch and syncs it. After an exception it is unknown what is on the disk, so this must
@@ -24,8 +24,8 @@ interface Committer {
   boolean isMarkDirty();
 
   /**
-   * Syncs the {@link DurableMark}. Called when nothing has been written for a while, and when the
-   * writer thread ends.
+   * Syncs the {@link DurableMark}, and writes any deferred keys to RocksDB. Called when nothing has
+   * been written for a while, and when the writer thread ends.
    */
-  void syncMark() throws IOException;
+  void syncMark() throws IOException, RocksDBException;
 }

@@ -46,6 +46,11 @@ record LogWrite(RocksDbLog log, StorageWrite write, LogKeyChange change) impleme
     return change.truncates() || change.trims();
   }
 
+  @Override
+  public boolean onlyAppends() {
+    return !readsBeforeItWrites() && write.checkpoint() == null;
+  }
+
   /**
    * Returns true for a write with a large checkpoint. A file that holds only the checkpoint can be
    * deleted as soon as RocksDB has flushed the checkpoint.

@@ -74,7 +74,10 @@ final class LogWriter {
     }
     if (write.hardState() != null) {
       byte[] key = Layout.metadataKey(number, Layout.KIND_HARD_STATE);
-      batch.put(database.metadata(), key, write.hardState());
+      // Copy the hard state, because it may reach RocksDB after the write was reported as durable.
+      byte[] value = new byte[write.hardState().remaining()];
+      write.hardState().duplicate().get(value);
+      batch.put(database.metadata(), key, value);
     }
     if (write.checkpoint() != null) {
       byte[] key = Layout.metadataKey(number, Layout.KIND_CHECKPOINT);
@@ -97,7 +100,7 @@ final class LogWriter {
     }
   }
 
-  private void put(Batch batch, StoredEntry entry) throws RocksDBException {
+  private void put(Batch batch, StoredEntry entry) {
     batch.putEntry(database.entries(), number, entry.index(), entry.bytes());
     if (entry.recordCount() > 0) {
       batch.putExtent(

@@ -13,22 +13,18 @@ import java.util.function.LongConsumer;
 import org.rocksdb.RocksDBException;
 
 /**
- * Writes each batch to the write-ahead log, syncs it, and then puts its keys into RocksDB. Owned by
- * the writer thread.
+ * Writes each batch to the write-ahead log, syncs it, and then puts its keys into RocksDB. The keys
+ * of appends are deferred until the next periodic check, any other change, the end of the file, or
+ * a pause in writing. Owned by the writer thread.
  */
 final class LoggedCommits implements Committer, AutoCloseable {
   /**
-   * The interval between checks that the directory has not been deleted or replaced. Until the next
-   * check, batches are still reported as durable.
+   * The interval between checks that the directory has not been deleted or replaced, and that no
+   * RocksDB flush or compaction has failed. Until the next check, batches are still reported as
+   * durable. Noticing a RocksDB failure late is safe, because the write-ahead log holds every
+   * batch.
    */
   private static final long CHECK_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
-  /**
-   * The interval between checks for a failed RocksDB flush or compaction. Noticing a failure late
-   * is safe, because the write-ahead log holds every batch. A check before each batch would cost 2%
-   * of the CPU time of single appends.
-   */
-  private static final long ERROR_CHECK_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   /**
    * Free disk space is measured whenever this many bytes have been written, and at each check of
@@ -48,7 +44,8 @@ final class LoggedCommits implements Committer, AutoCloseable {
   private final DurableMark mark;
   private final DiskGauge gauge;
   private long lastCheckNanos = System.nanoTime();
-  private long lastErrorCheckNanos = lastCheckNanos;
+
+  private boolean isCheckDue;
   private long unmeasuredBytes;
   private LongConsumer fileListener = number -> {};
 
@@ -85,12 +82,16 @@ final class LoggedCommits implements Committer, AutoCloseable {
    * replay only the last few files.
    */
   @Override
-  public void begin(Batch batch, boolean inOwnFile) throws IOException, RocksDBException {
+  public void begin(Batch batch, Task first) throws IOException, RocksDBException {
+    boolean inOwnFile = first.needsOwnFile();
     boolean isFinished = log.isFull() || isFileTaken;
-    long now = System.nanoTime();
-    if (isFinished || now - lastErrorCheckNanos >= ERROR_CHECK_PAUSE_NANOS) {
+    isCheckDue = System.nanoTime() - lastCheckNanos >= CHECK_PAUSE_NANOS;
+    if (isFinished || isCheckDue) {
       withDatabase(database::checkBackgroundErrors);
-      lastErrorCheckNanos = now;
+    }
+    // The task may read RocksDB, and the reclaimer needs all keys of a finished file there.
+    if (isFinished || !first.onlyAppends()) {
+      withDatabase(database::applyPending);
     }
     if ((isFinished || inOwnFile) && log.hasRecordInFile()) {
       beginFile();
@@ -119,13 +120,13 @@ final class LoggedCommits implements Committer, AutoCloseable {
 
   @Override
   public void commit(Batch batch) throws IOException, RocksDBException {
-    // Add the record number before the sync. It would cost more afterwards, because the processor's
-    // caches are cold after a sync.
-    database.addRecordNumber(batch.batch(), log.lastRecord() + 1);
-    mark.advanceTo(log.append(batch.record()));
-    withDatabase(() -> database.apply(batch.batch()));
-    long now = System.nanoTime();
-    boolean isCheckDue = now - lastCheckNanos >= CHECK_PAUSE_NANOS;
+    long number = log.append(batch.record());
+    mark.advanceTo(number);
+    if (batch.onlyAppends() && !isCheckDue) {
+      withDatabase(() -> database.defer(batch, number));
+    } else {
+      withDatabase(() -> database.apply(batch.batch(), number));
+    }
     unmeasuredBytes += batch.record().length();
     if (isCheckDue || unmeasuredBytes >= MEASURE_BYTES) {
       gauge.measure();
@@ -133,7 +134,7 @@ final class LoggedCommits implements Committer, AutoCloseable {
     }
     if (isCheckDue) {
       lock.check();
-      lastCheckNanos = now;
+      lastCheckNanos = System.nanoTime();
     }
   }
 
@@ -166,8 +167,9 @@ final class LoggedCommits implements Committer, AutoCloseable {
   }
 
   @Override
-  public void syncMark() throws IOException {
+  public void syncMark() throws IOException, RocksDBException {
     mark.sync();
+    withDatabase(database::applyPending);
   }
 
   @Override

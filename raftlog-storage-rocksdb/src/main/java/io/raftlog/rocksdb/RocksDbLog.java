@@ -4,6 +4,7 @@ import io.raftlog.DiskSpace;
 import io.raftlog.rocksdb.files.DiskGauge;
 import io.raftlog.rocksdb.files.FileDescriptors;
 import io.raftlog.rocksdb.index.Database;
+import io.raftlog.rocksdb.index.KeyValue;
 import io.raftlog.rocksdb.index.Layout;
 import io.raftlog.rocksdb.wal.EntryLocation;
 import io.raftlog.rocksdb.wal.EntryReader;
@@ -162,7 +163,8 @@ final class RocksDbLog implements LogStorage {
       throws RocksDBException {
     List<EntryLocation> locations = new ArrayList<>();
     long bytes = 0;
-    try (RocksIterator iterator = db.iterator(db.entries())) {
+    try (Database.View view = db.view(db.entries(), number)) {
+      RocksIterator iterator = view.stored();
       iterator.seek(Layout.key(number, fromIndex));
       for (long index = fromIndex; iterator.isValid(); index++, iterator.next()) {
         byte[] key = iterator.key();
@@ -179,6 +181,16 @@ final class RocksDbLog implements LogStorage {
           return locations;
         }
         locations.add(location);
+      }
+      for (KeyValue pending : view.pending()) {
+        if (Layout.numberOf(pending.key()) == fromIndex + locations.size()) {
+          EntryLocation location = EntryLocation.decode(pending.value());
+          bytes += location.length();
+          if (bytes > maxBytes && !locations.isEmpty()) {
+            return locations;
+          }
+          locations.add(location);
+        }
       }
       if (locations.isEmpty()) {
         iterator.status();
@@ -209,21 +221,29 @@ final class RocksDbLog implements LogStorage {
   }
 
   private long findIndex(Database db, long offset) throws RocksDBException {
-    try (RocksIterator iterator = db.iterator(db.offsets())) {
+    try (Database.View view = db.view(db.offsets(), number)) {
+      for (int i = view.pending().size() - 1; i >= 0; i--) {
+        KeyValue pending = view.pending().get(i);
+        if (Layout.numberOf(pending.key()) <= offset) {
+          return indexIfContains(pending.key(), pending.value(), offset);
+        }
+      }
+      RocksIterator iterator = view.stored();
       iterator.seekForPrev(Layout.key(number, offset));
       iterator.status();
-      if (!iterator.isValid()) {
-        return 0;
-      }
-      byte[] key = iterator.key();
-      if (Layout.logNumberOf(key) != number) {
-        return 0;
-      }
-      ByteBuffer extent = ByteBuffer.wrap(iterator.value());
-      long index = extent.getLong();
-      long end = Layout.numberOf(key) + Integer.toUnsignedLong(extent.getInt());
-      return offset < end && index >= firstIndex ? index : 0;
+      return iterator.isValid() ? indexIfContains(iterator.key(), iterator.value(), offset) : 0;
     }
+  }
+
+  /** Returns the index stored under an offset key if that entry contains the offset, or else 0. */
+  private long indexIfContains(byte[] key, byte[] value, long offset) {
+    if (Layout.logNumberOf(key) != number) {
+      return 0;
+    }
+    ByteBuffer extent = ByteBuffer.wrap(value);
+    long index = extent.getLong();
+    long end = Layout.numberOf(key) + Integer.toUnsignedLong(extent.getInt());
+    return offset < end && index >= firstIndex ? index : 0;
   }
 
   @Override

@@ -31,6 +31,11 @@ interface Task {
     return false;
   }
 
+  /** Whether the task only appends entries to a log and replaces that log's hard state. */
+  default boolean onlyAppends() {
+    return false;
+  }
+
   /** Adds the change to a batch. After an exception the batch is not written. */
   void addTo(Batch batch) throws RocksDBException;
 

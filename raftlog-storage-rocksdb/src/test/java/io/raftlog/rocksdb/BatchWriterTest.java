@@ -39,7 +39,7 @@ class BatchWriterTest {
     final AtomicInteger markSyncs = new AtomicInteger();
 
     @Override
-    public void begin(Batch batch, boolean inOwnFile) {}
+    public void begin(Batch batch, Task first) {}
 
     @Override
     public void commit(Batch batch) throws IOException, RocksDBException {

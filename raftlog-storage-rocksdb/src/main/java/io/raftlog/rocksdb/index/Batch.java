@@ -4,6 +4,8 @@ import io.raftlog.rocksdb.wal.EntryLocation;
 import io.raftlog.rocksdb.wal.WalFile;
 import io.raftlog.rocksdb.wal.WalRecord;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
@@ -13,7 +15,6 @@ import org.rocksdb.WriteBatch;
  * thread.
  *
  * <p>An entry's bytes go into the record only; RocksDB gets their location ({@link EntryLocation}).
- * Keys and locations are passed to RocksDB in direct memory, so that it copies them only once.
  */
 public final class Batch implements AutoCloseable {
   /** Above this size, in bytes, RocksDB's batch is freed after use instead of reused. */
@@ -21,9 +22,10 @@ public final class Batch implements AutoCloseable {
 
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
-  private final ByteBuffer key = ByteBuffer.allocateDirect(Layout.KEY_BYTES);
-  private final ByteBuffer location = ByteBuffer.allocateDirect(EntryLocation.BYTES);
-  private final ByteBuffer extent = ByteBuffer.allocateDirect(Layout.EXTENT_BYTES);
+  /** The added keys that {@link #batch} does not contain yet. */
+  private final List<KeyValue> puts = new ArrayList<>();
+
+  private boolean onlyAppends = true;
   private final WalRecord record = new WalRecord();
   private long file;
   private long payload;
@@ -41,8 +43,27 @@ public final class Batch implements AutoCloseable {
   }
 
   /** The changes for RocksDB. */
-  public WriteBatch batch() {
+  public WriteBatch batch() throws RocksDBException {
+    onlyAppends = false;
+    for (KeyValue put : puts) {
+      put.addTo(batch);
+    }
+    puts.clear();
     return batch;
+  }
+
+  /** Whether the batch only appends entries, so that it may be passed to {@link Database#defer}. */
+  public boolean onlyAppends() {
+    return onlyAppends;
+  }
+
+  /** Records that the batch changes more than the ends of logs and their hard states. */
+  public void markOtherChange() {
+    onlyAppends = false;
+  }
+
+  List<KeyValue> puts() {
+    return puts;
   }
 
   /** The same changes for the write-ahead log. */
@@ -55,26 +76,19 @@ public final class Batch implements AutoCloseable {
   }
 
   /** Adds an entry: its bytes to the record, and their location to RocksDB's batch. */
-  public void putEntry(Family entries, int logNumber, long index, ByteBuffer bytes)
-      throws RocksDBException {
-    key.clear();
-    key.putInt(logNumber).putLong(index).flip();
-    int at = record.add(WalRecord.ENTRY, entries.code(), key, bytes);
-    location.clear();
+  public void putEntry(Family entries, int logNumber, long index, ByteBuffer bytes) {
+    byte[] key = Layout.key(logNumber, index);
+    int at = record.add(WalRecord.ENTRY, entries.code(), ByteBuffer.wrap(key), bytes);
+    ByteBuffer location = ByteBuffer.allocate(EntryLocation.BYTES);
     EntryLocation.of(file, payload + at, bytes).encode(location);
-    batch.put(entries.handle(), key, location.flip());
+    puts.add(new KeyValue(entries, key, location.array()));
   }
 
   /** Adds the key that maps an entry's first offset to its index and record count. */
   public void putExtent(
-      Family offsets, int logNumber, long firstOffset, long index, int recordCount)
-      throws RocksDBException {
-    key.clear();
-    key.putInt(logNumber).putLong(firstOffset).flip();
-    extent.clear();
-    extent.putLong(index).putInt(recordCount).flip();
-    record.add(WalRecord.PUT, offsets.code(), key, extent);
-    batch.put(offsets.handle(), key, extent);
+      Family offsets, int logNumber, long firstOffset, long index, int recordCount) {
+    ByteBuffer extent = ByteBuffer.allocate(Layout.EXTENT_BYTES).putLong(index).putInt(recordCount);
+    put(offsets, Layout.key(logNumber, firstOffset), extent.flip());
   }
 
   /** The buffer's own array if it holds exactly the value, else a copy of the value. */
@@ -90,18 +104,19 @@ public final class Batch implements AutoCloseable {
     return bytes;
   }
 
-  public void put(Family family, byte[] metadataKey, ByteBuffer value) throws RocksDBException {
-    record.add(WalRecord.PUT, family.code(), ByteBuffer.wrap(metadataKey), value);
-    batch.put(family.handle(), metadataKey, exactArray(value));
+  /** Adds a key. The value must not change until it has been written to RocksDB. */
+  public void put(Family family, byte[] key, ByteBuffer value) {
+    record.add(WalRecord.PUT, family.code(), ByteBuffer.wrap(key), value);
+    puts.add(new KeyValue(family, key, exactArray(value)));
   }
 
-  public void put(Family family, byte[] metadataKey, byte[] value) throws RocksDBException {
-    put(family, metadataKey, ByteBuffer.wrap(value));
+  public void put(Family family, byte[] key, byte[] value) {
+    put(family, key, ByteBuffer.wrap(value));
   }
 
   public void delete(Family family, byte[] deletedKey) throws RocksDBException {
     record.add(WalRecord.DELETE, family.code(), ByteBuffer.wrap(deletedKey), NOTHING);
-    batch.delete(family.handle(), deletedKey);
+    batch().delete(family.handle(), deletedKey);
   }
 
   /** Deletes the keys with numbers from {@code from}, inclusive, to {@code to}, exclusive. */
@@ -112,13 +127,18 @@ public final class Batch implements AutoCloseable {
       byte[] end = Layout.key(logNumber, to);
       ByteBuffer wrapped = ByteBuffer.wrap(end);
       record.add(WalRecord.DELETE_RANGE, family.code(), ByteBuffer.wrap(first), wrapped);
-      batch.deleteRange(family.handle(), first, end);
+      batch().deleteRange(family.handle(), first, end);
     }
   }
 
   /** Empties the batch for the next use. */
   public void clear() {
     record.clear();
+    puts.clear();
+    if (onlyAppends) {
+      return; // RocksDB's batch was not used
+    }
+    onlyAppends = true;
     if (batch.getDataSize() > KEEP_MAX_BYTES) {
       batch.close();
       batch = new WriteBatch();

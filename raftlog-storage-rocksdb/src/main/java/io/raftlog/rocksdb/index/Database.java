@@ -45,11 +45,27 @@ public final class Database implements AutoCloseable {
   /** Pause between two checks whether RocksDB accepts writes again: 1 ms. */
   private static final long STOPPED_PAUSE_NANOS = 1_000_000;
 
+  /** The number of pending keys at which they are written. Each lookup of an entry scans them. */
+  private static final int MAX_PENDING_KEYS = 1024;
+
   private static final byte[] APPLIED = Layout.metadataKey(Layout.NODE, Layout.KIND_APPLIED);
 
   /** Restores the unflushed keys that the database lost when it was reopened. */
   public interface Refill {
     void accept(Database database) throws IOException, RocksDBException;
+  }
+
+  /**
+   * A consistent view of one log's keys in a column family.
+   *
+   * @param stored an iterator over RocksDB, which lacks some or all of the pending keys
+   * @param pending the log's newest keys, in ascending order
+   */
+  public record View(RocksIterator stored, List<KeyValue> pending) implements AutoCloseable {
+    @Override
+    public void close() {
+      stored.close();
+    }
   }
 
   private final Path directory;
@@ -70,6 +86,9 @@ public final class Database implements AutoCloseable {
   private final ReadWriteLock inUse = new ReentrantReadWriteLock();
 
   private boolean closed;
+
+  /** Replaced by an empty instance when its keys have been written. */
+  private volatile PendingKeys pending = new PendingKeys();
 
   private Database(Path directory, Path held, DatabaseOptions options) throws RocksDBException {
     this.directory = directory;
@@ -145,6 +164,7 @@ public final class Database implements AutoCloseable {
   }
 
   private void closeRocks() {
+    pending = new PendingKeys(); // the keys are replayed from the write-ahead log
     handles.forEach(ColumnFamilyHandle::close);
     rocks.close();
     handles.clear();
@@ -209,29 +229,43 @@ public final class Database implements AutoCloseable {
   }
 
   /**
-   * Adds the number of a batch's write-ahead log record to the batch; see {@link #appliedRecord}.
+   * Keeps the keys of a batch that {@linkplain Batch#onlyAppends only appends} on the heap, to
+   * write them later. Until then, only {@link #view} shows them. Called by the writer thread.
    */
-  public void addRecordNumber(WriteBatch batch, long number) throws RocksDBException {
-    batch.put(metadata().handle(), APPLIED, Layout.u64(number));
+  public void defer(Batch batch, long number) throws IOException, RocksDBException {
+    pending.add(batch.puts(), number);
+    if (pending.count() >= MAX_PENDING_KEYS) {
+      applyPending();
+    }
   }
 
-  /** Calls {@link #addRecordNumber}, then {@link #apply(WriteBatch)}. */
-  public void apply(WriteBatch batch, long number) throws IOException, RocksDBException {
-    addRecordNumber(batch, number);
-    apply(batch);
+  /** Writes the {@linkplain #defer deferred} keys. If that fails, they remain readable. */
+  public void applyPending() throws IOException, RocksDBException {
+    if (pending.count() > 0) {
+      try (WriteBatch batch = new WriteBatch()) {
+        pending.addTo(batch, metadata());
+        write(batch, pending.lastRecord());
+      }
+      pending = new PendingKeys();
+    }
   }
 
   /**
-   * Applies a batch to RocksDB. The batch must contain the number of its write-ahead log record
-   * (see {@link #addRecordNumber}), and stays in memory until the next flush. All column families
-   * are flushed atomically, so the tables always hold exactly the records up to some number. Called
-   * by the thread that owns the database. Blocks while RocksDB stalls writes to flush its
-   * memtables.
+   * Applies a batch to RocksDB. The batch includes the number of its write-ahead log record (see
+   * {@link #appliedRecord}), and stays in memory until the next flush. All column families are
+   * flushed atomically, so the tables always hold exactly the records up to some number. Called by
+   * the thread that owns the database. Blocks while RocksDB stalls writes to flush its memtables.
    *
    * @throws IOException when RocksDB cannot write its memory to the disk. RocksDB itself would wait
    *     forever when the disk is full
    */
-  public void apply(WriteBatch batch) throws IOException, RocksDBException {
+  public void apply(WriteBatch batch, long number) throws IOException, RocksDBException {
+    applyPending();
+    write(batch, number);
+  }
+
+  private void write(WriteBatch batch, long number) throws IOException, RocksDBException {
+    batch.put(metadata().handle(), APPLIED, Layout.u64(number));
     while (!tryWriteWithoutSlowdown(batch)) {
       checkBackgroundErrors();
       if (rocks.getLongProperty("rocksdb.is-write-stopped") == 0) {
@@ -294,6 +328,20 @@ public final class Database implements AutoCloseable {
   /** A new iterator. Called by the thread that owns the database, or within {@link #read}. */
   public RocksIterator iterator(Family family) {
     return rocks.newIterator(family.handle(), readOptions);
+  }
+
+  /** Opens a view that includes a log's deferred keys. Called within {@link #read}. */
+  public View view(Family family, int logNumber) {
+    while (true) {
+      PendingKeys before = pending;
+      List<KeyValue> keys = before.of(family, logNumber);
+      RocksIterator iterator = iterator(family);
+      // If the keys were written meanwhile, the iterator may already show a later truncation.
+      if (before == pending) {
+        return new View(iterator, keys);
+      }
+      iterator.close();
+    }
   }
 
   /**
