@@ -17,8 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Starts three processes with a replica each. The first one also appends, so memory and processor
- * time are the mean of the other two. Needs Linux.
+ * Starts three processes with a replica each. The first one also appends, so memory, threads and
+ * idle processor time are the mean of the other two. Needs Linux.
  */
 public final class Footprint {
   /** The contenders that implement {@link Contender#startOne}, with their default settings. */
@@ -57,6 +57,7 @@ public final class Footprint {
     List<Process> client = all.subList(0, 1);
     List<Process> others = all.subList(1, all.size());
     Map<String, Double> figures = new LinkedHashMap<>();
+    double bareThreads = ask(all, Request.THREADS);
     double bare = ask(all, Request.BESIDE_HEAP_MIB);
     long began = System.nanoTime();
     ask(all, Request.START);
@@ -64,8 +65,16 @@ public final class Footprint {
     figures.put("start to first append, s", (System.nanoTime() - began) / 1e9);
     double started = ask(others, Request.BESIDE_HEAP_MIB);
     ask(client, Request.LOAD);
+    ask(client, Request.ORDINARY_LOAD); // a warm-up, because small batches run other code
+    double cpu = ask(all, Request.CPU_NANOS);
+    began = System.nanoTime();
+    ask(client, Request.ORDINARY_LOAD);
+    figures.put(
+        "500 appends/s, % of a core",
+        100 * (ask(all, Request.CPU_NANOS) - cpu) / (System.nanoTime() - began));
+    figures.put("added threads", ask(others, Request.THREADS) - bareThreads);
     Thread.sleep(window.toMillis());
-    double cpu = ask(others, Request.CPU_NANOS);
+    cpu = ask(others, Request.CPU_NANOS);
     began = System.nanoTime();
     Thread.sleep(window.toMillis());
     figures.put(

@@ -6,13 +6,16 @@ import io.raftlog.benchmarks.contender.Payloads;
 import io.raftlog.benchmarks.contender.Seat;
 import io.raftlog.benchmarks.load.AppendRun;
 import io.raftlog.benchmarks.load.MemoryUse;
+import io.raftlog.benchmarks.load.PacedRun;
 import io.raftlog.benchmarks.load.ProcessCounters;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.stream.Stream;
 
 /**
  * Runs one replica, and answers each line of its input with one number. It ends with its input.
@@ -27,6 +30,8 @@ public final class FootprintMain {
     START,
     APPEND,
     LOAD,
+    ORDINARY_LOAD,
+    THREADS,
     HEAP_MIB,
     BESIDE_HEAP_MIB,
     CPU_NANOS
@@ -74,6 +79,16 @@ public final class FootprintMain {
           load.start();
           load.warmUp(Duration.ofSeconds(15));
           yield (double) load.stop().appended();
+        }
+      }
+      case ORDINARY_LOAD ->
+          (double)
+              new PacedRun(contender, PAYLOADS, 500)
+                  .run(Duration.ofSeconds(10), () -> true)
+                  .acknowledged();
+      case THREADS -> {
+        try (Stream<Path> threads = Files.list(Path.of("/proc/self/task"))) {
+          yield (double) threads.count();
         }
       }
       case HEAP_MIB -> MemoryUse.afterCollection().heapBytes() / MIB;

@@ -58,10 +58,15 @@ public final class Report {
     ofOthers.removeAll(ofPipeline);
     List<Observation> pipeline =
         results.observations().stream().filter(o -> o.workload().equals(Pipeline.LABEL)).toList();
+    ScenarioSection scenarios = new ScenarioSection(results.observations());
+    // The workloads with one process for each replica share the pipeline's page, if there is one.
+    boolean hasPipeline = !pipeline.isEmpty() || !ofPipeline.isEmpty();
+    List<List<String>> processes =
+        List.of(new FailoverSection(results.failovers()).lines(), scenarios.footprint());
     boolean hasOthers =
-        !(results.failovers().isEmpty()
-            && results.observations().equals(pipeline)
-            && ofOthers.isEmpty());
+        !scenarios.lines().isEmpty()
+            || !ofOthers.isEmpty()
+            || (!hasPipeline && !processes.stream().allMatch(List::isEmpty));
     List<Path> pages = new ArrayList<>();
     if (!results.measurements().isEmpty() || !ofAppends.isEmpty()) {
       begin("# Benchmarks", "benchmarks");
@@ -74,18 +79,19 @@ public final class Report {
       pages.add(end(folder.resolve("benchmarks.md"), ofAppends));
     }
     if (hasOthers) {
-      ScenarioSection scenarios = new ScenarioSection(results.observations());
       begin("# Workloads", "workloads");
-      section(new FailoverSection(results.failovers()).lines());
-      section(scenarios.footprint());
+      if (!hasPipeline) {
+        processes.forEach(this::section);
+      }
       section(scenarios.lines());
       machine();
       limits();
       pages.add(end(folder.resolve("workloads.md"), ofOthers));
     }
-    if (!pipeline.isEmpty() || !ofPipeline.isEmpty()) {
+    if (hasPipeline) {
       begin("# From producer to consumer", Pipeline.LABEL);
       section(new PipelineSection(pipeline).lines());
+      processes.forEach(this::section);
       machine();
       pages.add(end(folder.resolve("pipeline.md"), ofPipeline));
     }
