@@ -31,6 +31,15 @@ final class Follower implements Role {
   /** The match index last sent to the leader. */
   long respondedIndex;
 
+  /** Whether the last acknowledgement asked the leader to announce commits immediately. */
+  boolean hasAskedForCommits;
+
+  /**
+   * Whether the leader is known to announce the commits of forwarded appends without being asked.
+   * Every leader that sends entries in a commit notice does so; leaders of older builds do neither.
+   */
+  boolean isForwardingTracked;
+
   Follower(@Nullable NodeId leader, long termWriteId) {
     this.leader = leader;
     this.termWriteId = termWriteId;

@@ -83,6 +83,7 @@ final class FollowerLogic {
     // A new leader may not know yet that the entries of a snapshot are committed.
     state.advanceCommitTo(Math.min(state.snapshotIndex, verified));
     if (request.isCommitNotice()) {
+      follower.isForwardingTracked |= !request.entries().isEmpty();
       return;
     }
     boolean isHeartbeat = request.entries().isEmpty();
@@ -229,13 +230,15 @@ final class FollowerLogic {
    * the leader would report their commit only with its next heartbeat.
    */
   void wantCommit(boolean wanted) {
-    boolean rises = wanted && !wantsCommit;
+
     wantsCommit = wanted;
-    if (rises
+    if (wanted
         && state.role() instanceof Follower follower
         && follower.leader() != null
+        && !follower.hasAskedForCommits
         // Respond whenever the acknowledged index differs from the commit index. A lower index
-        // means that the disk is slow, so the next regular response may be late.
+        // means that the disk is slow or its writes are deferred, so the next regular response may
+        // be late.
         && follower.respondedIndex > 0
         && follower.respondedIndex != state.commitIndex()) {
       sendSuccess(follower.leader(), follower, follower.respondedIndex, false);
@@ -243,6 +246,7 @@ final class FollowerLogic {
   }
 
   private void sendSuccess(NodeId leader, Follower follower, long match, boolean isDeferrable) {
+    follower.hasAskedForCommits = wantsCommit;
     state.outbox.sendNow(
         leader,
         AppendResponse.matched(

@@ -111,8 +111,16 @@ final class FollowerProgress {
   /** Whether an append or a read on the follower's node waits for a commit. */
   boolean wantsCommit;
 
-  /** Whether the last commit happened without this follower; see {@link SpareFollowers}. */
-  boolean missedCommit;
+  /** The leader's last index after the follower's latest forwarded appends. */
+  long forwardedIndex;
+
+  /** The last entry that the follower must sync immediately; see {@link PromptFollowers}. */
+  long promptIndex;
+
+  /** When {@link #promptIndex} was last set. */
+  long promptNanos;
+
+  final SyncTime syncTime = new SyncTime();
 
   /** When entries were last pipelined to this follower. */
   long entriesSentNanos;
@@ -132,6 +140,7 @@ final class FollowerProgress {
     this.lastContactNanos = nowNanos;
     this.lastSentNanos = neverNanos;
     this.entriesSentNanos = neverNanos;
+    this.promptNanos = neverNanos;
     this.lastUnqueuedNanos = neverNanos;
   }
 
@@ -191,6 +200,17 @@ final class FollowerProgress {
   boolean hasWindow(CoreConfig config) {
     return inFlight.size() < config.maxInflightRequests()
         && inFlightBytes < config.maxInflightBytes();
+  }
+
+  /** Whether the follower's node must be told of each new commit immediately. */
+  boolean awaitsCommit() {
+    return wantsCommit || forwardedIndex > sentCommitIndex;
+  }
+
+  /** Whether less than half of both in-flight limits is used. */
+  boolean hasHalfWindow(CoreConfig config) {
+    return inFlight.size() < config.maxInflightRequests() / 2
+        && inFlightBytes < config.maxInflightBytes() / 2;
   }
 
   void sent(long lastIndex, int bytes, long nowNanos) {

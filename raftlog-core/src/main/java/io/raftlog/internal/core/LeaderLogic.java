@@ -27,7 +27,7 @@ final class LeaderLogic {
 
   private final RaftState state;
   private final Leader leader;
-  private final SpareFollowers spares;
+  private final PromptFollowers prompt;
 
   /** The log's first membership, if this leader won the bootstrap election; otherwise null. */
   private final @Nullable Membership formation;
@@ -35,7 +35,7 @@ final class LeaderLogic {
   LeaderLogic(RaftState state, Leader leader, VoteTally tally) {
     this.state = state;
     this.leader = leader;
-    this.spares = new SpareFollowers(state);
+    this.prompt = new PromptFollowers(state, leader.tracker);
     this.formation =
         state.log.membership() == null
             ? new Membership(
@@ -70,13 +70,13 @@ final class LeaderLogic {
     if (isForming()) {
       return;
     }
-    spares.observe(leader.tracker.followers(), nowNanos);
+    prompt.observe(nowNanos);
     boolean newRound = leader.reads.wantsRound() && ownTermCommitted();
     if (newRound) {
       leader.reads.startRound(leader.lastRequestId + 1, state.commitIndex());
     }
     for (FollowerProgress p : leader.tracker.followers()) {
-      boolean sent = sendEntries(p, nowNanos);
+      boolean sent = sendEntries(p, newRound, nowNanos);
       boolean hasEntriesInFlight = p.hasEntriesInFlight();
       if (hasEntriesInFlight && (newRound || isBeatDue(p.lastUnqueuedNanos, nowNanos))) {
         sendAhead(p, nowNanos);
@@ -86,14 +86,14 @@ final class LeaderLogic {
       // count as received even before they are acknowledged.
       long received = p.mode() == Mode.REPLICATE ? p.nextIndex() - 1 : p.matchIndex();
       boolean commitOwed =
-          p.wantsCommit && p.sentCommitIndex < Math.min(state.commitIndex(), received);
+          p.awaitsCommit() && p.sentCommitIndex < Math.min(state.commitIndex(), received);
       boolean needsResponse = (newRound && !hasEntriesInFlight) || heartbeatDue;
       if (!sent && (needsResponse || commitOwed)) {
         long prev = p.nextIndex() - 1;
         AppendRequest request = requestAfter(p, prev, isDeferrable(p, nowNanos));
         // On a busy log, send a commit notice that needs no response, because the response to the
         // next entries follows soon.
-        boolean isNotice = !needsResponse && spares.isBusy() && p.mode() == Mode.REPLICATE;
+        boolean isNotice = !needsResponse && prompt.isBusy() && p.mode() == Mode.REPLICATE;
         send(p, isNotice ? request.asCommitNotice() : request, prev, 0, nowNanos);
       }
     }
@@ -135,7 +135,7 @@ final class LeaderLogic {
     return formation != null && (first == 0 || state.writes.durableIndex() < first);
   }
 
-  private boolean sendEntries(FollowerProgress p, long nowNanos) {
+  private boolean sendEntries(FollowerProgress p, boolean needsResponse, long nowNanos) {
     TailSizes sizes = state.log.sizes();
     if (p.nextIndex() <= state.log.baseIndex()) {
       p.probeFrom(state.log.baseIndex() + 1);
@@ -150,7 +150,10 @@ final class LeaderLogic {
     if (p.mode() == Mode.STREAM) {
       return stream(p, nowNanos);
     }
-    if (mayGrow(p, nowNanos)) {
+    if (!needsResponse && isSpare(p)) {
+      return maybeSendCommitted(p, nowNanos);
+    }
+    if (mayGrow(p)) {
       return false;
     }
     boolean sent = false;
@@ -167,16 +170,39 @@ final class LeaderLogic {
   /**
    * Whether to delay a small request so that it can collect more entries. It is delayed while the
    * follower's last request is in flight, but only until that request's entries are durable here,
-   * since the leader's own next write begins no sooner. It is also delayed if the follower is
-   * {@linkplain SpareFollowers spare}.
+   * since the leader's own next write begins no sooner.
    */
-  private boolean mayGrow(FollowerProgress p, long nowNanos) {
+  private boolean mayGrow(FollowerProgress p) {
     long lastSent = p.nextIndex() - 1;
-    boolean isUnderWay =
-        p.hasEntriesInFlight()
-            && lastSent > Math.max(state.writes.durableIndex(), state.commitIndex());
-    return state.log.sizes().bytesAfter(lastSent) < state.config.maxAppendBytes() / SMALL_PARTS
-        && (isUnderWay || (leader.transferTarget == null && spares.tryHold(p, nowNanos)));
+    return p.hasEntriesInFlight()
+        && lastSent > Math.max(state.writes.durableIndex(), state.commitIndex())
+        && areEntriesSmallAfter(lastSent);
+  }
+
+  private boolean areEntriesSmallAfter(long index) {
+    return state.log.sizes().bytesAfter(index) < state.config.maxAppendBytes() / SMALL_PARTS;
+  }
+
+  /**
+   * Whether the follower receives its next entries only after their commit. It does not acknowledge
+   * such entries, so it must receive an ordinary request before they fill its in-flight window.
+   */
+  private boolean isSpare(FollowerProgress p) {
+    return prompt.isSpare(p)
+        && leader.transferTarget == null
+        && p.hasHalfWindow(state.config)
+        && areEntriesSmallAfter(p.nextIndex() - 1);
+  }
+
+  private boolean maybeSendCommitted(FollowerProgress p, long nowNanos) {
+    if (!prompt.areEntriesDue(p, nowNanos)) {
+      return false;
+    }
+    long from = p.nextIndex();
+    long to = state.commitIndex();
+    p.sent(to, state.log.sizes().between(from, to), nowNanos);
+    send(p, requestAfter(p, from - 1, false).asCommitNotice(), to, 0, nowNanos);
+    return true;
   }
 
   private boolean probe(FollowerProgress p, long nowNanos) {
@@ -507,7 +533,7 @@ final class LeaderLogic {
   }
 
   long nextDeadlineNanos() {
-    long next = spares.nextDeadlineNanos(leader.deafAtNanos);
+    long next = prompt.nextDeadlineNanos(leader.deafAtNanos);
     for (FollowerProgress p : leader.tracker.followers()) {
       long due =
           isForming()

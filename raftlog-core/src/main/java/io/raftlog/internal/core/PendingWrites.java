@@ -97,4 +97,9 @@ final class PendingWrites {
   long durableIndex() {
     return durableIndex;
   }
+
+  /** Whether a message waits for a write to become durable. */
+  boolean holdsMessages() {
+    return !held.isEmpty();
+  }
 }

@@ -512,4 +512,37 @@ public final class RaftCore {
   public Envelope envelope(NodeId to, RaftMessage message) {
     return state.cluster.envelope(to, message);
   }
+
+  /**
+   * Records that a follower has forwarded appends, and therefore waits for the last entry to be
+   * committed. It receives a response anyway, so it is the cheapest follower to send their entries
+   * to.
+   */
+  public void forwardedBy(NodeId node) {
+    FollowerProgress progress = role() instanceof Leader leader ? leader.tracker.of(node) : null;
+    if (progress != null) {
+      progress.forwardedIndex = state.log.lastIndex();
+    }
+  }
+
+  /**
+   * Whether the leader announces the commits of this node's appends without {@link #wantCommit}.
+   */
+  public boolean isForwardingTracked() {
+    return role() instanceof Follower follower && follower.isForwardingTracked;
+  }
+
+  /**
+   * Whether this replica's writes may wait for a later sync, because all its entries are committed
+   * and no message depends on its disk. The leader's next heartbeat or ordinary request ends that,
+   * and so does an election.
+   */
+  public boolean mayDeferWrites() {
+    return role() instanceof Follower follower
+        && follower.leader() != null
+        && !follower.owesResponse
+        && state.log.lastIndex() <= commitIndex()
+        && state.isHardStateDurable()
+        && !state.writes.holdsMessages();
+  }
 }

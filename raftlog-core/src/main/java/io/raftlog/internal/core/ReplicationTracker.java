@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -74,6 +75,12 @@ final class ReplicationTracker {
   /** The highest request id to which a quorum has responded. */
   long quorumRequestId() {
     return quorum(Long.MAX_VALUE, p -> p.ackedRequestId);
+  }
+
+  /** The expected time for a quorum to sync an entry, if only the given followers receive it. */
+  long quorumSyncNanos(long ownNanos, Predicate<FollowerProgress> receives, long nowNanos) {
+    return -quorum(
+        -ownNanos, p -> receives.test(p) ? -p.syncTime.expectedNanos(nowNanos) : NOTHING);
   }
 
   /** The nanoseconds since a quorum last responded. */

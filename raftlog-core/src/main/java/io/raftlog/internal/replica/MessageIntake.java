@@ -99,6 +99,7 @@ final class MessageIntake {
     if (envelope.message() instanceof ForwardRequest request) {
       forwarded.onRequest(
           envelope.from(), request, received.body(), core.term(), leadership.refresh(pending));
+      core.forwardedBy(envelope.from());
     } else if (envelope.message() instanceof ForwardResponse response) {
       dispatcher.onResponse(envelope.from(), response, nowNanos);
     } else if (envelope.message() instanceof ReadIndexRequest request) {

@@ -340,12 +340,12 @@ public final class Replica {
     }
     reading.ask(nowNanos);
     core.wantCommit(
-        !pending.isEmpty()
-            || reading.awaitsCommits(nowNanos)
+        (!pending.isEmpty() && !core.isForwardingTracked())
+            || !reading.isEmpty()
             || trimming.hasCalls()
             || machine().awaitsCommits());
     perform(core.takeEffects(nowNanos), nowNanos);
-    reading.settle();
+    reading.settle(nowNanos);
     releaseMemory();
     machine().watch(members.levels);
     trimming.work(nowNanos);
@@ -377,6 +377,9 @@ public final class Replica {
     Effects.Write write = effects.write();
     if (write != null) {
       journal.write(ports.storage(), write, effects.commitIndex(), applier.timeSteps(), tail);
+    }
+    if (!core.mayDeferWrites()) {
+      journal.flush(ports.storage());
     }
     applier.applyTo(effects.commitIndex(), pending);
     for (Effects.ReadGrant grant : effects.reads()) {
@@ -412,6 +415,7 @@ public final class Replica {
       dispatcher.onConfirmed(confirmed, nowNanos);
     } else if (confirmed.answer().complete()) {
       forwarded.respond(confirmed.origin(), confirmed.answer(), core.term());
+      core.forwardedBy(confirmed.origin().node());
     }
   }
 
@@ -427,6 +431,7 @@ public final class Replica {
   }
 
   private void close() {
+    journal.flush(ports.storage());
     trimming.writeLastCheckpoint(roundNanos);
     RaftLogException closed = failures.closed();
     refuse(LogStatus.Role.CLOSED, closed, Optional.empty());

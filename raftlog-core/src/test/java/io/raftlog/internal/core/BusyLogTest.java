@@ -43,7 +43,7 @@ final class BusyLogTest {
 
   @Test
   void shouldBatchEntriesForTheFollowerThatCommitsDoNotNeed() {
-    assertThat(responsesToHundredEntries(slow)).isBetween(10, 25);
+    assertThat(responsesToHundredEntries(slow)).isBetween(1, 10);
   }
 
   @Test
@@ -71,14 +71,33 @@ final class BusyLogTest {
   }
 
   @Test
-  void shouldHoldNothingBackFromAFollowerWithWaitingCalls() {
+  void shouldSendEachCommittedEntryToAFollowerWithWaitingCalls() {
     slow.tell(core -> core.wantCommit(true));
     commit(10, 2);
 
     for (int i = 0; i < 20; i++) {
       commit(1, 2);
-      assertThat(slow.log()).hasSameSizeAs(leader.log());
+      cluster.run(1);
+      assertThat(slow.commitIndex()).isEqualTo(leader.commitIndex());
     }
+  }
+
+  @Test
+  void shouldUseBothFollowersWhenTheLeadersDiskIsSlow() {
+    cluster.diskMillis(leader.id().value(), 5, 5);
+
+    commit(10, 11);
+
+    commit(100, 3);
+  }
+
+  @Test
+  void shouldDelayOnlyOneCommitWhenTheLeadersDiskHangs() {
+    cluster.diskMillis(leader.id().value(), 60_000, 60_000);
+
+    commit(1, 11);
+
+    commit(100, 3);
   }
 
   @Test

@@ -76,6 +76,45 @@ class DatabaseTest {
   }
 
   @Test
+  void shouldShowDeferredKeysInAViewAndWriteThemBeforeTheNextChange() throws Exception {
+    try (Database database = open();
+        Batch batch = new Batch()) {
+      batch.putExtent(database.offsets(), 1, 0, 1, 1);
+      batch.putExtent(database.offsets(), 2, 7, 1, 1);
+      database.defer(batch, 1);
+      batch.clear();
+      assertThat(database.appliedRecord()).isZero();
+      try (Database.View view = database.view(database.offsets(), 2)) {
+        assertThat(view.pending()).extracting(KeyValue::key).containsExactly(Layout.key(2, 7));
+      }
+
+      batch.delete(database.offsets(), Layout.key(2, 7));
+      database.apply(batch.batch(), 2);
+
+      try (Database.View view = database.view(database.offsets(), 2)) {
+        assertThat(view.pending()).isEmpty();
+        view.stored().seekToLast();
+        assertThat(view.stored().key()).isEqualTo(Layout.key(1, 0));
+      }
+    }
+  }
+
+  @Test
+  void shouldWriteDeferredKeysWhenThereAreMany() throws Exception {
+    try (Database database = open();
+        Batch batch = new Batch()) {
+      for (int number = 1; number <= 1_500; number++) {
+        batch.putExtent(database.offsets(), 1, number, number, 1);
+        database.defer(batch, number);
+        batch.clear();
+      }
+
+      assertThat(database.appliedRecord()).isEqualTo(1_024);
+      assertThat(last(database, database.offsets())).isEqualTo(1_024);
+    }
+  }
+
+  @Test
   void shouldReportARecordAsPersistedOnlyWhenItIsInATable() throws Exception {
     try (Database database = open();
         Batch batch = new Batch()) {

@@ -13,6 +13,7 @@ import io.raftlog.simulation.members.MemberChanges;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,10 +49,19 @@ public final class Simulation implements SeededRun {
   }
 
   Simulation(long seed, long seconds, @Nullable PrintStream trace, boolean mayChangeMembers) {
+    this(seed, seconds, trace, mayChangeMembers, UnaryOperator.identity());
+  }
+
+  Simulation(
+      long seed,
+      long seconds,
+      @Nullable PrintStream trace,
+      boolean mayChangeMembers,
+      UnaryOperator<Settings> adjust) {
     this.seed = seed;
     this.seconds = seconds;
     SeededRandom random = new SeededRandom(seed);
-    Settings settings = Settings.draw(random);
+    Settings settings = adjust.apply(Settings.draw(random));
     this.world = new World(settings, random, new Trace(trace));
     if (trace != null) {
       trace.println(settings);

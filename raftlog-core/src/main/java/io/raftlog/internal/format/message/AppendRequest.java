@@ -86,7 +86,7 @@ public record AppendRequest(
   }
 
   /**
-   * Returns this heartbeat as a commit notice, which needs no response. Older followers respond
+   * Returns this request as a commit notice, which needs no response. Older followers respond
    * anyway, with the highest request id that they have seen.
    */
   public AppendRequest asCommitNotice() {
@@ -94,9 +94,11 @@ public record AppendRequest(
         term, 0, prevIndex, prevTerm, commitIndex, false, acknowledgedIndex, isPlanned, List.of());
   }
 
-  /** Whether this request only announces the commit index. */
+  /**
+   * Whether this request only announces the commit index, possibly together with committed entries.
+   */
   public boolean isCommitNotice() {
-    return requestId == 0 && entries.isEmpty();
+    return requestId == 0;
   }
 
   @Override

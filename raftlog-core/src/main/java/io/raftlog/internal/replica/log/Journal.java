@@ -33,6 +33,12 @@ public final class Journal implements StorageListener {
   private record InFlight(long storageWriteId, long coreWriteId, long sinceNanos) {}
 
   /**
+   * Consecutive writes of the core, merged into one. A write that truncates the log is never merged
+   * or delayed.
+   */
+  private record Unflushed(long coreWriteId, long truncateFrom, List<StoredEntry> entries) {}
+
+  /**
    * Spaces out checkpoints: the entries between two checkpoints must total at least this many times
    * the size of the last checkpoint.
    */
@@ -62,6 +68,9 @@ public final class Journal implements StorageListener {
   /** The hard state that was last written or recovered. */
   private HardStateCodec.Stored lastState =
       new HardStateCodec.Stored(HardState.EMPTY, 0, TimeSteps.NONE);
+
+  /** The core's writes that {@link #flush} has not yet passed to the storage; null if none. */
+  private @Nullable Unflushed unflushed;
 
   public Journal(Runnable wakeUp) {
     this.wakeUp = wakeUp;
@@ -137,14 +146,20 @@ public final class Journal implements StorageListener {
     return oldest == null ? 0 : nowNanos - oldest.sinceNanos();
   }
 
-  /** Writes the entries and the hard state that the core wants stored, with the commit index. */
+  /**
+   * Collects the entries, hard state and commit index that the core wants stored. They reach the
+   * storage at the next {@link #flush}, or before any other write.
+   */
   public void write(
       LogStorage storage,
       Effects.Write write,
       long commitIndex,
       TimeSteps timeSteps,
       EntryTail tail) {
-    List<StoredEntry> entries = new ArrayList<>();
+    if (write.truncateFrom() > 0) {
+      flush(storage);
+    }
+    List<StoredEntry> entries = unflushed == null ? new ArrayList<>() : unflushed.entries();
     long bytes = 0;
     long uncompressedBytes = 0;
     for (long index = write.fromIndex(); index <= write.toIndex(); index++) {
@@ -161,14 +176,33 @@ public final class Journal implements StorageListener {
     if (observed != null && bytes > 0) {
       observed.stored(bytes, uncompressedBytes);
     }
+    setState(write.hardState(), commitIndex, timeSteps);
+    unflushed = new Unflushed(write.writeId(), write.truncateFrom(), entries);
+    if (write.truncateFrom() > 0) {
+      flush(storage);
+    }
+  }
+
+  /** The entries at the end of the log that the storage has not received yet. */
+  public List<StoredEntry> unflushedEntries() {
+    return unflushed == null ? List.of() : unflushed.entries();
+  }
+
+  /** Passes the collected writes to the storage as one write. */
+  public void flush(LogStorage storage) {
+    Unflushed write = unflushed;
+    if (write == null) {
+      return;
+    }
+    unflushed = null;
     lastWriteId++;
-    inFlight.add(new InFlight(lastWriteId, write.writeId(), nowNanos));
+    inFlight.add(new InFlight(lastWriteId, write.coreWriteId(), nowNanos));
     storage.write(
         new StorageWrite(
             lastWriteId,
-            nextState(write.hardState(), commitIndex, timeSteps),
+            HardStateCodec.encode(lastState),
             write.truncateFrom(),
-            entries,
+            write.entries(),
             null,
             0));
   }
@@ -179,6 +213,7 @@ public final class Journal implements StorageListener {
    */
   public void writeCheckpoint(
       LogStorage storage, ByteBuffer tables, long base, RaftCore core, TimeSteps timeSteps) {
+    flush(storage);
     lastWriteId++;
     lastCheckpointWriteId = lastWriteId;
     inFlight.add(new InFlight(lastWriteId, 0, nowNanos));
@@ -201,6 +236,7 @@ public final class Journal implements StorageListener {
       ByteBuffer snapshot,
       LogApplier applier,
       HardState hardState) {
+    flush(storage);
     long base = applier.marks().base().index();
     lastWriteId++;
     inFlight.add(new InFlight(lastWriteId, coreWriteId, nowNanos));
@@ -216,6 +252,7 @@ public final class Journal implements StorageListener {
     if (lastState.hardState().isFormed()
         && (lastState.usedLevel() != usedLevel
             || !lastState.reached().equals(reachedLevel.get()))) {
+      flush(storage);
       lastWriteId++;
       inFlight.add(new InFlight(lastWriteId, 0, nowNanos));
       ByteBuffer state =
@@ -225,9 +262,13 @@ public final class Journal implements StorageListener {
   }
 
   private ByteBuffer nextState(HardState hardState, long commitIndex, TimeSteps timeSteps) {
+    setState(hardState, commitIndex, timeSteps);
+    return HardStateCodec.encode(lastState);
+  }
+
+  private void setState(HardState hardState, long commitIndex, TimeSteps timeSteps) {
     lastState =
         new HardStateCodec.Stored(hardState, commitIndex, timeSteps, reachedLevel.get(), usedLevel);
-    return HardStateCodec.encode(lastState);
   }
 
   /**
@@ -287,6 +328,6 @@ public final class Journal implements StorageListener {
   }
 
   public boolean isWriting() {
-    return !inFlight.isEmpty();
+    return unflushed != null || !inFlight.isEmpty();
   }
 }

@@ -283,20 +283,25 @@ public final class LogReader {
     private void awaitRecord(CommittedRange view) {
       if (waits(offset, options, view)) {
         long deadline = calledNanos + nanos(options.waitFor());
-        await(WaitingRead.forEnd(offset + 1, deadline), reached -> read());
+        WaitingRead next = WaitingRead.forRecord(offset, wanted.filter(), deadline);
+        await(next, reached -> read(next.nextOffset()));
       } else {
-        read();
+        read(offset);
       }
     }
 
-    private void read() {
+    private void read(long from) {
       var unused =
           records
-              .read(offset, wanted, lease)
+              .read(from, wanted, lease)
               .whenComplete(
                   (found, thrown) -> {
                     if (thrown == null) {
                       complete(found);
+                    } else if (from > offset) {
+                      // Report the skipped records first. Otherwise the caller would attribute the
+                      // failure, such as a trim, to an earlier offset.
+                      complete(records.nothingBefore(from));
                     } else {
                       fail(thrown);
                     }

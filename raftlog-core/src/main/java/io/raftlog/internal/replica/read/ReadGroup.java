@@ -2,8 +2,10 @@ package io.raftlog.internal.replica.read;
 
 import io.raftlog.internal.replica.log.CommittedRange;
 import io.raftlog.internal.support.Completions;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Reads that wait for the same condition, and complete together. Owned by the loop thread. */
 final class ReadGroup {
@@ -24,6 +26,17 @@ final class ReadGroup {
   void addAll(ReadGroup other) {
     other.reads.forEach(this::add);
     other.reads.clear();
+  }
+
+  /** Moves the reads that match a predicate into another group. */
+  void moveTo(ReadGroup other, Predicate<WaitingRead> matches) {
+    for (Iterator<WaitingRead> each = reads.iterator(); each.hasNext(); ) {
+      WaitingRead read = each.next();
+      if (matches.test(read)) {
+        other.add(read);
+        each.remove();
+      }
+    }
   }
 
   int size() {

@@ -1,6 +1,7 @@
 package io.raftlog.internal.replica.read;
 
 import io.raftlog.internal.replica.log.CommittedRange;
+import io.raftlog.internal.support.SliceFilter;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -15,14 +16,21 @@ public final class WaitingRead {
 
   /**
    * The end offset that this replica's log must reach, or 0 if the read waits for a leader's
-   * confirmation instead.
+   * confirmation instead. It grows when the read skips the records of other slices.
    */
-  final long awaitedEnd;
+  long awaitedEnd;
+
+  /** The records that end the wait, or null if every record does. */
+  final @Nullable SliceFilter filter;
+
+  /** Whether {@link #awaitedEnd} has grown. */
+  boolean hasSkipped;
 
   /** The group in which it waits; null before that, and after it was withdrawn. */
   @Nullable ReadGroup group;
 
-  private WaitingRead(long awaitedEnd, long deadlineNanos) {
+  private WaitingRead(long awaitedEnd, @Nullable SliceFilter filter, long deadlineNanos) {
+    this.filter = filter;
     this.awaitedEnd = awaitedEnd;
     this.deadlineNanos = deadlineNanos;
   }
@@ -32,7 +40,7 @@ public final class WaitingRead {
    * node at the time of the call.
    */
   static WaitingRead forConfirmation(long deadlineNanos) {
-    return new WaitingRead(0, deadlineNanos);
+    return new WaitingRead(0, null, deadlineNanos);
   }
 
   /**
@@ -40,7 +48,17 @@ public final class WaitingRead {
    * deadline.
    */
   static WaitingRead forEnd(long awaitedEnd, long deadlineNanos) {
-    return new WaitingRead(awaitedEnd, deadlineNanos);
+    return new WaitingRead(awaitedEnd, null, deadlineNanos);
+  }
+
+  /** Creates a read that waits for a record at or after an offset, or until the deadline. */
+  static WaitingRead forRecord(long offset, @Nullable SliceFilter filter, long deadlineNanos) {
+    return new WaitingRead(offset + 1, filter, deadlineNanos);
+  }
+
+  /** The offset at which a read from {@link #forRecord} starts when its wait has ended. */
+  long nextOffset() {
+    return awaitedEnd - 1;
   }
 
   boolean needsConfirmation() {

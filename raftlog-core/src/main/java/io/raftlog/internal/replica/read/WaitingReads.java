@@ -1,16 +1,22 @@
 package io.raftlog.internal.replica.read;
 
+import io.raftlog.LogRecord;
 import io.raftlog.RaftLogException;
 import io.raftlog.internal.replica.append.AppendFailures;
 import io.raftlog.internal.replica.log.CommittedRange;
 import io.raftlog.internal.replica.log.LogApplier;
+import io.raftlog.internal.replica.log.LogEntry;
 import io.raftlog.internal.replica.log.TailCache;
 import io.raftlog.internal.replica.port.LoopTasks;
 import io.raftlog.internal.replica.port.ReplicaConfig;
 import io.raftlog.internal.replica.port.ReplicaPorts;
 import io.raftlog.internal.support.Completions;
-import java.util.Map;
+import io.raftlog.internal.support.Nanos;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -20,10 +26,18 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>A read that waits for the log to grow costs nothing: no timer, no message, no round of the
  * loop. Reads that wait for the same end offset complete together, when the log has reached it.
+ *
+ * <p>While readers follow a growing log, a periodic <i>check</i> makes two kinds of thread wake-ups
+ * unnecessary. A consumer's read keeps waiting through other slices' records, and reports its
+ * progress at the check. And a reader's next read is queued without waking the loop, because the
+ * loop runs at the next commit, or at the latest at the check.
  */
 public final class WaitingReads {
-  /** The time that a subscriber may take between two reads, and still count as waiting. */
-  private static final long NEXT_READ_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  /** The time from new records until the next check. */
+  private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** The maximum bytes of new entries that the loop scans for one read's slices. */
+  private static final int MAX_SCANNED_BYTES = 8 << 10;
 
   private final AppendFailures failures;
   private final LogApplier applier;
@@ -35,8 +49,12 @@ public final class WaitingReads {
   private final LoopTasks loop;
   private final TreeMap<Long, ReadGroup> byAwaitedEnd = new TreeMap<>();
   private final ReadDeadlines due = new ReadDeadlines();
-  private boolean hasTailed;
-  private long tailedNanos;
+
+  /** Reads that were added without waking the loop. */
+  private final Queue<WaitingRead> arrivals = new ConcurrentLinkedQueue<>();
+
+  private volatile boolean isCheckPlanned;
+  private volatile long checkNanos;
 
   public WaitingReads(
       ReplicaConfig config,
@@ -64,7 +82,26 @@ public final class WaitingReads {
 
   /** Queues a read to wait for its condition; any thread. */
   void add(WaitingRead read) {
-    loop.always().execute(() -> enter(read));
+    long awaitedEnd = read.awaitedEnd;
+    if (!isCheckPlanned || read.needsConfirmation()) {
+      loop.always().execute(() -> enter(read));
+      return;
+    }
+    arrivals.add(read);
+    // The loop changes these values before it takes the arrivals, so either it sees this read, or
+    // this thread sees the change.
+    if (!isCheckPlanned
+        || read.deadlineNanos - checkNanos < 0
+        || awaitedEnd <= applier.view().endOffset()) {
+      loop.wakeUp();
+    }
+  }
+
+  private void takeArrivals() {
+    for (WaitingRead read = arrivals.peek(); read != null; read = arrivals.peek()) {
+      enter(read);
+      arrivals.remove();
+    }
   }
 
   private void enter(WaitingRead read) {
@@ -89,6 +126,7 @@ public final class WaitingReads {
   void abandon(WaitingRead read) {
     loop.execute(
         () -> {
+          takeArrivals();
           if (!read.isOver()) {
             leave(read);
             due.ended(1);
@@ -112,6 +150,7 @@ public final class WaitingReads {
    * core's effects are taken.
    */
   public void ask(long nowNanos) {
+    takeArrivals();
     for (WaitingRead read = due.pollDue(nowNanos); read != null; read = due.pollDue(nowNanos)) {
       leave(read);
       if (read.needsConfirmation()) {
@@ -127,16 +166,20 @@ public final class WaitingReads {
    * Completes the wait of reads that may read now. To be called after the core's effects were
    * carried out.
    */
-  public void settle() {
+  public void settle(long nowNanos) {
     CommittedRange view = applier.view();
     // Do not complete confirmed reads while a snapshot is being restored. Their callers go on to
     // use the tables, which are outdated until the restore has finished.
     int told = applier.isRestoring() ? 0 : rounds.settle(applier.appliedIndex(), view);
-    while (!byAwaitedEnd.isEmpty() && byAwaitedEnd.firstKey() <= view.endOffset()) {
-      Map.Entry<Long, ReadGroup> reached = byAwaitedEnd.pollFirstEntry();
-      told += reached.getValue().size();
-      reached.getValue().tell(view, completions);
+    boolean isCheck = isCheckPlanned && nowNanos - checkNanos >= 0;
+    if (isCheck) {
+      isCheckPlanned = false;
     }
+    told += settleReached(view, nowNanos);
+    if (isCheck) {
+      told += reportSkips(view);
+    }
+    takeArrivals();
     if (told > 0) {
       due.ended(told);
     }
@@ -145,30 +188,87 @@ public final class WaitingReads {
     }
   }
 
-  /** Whether no read is waiting for new records or for a leader's confirmation. */
-  public boolean isEmpty() {
-    return byAwaitedEnd.isEmpty() && rounds.isEmpty();
+  /** Completes the reads that the new records concern, and returns their number. */
+  private int settleReached(CommittedRange view, long nowNanos) {
+    long end = view.endOffset();
+    int completed = 0;
+    while (!byAwaitedEnd.isEmpty() && byAwaitedEnd.firstKey() <= end) {
+      if (!isCheckPlanned) {
+        checkNanos = nowNanos + CHECK_NANOS;
+        isCheckPlanned = true;
+      }
+      ReadGroup reached = byAwaitedEnd.pollFirstEntry().getValue();
+      ReadGroup next = byAwaitedEnd.computeIfAbsent(end + 1, key -> new ReadGroup());
+      reached.moveTo(next, read -> trySkip(read, end));
+      if (next.isEmpty()) {
+        byAwaitedEnd.remove(end + 1);
+      }
+      completed += reached.size();
+      reached.tell(view, completions);
+    }
+    return completed;
+  }
+
+  /** Advances a read to the log's end if a short scan finds only records of other slices. */
+  private boolean trySkip(WaitingRead read, long endOffset) {
+    if (read.filter == null) {
+      return false;
+    }
+    List<LogRecord> found = new ArrayList<>();
+    long bytes = 0;
+    for (long offset = read.nextOffset(); offset < endOffset; ) {
+      LogEntry entry = records.inMemory(offset);
+      if (entry == null) {
+        return false;
+      }
+      bytes += entry.uncompressedLength();
+      if (bytes > MAX_SCANNED_BYTES || !entry.tryPrepareRecords()) {
+        return false;
+      }
+      offset = entry.scan(offset, read.filter, 1, MAX_SCANNED_BYTES, found);
+      if (!found.isEmpty()) {
+        return false;
+      }
+    }
+    read.awaitedEnd = endOffset + 1;
+    read.hasSkipped = true;
+    return true;
   }
 
   /**
-   * Whether a read waits for a commit, or a subscriber is between two reads. If not, the leader may
-   * delay sending entries to this node.
+   * Completes the reads that have skipped records, so that their consumers can commit past those
+   * records. Returns the number of reads.
    */
-  public boolean awaitsCommits(long nowNanos) {
-    if (!byAwaitedEnd.isEmpty()) {
-      hasTailed = true;
-      tailedNanos = nowNanos;
+  private int reportSkips(CommittedRange view) {
+    ReadGroup atEnd = byAwaitedEnd.get(view.endOffset() + 1);
+    if (atEnd == null) {
+      return 0;
     }
-    return !rounds.isEmpty() || (hasTailed && nowNanos - tailedNanos < NEXT_READ_NANOS);
+    ReadGroup skipped = new ReadGroup();
+    atEnd.moveTo(skipped, read -> read.hasSkipped);
+    if (atEnd.isEmpty()) {
+      byAwaitedEnd.remove(view.endOffset() + 1);
+    }
+    skipped.tell(view, completions);
+    return skipped.size();
+  }
+
+  /**
+   * Whether no read is waiting, and no reader is likely to be between two reads. The leader may
+   * then delay sending entries to this node.
+   */
+  public boolean isEmpty() {
+    return !isCheckPlanned && byAwaitedEnd.isEmpty() && rounds.isEmpty();
   }
 
   public boolean awaitsConfirmation() {
     return !rounds.isEmpty();
   }
 
-  /** The next read deadline or read-index retry, or the given time if that is earlier. */
+  /** The next read deadline, check or read-index retry, or the given time if that is earlier. */
   public long nextDeadlineNanos(long otherwiseNanos) {
     long next = rounds.nextDeadlineNanos(otherwiseNanos);
+    next = isCheckPlanned ? Nanos.earlier(next, checkNanos) : next;
     Long first = due.nextNanos();
     return first != null && first - next < 0 ? first : next;
   }
@@ -183,5 +283,7 @@ public final class WaitingReads {
       due.remove(left);
     }
     records.close(cause);
+    isCheckPlanned = false;
+    takeArrivals();
   }
 }

@@ -123,12 +123,17 @@ public final class LogImage {
     long before = write.entries().isEmpty() ? 0 : prefixHashAt(write.entries().get(0).index() - 1);
     List<Item> hashed = new ArrayList<>(write.entries().size());
     for (StoredEntry entry : write.entries()) {
-      CRC32C crc = new CRC32C();
-      crc.update(entry.bytes().duplicate());
-      before = SeededRandom.mix(before * 31 + crc.getValue());
+      before = extendHash(before, entry);
       hashed.add(new Item(entry, before));
     }
     return hashed;
+  }
+
+  /** Returns the prefix hash of an entry, given that of the entry before it. */
+  static long extendHash(long before, StoredEntry entry) {
+    CRC32C crc = new CRC32C();
+    crc.update(entry.bytes().duplicate());
+    return SeededRandom.mix(before * 31 + crc.getValue());
   }
 
   public long lastIndex() {

@@ -7,6 +7,7 @@ import io.raftlog.internal.core.Role;
 import io.raftlog.internal.core.Standing;
 import io.raftlog.internal.format.entry.Membership;
 import io.raftlog.internal.replica.Replica;
+import io.raftlog.internal.replica.log.Journal;
 import io.raftlog.internal.replica.log.LogApplier;
 import io.raftlog.simulation.cluster.SimulatedDisk.OpenLog;
 import io.raftlog.simulation.invariants.ReplicaState;
@@ -22,6 +23,7 @@ final class ObservedReplica implements ReplicaState {
   private final RaftCore core;
   private final LogApplier applier;
   private final OpenLog storage;
+  private final Journal journal;
   private LogStatus.Role role = LogStatus.Role.FOLLOWER;
   private boolean leads;
   private long tablesIndex;
@@ -33,6 +35,7 @@ final class ObservedReplica implements ReplicaState {
     this.core = (RaftCore) fieldOf(replica, "core");
     this.applier = (LogApplier) fieldOf(replica, "applier");
     this.storage = storage;
+    this.journal = (Journal) fieldOf(replica, "journal");
   }
 
   /** Reads a private field of the replica, which has no accessor. */
@@ -48,6 +51,9 @@ final class ObservedReplica implements ReplicaState {
 
   /** Called after the replica has worked; traces and counts a change of its role. */
   void worked(Replica replica) {
+    if (!journal.unflushedEntries().isEmpty()) {
+      node.world().counters.add("log.deferringRounds");
+    }
     if (!applier.isRestoring()) {
       tablesIndex = applier.appliedIndex();
     }
@@ -114,17 +120,25 @@ final class ObservedReplica implements ReplicaState {
 
   @Override
   public long lastIndex() {
-    return storage.image().lastIndex();
+    return storage.image().lastIndex() + journal.unflushedEntries().size();
   }
 
   @Override
   public long prefixHashAt(long index) {
-    return storage.image().prefixHashAt(index);
+    if (index > lastIndex()) {
+      return -1;
+    }
+    return index <= storage.image().lastIndex()
+        ? storage.image().prefixHashAt(index)
+        : LogImage.extendHash(prefixHashAt(index - 1), entryAt(index));
   }
 
   @Override
   public StoredEntry entryAt(long index) {
-    return storage.image().at(index).entry();
+    long written = storage.image().lastIndex();
+    return index <= written
+        ? storage.image().at(index).entry()
+        : journal.unflushedEntries().get((int) (index - written - 1));
   }
 
   @Override

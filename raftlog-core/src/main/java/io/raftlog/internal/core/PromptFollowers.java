@@ -1,0 +1,144 @@
+package io.raftlog.internal.core;
+
+import io.raftlog.internal.support.Nanos;
+
+/**
+ * Chooses the followers that must sync a busy log's small entries immediately. A commit needs only
+ * a majority, so these <i>prompt</i> followers are just enough to form a majority that is about as
+ * fast as any other. The remaining, <i>spare</i> followers receive the entries after their commit,
+ * and sync many of them together. Owned by the loop thread.
+ *
+ * <p>This only delays requests, as a network might, so it cannot affect safety. If a commit takes
+ * too long, the log no longer counts as busy, and all followers receive their entries immediately.
+ */
+final class PromptFollowers {
+  /** The upper limit of {@link #holdNanos}: 8 ms. */
+  private static final long MAX_HOLD_NANOS = 8_000_000;
+
+  /** A log is busy after this many fast commits without a long pause between them. */
+  private static final int BUSY_COMMITS = 32;
+
+  /** The chosen majority may be this many times slower than the fastest majority. */
+  private static final double TOLERANCE = 1.25;
+
+  private final RaftState state;
+  private final ReplicationTracker tracker;
+  private final SyncTime ownSyncTime = new SyncTime();
+
+  /** How long entries may be held back from a spare follower. */
+  private final long holdNanos;
+
+  /**
+   * Each follower is prompt at least this often, which keeps its {@link SyncTime} current and
+   * limits how long its copy stays unsynced.
+   */
+  private final long turnNanos;
+
+  private long lastIndex;
+  private long commitIndex;
+
+  /** The time of the last commit, or of the append that ended a period with nothing to commit. */
+  private long progressNanos;
+
+  private int fastCommits;
+  private boolean mayHold;
+
+  PromptFollowers(RaftState state, ReplicationTracker tracker) {
+    this.state = state;
+    this.tracker = tracker;
+    this.holdNanos = Math.min(MAX_HOLD_NANOS, state.config.heartbeatNanos() / 4);
+    this.turnNanos = state.config.heartbeatNanos() / 2;
+  }
+
+  /** Records new entries, syncs and commits. Must be called before each pass over the followers. */
+  void observe(long nowNanos) {
+    ownSyncTime.observe(state.writes.durableIndex(), nowNanos);
+    for (FollowerProgress follower : tracker.followers()) {
+      follower.syncTime.observe(follower.matchIndex(), nowNanos);
+    }
+    if (nowNanos - progressNanos >= (lastIndex > commitIndex ? holdNanos : turnNanos)) {
+      fastCommits = 0;
+    }
+    if (state.commitIndex() > commitIndex) {
+      commitIndex = state.commitIndex();
+      progressNanos = nowNanos;
+      fastCommits = Math.min(BUSY_COMMITS, fastCommits + 1);
+    }
+    if (state.log.lastIndex() > lastIndex) {
+      progressNanos = lastIndex > commitIndex ? progressNanos : nowNanos;
+      lastIndex = state.log.lastIndex();
+      choose(nowNanos);
+    }
+    mayHold = isBusy() && nowNanos - progressNanos < holdNanos;
+  }
+
+  private void choose(long nowNanos) {
+    ownSyncTime.start(lastIndex, nowNanos);
+    for (FollowerProgress follower : tracker.followers()) {
+      if (!isBusy()
+          || follower.forwardedIndex > follower.promptIndex
+          || nowNanos - follower.promptNanos >= turnNanos) {
+        makePrompt(follower, nowNanos);
+      }
+    }
+    if (isBusy()) {
+      completeMajority(nowNanos);
+    }
+  }
+
+  /** Makes the fastest spare followers prompt until the prompt members commit fast enough. */
+  private void completeMajority(long nowNanos) {
+    long own = ownSyncTime.expectedNanos(nowNanos);
+    long best = tracker.quorumSyncNanos(own, follower -> true, nowNanos);
+    long limit = (long) (best * TOLERANCE);
+    while (tracker.quorumSyncNanos(own, this::isPrompt, nowNanos) > limit) {
+      FollowerProgress fastest = null;
+      for (FollowerProgress follower : tracker.followers()) {
+        if (!isPrompt(follower)
+            && (fastest == null
+                || follower.syncTime.expectedNanos(nowNanos)
+                    < fastest.syncTime.expectedNanos(nowNanos))) {
+          fastest = follower;
+        }
+      }
+      if (fastest == null) {
+        return;
+      }
+      makePrompt(fastest, nowNanos);
+    }
+  }
+
+  private void makePrompt(FollowerProgress follower, long nowNanos) {
+
+    follower.promptIndex = lastIndex;
+    follower.promptNanos = nowNanos;
+    follower.syncTime.start(lastIndex, nowNanos);
+  }
+
+  private boolean isPrompt(FollowerProgress follower) {
+    return follower.promptIndex == lastIndex;
+  }
+
+  boolean isBusy() {
+    return fastCommits == BUSY_COMMITS;
+  }
+
+  /** Whether the entries that have not been sent to a follower can be committed without it. */
+  boolean isSpare(FollowerProgress follower) {
+    return mayHold && follower.nextIndex() > follower.promptIndex;
+  }
+
+  /** Whether a spare follower must now receive the committed entries that it lacks. */
+  boolean areEntriesDue(FollowerProgress follower, long nowNanos) {
+    return follower.nextIndex() <= commitIndex
+        && (follower.awaitsCommit() || nowNanos - follower.entriesSentNanos >= holdNanos);
+  }
+
+  /** Returns the earlier of a deadline and the time at which all held entries must be sent. */
+  long nextDeadlineNanos(long otherNanos) {
+    // The deadline applies even if no entry is held. Moving it earlier for each new entry would
+    // wake
+    // the thread that waits for deadlines.
+    return mayHold ? Nanos.earlier(otherNanos, progressNanos + holdNanos) : otherNanos;
+  }
+}
