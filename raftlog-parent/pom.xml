@@ -57,6 +57,8 @@
     <!-- What we ship with. Check that Maven Central has each file of a new version: the install page names rocksdbjni's classifiers linux64 and linux64-musl. -->
     <gson.version>2.15.0</gson.version>
     <jspecify.version>1.0.1</jspecify.version>
+    <!-- Keep verification/console/package.json at the same version, which provides the types. -->
+    <lit-html.version>3.3.1</lit-html.version>
     <lz4.version>1.16.0</lz4.version>
     <!-- That of Spring Boot 3.5. Not in dependencyManagement, where it would replace that of Spring Boot 4. -->
     <micrometer.version>1.15.12</micrometer.version>

@@ -6,6 +6,7 @@ import io.raftlog.admin.internal.ProblemException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Serves the console's static files, which contain no data and need no token. A request's path is
@@ -15,33 +16,64 @@ final class ConsoleFiles {
   private static final String POLICY =
       "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self';"
           + " base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
-          + " require-trusted-types-for 'script'";
+          + " require-trusted-types-for 'script'; trusted-types lit-html";
 
-  private record StaticFile(String resource, String type) {}
+  static final Set<String> FILES =
+      Set.of(
+          "/api.js",
+          "/changes.js",
+          "/cluster.js",
+          "/console.css",
+          "/dialog.js",
+          "/findings.js",
+          "/format.js",
+          "/icon.svg",
+          "/index.html",
+          "/json.js",
+          "/lag.js",
+          "/links.js",
+          "/lit-html.js",
+          "/main.js",
+          "/query.js",
+          "/record.js",
+          "/screen.js",
+          "/search.js",
+          "/shell.js",
+          "/sign-in.js",
+          "/table.js",
+          "/view-dead-letters.js",
+          "/view-group.js",
+          "/view-groups.js",
+          "/view-logs.js",
+          "/view-outboxes.js",
+          "/view-overview.js",
+          "/view-records.js",
+          "/view-trace.js",
+          "/widgets.js");
 
-  private static final Map<String, StaticFile> FILES =
+  private static final Map<String, String> TYPES =
       Map.of(
-          "/", new StaticFile("console/index.html", "text/html"),
-          "/console.css", new StaticFile("console/console.css", "text/css"),
-          "/console.js", new StaticFile("console/console.js", "text/javascript"));
+          "html", "text/html", "css", "text/css", "js", "text/javascript", "svg", "image/svg+xml");
 
   private ConsoleFiles() {}
 
   /** Responds to a request for one of the files. Returns false for any other request. */
   static boolean tryServe(HttpExchange exchange) throws IOException {
-    StaticFile file = FILES.get(exchange.getRequestURI().getRawPath());
-    if (file == null || !exchange.getRequestMethod().equals("GET")) {
+    String path = exchange.getRequestURI().getRawPath();
+    String file = "/".equals(path) ? "/index.html" : path;
+    if (file == null || !FILES.contains(file) || !exchange.getRequestMethod().equals("GET")) {
       return false;
     }
-    try (InputStream content = ConsoleFiles.class.getResourceAsStream(file.resource())) {
+    try (InputStream content = ConsoleFiles.class.getResourceAsStream("console" + file)) {
       if (content == null) {
         throw new ProblemException(
-            Problem.Kind.NOT_FOUND, "the class path lacks the resource " + file.resource());
+            Problem.Kind.NOT_FOUND, "the class path lacks the resource console" + file);
       }
       exchange.getResponseHeaders().set("Content-Security-Policy", POLICY);
       exchange.getResponseHeaders().set("Cross-Origin-Opener-Policy", "same-origin");
       exchange.getResponseHeaders().set("Referrer-Policy", "no-referrer");
-      AdminRequest.sendHeaders(exchange, 200, file.type() + "; charset=utf-8");
+      String type = TYPES.get(file.substring(file.lastIndexOf('.') + 1));
+      AdminRequest.sendHeaders(exchange, 200, type + "; charset=utf-8");
       content.transferTo(exchange.getResponseBody());
     }
     return true;

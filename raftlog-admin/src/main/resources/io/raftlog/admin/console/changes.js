@@ -1,0 +1,93 @@
+/** @file The buttons for every change that the console can make. */
+/** @import { DeadLetterSource, Group, Preview, StepResult } from "./types.js" */
+import { get, post, READ } from "./api.js";
+import { changeButton } from "./dialog.js";
+import { messageOf, plural, sentence } from "./format.js";
+import { html } from "./lit-html.js";
+import { recordDetails } from "./record.js";
+import { banner } from "./widgets.js";
+
+/** @param {Group} group */
+export function pauseOrResumeButton({ log, name, paused }) {
+  const label = paused ? "Resume" : "Pause";
+  const effect = paused
+    ? "continues from its committed offsets."
+    : "receives no records on any instance until you resume it. " +
+      "A pause uses feature level 10, so you cannot downgrade the members below that level afterwards.";
+  return changeButton({
+    label,
+    title: `${label} the consumer group`,
+    plan: async () => ({
+      preview: html`<p>The group <b>${name}</b> of the log <b>${log}</b> ${effect}</p>`,
+      run: async () => void (await post("groups", { log, name, action: paused ? "resume" : "pause" })),
+    }),
+  });
+}
+
+/** @param {Group} group @param {bigint} offset the offset at which a consumer is blocked */
+export function skipButton({ log, name }, offset) {
+  return changeButton({
+    label: "Skip",
+    title: `Skip offset ${offset}`,
+    isDestructive: true,
+    plan: async () => {
+      // A group may be blocked because its record was trimmed, so a failed read must not prevent the skip.
+      const record = await get("records", { ...READ, log, from: offset, limit: 1 }).then(
+        (page) => page.records.map(recordDetails),
+        (error) =>
+          banner("warn", `${messageOf(error)} If the record was trimmed, the group skips all trimmed records.`),
+      );
+      return {
+        preview: html`<p>The group <b>${name}</b> will never handle this record of <b>${log}</b>.</p>${record}`,
+        run: async () => void (await post("subscriptions", { log, name, action: "skip", offset })),
+      };
+    },
+  });
+}
+
+/**
+ * @param {DeadLetterSource} source
+ * @param {bigint | undefined} offset in the dead-letter log; undefined for all pending records of the group
+ * @param {() => unknown} after
+ */
+export function replayAndDiscardButtons(source, offset, after) {
+  /** @param {"replay" | "discard"} action @param {string} verb */
+  const button = (action, verb) =>
+    changeButton({
+      label: offset === undefined ? `${verb} all` : verb,
+      title: offset === undefined ? `${verb} all pending dead letters` : `${verb} the dead letter at offset ${offset}`,
+      isDestructive: action === "discard",
+      after,
+      plan: async () => {
+        const { text, steps } = await get("dead-letters/preview", { ...source, action, offset, timeoutMillis: 60_000 });
+        /** @param {(progress: string) => void} report */
+        const run = async (report) => {
+          const total = await runSteps(source, steps, report);
+          if (action === "replay") return `Replayed ${plural(total, "dead letter")}.`;
+          if (offset === undefined) return "Discarded the pending dead letters.";
+          return total > 0n ? "Discarded the dead letter." : "The dead letter had already been replayed or discarded.";
+        };
+        return { preview: html`<p class="text">${sentence(text)}</p>`, run: steps.length > 0 ? run : undefined };
+      },
+    });
+  return html`<span class="actions">${button("replay", "Replay")}${button("discard", "Discard")}</span>`;
+}
+
+/**
+ * Runs the steps that the member has planned, and returns the number of records that they affected.
+ * @param {DeadLetterSource} source @param {Preview["steps"]} steps @param {(progress: string) => void} report
+ */
+async function runSteps(source, steps, report) {
+  let total = 0n;
+  for (const { route, until } of steps) {
+    let reached = -1n;
+    while (reached < until) {
+      const result = /** @type {StepResult} */ (await post(route, { ...source, until }));
+      if (result.nextOffset <= reached) throw new Error(`No progress was made at offset ${reached}. Try again.`);
+      total += result.letters;
+      reached = result.nextOffset;
+      report(`Reached offset ${reached} of ${source.letters}.`);
+    }
+  }
+  return total;
+}

@@ -1,0 +1,49 @@
+/** @file Polls the member's view of the cluster. */
+/** @import { Overview } from "./types.js" */
+import { get, token, WrongTokenError } from "./api.js";
+import { messageOf } from "./format.js";
+import { recordLag } from "./lag.js";
+import { redraw } from "./screen.js";
+
+const POLL_MILLIS = 2_000;
+const STALE_MILLIS = 8_000;
+
+/**
+ * The last overview that arrived, and the error of the last poll.
+ * @type {{overview?: Overview, receivedAt: number, error: string}}
+ */
+export const cluster = { receivedAt: 0, error: "" };
+
+let timer = 0;
+let latestPoll = 0;
+
+export function isStale() {
+  return cluster.error !== "" || Date.now() - cluster.receivedAt > STALE_MILLIS;
+}
+
+/** Fetches the overview now, and then periodically until the user is signed out. */
+export async function poll() {
+  clearTimeout(timer);
+  if (!token.get()) return;
+  const thisPoll = ++latestPoll;
+  try {
+    const overview = await get("overview", { timeoutMillis: 4_000 });
+    if (thisPoll !== latestPoll) return;
+    Object.assign(cluster, { overview, receivedAt: Date.now(), error: "" });
+    recordLag(overview.groups, cluster.receivedAt);
+  } catch (error) {
+    if (thisPoll !== latestPoll) return;
+    if (error instanceof WrongTokenError) return signOut(error.message);
+    cluster.error = messageOf(error);
+  }
+  timer = window.setTimeout(poll, POLL_MILLIS);
+  redraw();
+}
+
+/** Forgets the token and the overview, and ignores the poll that is in flight. */
+export function signOut(reason = "") {
+  token.clear();
+  latestPoll++;
+  Object.assign(cluster, { overview: undefined, error: reason });
+  redraw();
+}

@@ -1,0 +1,73 @@
+/** @file Previews a change in a modal dialog, and runs it after the user has confirmed. */
+import { cluster, poll } from "./cluster.js";
+import { messageOf } from "./format.js";
+import { html, render } from "./lit-html.js";
+import { banner } from "./widgets.js";
+
+/**
+ * @typedef {object} Plan
+ * @property {unknown} preview what the change will do
+ * @property {(report: (progress: string) => void) => Promise<string | undefined>} [run] makes the change, and
+ *     returns its result unless the page shows that anyway; absent if there is nothing to do
+ *
+ * @typedef {object} Change
+ * @property {string} label the text of the buttons
+ * @property {string} title
+ * @property {boolean} [isDestructive]
+ * @property {() => Promise<Plan>} plan
+ * @property {() => unknown} [after] reloads the view, even after a failure, which may have had a partial effect
+ */
+
+/** @param {Change} change */
+export function changeButton(change) {
+  const readOnly = cluster.overview?.readOnly;
+  return html`<button ?disabled=${readOnly} title=${readOnly ? "Your access is read-only" : change.title}
+    @click=${() => confirmChange(change)}>${change.label}</button>`;
+}
+
+/** @param {Change} change */
+async function confirmChange(change) {
+  const dialog = document.body.appendChild(document.createElement("dialog"));
+  dialog.ariaLabel = change.title;
+  dialog.addEventListener("close", () => dialog.remove());
+
+  /** @param {unknown} content @param {Plan["run"]} [run] */
+  function show(content, run) {
+    render(
+      html`<h2>${change.title}</h2>
+        <div aria-live="polite">${content}</div>
+        <footer class="actions">
+          <button @click=${() => dialog.close()}>${run ? "Cancel" : "Close"}</button>
+          <button class=${change.isDestructive ? "destructive" : "primary"} ?hidden=${!run}
+            @click=${() => run && execute(run)}>${change.label}</button>
+        </footer>`,
+      dialog,
+    );
+    /** @type {HTMLElement | null} */ (dialog.querySelector("footer button"))?.focus();
+  }
+
+  /** @param {NonNullable<Plan["run"]>} run */
+  async function execute(run) {
+    const report = (/** @type {string} */ progress) => show(html`<p>${progress} Keep this tab open.</p>`);
+    report("The change is in progress.");
+    const outcome = await run(report).then(
+      (result) => banner("good", result),
+      (error) => banner("bad", messageOf(error)),
+    );
+    void poll();
+    change.after?.();
+    if (!outcome) return dialog.close();
+    // The user must see the outcome, even if they closed the dialog in the meantime.
+    if (!dialog.open) document.body.appendChild(dialog).showModal();
+    show(outcome);
+  }
+
+  dialog.showModal();
+  show(html`<p>Preparing the preview…</p>`);
+  try {
+    const { preview, run } = await change.plan();
+    show(preview, run);
+  } catch (error) {
+    show(banner("bad", messageOf(error)));
+  }
+}

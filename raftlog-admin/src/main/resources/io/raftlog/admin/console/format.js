@@ -1,0 +1,47 @@
+/** @file Formats numbers, times and messages. Offsets are shown as plain digits, so that they can be copied. */
+
+const NUMBER = new Intl.NumberFormat("en");
+
+/** @param {bigint | number} value */
+export function count(value) {
+  return NUMBER.format(value);
+}
+
+/** @param {bigint | number} value @param {string} noun */
+export function plural(value, noun) {
+  return `${count(value)} ${noun}${Number(value) === 1 ? "" : "s"}`;
+}
+
+/** @param {bigint | number | undefined} millis */
+export function duration(millis) {
+  if (millis === undefined) return "unknown";
+  const seconds = Math.floor(Number(millis) / 1000);
+  if (seconds < 120) return `${seconds} s`;
+  if (seconds < 2 * 3600) return `${Math.floor(seconds / 60)} min`;
+  if (seconds < 2 * 86_400) return `${Math.floor(seconds / 3600)} h`;
+  return `${Math.floor(seconds / 86_400)} days`;
+}
+
+/**
+ * Returns a timestamp such as "2026-12-24 18:30:00.000", in the browser's time zone.
+ * @param {bigint | number} millis
+ */
+export function dateTime(millis) {
+  const shifted = new Date(Number(millis) - new Date(Number(millis)).getTimezoneOffset() * 60_000);
+  return Number.isNaN(shifted.getTime()) ? `${millis} ms` : shifted.toISOString().replace("T", " ").slice(0, -1);
+}
+
+/** @param {number} millis */
+export function timeOfDay(millis) {
+  return new Date(millis).toLocaleTimeString("en-GB");
+}
+
+/** @param {string} text */
+export function sentence(text) {
+  return text.charAt(0).toUpperCase() + text.slice(1) + (text.endsWith(".") ? "" : ".");
+}
+
+/** @param {unknown} error */
+export function messageOf(error) {
+  return sentence(error instanceof Error ? error.message : String(error));
+}

@@ -1,0 +1,31 @@
+/** @file The forms that find records by key, offset or time. */
+import { dateTime } from "./format.js";
+import { navigate } from "./links.js";
+import { html } from "./lit-html.js";
+import { onSubmit } from "./widgets.js";
+
+const OFFSET_PATTERN = String.raw`\s*(\d{1,19}|\d{1,3}([,._ ]\d{3}){1,6})\s*`;
+const TIME_ZONE = new Intl.DateTimeFormat().resolvedOptions().timeZone;
+
+/** @param {string} log @param {Partial<Record<string, string>>} current the parameters of the open view */
+export function searchForms(log, { key = "", from = "", sinceMillis }) {
+  const since = sinceMillis ? dateTime(Number(sinceMillis)).slice(0, 16) : "";
+  return html`<search class="card">
+    <form @submit=${onSubmit((value) => navigate("trace", { log, key: value }))}>
+      <label>Key <input required value=${key} spellcheck="false" placeholder="The exact key, or base64:…"></label>
+      <button class="primary">Trace</button>
+    </form>
+    <form @submit=${onSubmit((value) => navigate("records", { log, from: value.replace(/\D/g, "") }))}>
+      <label>From offset
+        <input required value=${from} inputmode="numeric" pattern=${OFFSET_PATTERN} title="A whole number, 0 or more">
+      </label>
+      <button aria-label="Go to the offset">Go</button>
+    </form>
+    <form @submit=${onSubmit((value) => navigate("records", { log, sinceMillis: Math.max(0, Date.parse(value)) }))}>
+      <label>From time (${TIME_ZONE})
+        <input required type="datetime-local" max="9999-12-31T23:59" value=${since}>
+      </label>
+      <button aria-label="Go to the time">Go</button>
+    </form>
+  </search>`;
+}

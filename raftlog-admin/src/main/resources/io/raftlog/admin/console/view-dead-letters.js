@@ -1,0 +1,116 @@
+/** @file The groups that have dead letters, and the dead letters of one group. */
+/** @import { DeadLetter, DeadLetterPage, DeadLetterSource, View } from "./types.js" */
+import { get, READ } from "./api.js";
+import { replayAndDiscardButtons } from "./changes.js";
+import { dateTime, plural } from "./format.js";
+import { deadLettersLink, groupLink, logLink, navigate, offsetLink } from "./links.js";
+import { html } from "./lit-html.js";
+import { Query } from "./query.js";
+import { ExpandedRecords, excerpt, keyLink } from "./record.js";
+import { PagedCard, table } from "./table.js";
+import { badge, card, empty, heading } from "./widgets.js";
+
+const PAGE_SIZE = 25;
+const MAX_REQUESTS = 10;
+
+const STATES = {
+  PENDING: badge("warn", "Pending"),
+  CONSUMED: badge("good", "Consumed"),
+  REDELIVERED: badge("neutral", "Redelivered by a seek"),
+  SOURCE_MISSING: badge("bad", "Original is missing"),
+  REPLAYED_OR_DISCARDED: badge("neutral", "Replayed or discarded"),
+};
+
+/** @type {View} */
+export function deadLettersView() {
+  const list = new PagedCard("By consumer group", "No dead letters are pending.");
+  return ({ deadLetters }) => [
+    heading("Dead letters", "Records that a consumer group failed to handle"),
+    list.render(deadLetters, (row) => `${row.name} ${row.log} ${row.deadLetterLog}`, [
+      ["Pending", (row) => deadLettersLink(row, plural(row.count, "dead letter"))],
+      ["Group", groupLink],
+      ["Source log", (row) => logLink(row.log)],
+      ["Dead-letter log", (row) => logLink(row.deadLetterLog)],
+    ]),
+  ];
+}
+
+/** @type {View} */
+export function deadLetterListView({ log = "", name = "", letters = "", from, all }) {
+  const source = { log, name, letters };
+  const expanded = new ExpandedRecords();
+  const query = new Query(async () => {
+    const request = { ...READ, ...source, all, limit: PAGE_SIZE };
+    let page = await get("dead-letters", { ...request, from });
+    // A page is empty if the scanned range contains only records of other groups.
+    for (let requests = 1; requests < MAX_REQUESTS && page.letters.length === 0 && hasMore(page); requests++) {
+      page = await get("dead-letters", { ...request, from: page.nextOffset });
+    }
+    return page;
+  });
+
+  /** @param {{from?: bigint, all?: true}} changed */
+  const open = (changed) => () => navigate("dead-letter-list", { ...source, all, ...changed });
+
+  /** @param {DeadLetterPage} page */
+  function listCard(page) {
+    const range = from || hasMore(page) ? ` between offsets ${from ?? 0} and ${page.nextOffset}` : "";
+    return card(
+      "Oldest first",
+      page.letters.length > 0
+        ? deadLetterTable(source, page.letters, expanded, query.refresh)
+        : empty(`The group has no ${all ? "" : "pending "}dead letters${range}.`),
+      html`<label class="actions">
+          <input type="checkbox" .checked=${Boolean(all)} @change=${open({ all: all ? undefined : true })}>
+          Include replayed and discarded
+        </label>
+        <button ?disabled=${!from} @click=${open({})}>Oldest</button>
+        <button ?disabled=${!hasMore(page)} @click=${open({ from: page.nextOffset })}>Newer</button>`,
+    );
+  }
+
+  return () => [
+    heading("Dead letters", html`Of the group ${groupLink(source)} on ${logLink(log)}, stored in ${logLink(letters)}`, [
+      query.refreshButton(),
+      replayAndDiscardButtons(source, undefined, query.refresh),
+    ]),
+    query.render(listCard),
+  ];
+}
+
+/** @param {DeadLetterPage} page */
+function hasMore(page) {
+  return page.nextOffset < page.endOffset;
+}
+
+/**
+ * @param {DeadLetterSource} source @param {DeadLetter[]} rows
+ * @param {ExpandedRecords} expanded @param {() => unknown} refresh
+ */
+function deadLetterTable(source, rows, expanded, refresh) {
+  /** @param {DeadLetter} row */
+  const original = ({ record, sourceOffset }) => html`${keyLink(source.log, record.key)}
+    <p class="muted">offset ${sourceOffset === undefined ? "unknown" : offsetLink(source.log, sourceOffset)}</p>`;
+  /** @param {DeadLetter} row */
+  const cause = ({ record, rootCause, instance }) => html`${excerpt({ text: rootCause }, 300)}
+    <p class="muted">${dateTime(record.timestamp)} ${instance && `on ${instance}`}</p>`;
+  /** @param {DeadLetter} row */
+  const status = ({ state, committedBy }) => [
+    STATES[state],
+    committedBy.map((name) => html`<p class="muted">by ${groupLink({ log: source.letters, name })}</p>`),
+  ];
+  /** @param {DeadLetter} row */
+  const actions = ({ record, state }) =>
+    state === "REPLAYED_OR_DISCARDED" ? "" : replayAndDiscardButtons(source, record.offset, refresh);
+  return table(
+    rows,
+    [
+      ["Offset", (row) => expanded.toggle(row.record), "nowrap"],
+      ["Original record", original, "nowrap"],
+      ["Root cause", cause, "wide"],
+      ["State", status],
+      ["Actions", actions, "nowrap"],
+    ],
+    (row) => expanded.details(row.record),
+  );
+}

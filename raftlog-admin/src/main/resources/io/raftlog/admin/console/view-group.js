@@ -1,0 +1,91 @@
+/** @file One consumer group: its lag, slices and consumers. */
+/** @import { Consumer, Group, View } from "./types.js" */
+import { pauseOrResumeButton, skipButton } from "./changes.js";
+import { groupFindings } from "./findings.js";
+import { count, duration } from "./format.js";
+import { lagBar, lagOf, lagPlot } from "./lag.js";
+import { logLink, offsetLink } from "./links.js";
+import { html } from "./lit-html.js";
+import { table } from "./table.js";
+import { groupState, pendingDeadLetters } from "./view-groups.js";
+import { badge, banner, card, empty, figures, heading } from "./widgets.js";
+
+const STATES = {
+  ACTIVE: badge("good", "Active"),
+  STANDBY: badge("neutral", "Standby"),
+  BLOCKED: badge("bad", "Blocked"),
+  STOPPED: badge("warn", "Stopped"),
+};
+
+/** @type {View} */
+export function groupView({ log = "", name = "" }) {
+  return (overview) => {
+    const group = overview.groups.find((each) => each.log === log && each.name === name);
+    const title = heading(name, html`Consumer group of ${logLink(log)}`, group && pauseOrResumeButton(group));
+    if (!group) return [title, banner("bad", `Member ${overview.node} does not know this consumer group.`)];
+    return [
+      title,
+      figures({
+        State: groupState(group),
+        Lag: count(lagOf(group)),
+        "Time behind": duration(group.lagMillis),
+        "Pending dead letters": pendingDeadLetters(group, overview),
+      }),
+      groupFindings(group, overview),
+      problemsCard(group),
+      html`<div class="columns">
+        ${card("Lag by slice", slicesTable(group))}
+        ${card("Lag over time", lagPlot(group), html`<span class="muted">While this page is open</span>`)}
+      </div>`,
+      card("Consumers", consumersTable(group.consumers)),
+    ];
+  };
+}
+
+/** @param {Group} group */
+function problemsCard(group) {
+  const affected = group.consumers.filter((consumer) => consumer.problem);
+  if (affected.length === 0) return "";
+  /** @param {Consumer} consumer */
+  const blockingRecord = ({ blockedOffset: offset }) =>
+    offset === undefined
+      ? ""
+      : html`<span class="actions">${offsetLink(group.log, offset)} ${skipButton(group, offset)}</span>`;
+  return card(
+    "Reported by the consumers",
+    table(affected, [
+      ["Instance", (consumer) => consumer.node, "nowrap"],
+      ["Problem", (consumer) => consumer.problem, "wide"],
+      ["Offset", blockingRecord, "nowrap"],
+    ]),
+  );
+}
+
+/** @param {Group} group */
+function slicesTable(group) {
+  const longest = lagOf(group);
+  /** @param {{slice: bigint}} row */
+  const owner = ({ slice }) => group.consumers.find((consumer) => consumer.slices.includes(slice))?.node;
+  return table(group.slices, [
+    ["Slice", (row) => row.slice, "number"],
+    ["Owner", (row) => owner(row) ?? badge("neutral", "None"), "nowrap"],
+    ["Committed offset", (row) => offsetLink(group.log, row.position), "number"],
+    ["Lag", (row) => lagBar(row.lag, longest), "wide"],
+  ]);
+}
+
+/** @param {Consumer[]} consumers */
+function consumersTable(consumers) {
+  if (consumers.length === 0) return empty("This member hears from no consumer of the group.");
+  return table(
+    consumers.toSorted((a, b) => a.node.localeCompare(b.node)),
+    [
+      ["Instance", (consumer) => consumer.node],
+      ["State", (consumer) => STATES[consumer.state]],
+      ["Slices", (consumer) => consumer.slices.join(", ") || "none"],
+      ["Handled", (consumer) => count(consumer.handled), "number"],
+      ["Failed attempts", (consumer) => count(consumer.failures), "number"],
+      ["Dead-lettered", (consumer) => count(consumer.deadLetters), "number"],
+    ],
+  );
+}

@@ -1,0 +1,53 @@
+/** @file The start page: findings, members and logs. */
+/** @import { Overview, View } from "./types.js" */
+import { isStale } from "./cluster.js";
+import { findingsCard } from "./findings.js";
+import { count, plural } from "./format.js";
+import { href } from "./links.js";
+import { html } from "./lit-html.js";
+import { PagedCard, table } from "./table.js";
+import { logsCard } from "./view-logs.js";
+import { badge, card, figures, heading } from "./widgets.js";
+
+/** @type {View} */
+export function overviewView() {
+  const findingList = new PagedCard("Findings", "This member reports no problems or warnings.", 5);
+  const logList = new PagedCard("Logs", "This member has no logs.", 10);
+  return (overview) => {
+    const { node, members, groups, deadLetters, findings } = overview;
+    const pending = deadLetters.reduce((sum, each) => sum + each.count, 0n);
+    return [
+      heading("Overview", `The cluster as member ${node} sees it`),
+      figures({
+        Health: health(findings),
+        "Members reachable": `${members.filter((member) => member.connected).length} of ${members.length}`,
+        "Consumer groups": html`<a href=${href("groups")}>${count(groups.length)}</a>`,
+        "Pending dead letters": html`<a href=${href("dead-letters")}>${count(pending)}</a>`,
+      }),
+      findingsCard(findingList, overview),
+      card("Members", membersTable(overview)),
+      logsCard(logList, overview),
+    ];
+  };
+}
+
+/** @param {Overview["findings"]} findings */
+function health({ problems, warnings }) {
+  if (isStale()) return badge("neutral", "Unknown");
+  if (problems.length > 0) return badge("bad", plural(problems.length, "problem"));
+  return warnings.length > 0 ? badge("warn", plural(warnings.length, "warning")) : badge("good", "Healthy");
+}
+
+/** @param {Overview} overview */
+function membersTable({ node, members }) {
+  /** @param {Overview["members"][number]} member */
+  const connection = (member) => {
+    if (member.node === node) return badge("neutral", "This member");
+    return member.connected ? badge("good", "Connected") : badge("bad", "Unreachable");
+  };
+  return table(members, [
+    ["Member", (member) => member.node, "nowrap"],
+    ["Connection", (member) => html`${connection(member)} ${member.problem}`, "wide"],
+    ["Leader of", (member) => plural(member.leads, "log"), "number"],
+  ]);
+}

@@ -1,0 +1,79 @@
+/** @file One page of a log's records. */
+/** @import { RecordPage, View } from "./types.js" */
+import { get, READ } from "./api.js";
+import { dateTime, plural } from "./format.js";
+import { href, navigate } from "./links.js";
+import { html } from "./lit-html.js";
+import { Query } from "./query.js";
+import { ExpandedRecords, excerpt, keyLink } from "./record.js";
+import { searchForms } from "./search.js";
+import { table } from "./table.js";
+import { card, empty, heading } from "./widgets.js";
+
+const PAGE_SIZE = 25;
+
+/** @type {View} */
+export function recordsView(params) {
+  const { log = "", from, sinceMillis, expand } = params;
+  const start = from || sinceMillis ? { from, sinceMillis } : { last: PAGE_SIZE };
+  const query = new Query(() => readPage(log, start));
+  const expanded = new ExpandedRecords(expand ? [expand] : []);
+
+  /** @param {RecordPage} page */
+  function recordsTable({ records, endOffset }) {
+    if (records.length === 0) return empty(`There are no records here. The log's next offset is ${endOffset}.`);
+    return table(
+      records,
+      [
+        ["Offset", (record) => expanded.toggle(record), "nowrap"],
+        ["Time", (record) => dateTime(record.timestamp), "nowrap"],
+        ["Key", (record) => keyLink(log, record.key), "nowrap"],
+        ["Payload", (record) => html`<code>${excerpt(record.payload, 200)}</code>`, "clipped"],
+      ],
+      (record) => expanded.details(record),
+    );
+  }
+
+  return ({ logs, groups }) => {
+    const status = logs.find((each) => each.log === log);
+    const groupCount = plural(groups.filter((group) => group.log === log).length, "consumer group");
+    const summary =
+      status &&
+      html`${plural(status.endOffset - status.startOffset, "record")} · leader ${status.leader ?? "unknown"} ·
+        <a href=${href("groups", { log })}>${groupCount}</a>`;
+    return [
+      heading(log, summary, query.refreshButton()),
+      searchForms(log, params),
+      query.render((page) => card("Records", recordsTable(page), pager(log, page))),
+    ];
+  };
+}
+
+/**
+ * Reads a full page. That takes several requests if the records are large, because a read is limited in bytes.
+ * @param {string} log @param {{from?: string, sinceMillis?: string, last?: number}} start
+ */
+async function readPage(log, start) {
+  let page = await get("records", { ...READ, log, ...start, limit: PAGE_SIZE });
+  const records = [...page.records];
+  while (page.records.length > 0 && records.length < PAGE_SIZE && page.nextOffset < page.endOffset) {
+    page = await get("records", { ...READ, log, from: page.nextOffset, limit: PAGE_SIZE - records.length });
+    records.push(...page.records);
+  }
+  return { ...page, records };
+}
+
+/** @param {string} log @param {RecordPage} page */
+function pager(log, { records, nextOffset, startOffset, endOffset }) {
+  const first = records[0]?.offset ?? endOffset;
+  const older = first - BigInt(PAGE_SIZE);
+  /** @param {string} label @param {bigint | undefined} from @param {boolean} isEnabled */
+  const button = (label, from, isEnabled) =>
+    html`<button ?disabled=${!isEnabled} @click=${() => navigate("records", { log, from })}>${label}</button>`;
+  return [
+    button("Oldest", startOffset, first > startOffset),
+    button("Older", older > startOffset ? older : startOffset, first > startOffset),
+    button("Newer", nextOffset, nextOffset < endOffset),
+    button("Newest", undefined, true),
+  ];
+}

@@ -1,0 +1,112 @@
+/** @file The records of one key, and what each consumer group has done with them. */
+/** @import { Delivery, Trace, TracedRecord, View } from "./types.js" */
+import { get, READ } from "./api.js";
+import { replayAndDiscardButtons } from "./changes.js";
+import { dateTime, plural, sentence } from "./format.js";
+import { deadLettersLink, groupLink, href, logLink, offsetLink } from "./links.js";
+import { html } from "./lit-html.js";
+import { Query } from "./query.js";
+import { excerpt, recordDetails } from "./record.js";
+import { redraw } from "./screen.js";
+import { searchForms } from "./search.js";
+import { table } from "./table.js";
+import { badge, banner, card, empty, heading } from "./widgets.js";
+
+const MAX_REQUESTS = 10;
+const MAX_MATCHES = 25;
+const REFRESH_MILLIS = 2_000;
+
+/** A longer scan is too expensive to repeat unless the user asks for it. */
+const MAX_REFRESHED_RECORDS = 10_000n;
+
+const STATES = {
+  COMMITTED: badge("good", "Committed"),
+  WAITING: badge("warn", "Waiting"),
+  DEAD_LETTERED: badge("bad", "Dead-lettered"),
+  REPLAYED: badge("neutral", "Replayed"),
+  REPLAYED_OR_DISCARDED: badge("neutral", "Replayed or discarded"),
+};
+
+/** @type {View} */
+export function traceView(params, closed) {
+  const { log = "", key = "", before } = params;
+  let progress = "Scanning from the newest record…";
+
+  const query = new Query(async () => {
+    let trace = await get("trace", { ...READ, log, key, before, limit: MAX_MATCHES });
+    for (let requests = 1; requests < MAX_REQUESTS && trace.more && trace.records.length < MAX_MATCHES; requests++) {
+      closed.throwIfAborted();
+      progress = `Scanned ${plural(trace.toOffset - trace.fromOffset, "record")}, and found ${trace.records.length}…`;
+      redraw();
+      const limit = MAX_MATCHES - trace.records.length;
+      trace = merge(await get("trace", { ...READ, log, key, before: trace.fromOffset, limit }), trace);
+    }
+    return trace;
+  });
+
+  const timer = setInterval(() => {
+    if (!document.hidden && !query.isLoading && query.value && shouldRefresh(query.value)) void query.refresh();
+  }, REFRESH_MILLIS);
+  closed.addEventListener("abort", () => clearInterval(timer));
+
+  /** @param {Trace} trace */
+  const results = (trace) => [
+    coverage(log, key, trace),
+    trace.notes.map((note) => banner("warn", sentence(note))),
+    trace.records.map((traced) => recordCard(log, traced, query.refresh)),
+  ];
+  return () => [
+    heading(key, html`Trace of a key in ${logLink(log)}`, query.refreshButton()),
+    searchForms(log, params),
+    banner("warn", key !== key.trim() && "This key begins or ends with white space, which must match too."),
+    query.render(results, progress),
+  ];
+}
+
+/** @param {Trace} older @param {Trace} newer @returns {Trace} */
+function merge(older, newer) {
+  const notes = [...new Set([...newer.notes, ...older.notes])];
+  return { ...older, toOffset: newer.toOffset, notes, records: [...older.records, ...newer.records] };
+}
+
+/** @param {Trace} trace */
+function shouldRefresh({ fromOffset, toOffset, records }) {
+  const isWaiting = records.some(({ groups }) => groups.some((group) => group.state === "WAITING"));
+  return isWaiting && toOffset - fromOffset <= MAX_REFRESHED_RECORDS;
+}
+
+/** @param {string} log @param {string} key @param {Trace} trace */
+function coverage(log, key, { fromOffset, toOffset, startOffset, more, records }) {
+  if (toOffset <= fromOffset) return empty("There are no records to scan.");
+  const older = html`<a href=${href("trace", { log, key, before: fromOffset })}>Scan older records</a>.`;
+  const trimmed = startOffset > 0n ? "Older records have been trimmed." : "";
+  return html`<p>Found ${plural(records.length, "record")} in offsets ${fromOffset} to ${toOffset - 1n}.
+    ${more ? older : trimmed}
+    <span class="muted">A committed record was either handled or skipped.</span></p>`;
+}
+
+/** @param {string} log @param {TracedRecord} traced @param {() => unknown} refresh */
+function recordCard(log, { record, replayOf, groups }, refresh) {
+  /** @param {Delivery} delivery */
+  const detail = ({ name, detail, deadLetter }) =>
+    html`<p>${detail}</p>${deadLetter && deadLettersLink({ log, name, deadLetterLog: deadLetter.log }, "View dead letters")}`;
+  /** @param {Delivery} delivery */
+  const actions = ({ name, state, deadLetter }) =>
+    state === "DEAD_LETTERED" && deadLetter
+      ? replayAndDiscardButtons({ log, name, letters: deadLetter.log }, deadLetter.offset, refresh)
+      : "";
+  const deliveries = table(groups, [
+    ["Group", ({ name }) => groupLink({ log, name }), "nowrap"],
+    ["Slice", (delivery) => delivery.slice, "number"],
+    ["State", (delivery) => STATES[delivery.state]],
+    ["Detail", detail, "wide"],
+    ["Actions", actions, "nowrap"],
+  ]);
+  const origin = replayOf === undefined ? "" : html`Replayed copy of offset ${offsetLink(log, replayOf)} · `;
+  return card(
+    `Offset ${record.offset}`,
+    html`<details><summary><code>${excerpt(record.payload, 200)}</code></summary>${recordDetails(record)}</details>
+      ${groups.length > 0 ? deliveries : empty("No consumer group receives this record.")}`,
+    html`<span class="muted">${origin}${dateTime(record.timestamp)}</span>`,
+  );
+}
