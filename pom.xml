@@ -104,6 +104,7 @@
         <module>verification/jepsen</module>
         <module>verification/benchmarks</module>
         <module>examples/quickstart</module>
+        <module>examples/console</module>
         <module>examples/outbox</module>
         <module>examples/web</module>
         <module>examples/jobs</module>
@@ -143,6 +144,29 @@
         <dependency>
           <groupId>io.raftlog</groupId>
           <artifactId>raftlog-quickstart</artifactId>
+          <version>${project.version}</version>
+        </dependency>
+      </dependencies>
+    </profile>
+
+    <profile>
+      <!-- Runs three members with traffic and failures, and prints the addresses of their consoles. -->
+      <id>console</id>
+      <modules>
+        <module>raftlog-admin</module>
+        <module>raftlog-jdbc</module>
+        <module>raftlog-transport-netty</module>
+        <module>raftlog-storage-rocksdb</module>
+        <module>examples/console</module>
+      </modules>
+      <properties>
+        <program.main>io.raftlog.examples.console.ConsoleDemo</program.main>
+        <program.flags>"-Ddata=${project.basedir}/examples/console/target"</program.flags>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>io.raftlog</groupId>
+          <artifactId>raftlog-console-demo</artifactId>
           <version>${project.version}</version>
         </dependency>
       </dependencies>
