@@ -19,7 +19,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [scripts, lint, release, test, long, kafka, programs, containers]
+        stage: [scripts, lint, release, console, test, long, kafka, programs, containers]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
@@ -57,5 +57,6 @@ jobs:
             **/target/surefire-reports*
             **/target/failsafe-reports*
             verification/connect/target/*.log
+            verification/console/target/results
           if-no-files-found: ignore
           retention-days: 7

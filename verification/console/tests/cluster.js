@@ -1,0 +1,87 @@
+/** @file Runs three real members in a Java process. `mvn -q -Pconsole -Dexec.skip` compiles them. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { delimiter, join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { expect } from "@playwright/test";
+
+/** Text that would break an element, an attribute or a URL if the page did not escape it. */
+export const MARKUP = `"'><img id=injected src=x onerror=alert(1)>&amp;#?+%`;
+
+export const DEMO = "io.raftlog.examples.console.ConsoleDemo";
+export const FIXTURE = fileURLToPath(
+  new URL("../src/test/java/io/raftlog/console/BrowserFixture.java", import.meta.url),
+);
+
+const BUILD = fileURLToPath(new URL("../../../examples/console/target", import.meta.url));
+
+export class Cluster {
+  output = "";
+  #data = mkdtempSync(join(tmpdir(), "raftlog-console-"));
+  #process;
+
+  /**
+   * Runs a program for the duration of a callback.
+   * @param {string} program @param {(cluster: Cluster) => Promise<void>} use
+   */
+  static async run(program, use) {
+    const cluster = new Cluster(program);
+    const closed = once(cluster.#process, "close");
+    try {
+      await cluster.#awaitOutput(/Read-only token: \S+\s/);
+      await use(cluster);
+    } finally {
+      cluster.#process.kill("SIGKILL");
+      await closed;
+      rmSync(cluster.#data, { recursive: true });
+    }
+  }
+
+  /** @param {string} program a main class or a source file */
+  constructor(program) {
+    const java = process.env.JAVA_HOME ? join(process.env.JAVA_HOME, "bin", "java") : "java";
+    const classPath = join(BUILD, "classes") + delimiter + readFileSync(join(BUILD, "classpath.txt"), "utf8");
+    const flags = ["-Xmx1g", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"];
+    const properties = [`-Ddata=${this.#data}`, `-Djava.io.tmpdir=${this.#data}`, `-Dmarkup=${MARKUP}`];
+    this.#process = spawn(java, [...flags, ...properties, "-cp", classPath, program]);
+    this.#process.stderr.pipe(process.stderr);
+    this.#process.stdout.on("data", (text) => {
+      this.output += text;
+    });
+  }
+
+  /**
+   * Returns the rest of each printed line that begins with a prefix.
+   * @param {string} prefix
+   */
+  printed(prefix) {
+    return this.output.split("\n").flatMap((line) => (line.startsWith(prefix) ? line.slice(prefix.length).trim() : []));
+  }
+
+  get url() {
+    return this.printed("Console of n1:").join();
+  }
+
+  get token() {
+    return this.printed("Admin token:").join();
+  }
+
+  get readOnlyToken() {
+    return this.printed("Read-only token:").join();
+  }
+
+  /** @param {string} command see BrowserFixture */
+  async send(command) {
+    this.#process.stdin.write(`${command}\n`);
+    await this.#awaitOutput(new RegExp(`done: ${command}`));
+  }
+
+  /** @param {RegExp} pattern */
+  async #awaitOutput(pattern) {
+    const isSettled = () => pattern.test(this.output) || this.#process.exitCode !== null;
+    await expect.poll(isSettled, { timeout: 120_000, intervals: [100] }).toBe(true);
+    expect(this.output).toMatch(pattern);
+  }
+}

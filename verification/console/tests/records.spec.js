@@ -1,0 +1,70 @@
+import { expect } from "@playwright/test";
+import { test } from "./console-page.js";
+
+test("finds records by offset and by local time", async ({ ui, page, cluster }) => {
+  await ui.signIn(cluster, "#/records?log=orders");
+  const firstKey = ui.rows("Records").first().getByRole("link");
+  await ui.submit("From offset", " 7 ");
+  await expect(firstKey).toHaveText("order-7");
+  await ui.button("Newer").click();
+  await expect(firstKey).toHaveText("order-32");
+  await page.goBack();
+  await expect(page.getByLabel("From offset")).toHaveValue("7");
+
+  await ui.submit("From time", "2001-01-01T05:30");
+  await expect(firstKey).toHaveText("order-0");
+  expect(page.url()).toContain(`sinceMillis=${Date.UTC(2001, 0, 1)}`);
+  await ui.submit("From time", "2999-01-01T00:00");
+  await expect(ui.card("Records")).toContainText("There are no records here");
+
+  await page.goto(`${cluster.url}#/records?log=missing`);
+  await expect(page.getByRole("alert")).toContainText('has no log "missing"');
+});
+
+test("formats JSON without changing it, and shortens large and binary payloads", async ({ ui, page, cluster }) => {
+  await ui.signIn(cluster, "#/records?log=formats");
+  for (const offset of [0, 1, 2]) await ui.button(`Details of offset ${offset}`).click();
+
+  expect(await page.locator("pre").first().textContent()).toBe(
+    '{\n  "id": 9007199254740993,\n  "2": [\n    1.10,\n    {}\n  ],\n  "1": "a\\",{"\n}',
+  );
+  await expect(ui.card("Records")).toContainText("Shortened from 900,000 bytes");
+  await expect(ui.card("Records")).toContainText("Binary, 900,000 bytes, of which the first 256 are shown");
+  expect((await page.content()).length).toBeLessThan(50_000);
+});
+
+test("traces keys that cannot be typed as text", async ({ ui, page, cluster }) => {
+  await ui.signIn(cluster, "#/records?log=formats");
+  for (const [offset, key] of ["base64:json", "two lines é", "binary: fb ff 00"].entries()) {
+    await ui.link(key).click();
+    await expect(ui.card(`Offset ${offset}`)).toBeVisible();
+    await page.goBack();
+  }
+});
+
+test("traces a long log in several requests, and continues with older records", async ({ ui, page, cluster }) => {
+  await cluster.send("append 150000 clicks");
+  await ui.signIn(cluster, "#/trace?log=clicks&key=click-7");
+  await expect(page.getByRole("main")).toContainText(/Found 25 records in offsets \d+ to 149999/);
+  await ui.link("Scan older records").click();
+  await expect(page.getByRole("main")).toContainText("Found 5 records in offsets 0 to");
+  await expect(page.locator("h2")).toHaveText([7, 5007, 10007, 15007, 20007].map((offset) => `Offset ${offset}`));
+});
+
+test("shows and sends offsets beyond 2^53 exactly", async ({ ui, page, cluster }) => {
+  // No test can append that many records, so this test edits the member's response.
+  const huge = "9007199254740993";
+  await page.route("**/v1/overview?*", async (route) => {
+    const response = await route.fetch();
+    const body = (await response.text()).replaceAll('"blockedOffset":0', `"blockedOffset":${huge}`);
+    await route.fulfill({ response, body });
+  });
+  await ui.signIn(cluster, "#/groups?log=markup");
+  await ui.rows("Groups", "Blocked").getByRole("link").first().click();
+  await expect(ui.link(huge)).toBeVisible();
+
+  await ui.button("Skip").click();
+  await ui.button("Skip", ui.dialog).click();
+  await expect(ui.dialog.getByRole("alert")).toContainText(huge);
+  await page.unrouteAll({ behavior: "wait" });
+});

@@ -1,0 +1,134 @@
+// The types that the console's modules share. docs/operate/http.md describes the responses.
+
+export type Params = Record<string, string | number | bigint | boolean | undefined>;
+export type Tone = "good" | "warn" | "bad" | "neutral";
+
+/** Opens a view with the parameters of its address, and returns the function that draws it. */
+export type View = (params: Partial<Record<string, string>>, closed: AbortSignal) => (overview: Overview) => unknown;
+
+/** The response to each GET route. */
+export interface Responses {
+  overview: Overview;
+  records: RecordPage;
+  trace: Trace;
+  "dead-letters": DeadLetterPage;
+  "dead-letters/preview": Preview;
+}
+
+export interface Overview {
+  node: string;
+  readOnly: boolean;
+  findings: Record<"problems" | "warnings" | "waiting", Finding[]>;
+  members: { node: string; connected: boolean; problem?: string; leads: bigint }[];
+  logs: { log: string; leader?: string; ready: boolean; startOffset: bigint; endOffset: bigint }[];
+  groups: Group[];
+  deadLetters: { log: string; name: string; deadLetterLog: string; count: bigint }[];
+}
+
+export interface Finding {
+  text: string;
+  log?: string;
+  group?: string;
+  deadLetterLog?: string;
+}
+
+export interface Group {
+  log: string;
+  name: string;
+  paused: boolean;
+  lagMillis?: bigint;
+  slices: { slice: bigint; position: bigint; lag: bigint }[];
+  consumers: Consumer[];
+}
+
+export interface Consumer {
+  node: string;
+  state: "STANDBY" | "ACTIVE" | "BLOCKED" | "STOPPED";
+  slices: bigint[];
+  handled: bigint;
+  failures: bigint;
+  deadLetters: bigint;
+  blockedOffset?: bigint;
+  problem: string;
+  outbox?: { backlog: bigint; delayed: bigint; oldestMillis: bigint };
+}
+
+/** Either text or Base64. Only a shortened value has a size, which is its full length in bytes. */
+export interface Bytes {
+  text?: string;
+  base64?: string;
+  size?: bigint;
+}
+
+export interface LogRecord {
+  offset: bigint;
+  timestamp: bigint;
+  producer: string;
+  sequence: bigint;
+  key?: Bytes;
+  headers: { name: string; value: Bytes }[];
+  payload: Bytes;
+}
+
+export interface RecordPage {
+  records: LogRecord[];
+  nextOffset: bigint;
+  startOffset: bigint;
+  endOffset: bigint;
+}
+
+export interface Trace {
+  fromOffset: bigint;
+  toOffset: bigint;
+  startOffset: bigint;
+  more: boolean;
+  notes: string[];
+  records: TracedRecord[];
+}
+
+export interface TracedRecord {
+  record: LogRecord;
+  replayOf?: bigint;
+  groups: Delivery[];
+}
+
+/** What one consumer group has done with a record. */
+export interface Delivery {
+  name: string;
+  slice: bigint;
+  state: "COMMITTED" | "WAITING" | "DEAD_LETTERED" | "REPLAYED" | "REPLAYED_OR_DISCARDED";
+  detail: string;
+  deadLetter?: { log: string; offset: bigint };
+}
+
+/** A source log, one of its consumer groups, and the group's dead-letter log. */
+export interface DeadLetterSource {
+  log: string;
+  name: string;
+  letters: string;
+}
+
+export interface DeadLetter {
+  record: LogRecord;
+  sourceOffset?: bigint;
+  rootCause: string;
+  instance?: string;
+  state: "PENDING" | "CONSUMED" | "REDELIVERED" | "SOURCE_MISSING" | "REPLAYED_OR_DISCARDED";
+  committedBy: string[];
+}
+
+export interface DeadLetterPage {
+  letters: DeadLetter[];
+  nextOffset: bigint;
+  endOffset: bigint;
+}
+
+export interface Preview {
+  text: string;
+  steps: { route: string; until: bigint }[];
+}
+
+export interface StepResult {
+  letters: bigint;
+  nextOffset: bigint;
+}
