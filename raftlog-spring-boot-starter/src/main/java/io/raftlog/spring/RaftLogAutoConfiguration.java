@@ -242,17 +242,19 @@ public final class RaftLogAutoConfiguration {
   @Bean
   @Lazy(false)
   @ConditionalOnMissingBean
-  @ConditionalOnProperty(name = "raftlog.admin.enabled", havingValue = "true")
   @Conditional(Conditions.Admin.class)
   @Nullable AdminServer raftLogAdminServer(
-      RaftLogs logs, RaftLogProperties properties, BundleCertificates bundles) {
+      RaftLogs logs,
+      RaftLogProperties properties,
+      AddedProperties added,
+      BundleCertificates bundles) {
     if (!(logs instanceof RaftLogNode node)) {
       LOG.info(
-          "client={} ignores raftlog.admin.enabled=true, because only members have an admin endpoint",
+          "client={} ignores raftlog.admin.enabled and raftlog.admin.console, because only members have an admin endpoint",
           logs.id());
       return null;
     }
     return StartFailure.ofProperties(
-        () -> NodeBuilders.admin(node, properties.admin(), bundles).start());
+        () -> NodeBuilders.admin(node, properties.admin(), added.admin(), bundles).start());
   }
 }

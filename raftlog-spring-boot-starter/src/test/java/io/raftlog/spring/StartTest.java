@@ -6,8 +6,12 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.raftlog.admin.AdminServer;
 import io.raftlog.spring.internal.StartFailureAnalyzer;
 import io.raftlog.spring.internal.node.KeepAlive;
+import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.net.InetAddress;
+import java.net.Proxy;
 import java.net.ServerSocket;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -70,11 +74,55 @@ class StartTest {
     }
   }
 
+  @Test
+  void shouldServeTheConsoleWithAReadOnlyToken() throws IOException {
+    String viewer = "fedcba9876543210";
+    try (var context =
+        Contexts.start(
+            "in-memory=true",
+            "admin.console=true",
+            "admin.address=127.0.0.1:0",
+            "admin.token=0123456789abcdef",
+            "RAFTLOG_ADMIN_READ_ONLY_TOKEN=" + viewer)) {
+      AdminServer server = context.getBean(AdminServer.class);
+      assertThat(statusCode(server, "GET", "/", "none")).isEqualTo(200);
+      assertThat(statusCode(server, "GET", "/v1/overview", viewer)).isEqualTo(200);
+      assertThat(statusCode(server, "POST", "/v1/trim", viewer)).isEqualTo(403);
+    }
+  }
+
+  @Test
+  void shouldServeNoConsoleWhenTheAdminEndpointIsDisabled() {
+    try (var context =
+        Contexts.start(
+            "in-memory=true",
+            "admin.console=true",
+            "admin.enabled=false",
+            "admin.address=127.0.0.1:0")) {
+      assertThat(context.getBeansOfType(AdminServer.class)).isEmpty();
+    }
+  }
+
+  private static int statusCode(AdminServer server, String method, String path, String token)
+      throws IOException {
+    URI uri = URI.create("http://127.0.0.1:" + server.address().getPort() + path);
+    var http = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
+    try {
+      http.setRequestMethod(method);
+      http.setRequestProperty("Authorization", "Bearer " + token);
+      return http.getResponseCode();
+    } finally {
+      http.disconnect();
+    }
+  }
+
   @ParameterizedTest
   @CsvSource({
     "logs=a, set raftlog.id",
     "in-memory=true logs=a/b, log id must be",
     "in-memory=true producer-id=${POD}, placeholder in raftlog.producer-id",
+    "in-memory=true admin.console=true admin.address=127.0.0.1:0, raftlog.admin.token",
+    "in-memory=true admin.console=true admin.address=127.0.0.1:0 admin.token=0123456789abcdef admin.read-only-token=${UNDEFINED_VIEWER_TOKEN}, placeholder in raftlog.admin.read-only-token",
     "in-memory=true admin.enabled=true admin.address=127.0.0.1:0, raftlog.admin.token"
   })
   void shouldExplainAMistakeInTheProperties(String settings, String explanation) {

@@ -14,6 +14,7 @@ import org.springframework.util.Assert;
  * cannot gain a component compatibly, so new properties go into this internal record.
  *
  * @param listener Settings of all listeners.
+ * @param admin Endpoint for the command line and the console.
  * @param client Settings that apply if this process is a client.
  * @param serve Endpoint on which a member accepts clients.
  * @param jdbc Tables of the outbox and of transactional listeners.
@@ -22,6 +23,7 @@ import org.springframework.util.Assert;
 @ConfigurationProperties(prefix = "raftlog")
 public record AddedProperties(
     @DefaultValue Listener listener,
+    @DefaultValue Admin admin,
     @DefaultValue Client client,
     @DefaultValue Serve serve,
     @DefaultValue Jdbc jdbc,
@@ -34,6 +36,25 @@ public record AddedProperties(
    *     than half of the parameter's fields.
    */
   public record Listener(@DefaultValue("default") UnknownTypes unknownTypes) {}
+
+  /**
+   * Endpoint for the command line and the console.
+   *
+   * @param console Whether to serve the web console. Also starts the admin endpoint, unless
+   *     raftlog.admin.enabled is false.
+   * @param readOnlyToken Second token, which grants access to all records but permits no changes.
+   * @param readOnlyTokenFile File that holds the read-only token.
+   */
+  public record Admin(
+      @DefaultValue("false") boolean console,
+      @Nullable String readOnlyToken,
+      @Nullable String readOnlyTokenFile) {
+    /** Returns a description that omits the token. */
+    @Override
+    public String toString() {
+      return "Admin[console=" + console + "]";
+    }
+  }
 
   /**
    * Settings that apply if this process is a client.

@@ -48,7 +48,14 @@ public final class Conditions {
   public static final class Admin extends OfProperties {
     @Override
     ConditionOutcome outcome(Binder properties) {
-      return mayListen(properties, "raftlog.admin.address");
+      String enabled = text(properties, "raftlog.admin.enabled");
+      boolean isEnabled =
+          enabled.isEmpty()
+              ? properties.bind("raftlog.admin.console", Boolean.class).orElse(false)
+              : Boolean.parseBoolean(enabled);
+      return isEnabled
+          ? mayListen(properties, "raftlog.admin.address")
+          : ConditionOutcome.noMatch("raftlog.admin.enabled is not true");
     }
   }
 
