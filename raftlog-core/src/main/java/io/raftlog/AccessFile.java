@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements {@link ClientAccess#ofFile}: reads the file, and reloads it when it changes. Any
- * thread.
+ * Implements {@link ClientAccess#ofFile}: reads the file, and reloads it when it changes.
+ * Thread-safe.
  */
 final class AccessFile implements ClientAccess {
   private static final Logger LOG = LoggerFactory.getLogger(AccessFile.class);

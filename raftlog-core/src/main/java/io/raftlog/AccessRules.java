@@ -18,7 +18,8 @@ import java.util.stream.Stream;
  * Parses the text of a rules file; see {@link ClientAccess#ofFile}. Not changed after construction.
  * Messages never quote a whole line, because it may contain a token.
  *
- * <p>Tokens and names may themselves contain quotes and commas, so their literal text is valid too.
+ * <p>Tokens and names may themselves contain quotes and commas, so such a value is accepted both in
+ * its parsed form and exactly as it is written.
  */
 final class AccessRules {
   private static final String SYNTAX =

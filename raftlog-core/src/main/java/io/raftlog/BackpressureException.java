@@ -5,8 +5,8 @@ package io.raftlog;
  * sequence number. {@link Producer#whenRoom} and {@link RaftLog#whenRoom} do that for you.
  *
  * <p>An append is rejected while too many appends are in flight, or while {@linkplain
- * LogStatus#fullDisks disks are full}. A command is also rejected while the table of request ids is
- * full.
+ * LogStatus#fullDisks disks are full}. A command is also rejected while the state machine's table
+ * of request ids, which deduplicates retries, is full.
  *
  * <p>A read is rejected if {@link LogOptions#maxWaitingReads} reads are already waiting. A read
  * from disk is also rejected if 10,000 disk reads are waiting on this node, counting all logs and

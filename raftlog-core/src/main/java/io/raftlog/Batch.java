@@ -6,7 +6,8 @@ import java.util.OptionalLong;
 
 /**
  * The records of one call of a {@link RaftLog#consumeBatches} handler, and the slice to which they
- * belong. Use it to store an offset for each slice in your own database. Immutable.
+ * belong. A slice is like a partition, but belongs to one consumer group. Use it to store an offset
+ * for each slice in your own database. Immutable.
  */
 public interface Batch extends List<LogRecord> {
   /**
@@ -41,7 +42,10 @@ public interface Batch extends List<LogRecord> {
   /** {@return the number of the slice, from 0} */
   int slice();
 
-  /** {@return the group's current slice count, which differs from the options during a change} */
+  /**
+   * {@return the group's current slice count, which may differ from the configured count while the
+   * group is switching to a new count}
+   */
   int slices();
 
   /**

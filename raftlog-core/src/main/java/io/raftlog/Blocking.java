@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 
 /**
  * Implements the blocking API: waits on the calling thread for the futures of the asynchronous API.
- * Any thread.
+ * Thread-safe.
  */
 final class Blocking {
   private Blocking() {}

@@ -64,8 +64,8 @@ public interface BlockingProducer extends AutoCloseable {
   AppendResult appendMessages(List<Message> messages) throws InterruptedException;
 
   /**
-   * The last sequence that is known to be in the log; see {@link Producer#lastSequence}. Does not
-   * block.
+   * Returns the last sequence number that is known to be in the log; see {@link
+   * Producer#lastSequence}. Does not block.
    *
    * @return the sequence, -1 when there is none
    */

@@ -13,8 +13,8 @@ import java.util.Optional;
  * @param expiresAt the last moment at which it is valid
  * @param dueAt when the node starts warning that the certificate expires soon
  * @param refusal why the node rejected the replacement certificate; empty if none was rejected. Fix
- *     the cause before you restart the node, because a restarted node has only the replacement to
- *     use
+ *     the cause before you restart the node, because a restarted node cannot fall back to the old
+ *     certificate
  */
 public record CertificateStatus(
     String subject, Instant expiresAt, Instant dueAt, Optional<String> refusal) {

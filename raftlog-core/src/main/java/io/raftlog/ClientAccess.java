@@ -26,10 +26,11 @@ public interface ClientAccess {
 
   /**
    * Lists the permissions of all principals. The member uses the list to decide which principal a
-   * producer id belongs to when patterns overlap, so that a principal with a broad pattern such as
-   * {@code *} does not evict the ids that another principal's longer prefix matches. {@link
-   * #ofFile} lists the principals of its file. Override this method if the patterns of your own
-   * principals overlap. It is called often, on a network thread, and must not block or throw.
+   * producer id belongs to when patterns overlap, and assigns the id to the most specific pattern.
+   * A principal with a broad pattern such as {@code *} therefore cannot evict the ids of a
+   * principal with a longer matching prefix. {@link #ofFile} lists the principals of its file.
+   * Override this method if the patterns of your own principals overlap. It is called often, on a
+   * network thread, and must not block or throw.
    *
    * @return the principals; empty by default
    */

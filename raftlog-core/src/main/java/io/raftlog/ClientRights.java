@@ -35,14 +35,18 @@ public final class ClientRights {
     /** Reading all records, and listing the durable subscriptions. */
     READ,
     /**
-     * Appending with a matching producer id, and committing results with a matching subscription.
+     * Appending with a producer id that matches the rule's name pattern. Also allows a subscription
+     * with a matching name to append records together with its offset commit.
      */
     APPEND,
     /**
      * Claiming, consuming, seeking and removing a durable subscription. Needs {@link #READ} too.
      */
     SUBSCRIBE,
-    /** Submitting commands. On a state machine's log, {@link #APPEND} needs this too. */
+    /**
+     * Submitting commands. On a state machine's log, {@link #APPEND} requires this permission too,
+     * because every appended record is a command.
+     */
     SUBMIT,
     /** Running a named query of a state machine. */
     ASK,
@@ -95,7 +99,8 @@ public final class ClientRights {
   }
 
   /**
-   * Allows every action with every name. Use it for clients that you trust as much as the members.
+   * Allows every action on the matching logs, for every producer id, subscription and query name.
+   * Use it for clients that you trust as much as the members.
    *
    * @param logs the pattern of the logs
    * @return a copy with the added permissions
@@ -182,11 +187,11 @@ public final class ClientRights {
    * Sets whether the principal's {@linkplain Commands#submit(String, byte[]) request ids} are
    * separate from those of other principals. If two principals with scoped ids both submit {@code
    * order-17}, both commands are applied. An id from a member, or from a principal without this
-   * option, still matches every caller.
+   * option, is not scoped, so it is deduplicated against the ids of all callers.
    *
-   * <p>The first scoped id in a log needs all members to be at feature level 9, and the members
-   * cannot be downgraded afterwards. The scope is the principal's name, so a retry is not
-   * deduplicated across a renaming.
+   * <p>The first scoped id in a log requires that all members run a version with feature level 9 or
+   * higher, and the members cannot be downgraded afterwards. The scope is the principal's name, so
+   * a retry is not deduplicated across a renaming.
    *
    * @param scoped true to separate the ids; false by default
    * @return a copy with this setting

@@ -51,10 +51,10 @@ public record ClusterBackup(
    * log needs a leader. Appends and trims continue during the backup.
    *
    * <p>The backup captures the committed offsets first, and only then determines where each log
-   * ends. The file therefore contains the results and dead-letter records that a consumer appended
-   * to other logs before those commits. Records handled during the backup may be redelivered after
-   * a restore, except that an offset is never restored below a {@link Subscription#commit(long,
-   * List)} whose results are in the file.
+   * ends. The file therefore contains the output records and dead-letter records that a consumer
+   * appended to other logs before those commits. Records handled during the backup may be
+   * redelivered after a restore. The exception is {@link Subscription#commit(long, List)}: if the
+   * records that such a commit appended are in the file, its offset is restored too.
    *
    * @param node any member
    * @param file the file to create, which must not exist; it appears only when it is complete and
@@ -83,8 +83,8 @@ public record ClusterBackup(
 
   /**
    * Backs up all logs of a stopped node, including uncommitted records. The node may have lagged in
-   * some logs, so a committed offset may have passed records whose results or dead-letter records
-   * are missing.
+   * some logs, so the backup may contain a consumer's offset commit, but lack the output or
+   * dead-letter records that the consumer had appended to another log before that commit.
    *
    * @param storage the node's storage, not yet opened; this method opens and closes it
    * @param clusterId the cluster that the storage belongs to

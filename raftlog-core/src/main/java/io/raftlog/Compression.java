@@ -13,9 +13,9 @@ public enum Compression {
   AUTO,
 
   /**
-   * Compresses new records, even in logs that predate compression, except for such logs made with
-   * {@code createLog}. You cannot downgrade afterwards: a version without compression may start,
-   * but its replica stops when it first reads a compressed entry.
+   * Compresses new records, even in logs that predate compression, unless the older version created
+   * the log at runtime with {@code createLog}. You cannot downgrade afterwards: a version without
+   * compression may start, but its replica stops when it first reads a compressed entry.
    */
   ON,
 

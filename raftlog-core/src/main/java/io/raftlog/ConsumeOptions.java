@@ -68,8 +68,8 @@ public final class ConsumeOptions {
   /**
    * Sets the number of slices, which are like partitions that belong to the group. Records are
    * assigned to slices by key, or by offset if they have no key. Each slice has one owner and
-   * delivers its records in order. A new count takes effect when no running consumer uses the old
-   * count.
+   * delivers its records in order. A new count takes effect once all consumers that were started
+   * with the old count have stopped.
    *
    * @param newSlices from 1 to {@value #MAX_SLICES}; 1 by default
    * @return the changed options
@@ -136,8 +136,8 @@ public final class ConsumeOptions {
   /**
    * Sets the maximum number of delivery attempts before a record goes to the dead-letter log.
    * Without such a log, the record is retried indefinitely. When a slice moves to another consumer,
-   * the new owner continues the count. If a record keeps crashing the process, the crashes count as
-   * attempts too, once the first crashes have identified that record as the cause.
+   * the new owner continues the count. If a record keeps crashing the process, the first crashes
+   * serve to identify that record, and further crashes count as attempts.
    *
    * @param newAttempts at least 1; 5 by default
    * @return the changed options
@@ -160,8 +160,9 @@ public final class ConsumeOptions {
   }
 
   /**
-   * Sets how long an instance keeps its slices when the log's leader does not hear from it. The
-   * node renews the lease, however long the handler takes.
+   * Sets the lease, which is like Kafka's session timeout: an instance loses its slices if the
+   * log's leader does not hear from it for this long. The lease is renewed in the background, so a
+   * slow handler does not make it expire.
    *
    * @param newLease from 500 ms to 5 minutes; 3 seconds by default
    * @return the changed options
@@ -213,7 +214,8 @@ public final class ConsumeOptions {
 
   /**
    * Delivers each record only when it has reached a minimum age. The order is kept, and waiting
-   * occupies no thread. Waiting records count as lag, and hold back retention.
+   * occupies no thread. Waiting records count as lag, and keep the retention policy from trimming
+   * them.
    *
    * <p>The age is this instance's clock minus the record's timestamp. If a clock is wrong, a record
    * is delivered at the latest about one delay after this consumer first saw it in the log.
@@ -275,7 +277,7 @@ public final class ConsumeOptions {
    * Declares that the handler stores each slice's offset in a database, which the consumer then
    * checks for lost commits. raftlog-jdbc sets this option itself.
    *
-   * @param newStore the check of the database; none by default
+   * @param newStore checks whether the database has lost commits; none by default
    * @return the changed options
    */
   public ConsumeOptions withStore(ExternalStore newStore) {
@@ -393,7 +395,9 @@ public final class ConsumeOptions {
     return Optional.ofNullable(values.store);
   }
 
-  /** {@return whether the log starts to remember what the group's database has confirmed} */
+  /**
+   * {@return whether the log starts to store the offsets that the group's database has confirmed}
+   */
   public StoreTracking storeTracking() {
     return values.storeTracking;
   }

@@ -29,7 +29,8 @@ public interface ConsumerFeed extends Feed {
    * Reports a problem with work that this consumer does outside its handler, such as a task that
    * runs while it owns a slice. Until the problem is cleared, the consumer reports {@code BLOCKED}
    * with the exception's message, on every member. An {@link UnfitInstanceException} also moves the
-   * slices to other instances, if one of them is fit. Handler calls continue.
+   * slices to other instances, if at least one of them has not reported such an exception itself.
+   * Handler calls continue.
    *
    * @param problem the current problem, whose delay is ignored, or null to clear it
    */

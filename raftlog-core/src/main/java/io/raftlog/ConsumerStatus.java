@@ -34,7 +34,10 @@ public record ConsumerStatus(
     String problem) {
   /** What a consumer does. */
   public enum State {
-    /** The consumer owns no slice. */
+    /**
+     * The consumer is idle, because no slice (the group's equivalent of a partition) is assigned to
+     * it.
+     */
     STANDBY,
     /**
      * The consumer is handling records, waiting for new records, or retrying a record that can

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  *
  * <p>A replayed copy has a new offset, and {@link RaftLog#consume} delivers it only to the consumer
  * group that failed. It has the headers {@link #REPLAY_OFFSET}, {@link #REPLAY_LOG} and {@link
- * #REPLAY_SUBSCRIPTION}, as far as they fit within the size limit.
+ * #REPLAY_SUBSCRIPTION}, except for any that do not fit within the size limit.
  */
 public final class DeadLetter {
   /** The header that names the log of the failed record. */
@@ -55,9 +55,9 @@ public final class DeadLetter {
 
   /**
    * The prefix of the producer id of a replayed copy; the name-based UUID of its consumer group
-   * follows. The group is encoded here because, unlike a header, the producer id fits a record of
-   * any size, and a handler that forwards the record does not pass it on. raftlog-admin writes
-   * these ids, and logs store them.
+   * follows. The group is encoded in the producer id for two reasons: a header might not fit into a
+   * record of maximum size, and a handler that forwards the record might copy the header. The
+   * prefix must not change, because raftlog-admin writes these ids and existing logs contain them.
    */
   private static final String REPLAY_PRODUCER = "raftlog-replay-for-";
 

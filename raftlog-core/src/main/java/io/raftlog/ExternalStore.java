@@ -7,10 +7,10 @@ import java.util.UUID;
 
 /**
  * A database in which a consumer's handler stores each slice's offset together with the effects of
- * its records. The log then remembers what the store has confirmed, so that the consumer blocks if
- * the store loses commits in a failover or a restore. raftlog-jdbc implements this interface; to
- * use another kind of database, pass your own to {@link ConsumeOptions#withStore}, or let the
- * handler of {@link RaftLog#consumeBatches} implement it.
+ * its records. The log then records which offsets were committed to the store, so that the consumer
+ * blocks if the store loses commits in a failover or a restore. raftlog-jdbc implements this
+ * interface; to use another kind of database, pass your own to {@link ConsumeOptions#withStore}, or
+ * let the handler of {@link RaftLog#consumeBatches} implement it.
  *
  * <p>A slice's <em>confirmed offset</em> is the offset after the last record for which the handler
  * returned normally. Dead letters, skipped records and consumers without a store do not move it. A
@@ -20,11 +20,13 @@ import java.util.UUID;
 @FunctionalInterface
 public interface ExternalStore {
   /**
-   * Checks that the store still has everything that it has confirmed. The consumer calls this
-   * method on a handler thread, one call at a time: after it has claimed slices and before it
-   * delivers their records, and then every five seconds. Batches of other slices may run meanwhile.
+   * Checks that the store has lost no commits, by comparing its offsets with the confirmed offsets
+   * in the log. The consumer calls this method on a handler thread, one call at a time: after it
+   * has claimed slices and before it delivers their records, and then every five seconds. Batches
+   * of other slices may run meanwhile.
    *
-   * @param expected what the log had stored before this call began
+   * @param expected the store id and the confirmed offsets that the log had recorded before this
+   *     call began
    * @return a random id that is kept in the store. The first id is stored with the group, and a
    *     consumer whose store returns another id blocks
    * @throws RetryLaterException to block all slices of this consumer until a later check passes
@@ -33,7 +35,10 @@ public interface ExternalStore {
    */
   UUID check(Expected expected) throws Exception;
 
-  /** What the log knows about the store of a consumer group. Immutable. */
+  /**
+   * The store id and confirmed offsets that the log has recorded for the store of a consumer group.
+   * Immutable.
+   */
   interface Expected {
     /**
      * Returns the id of the group's store. A seek removes the id, so that a group can move to

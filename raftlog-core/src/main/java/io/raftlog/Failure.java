@@ -52,10 +52,10 @@ public final class Failure {
   }
 
   /**
-   * Examines what a call has thrown, or what its future has failed with.
+   * Classifies the exception that a call has thrown, or that its future has failed with.
    *
-   * @param thrown any exception. One that raftlog does not know has a {@link Effect#POSSIBLE}
-   *     effect, and is {@link Retry#NEVER} retried
+   * @param thrown any exception. For an exception type that raftlog does not recognize, the effect
+   *     is {@link Effect#POSSIBLE} and the retry advice is {@link Retry#NEVER}
    * @return the failure
    */
   public static Failure of(Throwable thrown) {
@@ -94,9 +94,9 @@ public final class Failure {
     if (cause instanceof UnreadableAnswerException) {
       return Effect.CERTAIN;
     }
-    // When raftlog rejects arguments, it throws exactly this class, and does so synchronously. A
-    // subclass, or an exception that came through a future, may instead come from the caller's own
-    // code after the call has succeeded.
+    // When raftlog rejects arguments, it throws exactly IllegalArgumentException, and does so
+    // synchronously. A subclass, or an exception that came through a future, may instead come from
+    // the caller's own code after the call has succeeded.
     boolean isRefused = cause.getClass() == IllegalArgumentException.class && !wasWrapped;
     return isRefused
             || cause instanceof CommandSkippedException

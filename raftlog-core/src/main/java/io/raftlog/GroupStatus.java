@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What the log stores about a consumer group, as far as this instance knows it. Immutable. */
+/**
+ * A consumer group's committed offsets and whether the group is paused, as last seen by this member
+ * or client. Immutable.
+ */
 public final class GroupStatus {
   private final String name;
   private final boolean isPaused;

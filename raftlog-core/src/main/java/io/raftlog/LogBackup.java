@@ -24,7 +24,7 @@ import java.util.Objects;
  * @param lastTerm the Raft term of the last entry. Of two files of one cluster's log, the one with
  *     the higher term is newer
  * @param lastIndex the Raft index of the last entry; decides between files with equal terms
- * @param lastTimestamp the leader's clock at the last entry
+ * @param lastTimestamp the timestamp that the leader assigned to the last entry
  * @param checksum identifies the file: SHA-256 of all bytes but the last 32, in hexadecimal
  */
 public record LogBackup(

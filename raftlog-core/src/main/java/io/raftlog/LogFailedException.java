@@ -35,7 +35,8 @@ public final class LogFailedException extends RaftLogException {
   private final Fate fate;
 
   /**
-   * Creates the exception for a stopped replica, unless the cause has another reason.
+   * Creates the exception with the reason {@link Reason#REPLICA_STOPPED}, unless the cause implies
+   * another reason, such as a deleted log.
    *
    * @param fate whether the append may be in the log
    * @param message what failed

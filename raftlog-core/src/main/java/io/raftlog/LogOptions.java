@@ -38,8 +38,9 @@ public final class LogOptions {
 
   /**
    * The default maximum size of a batch, and therefore of an atomically appended list: 2 MiB. In
-   * addition to its payloads, a list counts 82 bytes, the producer id, and 9 bytes per record. A
-   * {@link Message} adds its key and headers, 5 bytes for itself and 5 bytes per header.
+   * addition to its payloads, the size of a list includes 82 bytes of overhead, the length of the
+   * producer id, and 9 bytes per record. A {@link Message} adds its key and headers, 5 bytes for
+   * itself and 5 bytes per header.
    */
   public static final int DEFAULT_MAX_BATCH_BYTES = 2 << 20;
 
@@ -416,8 +417,9 @@ public final class LogOptions {
     /**
      * Sets how many producer ids the log tracks for deduplication. When a new id exceeds the limit,
      * the log evicts the id that has been idle the longest. Ids registered with {@link
-     * RaftLog#producer} are not evicted while they use at most half of the limit. Use one id per
-     * writer: with one id per request, an id is evicted after at most this many requests.
+     * RaftLog#producer} are not evicted as long as their number is at most half of the limit. Use
+     * one id per writer: with one id per request, an id is evicted after at most this many
+     * requests.
      *
      * <p>Retries are deduplicated only while the id is tracked. After an eviction, an append with
      * the next sequence number fails with {@link UnknownProducerException}, but sequence 0 counts

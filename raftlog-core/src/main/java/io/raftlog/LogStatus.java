@@ -20,13 +20,13 @@ import java.util.UUID;
  * @param voting whether this replica votes and counts towards a majority. False until the log is
  *     bootstrapped, on a learner, and on a node with a wiped disk until it is readmitted. This is
  *     the replica's own view: if a disk was replaced and the old disk comes back, the value is true
- *     until the node learns that its vote is gone. So before you stop another node, make an append
- *     on this node, wait until it succeeds, and check this value again
+ *     until the node learns that its vote is gone. So before you rely on this vote and stop another
+ *     node, append a record on this node, wait until it succeeds, and check this value again
  * @param startOffset the first offset that is retained
  * @param endOffset the end of what this node knows to be committed, exclusive
  * @param failure why the replica has stopped permanently, if it has
- * @param caughtUp whether this node has everything that a leader reported as committed, or is at
- *     most an election timeout behind; false without a leader
+ * @param caughtUp whether this node has received all entries that a leader reported as committed,
+ *     or is at most an election timeout behind; false without a leader
  * @param storageDelay how long the oldest write of this node's storage has been waiting to become
  *     durable; zero if there is none. Milliseconds under load, seconds when a disk hangs
  * @param peers the other members, ordered by id; empty when the replica has stopped

@@ -13,7 +13,7 @@ import java.util.OptionalLong;
  * @param connected whether this node can reach the member
  * @param problem why the last attempt to connect failed; empty when connected
  * @param behind the number of committed records that the member lacks, summed over the logs whose
- *     leaders responded; empty if a leader does not know
+ *     leaders responded; empty if a leader does not know how far the member has replicated
  * @param leads the number of logs that the member leads; 0 if it did not respond
  */
 public record MemberStatus(

@@ -26,8 +26,8 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface Members {
   /**
-   * Adds a voting member, or promotes a learner. The node votes only after it has caught up, so a
-   * wrong address cannot cost the quorum.
+   * Adds a voting member, or promotes a learner. The node votes only after it has caught up, so the
+   * cluster cannot lose its quorum because of a wrong address.
    *
    * <p>Start the new node before or after this call. It needs an empty storage, the same logs in
    * its builder, and a member list that contains itself and at least one current member.
@@ -41,8 +41,8 @@ public interface Members {
 
   /**
    * Adds a non-voting member (a learner), or demotes a voter. A learner replicates all logs and
-   * serves all calls, but commits never wait for it. It leads only briefly, if no voter can be
-   * elected during a change.
+   * serves all calls, but commits never wait for it. A learner never becomes the leader, except
+   * briefly if no voter can be elected during a membership change.
    *
    * @param nodeId the node's id
    * @param address where the other members reach the node; 1 to 255 bytes of UTF-8

@@ -17,7 +17,8 @@ public record NodeId(String value) implements Comparable<NodeId> {
   /**
    * Checks the value.
    *
-   * @throws IllegalArgumentException when the value is empty, too long, or has another character
+   * @throws IllegalArgumentException when the value is empty, too long, or contains a character
+   *     that is not allowed
    */
   public NodeId {
     if (!VALID.matcher(value).matches()) {

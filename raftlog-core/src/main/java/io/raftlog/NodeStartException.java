@@ -50,7 +50,7 @@ public final class NodeStartException extends RaftLogException {
   /**
    * Creates the exception.
    *
-   * @param reason why
+   * @param reason why the node could not start
    * @param message what happened, with the values, and what to do
    * @param cause the underlying error, or null
    */

@@ -48,7 +48,8 @@ public final class OutboxBacklog {
   }
 
   /**
-   * {@return how long the oldest due row had been waiting at the count, or zero if none was due}
+   * {@return how long the oldest due row had been waiting when the rows were counted, or zero if
+   * none was due}
    */
   public Duration oldestAge() {
     return Duration.ofMillis(oldestAgeMillis);

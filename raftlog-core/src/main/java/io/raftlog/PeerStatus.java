@@ -14,7 +14,7 @@ import java.util.OptionalLong;
  *     on the leader also why a connected member cannot catch up: its version is too old, or an
  *     entry is corrupted; otherwise empty
  * @param behind on the leader, how many committed records the member has not stored yet; 0 when it
- *     has all. Empty on other nodes, and until the member has responded to this leader
+ *     has caught up. Empty on other nodes, and until the member has responded to this leader
  */
 public record PeerStatus(
     NodeId node, boolean connected, Optional<String> problem, OptionalLong behind) {

@@ -23,8 +23,8 @@ public final class ProblemKind {
   public static final ProblemKind EXAMINING = new ProblemKind("EXAMINING");
 
   /**
-   * The group cannot switch to its new slice count yet. Meanwhile this consumer either is idle or
-   * handles all records.
+   * The group cannot switch to its new slice count yet. Meanwhile this consumer is either idle or
+   * handling the records of all slices.
    */
   public static final ProblemKind SLICE_COUNT_CHANGE = new ProblemKind("SLICE_COUNT_CHANGE");
 

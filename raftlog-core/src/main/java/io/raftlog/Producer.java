@@ -14,11 +14,11 @@ import java.util.function.Supplier;
  * <p>Only one producer at a time can use an id. Registering the id again, on any node, fences this
  * producer: its remaining appends fail with {@link ProducerFencedException}.
  *
- * <p>After a restart, {@link #lastSequence} tells how far the previous producer got. If the input
- * has a fixed order without gaps, like the lines of a file, resume with item {@code lastSequence()
- * + 1}. Do not use this for a database table, whose ids have gaps and commit out of order. The
- * value is -1 for a new id, and for an id that has {@linkplain LogOptions.Builder#producerExpiry
- * expired} or was evicted.
+ * <p>After a restart, {@link #lastSequence} returns the last sequence number that the previous
+ * producer with this id has appended. If the input has a fixed order without gaps, like the lines
+ * of a file, resume with item {@code lastSequence() + 1}. Do not use this for a database table,
+ * whose ids have gaps and commit out of order. The value is -1 for a new id, and for an id that has
+ * {@linkplain LogOptions.Builder#producerExpiry expired} or was evicted.
  *
  * <p>An open producer renews its registration while it is idle. Its id expires only if its node is
  * partitioned for half of the expiry time. The id is evicted only if other registered producers
@@ -27,9 +27,9 @@ import java.util.function.Supplier;
  * also count toward that half.
  *
  * <p>A producer stops permanently when it is fenced, when its id expires or is evicted, or when
- * another writer uses the id without registering. Appends that were already sent still get their
- * own outcome, and later appends fail with the exception that stopped the producer. Register a new
- * producer to continue.
+ * another writer uses the id without registering. Appends that were already sent still succeed or
+ * fail individually, and later appends fail with the exception that stopped the producer. Register
+ * a new producer to continue.
  */
 public interface Producer extends AutoCloseable {
   /**
@@ -164,9 +164,9 @@ public interface Producer extends AutoCloseable {
 
   /**
    * Closes the producer without waiting; wait for {@link #flush} first. Appends that were already
-   * sent still get their own outcome, but are no longer retried. An append that was waiting for a
-   * retry fails with {@link AppendOutcomeUnknownException}, or with {@link NodeClosedException} if
-   * it is definitely not in the log. A warning gives the number of abandoned records.
+   * sent may still succeed, but are no longer retried. An append that was waiting for a retry fails
+   * with {@link AppendOutcomeUnknownException}, or with {@link NodeClosedException} if it is
+   * definitely not in the log. The number of abandoned records is logged as a warning.
    *
    * <p>The log keeps the producer id, so the next producer with this id continues its sequence. On
    * a client, the closed id may be evicted when the principal reaches its producer quota. This

@@ -60,7 +60,8 @@ public final class QuotaStatus {
   /**
    * Returns the amount at which clients' calls are rejected.
    *
-   * @return the limit; for request ids it shrinks as other callers use more
+   * @return the limit; for request ids it shrinks as other callers fill the shared table of request
+   *     ids
    */
   public long limit() {
     return limit;

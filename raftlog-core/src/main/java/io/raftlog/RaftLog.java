@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 /**
  * A replicated log as seen from one member or client: appends records exactly once and reads them
  * in order. Every method may be called from any thread. Only {@link #whenRoom} blocks; {@link
- * #blocking} has blocking appends, producers and reads.
+ * #blocking} returns a view with blocking appends, producers and reads.
  *
  * <p>Futures complete on the node's callback executor, by default a single thread. A callback there
  * must not wait for another future, for instance with {@code join()}: compose the futures instead,
@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  *
  * <p>A record is identified by its producer id and sequence. A producer numbers its appends 0, 1, 2
  * and so on. Appending the same sequence again, on any node and any number of times, never stores
- * the record twice, as long as the log remembers the producer: see {@link
+ * the record twice, until the producer id expires or is evicted: see {@link
  * LogOptions.Builder#maxProducers}.
  */
 public interface RaftLog {
@@ -40,7 +40,8 @@ public interface RaftLog {
    *
    * <p>The future completes when the record is durable (fsync) on a majority and visible to a
    * {@link #read} on this node. Appends of one producer that are called in order on one node are
-   * appended in that order. The caller need not wait for one before it calls the next.
+   * appended in that order. The caller need not wait for one append to complete before it starts
+   * the next.
    *
    * <p>The future fails with {@link SequenceGapException}, {@link SequenceReusedException}, {@link
    * UnknownProducerException}, {@link BackpressureException}, {@link NoLeaderException} or {@link
@@ -135,7 +136,8 @@ public interface RaftLog {
   /**
    * Registers a producer, which becomes the only writer of its id. An earlier producer with this
    * id, on any node, is fenced. The new producer continues after the last sequence in the log. It
-   * begins with 0 if the log does not remember the id, see {@link LogOptions.Builder#maxProducers}.
+   * begins with sequence 0 if the id is new, has expired or was evicted; see {@link
+   * LogOptions.Builder#maxProducers}.
    *
    * <p>The registration is replicated and durable when the future completes. A node that lags
    * catches up before it registers: the earlier producer is not fenced until this node can take
@@ -154,7 +156,8 @@ public interface RaftLog {
   CompletableFuture<Producer> producer(String producerId);
 
   /**
-   * Reads up to 10 committed records that this node knows; see {@link #read(long, ReadOptions)}.
+   * Reads up to 10 records that this node knows to be committed; see {@link #read(long,
+   * ReadOptions)}.
    *
    * @param offset the first record's offset
    * @return the records from that offset on
@@ -165,7 +168,7 @@ public interface RaftLog {
   }
 
   /**
-   * Reads committed records that this node knows; see {@link #read(long, ReadOptions)}.
+   * Reads records that this node knows to be committed; see {@link #read(long, ReadOptions)}.
    *
    * @param offset the first record's offset
    * @param maxRecords the maximum number of records to return
@@ -214,8 +217,9 @@ public interface RaftLog {
    *
    * <p>If a leader's clock was wrong, timestamps may decrease somewhere along the log. The result
    * may then be an earlier offset than necessary, never a later one: no record before it has a
-   * timestamp between the given time and now. A record whose timestamp is in the future, by this
-   * node's clock, counts as appended before the next record whose timestamp is not.
+   * timestamp between the given time and now. A timestamp that is in the future by this node's
+   * clock is not trusted: such a record counts as appended before the next record with a plausible
+   * timestamp.
    *
    * @param time the time; timestamps are in milliseconds
    * @return the offset
@@ -246,9 +250,9 @@ public interface RaftLog {
   }
 
   /**
-   * Publishes committed records that this node knows, each once and in order. Delivers as many as
-   * the subscriber has requested; at the end of the log, delivers new records as they are
-   * committed. Nothing happens until a subscriber subscribes. Each subscriber has its own
+   * Publishes the records that this node knows to be committed, each once and in order. Delivers as
+   * many records as the subscriber has requested; at the end of the log, delivers new records as
+   * they are committed. Nothing happens until a subscriber subscribes. Each subscriber has its own
    * subscription, with its own start. A subscription that waits for records uses no thread.
    *
    * <p>{@code onSubscribe} is called on the subscribing thread, and so is {@code onError} if the
@@ -282,8 +286,9 @@ public interface RaftLog {
   Flow.Publisher<LogRecord> subscribe(StartAt start, SubscribeOptions options);
 
   /**
-   * Calls a consumer with each committed record, once and in order. Threads and failures are those
-   * of {@link #subscribe(StartAt, SubscribeOptions)}.
+   * Calls a consumer with each committed record, once and in order. The consumer runs on the same
+   * threads, and the delivery ends with the same exceptions, as described for {@link
+   * #subscribe(StartAt, SubscribeOptions)}.
    *
    * @param start the first record to deliver
    * @param consumer may block; if it throws, it gets no further record
@@ -296,8 +301,8 @@ public interface RaftLog {
   }
 
   /**
-   * Claims a durable subscription. A new one begins at the earliest record; see {@link
-   * #subscription(String, StartAt, SubscribeOptions)}.
+   * Makes the caller the only owner of a durable subscription. A new subscription begins at the
+   * earliest record; see {@link #subscription(String, StartAt, SubscribeOptions)}.
    *
    * @param name 1 to 255 bytes of UTF-8
    * @return the subscription
@@ -308,9 +313,10 @@ public interface RaftLog {
   }
 
   /**
-   * Claims a durable subscription: a named committed offset, its <em>position</em>, that is stored
-   * in the log. The previous owner, on any node, is fenced, but not before this node has caught up.
-   * The claim is replicated and durable when the future completes.
+   * Claims a durable subscription, which makes the caller its only owner. A durable subscription is
+   * a named committed offset, its <em>position</em>, that is stored in the log. The previous owner,
+   * on any node, is fenced, but not before this node has caught up. The claim is replicated and
+   * durable when the future completes.
    *
    * <p>The future fails with {@link NoLeaderException} or {@link AppendOutcomeUnknownException}
    * when catching up or the claim takes longer than the log's append timeout, with {@link
@@ -328,7 +334,8 @@ public interface RaftLog {
       String name, StartAt start, SubscribeOptions options);
 
   /**
-   * Lists all durable subscriptions of the log that this node knows.
+   * Lists the log's durable subscriptions from this node's local state, which may lag behind the
+   * leader's.
    *
    * @return the committed offset and lag of each, ordered by name
    */
@@ -382,7 +389,8 @@ public interface RaftLog {
    *
    * @param name the group's name
    * @param options slices, retries, dead letters and the batch size
-   * @param handler receives each batch, which is never empty. {@link Batch#of} tells its slice
+   * @param handler receives each batch, which is never empty. {@link Batch#of} gives access to the
+   *     batch's slice number
    * @return a feed that stops the consumer when it is closed
    */
   default ConsumerFeed consumeBatches(
@@ -402,9 +410,10 @@ public interface RaftLog {
   }
 
   /**
-   * Returns the backlogs of the transactional outboxes that append to this log. A member knows the
-   * counts of all reachable instances; a client knows only its own. If several instances report an
-   * outbox, the count with the oldest row is used. Does not block.
+   * Returns the backlogs of the transactional outboxes that append to this log. A member returns
+   * the row counts that all reachable instances have reported; a client returns only its own
+   * counts. If several instances report an outbox, the count with the oldest row is used. Does not
+   * block.
    *
    * @return the backlogs by consumer group, such as {@code outbox/shop}, in name order. They are
    *     usually a few seconds old. An outbox is missing if no instance can count its rows
@@ -459,8 +468,8 @@ public interface RaftLog {
   /**
    * Pauses a consumer group on all instances. Its consumers finish their current handler calls,
    * commit, and report {@code STANDBY}. The pause is stored in the log, so it survives restarts.
-   * Records that arrive meanwhile count as lag, and hold back retention. The owner of a {@link
-   * Subscription} is not affected.
+   * Records that arrive meanwhile count as lag, and keep the retention policy from trimming them.
+   * The owner of a {@link Subscription} is not affected.
    *
    * <p>The future fails like that of {@link #seek}. Pausing a paused group has no effect.
    *
@@ -534,7 +543,7 @@ public interface RaftLog {
   }
 
   /**
-   * The log's retention, as far as this node knows.
+   * Returns the log's retention policy, as last seen by this node.
    *
    * @return the retention that {@link #changeRetention} last set, or else the retention in this
    *     node's options
@@ -555,7 +564,8 @@ public interface RaftLog {
    * <p>A member configured with {@link RaftLogNode.Builder#leadsOnlyIfItMust} is chosen last. If it
    * is named here and takes over, it keeps the leadership as any other member would.
    *
-   * @param candidates the ids of the members that may take over; none for any other member
+   * @param candidates the ids of the members that may take over; pass no id to allow any other
+   *     member
    * @return the new leader. A later election may choose another one
    * @throws IllegalArgumentException when an id is malformed
    */
@@ -583,12 +593,13 @@ public interface RaftLog {
 
   /**
    * Calls a listener with the current status, and then whenever role, term, leader or {@link
-   * LogStatus#isReady readiness} changes. The calls come in order and one at a time, on the threads
-   * of subscribers; on the calling thread if the node is closed already. The last status has the
-   * role {@code CLOSED} or {@code FAILED}. The feed then ends with {@link NodeClosedException} or
-   * {@link LogFailedException}.
+   * LogStatus#isReady readiness} changes. The calls come in order and one at a time, on the thread
+   * pool that also runs subscribers. If the node is already closed, the listener runs on the
+   * calling thread. The last status has the role {@code CLOSED} or {@code FAILED}. The feed then
+   * ends with {@link NodeClosedException} or {@link LogFailedException}.
    *
-   * <p>The role is not a lock: a node may learn late that it no longer leads.
+   * <p>Do not use the leader role as a distributed lock: a node may learn late that it no longer
+   * leads.
    *
    * @param listener may block. If it is 1,024 changes behind, it misses some, but never the newest.
    *     If it throws, it gets no further status
@@ -602,7 +613,8 @@ public interface RaftLog {
    * Tells whether a {@link StateMachine} has run on this log, whose snapshots and timers leave gaps
    * between the offsets of records. Does not block.
    *
-   * @return what this instance currently knows; false before a client has connected
+   * @return true if this instance has seen that a state machine has run; false before a client has
+   *     connected
    */
   default boolean hasStateMachine() {
     return false;

@@ -133,8 +133,8 @@ public final class RaftLogClient implements RaftLogs {
    * Returns whether this client is connected to a member that can serve every log requested with
    * {@link #log}. Logs that do not exist, or on which the client has no permission, are ignored.
    *
-   * <p>A stopped or stalled state machine makes the client unready only if the client has called it
-   * and has no other working log.
+   * <p>A stopped or stalled state machine makes the client unready only if the client has sent it a
+   * command or query, and uses no other log that is working.
    *
    * @return whether it is ready
    */
@@ -242,8 +242,8 @@ public final class RaftLogClient implements RaftLogs {
     }
 
     /**
-     * Sets how long {@link RaftLogClient#close} waits for unacknowledged appends and commands. A
-     * client that has none does not wait.
+     * Sets how long {@link RaftLogClient#close} waits for unacknowledged appends and commands. If
+     * nothing is unacknowledged, the client does not wait.
      *
      * @param timeout zero to abandon them immediately; {@link #DEFAULT_CLOSE_TIMEOUT} by default
      * @return this builder

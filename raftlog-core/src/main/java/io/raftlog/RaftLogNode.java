@@ -130,7 +130,7 @@ public final class RaftLogNode implements RaftLogs {
   /**
    * Returns the API for the cluster's membership.
    *
-   * @return adds and removes members, and reports their state
+   * @return an object that adds and removes members, and reports their state
    */
   public Members members() {
     return node.members();
@@ -172,7 +172,8 @@ public final class RaftLogNode implements RaftLogs {
    *     its first state machine starts
    * @param factory creates a new, empty state each time; called again when the state has to be
    *     rebuilt
-   * @param options snapshots, request ids and comparisons
+   * @param options configures snapshots, the deduplication of requests, and the comparison of
+   *     states between nodes
    * @param <S> the application's state machine
    * @return the running state machine
    * @throws IllegalArgumentException when this node has no such log
@@ -204,8 +205,10 @@ public final class RaftLogNode implements RaftLogs {
    * Starts a typed state machine, as {@link #replicated(String, Supplier, StateOptions)} does.
    *
    * @param logId the log of its commands and snapshots
-   * @param factory creates a new, empty state each time; also called once here, for the codecs
-   * @param options snapshots, request ids and comparisons
+   * @param factory creates a new, empty state each time; also called once by this method, to obtain
+   *     the codecs
+   * @param options configures snapshots, the deduplication of requests, and the comparison of
+   *     states between nodes
    * @param <S> the application's state machine
    * @param <C> the type of its commands
    * @param <A> the type of its responses
@@ -232,10 +235,11 @@ public final class RaftLogNode implements RaftLogs {
 
   /**
    * Returns the highest feature level that a log has used, as far as this node has recorded it. A
-   * version of raftlog with a lower level cannot run the log. Thread-safe and non-blocking.
+   * feature level is a version number for the stored formats and the protocol. A version of raftlog
+   * that supports only a lower level cannot run the log. Thread-safe and non-blocking.
    *
-   * <p>The result can be too low for what older versions have written, and it does not cover the
-   * formats of a state machine's snapshots.
+   * <p>The result can be too low for data that older versions have written, and it does not cover
+   * the formats of a state machine's snapshots.
    *
    * @param logId the name of the log
    * @return at least 1; empty when this node has no such log
@@ -256,10 +260,10 @@ public final class RaftLogNode implements RaftLogs {
   }
 
   /**
-   * Removes a log's state machine from the cluster, so that its retention applies to all records
-   * again. The snapshots are no longer used, and the state is lost once the log is trimmed. State
-   * machines that still run on the log close with {@link LogFailedException}, and so does one that
-   * starts on a node which has missed the removal. Does not block.
+   * Removes a log's state machine from the cluster, so that the log's retention policy applies to
+   * all records again. The snapshots are no longer used, and the state is lost once the log is
+   * trimmed. State machines that still run on the log close with {@link LogFailedException}, and so
+   * does a state machine that starts on a node which has missed the removal. Does not block.
    *
    * <p>First remove the code that starts the state machine, because a later {@link #replicated}
    * call creates a new state machine from offset 0. The future can fail with the same exceptions as
@@ -413,10 +417,10 @@ public final class RaftLogNode implements RaftLogs {
    * default, {@code OrderedReady}, the first pod waits for the others, which are never started.
    *
    * <p>Once one log is bootstrapped, logs that are not yet bootstrapped are ignored. Such a log is
-   * being added by a rolling update, which would never finish if it waited for the log. Such a log
-   * is not ignored if another member is known to have bootstrapped it, or during the first six
-   * election timeouts of a node that started with empty storage. For the state of a single log, see
-   * {@link LogStatus#isReady}.
+   * being added by a rolling update, which would never finish if it waited for the log. As an
+   * exception, the node does wait for such a log if another member is known to have bootstrapped
+   * it, or during the first six election timeouts of a node that started with empty storage. For
+   * the state of a single log, see {@link LogStatus#isReady}.
    *
    * @return whether the node is ready
    */
@@ -589,17 +593,17 @@ public final class RaftLogNode implements RaftLogs {
      * never the log.
      *
      * <p>When a callback has waited there for 5 seconds, for a future or a lock, and other futures
-     * are due, the node logs a warning with the callback's stack. Another thread then completes the
-     * other futures in order, while the blocked callback may still run.
+     * are ready to complete, the node logs a warning with the callback's stack. Another thread then
+     * completes the other futures in order, while the blocked callback may still run.
      *
      * <p>A callback may wait for futures, or call {@link BlockingRaftLog}, only if an executor is
      * set here that has a free thread to complete those futures. On such an executor each future
      * completes in a task of its own; on a single thread they complete in order. When the executor
-     * runs nothing for 5 seconds though futures are due, the node logs a warning, but does not
-     * complete them elsewhere.
+     * runs nothing for 5 seconds although futures are ready to complete, the node logs a warning,
+     * but does not complete them elsewhere.
      *
      * @param executor must eventually run every task, and not on the calling thread, which may be
-     *     the log's. The node does not shut it down
+     *     the thread that runs the log's replica. The node does not shut it down
      * @return this builder
      */
     public Builder callbackExecutor(Executor executor) {
@@ -610,17 +614,19 @@ public final class RaftLogNode implements RaftLogs {
     /**
      * Keeps the leadership of all logs away from this node, for instance because it has high
      * latency to the other members. It still votes and stores every record. It leads a log only
-     * while no voter without this option can, and hands the log over when one has caught up. An
-     * election that only such a node can win takes two election timeouts longer.
+     * while no voter without this option can lead it, and transfers the leadership as soon as such
+     * a voter has caught up. An election that only such a node can win takes two election timeouts
+     * longer.
      *
      * <p>A {@link RaftLog#transferLeadership} that names this node overrides the option for that
      * log, until the next change of its leader. Otherwise leaders choose this node last, and leader
      * balancing assigns it no logs. If all voters have the option, leaders are not balanced.
      *
-     * <p>After each failed handover the node waits twice as long, up to 128 election timeouts. It
-     * does not hand a log back to the node that transferred it away, unless that node restarts. A
-     * leader that runs a version without this option may choose this node as its successor. This
-     * node then passes the leadership on, even if the transfer named it explicitly.
+     * <p>After each failed handover the node doubles its backoff before the next attempt, up to 128
+     * election timeouts. It does not hand a log back to the node that transferred it away, unless
+     * that node restarts. A leader that runs a version without this option may choose this node as
+     * its successor. This node then passes the leadership on, even if the transfer named it
+     * explicitly.
      *
      * @param onlyIfItMust false by default; may differ from node to node and from start to start
      * @return this builder

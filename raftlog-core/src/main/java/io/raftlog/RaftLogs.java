@@ -76,8 +76,8 @@ public interface RaftLogs extends AutoCloseable {
 
   /**
    * Stops the consumers, waits a limited time for unacknowledged appends, and releases threads and
-   * sockets. Calls that are still pending fail, and a warning gives the number of abandoned
-   * records.
+   * sockets. Calls that are still pending fail, and the number of abandoned records is logged as a
+   * warning.
    */
   @Override
   void close();

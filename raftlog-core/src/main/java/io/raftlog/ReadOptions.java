@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  *     maxStaleness}
  * @param waitFor how long a read at the end of the log waits for a record; zero to return
  *     immediately
- * @param atLeast the end offset up to which this node must know the log; 0 for no minimum
+ * @param atLeast the committed end offset that this node must have reached before it serves the
+ *     read; 0 for no minimum
  * @param maxStaleness how far a local read may lag behind the log; null for no limit
  */
 public record ReadOptions(
@@ -94,8 +95,9 @@ public record ReadOptions(
 
   /**
    * Returns a copy for a long-poll: a read at the end of the log completes as soon as this node
-   * knows one more committed record, or with an empty result when the time is up. Waiting costs no
-   * thread. If the read also has {@link #withAtLeast}, this time limits both waits together.
+   * learns that another record is committed, or with an empty result when the time is up. Waiting
+   * costs no thread. If the read also uses {@link #withAtLeast}, this time includes the wait for
+   * the minimum end offset.
    *
    * @param newWaitFor how long to wait, measured from the call; zero to return immediately
    * @return the changed options
@@ -105,11 +107,11 @@ public record ReadOptions(
   }
 
   /**
-   * Returns a copy that makes a read wait until this node knows the log up to an end offset. Use it
-   * to read your own writes on another node: pass {@code appended.offset() + 1} from an append on
-   * the first node, or the {@code nextOffset} of a read on that node. The read fails with {@link
-   * StaleReadException} when that takes longer than {@code waitFor}, or than the log's append
-   * timeout if there is no {@code waitFor}.
+   * Returns a copy that makes a read wait until this node's committed end offset has reached a
+   * minimum. Use it to read your own writes on another node: pass {@code appended.offset() + 1}
+   * from an append on the first node, or the {@code nextOffset} of a read on that node. The read
+   * fails with {@link StaleReadException} when catching up takes longer than {@code waitFor}, or
+   * than the log's append timeout if there is no {@code waitFor}.
    *
    * @param newAtLeast the end offset, exclusive; 0 for no minimum
    * @return the changed options
@@ -125,8 +127,8 @@ public record ReadOptions(
    * <p>The read is served immediately if a leader has confirmed a bounded-staleness or linearizable
    * read that this node began within that time. Heartbeats do not count. Otherwise this node asks
    * the leader, as for a linearizable read, once for all waiting reads. The read fails with {@link
-   * StaleReadException} when this node has not applied within {@code timeout} what a leader
-   * confirmed. Clocks of different nodes are never compared.
+   * StaleReadException} when this node has not caught up with a leader's confirmed commit index
+   * within {@code timeout}. Clocks of different nodes are never compared.
    *
    * @param newMaxStaleness the longest lag; zero asks the leader for each read
    * @return the changed options

@@ -43,8 +43,9 @@ public final class Redeliveries {
   }
 
   /**
-   * Tells whether a record may have been redelivered after it failed. This includes the cases that
-   * the log cannot decide, such as a trimmed record, or a second seek before the group committed.
+   * Tells whether a record may have been redelivered after it failed. This includes the cases in
+   * which the log does not show whether the record was redelivered, for example because it was
+   * trimmed, or because a second seek followed before the group committed an offset.
    *
    * @param letter a dead-letter record of the group
    * @return false if no seek has redelivered the record

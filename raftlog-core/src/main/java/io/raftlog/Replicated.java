@@ -75,9 +75,10 @@ public interface Replicated<S extends StateMachine> extends AutoCloseable {
   }
 
   /**
-   * Queries the state. A local query sees every command that has completed on this node, even
-   * before a crash, so after a restart it waits until the node has reached a leader. A linearizable
-   * query sees every command that completed on any node before this call.
+   * Queries the state. A local query sees every command that has completed on this node, including
+   * commands that completed before a crash. After a restart, it therefore waits until the node has
+   * reached a leader. A linearizable query sees every command that completed on any node before
+   * this call.
    *
    * <p>After the timeout, the future fails with {@link NoLeaderException} or {@link
    * StaleReadException}. If the function throws, the future fails with that exception, and the
@@ -172,8 +173,9 @@ public interface Replicated<S extends StateMachine> extends AutoCloseable {
    *
    * <p>The future fails with {@link IllegalArgumentException} if the required records were trimmed.
    * It fails with {@link IllegalStateException} if {@code load} or {@code apply} throws, or if all
-   * members are up and one of them is too old to rebuild. It can also fail like {@link #snapshot}.
-   * After a failure this node continues from the newest snapshot, and it is safe to retry.
+   * members are up and one of them runs a version that does not support rebuilds. It can also fail
+   * like {@link #snapshot}. After a failure this node continues from the newest snapshot, and it is
+   * safe to retry.
    *
    * @param offset the rebuild begins with the last snapshot at or before it, or else with the first
    *     command. One less than {@link StateStatus#snapshotOffset} selects the previous snapshot

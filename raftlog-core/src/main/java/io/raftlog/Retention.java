@@ -26,7 +26,7 @@ import java.util.Objects;
  *     leader counts, and no wall clock is used
  * @param bytes the minimum retained size, also called {@link #minBytes}: this many of the newest
  *     bytes are retained regardless of their age. At most {@code maxBytes}, or {@link
- *     Long#MAX_VALUE} for all that {@code maxBytes} allows
+ *     Long#MAX_VALUE} to retain as much as {@code maxBytes} allows
  * @param heldBytes how many bytes are retained for durable subscriptions that have not committed
  *     them, beyond what {@code age} and {@link #minBytes} retain. This limit prevents an abandoned
  *     subscription from filling the disks
@@ -48,9 +48,10 @@ public record Retention(Duration age, long bytes, long heldBytes, long maxBytes)
       new Retention(LONGEST_AGE, Long.MAX_VALUE, Long.MAX_VALUE);
 
   /**
-   * Keeps only what durable subscriptions have not committed, and a state machine's newest snapshot
-   * with the commands after it. Without either, records are trimmed within a second: create the
-   * subscription or state machine before the first append.
+   * Keeps only the records that durable subscriptions have not committed, and a state machine's
+   * newest snapshot with the commands after it. If the log has neither a durable subscription nor a
+   * state machine, records are trimmed within a second: create the subscription or state machine
+   * before the first append.
    */
   public static final Retention NEEDED = ofMinBytes(0);
 

@@ -7,8 +7,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Thrown by a consumer's handler when the record is fine but cannot be processed now, for example
  * during a database outage. The slice waits without occupying a thread, and the records are then
- * redelivered. This does not count as an attempt, does not split a batch, and never sends a record
- * to the dead-letter log. It also works as the cause of another exception.
+ * redelivered. This does not count as an attempt, does not make the consumer redeliver a batch one
+ * record at a time, and never sends a record to the dead-letter log. The consumer also recognizes
+ * this exception when another exception wraps it.
  *
  * <p>Until the handler succeeds, the consumer reports {@code BLOCKED} with this exception's
  * message. Operators see that message, so do not put a payload into it.

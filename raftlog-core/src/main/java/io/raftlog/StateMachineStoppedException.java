@@ -8,7 +8,7 @@ package io.raftlog;
 public final class StateMachineStoppedException extends IllegalStateException {
   private static final long serialVersionUID = 1;
 
-  /** Where the state machine has stopped. */
+  /** The offset at which the state machine has stopped. */
   private final long offset;
 
   /** Whether the call's command is in the log. */

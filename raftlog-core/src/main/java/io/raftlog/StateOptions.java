@@ -9,7 +9,8 @@ import java.util.Objects;
  * same decision.
  *
  * @param snapshotBytes how many bytes of commands trigger a snapshot. If the last snapshot was
- *     larger, its size applies instead. Each command counts as its payload plus 64 bytes
+ *     larger than this value, the snapshot's size is used as the threshold instead. Each command
+ *     counts as its payload plus 64 bytes
  * @param requestExpiry the minimum time for which a request id and its response are kept, up to
  *     3,650 days. Only time during which the log has a leader counts, and wall clocks have no
  *     effect

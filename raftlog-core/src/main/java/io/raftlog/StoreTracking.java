@@ -1,14 +1,15 @@
 package io.raftlog;
 
 /**
- * Selects the consumer groups for which the log remembers what an {@link ExternalStore} has
- * confirmed. Tracking begins only when all members support feature level 13, and the log cannot be
- * downgraded below that level afterwards. A tracked group stays tracked until it is removed.
+ * Selects the consumer groups for which the log records the offsets that were committed to an
+ * {@link ExternalStore}. This is called tracking, and lets a consumer detect that its database has
+ * lost commits. Tracking begins only when all members support feature level 13, and the log cannot
+ * be downgraded below that level afterwards. A tracked group stays tracked until it is removed.
  */
 public enum StoreTracking {
   /**
-   * Tracks a group if it is created by a consumer that has a store. An existing group is not
-   * changed.
+   * Tracks a group if it is created by a consumer that is configured with an {@link ExternalStore}.
+   * An existing group is not changed.
    */
   AUTO,
   /** Also starts to track an existing group. */

@@ -6,7 +6,7 @@ import java.util.Objects;
  * Options of a subscription. Immutable; begin with {@link #DEFAULT}.
  *
  * @param onTrimmed what to do when the next record was trimmed
- * @param gapListener receives the ranges that were skipped for that reason
+ * @param gapListener receives the ranges that were skipped because they were trimmed
  * @param bufferRecords how many records are fetched per read and buffered for the subscriber, at
  *     least 1. Never more than the subscriber has requested, nor more than one read returns (4 MiB,
  *     or one larger record). On a client, the default value is only the initial size: reads grow up

@@ -5,10 +5,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 
 /**
- * Reads records from a durable subscription's position on, and commits that position as its only
- * owner. The position is the committed offset. It is stored in the log under the subscription's
- * name, and survives every crash. Created by {@link RaftLog#subscription(String)}. Thread-safe; no
- * method blocks. Futures complete on the node's callback executor.
+ * The exclusive owner of a durable subscription, which reads records and commits offsets manually.
+ * The committed offset is called the <em>position</em>. It is stored in the log under the
+ * subscription's name, and survives every crash. Created by {@link RaftLog#subscription(String)}.
+ * Thread-safe; no method blocks. Futures complete on the node's callback executor.
  *
  * <p>Delivery is at least once: a new owner begins at the last committed position, so records that
  * were delivered but not committed are delivered again. Commit a record after its effect is
@@ -79,19 +79,20 @@ public interface Subscription extends AutoCloseable {
    * </ul>
    *
    * @param nextOffset the offset of the first record that is not yet processed: the last processed
-   *     record's offset + 1. The records may have been read on another node. If this node does not
-   *     know the log up to there, it first catches up with a linearizable read. That takes at most
-   *     10 seconds, and then fails with {@link NoLeaderException}. The append timeout begins only
-   *     afterwards
+   *     record's offset + 1. The records may have been read on another node. If the offset is
+   *     beyond this node's committed end offset, it first catches up with a linearizable read. That
+   *     takes at most 10 seconds, and then fails with {@link NoLeaderException}. The append timeout
+   *     begins only afterwards
    * @return completes when the commit is durable
    * @throws IllegalArgumentException when the offset is negative
    */
   CompletableFuture<Void> commit(long nextOffset);
 
   /**
-   * Commits a position, and appends the results of the records before it to the same log: both or
-   * neither. So each record's results are in the log exactly once, whichever owners have processed
-   * it. The future completes when both are durable on a majority, and visible on this node.
+   * Atomically commits a position and appends <em>results</em> to the same log. Results are the
+   * output records that the application has produced from the records before that position. Each
+   * record's results are therefore in the log exactly once, even if several owners have processed
+   * the record. The future completes when both are durable on a majority, and visible on this node.
    *
    * <p>The results get consecutive offsets, this subscription's name as their producer id, and
    * {@link LogRecord#NO_SEQUENCE}. This subscription delivers them too.
@@ -103,10 +104,12 @@ public interface Subscription extends AutoCloseable {
    * <ul>
    *   <li>immediately with {@link BackpressureException} when too many results are pending, when
    *       disks are full, or, before the log's first results, when a member is not known to run a
-   *       version that supports them. Retry the call, as {@link RaftLog#whenRoom} does. A commit
-   *       that would skip rejected results closes this object instead;
+   *       version that supports them. Retry the call, as {@link RaftLog#whenRoom} does. If the
+   *       caller instead commits past the rejected results, this object is closed, so that the
+   *       results are not silently lost;
    *   <li>immediately with {@link IllegalStateException} when there are results, and the offset is
-   *       not beyond the position and all accepted calls: a repeated call appends nothing;
+   *       not beyond both the position and the offsets of all accepted calls, so a repeated call
+   *       appends nothing;
    *   <li>with {@link SubscriptionFencedException}, {@link NodeClosedException} or {@link
    *       LogFailedException} when nothing was appended, and with {@link
    *       AppendOutcomeUnknownException} when that is unknown. Every later commit fails too. Claim
@@ -135,9 +138,8 @@ public interface Subscription extends AutoCloseable {
 
   /**
    * Stops committing, and ends this owner's publishers with {@link NodeClosedException}. The log
-   * keeps the position. A commit in flight still gets its own outcome; those that are queued after
-   * it fail with the same exception as the publishers. Does not block; may be called more than
-   * once.
+   * keeps the position. A commit in flight may still succeed; commits that are queued after it fail
+   * with the same exception as the publishers. Does not block; may be called more than once.
    */
   @Override
   void close();

@@ -42,7 +42,7 @@ public abstract class TypedStateMachine<C, A> implements StateMachine {
   /**
    * Decodes a command, applies it, and encodes the response. If a codec fails, the state machine
    * stops on this node. The record is never skipped automatically, because a node with another
-   * release may apply it.
+   * release may be able to apply it, and the nodes' states would then diverge.
    */
   @Override
   public final byte[] apply(LogRecord record) {

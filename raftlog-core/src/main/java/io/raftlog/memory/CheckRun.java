@@ -57,8 +57,8 @@ final class CheckRun {
 
   /**
    * How a later run differs from the first run, with the likely cause of a differing result. Every
-   * variation runs later than the first run, so the causes listed for {@code LATER} apply to all of
-   * them.
+   * variation runs later than the first run, so the causes listed for {@code LATER} can affect
+   * every variation.
    */
   enum Variation {
     LATER(
@@ -107,8 +107,8 @@ final class CheckRun {
   private static final int WEEK_DAYS = 7;
 
   /**
-   * The number of snapshot bytes that a run may write initially. Each step adds {@link
-   * #STEP_BYTES}, so a large state is saved less often.
+   * A run's initial budget for snapshots, in bytes. Each step adds {@link #STEP_BYTES} to the
+   * budget, and each snapshot subtracts its size, so a large state is saved less often.
    */
   private static final int INITIAL_BYTES = 1 << 20;
 
@@ -188,7 +188,9 @@ final class CheckRun {
     try {
       first.run();
     } catch (AssertionError e) {
-      return; // The test's commands need not make sense at another time.
+      // Skip the comparison. The test's commands may be valid only at their original timestamps, so
+      // this failure does not indicate non-determinism.
+      return;
     }
     first.repeat(Variation.ZONE, new Setting(Locale.US, OTHER_ZONE, false));
   }

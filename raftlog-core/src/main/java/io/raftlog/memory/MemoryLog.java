@@ -39,7 +39,10 @@ final class MemoryLog implements LogStorage {
     }
   }
 
-  /** Closes the log and frees its contents: the application may still hold a reference to it. */
+  /**
+   * Closes the log and clears its contents, so that their memory is freed even if the application
+   * still holds a reference to the log.
+   */
   void delete() {
     lock.lock();
     try {

@@ -58,7 +58,8 @@ public final class MemoryNetwork {
     }
 
     void endCalls() {
-      // A listener that closes its own transport cannot wait for itself.
+      // Skip the write lock if a listener is closing its own transport. That thread holds the read
+      // lock, and would deadlock.
       if (calls.getReadHoldCount() == 0) {
         calls.writeLock().lock();
       }
@@ -105,7 +106,8 @@ public final class MemoryNetwork {
   /**
    * Creates the transport of one client. {@link #isolate} and {@link #cut} also accept client ids.
    *
-   * @param members the ids of the members to try, in this order; none for all, in any order
+   * @param members the ids of the members to try, in this order; pass no id to try all members, in
+   *     any order
    * @return the dialer to pass to {@link io.raftlog.RaftLogClient.Builder#transport}
    */
   public ClientDialer dial(String... members) {

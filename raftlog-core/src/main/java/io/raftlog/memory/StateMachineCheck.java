@@ -25,20 +25,22 @@ import java.util.function.Supplier;
  *
  * <p>One instance runs the commands. Other instances replay them, each with one difference, so that
  * a failure can name its likely cause: a later wall clock, another default locale, another default
- * time zone, no snapshots, or many restarts through {@code save} and {@code load}. Each has new
- * objects, and so other identity hash codes. Responses, {@code wakeAt} and saved bytes must be
- * equal. The zones cover each hour of the day. Two of them are also compared with the log's time
- * moved to each day of the week, and to the turn of a year. In all, the commands run 55 times.
+ * time zone, no snapshots, or many restarts through {@code save} and {@code load}. Each instance
+ * also creates new objects, which have different identity hash codes. Responses, {@code wakeAt} and
+ * saved bytes must be equal. The zones cover each hour of the day. Two of the zones are also
+ * compared with the log's time moved to each day of the week, and to the turn of a year. In all,
+ * the commands run 55 times.
  *
  * <p>The check cannot find:
  *
  * <ul>
  *   <li>a fault that the given commands do not show. The order of a {@code HashMap} often survives
  *       {@code load}, unless the map was larger once;
- *   <li>what is fixed within a JVM: the order of {@code Set.of} and {@code Map.of}, hash codes of
- *       enums and classes, a locale or zone kept in a static field, the default charset,
- *       configuration, files, and the versions of the JDK and of libraries;
- *   <li>a rule for one date in the default zone, unless the log's time is near it;
+ *   <li>a dependency on something that is constant within one JVM: the order of {@code Set.of} and
+ *       {@code Map.of}, hash codes of enums and classes, a locale or zone kept in a static field,
+ *       the default charset, configuration, files, and the versions of the JDK and of libraries;
+ *   <li>logic that tests for a specific date in the default time zone, unless the commands'
+ *       timestamps are near that date;
  *   <li>a wall clock that is only compared with a deadline, or rounded to more than {@link
  *       #clockGap};
  *   <li>a query that changes the state.
@@ -57,7 +59,10 @@ public final class StateMachineCheck {
    */
   private static final Duration DEFAULT_CLOCK_GAP = Duration.ofMillis(20);
 
-  /** Keeps concurrent checks from restoring each other's locale and time zone. */
+  /**
+   * Serializes checks, because each check changes and later restores the JVM's default locale and
+   * time zone.
+   */
   private static final ReentrantLock DEFAULTS = new ReentrantLock();
 
   private final Supplier<? extends StateMachine> factory;

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A {@link StateMachineCheck} that takes and returns objects; see {@link
- * StateMachineCheck#ofTyped}. They go through the state machine's codecs, as on a node. For use by
- * one thread.
+ * A {@link StateMachineCheck} that accepts commands and returns responses as objects; see {@link
+ * StateMachineCheck#ofTyped}. The objects go through the state machine's codecs, as on a node. For
+ * use by one thread.
  *
  * @param <C> the type of the commands
  * @param <A> the type of the responses

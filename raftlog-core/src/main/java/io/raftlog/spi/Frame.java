@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * One message between two nodes, opaque to the transport: a small header, and a body that may be
- * large. {@link io.raftlog.spi} has the rules for its buffers.
+ * large. {@link io.raftlog.spi} documents the rules for its buffers.
  *
  * <p>The sender's buffers are shared, not copied. They may belong to entries in the sender's cache,
  * and one frame may be sent to several members concurrently. Raftlog is not notified when a frame
@@ -13,7 +13,8 @@ import java.util.List;
  *
  * <p>A received frame must have the same header bytes, and the same bytes in its body's buffers
  * together. The body may be split into buffers differently. One heap buffer is best, since several
- * are copied into one. The received buffers may stay in raftlog's cache and with the application.
+ * are copied into one. The received buffers may be retained by raftlog's cache and by the
+ * application.
  *
  * <p>Header, body or both may be empty; such a frame is sent like any other. A body may have
  * thousands of buffers, some of them empty, which is more than one gathering write accepts. Most

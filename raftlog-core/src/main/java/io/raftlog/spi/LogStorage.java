@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Stores one log's entries and metadata on one node. {@link io.raftlog.spi} has the rules for
+ * Stores one log's entries and metadata on one node. {@link io.raftlog.spi} documents the rules for
  * buffers, threads and exceptions.
  *
  * <p>{@link #storedState} and {@link #write} are called by one thread at a time. {@link #read} and

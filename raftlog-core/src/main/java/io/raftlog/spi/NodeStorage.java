@@ -21,12 +21,12 @@ import java.util.UUID;
  *       leader that lacks committed records.
  * </ul>
  *
- * <p>So a storage should record which logs exist, and how much of each is durable, apart from the
- * logs themselves.
+ * <p>So a storage should record which logs exist, and how much of each is durable, separately from
+ * the logs themselves.
  *
  * <p>If a storage refuses to open because of missing or corrupted data, start the node with an
- * empty one. An empty storage gets a new incarnation, so the node has no vote until the other nodes
- * have brought it up to date.
+ * empty one. An empty storage gets a new incarnation (a random id that identifies the storage), so
+ * the node has no vote until the other nodes have brought it up to date.
  */
 public interface NodeStorage extends AutoCloseable {
   /**
@@ -108,8 +108,8 @@ public interface NodeStorage extends AutoCloseable {
    * Blocks. Called at most once, after {@link #close} or a failed {@link #open}, when a node in a
    * cluster of three or more members finds its data corrupted during startup.
    *
-   * @return a storage that is not open yet, and gets a new incarnation; by default none, and the
-   *     start fails
+   * @return a storage that is not open yet, and gets a new incarnation; empty by default, in which
+   *     case startup fails
    * @throws StorageException when the data cannot be set aside
    */
   default Optional<NodeStorage> replaceDamaged() {
@@ -119,8 +119,8 @@ public interface NodeStorage extends AutoCloseable {
   /**
    * Returns the location of data that {@link #replaceDamaged} has set aside, during this or an
    * earlier startup. While such data exists, the node does not take part in bootstrapping a log,
-   * because if all members had set their data aside, they would otherwise bootstrap an empty log in
-   * its place. Called once, after {@link #open}.
+   * because members that have all set their data aside would otherwise replace the log with an
+   * empty log. Called once, after {@link #open}.
    *
    * @return the location, for log messages; empty by default
    */

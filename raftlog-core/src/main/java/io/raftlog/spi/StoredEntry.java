@@ -16,7 +16,7 @@ import java.nio.ByteBuffer;
  *     record count. So several entries may have the same offset, and after a truncation new entries
  *     may reuse offsets
  * @param recordCount how many records the entry holds; 0 for a control entry, and for an entry that
- *     only registers producers or moves subscriptions
+ *     only registers producers or commits the offsets of subscriptions
  * @param bytes the whole entry, header included, at most 16 MiB
  */
 public record StoredEntry(

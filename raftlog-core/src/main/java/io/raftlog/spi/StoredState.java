@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Raftlog treats the whole state as durable, and acknowledges it to other nodes. So the storage
  * must handle writes that it had not reported: it either makes them durable before it returns them,
- * or drops them. That it can read a write does not prove that the write is durable:
+ * or drops them. Being able to read a write back does not prove that the write is durable:
  *
  * <ol>
  *   <li>An fsync fails. The operating system marks the pages as written, though they are not.

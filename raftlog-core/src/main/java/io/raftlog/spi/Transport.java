@@ -18,8 +18,8 @@ import java.util.concurrent.Executor;
  *
  * <p><b>Integrity.</b> A transport must not deliver a frame whose bytes have changed. It checks a
  * CRC and drops frames that do not match; the checks of TLS or QUIC are sufficient. Raftlog has its
- * own checksums for entries, and for the records of appends on their way to the leader. It has none
- * for headers, nor for the producer of those records.
+ * own checksums for entries, and for the records of appends on their way to the leader. It has no
+ * checksum for frame headers, nor for the producer id of those records.
  *
  * <p><b>Authenticity.</b> A transport must not invent frames. It must deliver only frames that were
  * sent to this node, in the same cluster, by the member that it names as the sender. Raftlog trusts
@@ -29,8 +29,8 @@ import java.util.concurrent.Executor;
  * connects. But frames must get through in both directions between every two members, because
  * raftlog does not relay them. A node that reaches the other nodes but not the leader accepts no
  * appends. A connection on which nothing arrives any more should be closed after some seconds:
- * until then, frames sent on it are lost. Frames contain a version of their own; a transport needs
- * a version for what it adds.
+ * until then, frames sent on it are lost. Raftlog versions the contents of frames itself; a
+ * transport must version its own handshake and framing.
  *
  * <p>A transport serves one node, is started once and closed once. All logs of the node share it.
  * The members change only through {@link #setMembers}.
@@ -155,8 +155,8 @@ public interface Transport extends AutoCloseable {
   /**
    * Returns whether all nodes that this transport can reach are in this process, as in a test. If
    * not, a node that is configured as the only member waits 1.5 seconds before it bootstraps a log,
-   * in case its cluster has grown and another member contacts it. A wrapper around a transport
-   * should delegate this call.
+   * so that any members that were added to its cluster later have time to contact it. A wrapper
+   * around a transport should delegate this call.
    *
    * @return false by default
    */

@@ -10,9 +10,10 @@ import java.util.UUID;
  * @param clusterId the cluster's name, see {@link NodeStorage#open}; frames of other clusters are
  *     never delivered
  * @param self this node
- * @param incarnation created when this node's storage was formatted. A peer may return with another
- *     incarnation, and must be admitted: raftlog decides whether it still has its vote. A transport
- *     may use the incarnation to distinguish two running processes with the same node id
+ * @param incarnation a random id, created when this node's storage was formatted. A peer may return
+ *     with another incarnation, and must be admitted: raftlog decides whether it still has its
+ *     vote. A transport may use the incarnation to distinguish two running processes with the same
+ *     node id
  * @param addresses the addresses of the 1 to 31 members, this node included, as the application
  *     wrote them. Any text, different for each member; other nodes may have other addresses for the
  *     same member. The transport defines the format, and resolves a host name again at each

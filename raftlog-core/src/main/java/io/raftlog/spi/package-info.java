@@ -2,7 +2,8 @@
  * The interfaces that a transport or a storage implements: start with {@link
  * io.raftlog.spi.Transport} and {@link io.raftlog.spi.NodeStorage}. The contract suites of the
  * testkit module check an implementation against these rules, as far as a test can. The following
- * rules hold for all their methods. {@link io.raftlog.spi.NodeObserver}, for metrics, has its own.
+ * rules hold for all their methods. {@link io.raftlog.spi.NodeObserver}, for metrics, has its own
+ * rules.
  *
  * <p><b>Buffers.</b> The contents of a {@link java.nio.ByteBuffer} are the bytes from its position
  * to its limit. They are opaque, so the buffer's byte order has no meaning. A buffer may be on the
@@ -19,9 +20,9 @@
  * that thread is in {@link io.raftlog.spi.Transport#send} or {@link
  * io.raftlog.spi.LogStorage#write}, all logs of the node are blocked, heartbeats included. A few
  * other threads call {@link io.raftlog.spi.LogStorage#read} and {@link
- * io.raftlog.spi.LogStorage#indexOf}. All other methods, and the reads of a start, are called on
- * the application's threads that start and close the node. Those threads may be interrupted; the
- * node's own are not.
+ * io.raftlog.spi.LogStorage#indexOf}. All other methods, and the reads during startup, are called
+ * on the application's threads that start and close the node. Those threads may be interrupted; the
+ * node's own threads are never interrupted.
  *
  * <p><b>Order.</b> A starting node opens its storage, then one log after the other. It reads each
  * log's stored state and the entries after its checkpoint. Then it starts the transport, and only

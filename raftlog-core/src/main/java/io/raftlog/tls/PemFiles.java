@@ -88,7 +88,7 @@ final class PemFiles implements Supplier<TlsKeys> {
 
   /**
    * Creates an empty key store. It stays in memory, so the JKS format suffices; PKCS12 would spend
-   * 100 ms on the empty password.
+   * 100 ms deriving a key from the empty password.
    */
   private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
     KeyStore store = KeyStore.getInstance("JKS");

@@ -11,7 +11,10 @@ final class Pkcs8 {
   private static final int OCTET_STRING = 0x04;
   private static final int SEQUENCE = 0x30;
 
-  /** Marks a DER length byte whose other bits count the length bytes that follow. */
+  /**
+   * The high bit of a DER length byte. If it is set, the other seven bits give the number of
+   * following bytes that hold the length.
+   */
   private static final int LONG_FORM = 0x80;
 
   private Pkcs8() {}
@@ -20,7 +23,8 @@ final class Pkcs8 {
   static byte[] wrap(byte[] privateKey, PublicKey publicKey) {
     ByteArrayOutputStream fields = new ByteArrayOutputStream();
     fields.writeBytes(element(INTEGER, new byte[] {0}));
-    // An encoded public key is a sequence that begins with the algorithm, including any curve.
+    // Copy the algorithm identifier, including any curve name, from the public key. It is the first
+    // element of the public key's DER sequence.
     fields.writeBytes(element(SEQUENCE, firstContent(firstContent(publicKey.getEncoded()))));
     fields.writeBytes(element(OCTET_STRING, privateKey));
     return element(SEQUENCE, fields.toByteArray());
