@@ -18,15 +18,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Advances a slice's offset row in the database to the start of a batch, or blocks the slice if the
- * database has missed a record. Thread-safe.
+ * Reconciles the offset that the database stores for a slice (a consumer group's equivalent of a
+ * partition) with the offset at which a delivered batch starts. If the database is behind, this
+ * class either advances the slice's offset row, or blocks the slice because the database has missed
+ * a record. Thread-safe.
  *
  * <p>This class serves groups for which the log stores no confirmed offsets, which record how far
  * the database has committed. {@link Confirmations} serves the other groups. Without confirmed
  * offsets, a row that is behind the log's committed offset is ambiguous: the database may have been
- * restored, or the records may have been skipped or handled by a non-transactional consumer. If
- * this instance has seen enough to recognize a restore, the slice blocks. Otherwise it continues
- * with a warning in its status.
+ * restored, or the records may have been skipped or handled by a non-transactional consumer. The
+ * slice blocks if this instance has evidence of a restore. Otherwise the slice continues, with a
+ * warning in its status.
  */
 final class Alignment {
   private static final Logger LOG = LoggerFactory.getLogger(Alignment.class);
@@ -98,7 +100,8 @@ final class Alignment {
 
   private void activate(Batch batch) throws SQLException, InterruptedException {
     List<Long> committed = group.committedOffsets();
-    // If rows that this instance has seen are gone, recreate them at the group's first offset.
+    // If this instance has used the group's offset rows before and they have disappeared, recreate
+    // them at the offset at which the group began, so that the missed records are detected.
     long first = table.firstOffset();
     boolean hadRows = first != Long.MAX_VALUE;
     long lowest = Math.min(first, Collections.min(committed));
@@ -165,9 +168,10 @@ final class Alignment {
   }
 
   /**
-   * Whether any slice's row has reached an offset. This tells a harmless trim from a restore:
-   * retention often trims past the row of an idle slice, but the log's start passes all rows only
-   * if the database was restored.
+   * Returns whether the offset row of any slice has reached {@code offset}. The caller uses this to
+   * distinguish a harmless trim from a database restore. Retention often trims past the stored
+   * offset of an idle slice, but the log's start is beyond the offsets of all slices only after a
+   * restore.
    */
   private boolean hasAnySliceReached(long offset) throws SQLException {
     return connections.autoCommit(table::currentRows).stream()
@@ -190,8 +194,9 @@ final class Alignment {
   }
 
   /**
-   * Creates the exception for a record that the database has missed. It does not suggest moveTo for
-   * a failed record, because other slices would then apply records twice.
+   * Creates the exception for a record that the database has missed. If the handler has failed on
+   * that record, the message does not suggest {@link Database#moveTo}, because that move would make
+   * other slices apply records twice.
    */
   private RetryLaterException missed(LogRecord record, long startOffset, boolean hasFailed)
       throws SQLException {

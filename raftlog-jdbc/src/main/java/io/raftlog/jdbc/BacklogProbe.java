@@ -14,8 +14,8 @@ final class BacklogProbe {
   private static final Duration MAX_WAIT = Duration.ofSeconds(1);
 
   /**
-   * The duration up to which a count is cheap enough to repeat for every call. The result of a
-   * slower count is cached, so that counting uses at most about 5% of the time.
+   * A count query that takes at most this long is repeated for every call. The result of a slower
+   * query is cached, so that counting runs at most about 5% of the time.
    */
   private static final long CHEAP_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 

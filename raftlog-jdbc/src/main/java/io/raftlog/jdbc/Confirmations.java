@@ -10,11 +10,12 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * Detects lost database commits by comparing a group's offset rows with its confirmed offsets, in
- * which the log records how far the database has committed. A row that is behind its confirmed
- * offset means that the database has lost commits, and the consumer blocks. The records are not
- * applied again automatically, because deliberately truncated tables look the same, and because a
- * replayed dead-letter record would be applied twice. Thread-safe.
+ * Detects lost database commits for a consumer group. The database stores an offset row for each of
+ * the group's slices (partitions). The log stores each slice's <em>confirmed offset</em>, up to
+ * which the database is known to have committed. A row that is behind its confirmed offset means
+ * that the database has lost commits, and the consumer blocks. The records are not applied again
+ * automatically, because deliberately truncated tables look the same, and because a replayed
+ * dead-letter record would be applied twice. Thread-safe.
  */
 final class Confirmations {
   private static final long NOTHING_LOST = Long.MAX_VALUE;
@@ -24,12 +25,15 @@ final class Confirmations {
   private final PositionTable table;
   private final boolean startsLate;
 
-  /** The confirmed offsets of all slice counts at the last check. */
+  /**
+   * The confirmed offsets at the last check: one list for each slice count that the group has used,
+   * indexed by slice number.
+   */
   private volatile List<List<Long>> lastConfirmed = List.of();
 
   /**
-   * The lowest committed offset at the first check. New rows must not start after it, because that
-   * could hide lost commits.
+   * The lowest committed offset at the first check. Newly created offset rows must not start beyond
+   * this offset, because that could hide lost commits.
    */
   private volatile long firstCommitted = Long.MAX_VALUE;
 
@@ -64,8 +68,9 @@ final class Confirmations {
   }
 
   /**
-   * Called if a batch finds no row for its slice, or a row before its start. Creates the missing
-   * rows. Blocks if the database has lost commits, or if the log does not explain the gap.
+   * Creates missing offset rows. Called if the batch's slice has no row, or if its stored offset is
+   * lower than the batch's start. Throws, to block the slice, if the database has lost commits, or
+   * if the group has not committed the offsets in that gap to the log.
    */
   void align(Batch batch, long confirmed) throws SQLException, InterruptedException {
     List<Positions.Row> rows = connections.autoCommit(table::checkedRows);
@@ -76,7 +81,8 @@ final class Confirmations {
     List<Long> offsets = group.committedOffsets();
     if (next < batch.from()
         && (offsets.size() != batch.slices() || offsets.get(batch.slice()) < batch.from())) {
-      // A call from before a backward seek would move the row past the records to be applied again.
+      // This batch may have been delivered before a backward seek. Applying it would advance the
+      // stored offset past the records that the seek is meant to redeliver.
       throw Problems.blocked(
           "the group has not committed the offsets before this batch, or has been moved back");
     }
@@ -106,7 +112,10 @@ final class Confirmations {
     return first;
   }
 
-  /** Returns a slice's next offset. A slice without a row would begin at the lowest active row. */
+  /**
+   * Returns the next offset that the database stores for a slice. If the slice has no row, returns
+   * the offset at which a new row would start, which is the lowest offset of the active rows.
+   */
   private static long next(List<Positions.Row> rows, int slices, int slice) {
     return rows.stream()
         .filter(row -> row.slices() == slices && row.slice() == slice)

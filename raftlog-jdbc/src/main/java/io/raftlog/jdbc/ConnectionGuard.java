@@ -13,7 +13,10 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps a handler from ending its transaction by accident, directly or through a statement. */
+/**
+ * Wraps the connection that a handler receives, so that the handler cannot accidentally end the
+ * transaction, either with a method such as {@code commit()} or with an SQL statement.
+ */
 final class ConnectionGuard {
   private static final Pattern ENDS_TRANSACTION =
       Pattern.compile("(?i)\\s*(commit|rollback|end|abort)(\\s+(work|transaction))?\\s*(;|$)");
@@ -35,7 +38,10 @@ final class ConnectionGuard {
     return guarded;
   }
 
-  /** Returns the failure that closed the connection, or null. A handler may have swallowed it. */
+  /**
+   * Returns the failure that closed the connection, or null. The failure is recorded here because
+   * the handler may have caught and ignored it.
+   */
   @Nullable SQLException fatalFailure() {
     return fatalFailure;
   }

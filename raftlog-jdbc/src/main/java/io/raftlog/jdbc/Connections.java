@@ -37,10 +37,11 @@ final class Connections {
           + COMMIT_DURABLY;
 
   /**
-   * Sets the timeouts for a handler's statements, unless the user has set them. A slow statement
-   * must fail before the network timeout, which would look like an outage, and no later than the
-   * handler timeout, because a closed connection keeps its locks until its statement ends. Waiting
-   * for a lock must fail even earlier, so that it is not blamed on the record.
+   * Sets the timeouts for a handler's statements, unless the user has set them. The statement
+   * timeout is shorter than the network timeout, because a network timeout would be mistaken for an
+   * outage. It is also no longer than the handler timeout, because PostgreSQL keeps the locks of a
+   * closed connection until its statement ends. The lock timeout is half of the statement timeout,
+   * so that a wait for a lock is reported as such and does not count as a failed delivery attempt.
    */
   private static final String LIMIT_STATEMENTS =
       """
@@ -82,8 +83,9 @@ final class Connections {
   }
 
   /**
-   * Returns a copy that stops waiting for a connection after {@link Reachability#LIMIT}. Relays and
-   * consumers use it, because a pool may wait much longer.
+   * Returns a copy that stops waiting for a connection after {@link Reachability#LIMIT}. Outbox
+   * relays and consumers use that copy, because the connection pool's own timeout may be much
+   * longer.
    */
   Connections abandoningWaits() {
     return new Connections(source, idleTimeout, tables, reachability, true);
@@ -139,7 +141,8 @@ final class Connections {
         false,
         connection -> {
           int required = Connection.TRANSACTION_READ_COMMITTED;
-          // H2 sets the isolation level for the session, PostgreSQL for the transaction.
+          // In H2 the isolation level belongs to the session, so it must be set here and restored
+          // afterwards. In PostgreSQL, begin() sets it for this transaction only.
           int original =
               Dialect.of(connection) == Dialect.H2
                   ? connection.getTransactionIsolation()
@@ -243,8 +246,8 @@ final class Connections {
   }
 
   /**
-   * Runs a cleanup step, and aborts the connection if it fails, because restoring auto-commit after
-   * a failed rollback would commit.
+   * Runs a cleanup step, such as a rollback, and aborts the connection if the step fails.
+   * Otherwise, restoring auto-commit after a failed rollback would commit the transaction.
    */
   private static void cleanUp(Connection connection, Cleanup cleanup) {
     try {

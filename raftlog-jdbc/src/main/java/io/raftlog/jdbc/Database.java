@@ -46,8 +46,9 @@ public final class Database {
   }
 
   /**
-   * Connects once to find out which database this is. If the database is unreachable, that check is
-   * made later, and outboxes and consumers wait for the database.
+   * Creates an instance for a data source, and connects once to detect whether the database is
+   * PostgreSQL or H2. If the database is unreachable, that check is made later, and outboxes and
+   * consumers wait for the database.
    *
    * @param dataSource preferably a pool, because each transaction borrows a connection
    * @return the database
@@ -65,8 +66,8 @@ public final class Database {
   }
 
   /**
-   * Runs the handlers of consumers in a framework's transactions. The relay and all bookkeeping
-   * outside those transactions still use the data source directly.
+   * Runs the handlers of consumers in a framework's transactions. The outbox relay and all
+   * bookkeeping outside those transactions still use the data source directly.
    *
    * @param newTransactions runs transactions on the same database
    * @return a copy that uses them
@@ -96,8 +97,8 @@ public final class Database {
   /**
    * Appends a suffix to the names of outboxes and consumer groups in raftlog's tables, but not in
    * the log. This is for tests in which several short-lived clusters share one database: with a
-   * random suffix, each cluster has its own rows and offsets. In production, a changed suffix would
-   * strand the rows of the old one.
+   * random suffix, each cluster has its own rows and offsets. In production, do not change the
+   * suffix, because the rows that were stored with the old suffix would no longer be used.
    *
    * @param newSuffix at most 32 characters; empty by default
    * @return a copy with that suffix
@@ -166,7 +167,8 @@ public final class Database {
   /**
    * Joins a consumer group whose changes to this database are committed exactly once. Each batch of
    * records shares one transaction. Slices, retries and dead letters work as in {@link
-   * RaftLog#consumeBatches}, except that a database outage uses no attempts. Does not block.
+   * RaftLog#consumeBatches}, except that failures during a database outage do not count as delivery
+   * attempts. Does not block.
    *
    * @param log the log to consume
    * @param name the consumer group's name, which must not begin with {@code outbox/}
@@ -235,10 +237,10 @@ public final class Database {
   }
 
   /**
-   * Sets the offset of a consumer group or outbox, in both the database and the log, and accepts a
-   * log that was restored or created again, or a database that has lost commits or was replaced.
-   * Blocks. Instances may keep running. If the call fails, repeat it. {@link MoveTo} does the same
-   * from the command line.
+   * Sets the offset of a consumer group or outbox, in both the database and the log. Use it to
+   * unblock a consumer or outbox after the log was restored or created again, or after the database
+   * has lost commits or was replaced. This method blocks. Instances may keep running. If the call
+   * fails, repeat it. {@link MoveTo} does the same from the command line.
    *
    * <p>If the move skips records that a consumer group has not applied, no record is applied twice.
    * Otherwise the group applies all records from the offset on, even those it has applied before.
@@ -246,8 +248,8 @@ public final class Database {
    * log's start is always safe for an outbox.
    *
    * @param log the log
-   * @param name the name of the consumer group or outbox. If both have the same name, this means
-   *     the group, and {@code outbox/NAME} means the outbox
+   * @param name the name of the consumer group or outbox. If both have the same name, the name
+   *     selects the group, and {@code outbox/NAME} selects the outbox
    * @param offset a retained offset, or the end of the log
    * @throws SQLException if the database is unreachable or rejects a statement
    * @throws InterruptedException if the thread is interrupted while it waits for the log

@@ -142,7 +142,7 @@ record Group(RaftLog log, String name, String suffix) {
 
   /**
    * Reads the first records, up to 1,000, of a range that is known to be committed. If {@code from}
-   * was trimmed, the result is empty and continues at the log's start.
+   * was trimmed, the result is empty and its next offset is the log's start offset.
    */
   CompletableFuture<ReadResult> read(long from, long end) {
     ReadOptions options =

@@ -12,7 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One delivery of a batch. Another thread can abandon it, after which it cannot begin to commit.
+ * One delivery of a batch to the handler. Another thread can abandon the call, for example on a
+ * timeout, after which the call can no longer start to commit its transaction.
  */
 final class HandlerCall {
   private static final Logger LOG = LoggerFactory.getLogger(HandlerCall.class);
@@ -92,7 +93,9 @@ final class HandlerCall {
 
   private synchronized void leave() {
     running = null;
-    Thread.interrupted(); // a leftover interrupt would close H2's file, or fail the pool
+    // Clear any pending interrupt, which would close H2's database file or make the next call to
+    // the connection pool fail.
+    Thread.interrupted();
   }
 
   private synchronized boolean isRunning() {
@@ -125,7 +128,7 @@ final class HandlerCall {
         if (Dialect.of(current.connection) == Dialect.POSTGRESQL) {
           current.connection.abort(Runnable::run);
         } else {
-          current.connection.rollback(); // H2 ignores abort
+          current.connection.rollback(); // Use a rollback, because H2 ignores Connection.abort.
         }
       } catch (SQLException e) {
         LOG.debug("cannot end the transaction of an abandoned handler", e);

@@ -51,8 +51,8 @@ final class HandlerTimeout {
       call.abandon();
       throw e;
     }
-    // Wait for the handler without a limit. If it ignores its interrupt, raftlog then sees a hung
-    // call and moves the slices to another instance.
+    // Wait for the handler without a limit. If the handler ignores the interrupt, this thread stays
+    // blocked, so raftlog detects a hung call and moves the slices to another instance.
     Throwable thrown = failure.join().orElse(null);
     if (thrown instanceof Error error) {
       throw error;

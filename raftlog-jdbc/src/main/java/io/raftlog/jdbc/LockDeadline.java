@@ -9,7 +9,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Makes a wait for a database lock fail before the handler timeout, because that timeout would
  * count as a failed attempt of the record. A transaction begins with a {@code lock_timeout} of half
- * the handler timeout, so only a slow handler needs a shorter one. Used by the handler's thread.
+ * the handler timeout, so only a slow handler needs a shorter lock timeout. Used by the handler's
+ * thread.
  */
 final class LockDeadline {
   private static final Logger LOG = LoggerFactory.getLogger(LockDeadline.class);

@@ -67,7 +67,10 @@ final class MoveSettings {
     }
   }
 
-  /** Reads the file that the variable {@code NAME_FILE} names, or else the variable itself. */
+  /**
+   * Returns a secret from the file that the environment variable {@code NAME_FILE} points to or, if
+   * that variable is not set, from the variable {@code NAME}.
+   */
   private Optional<String> secret(String name) throws IOException {
     Optional<String> file = optional(name + "_FILE");
     if (file.isEmpty()) {

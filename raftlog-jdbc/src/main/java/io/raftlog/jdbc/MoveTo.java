@@ -63,7 +63,7 @@ public final class MoveTo {
       return DONE;
     }
     if (words.size() != 3 || !words.get(2).matches("[0-9]{1,18}")) {
-      // The arguments are not repeated, because a mistaken option may contain a password.
+      // Do not print the arguments, because a mistaken option may contain a password.
       err.printf("expected a log, a name, and an offset that consists of digits%n%n%s", USAGE);
       return NOT_STARTED;
     }

@@ -17,8 +17,9 @@ final class Moves {
   private Moves() {}
 
   /**
-   * Moves the offset in the database, and then in the log. In between, a consumer skips or blocks,
-   * which is safe.
+   * Moves the offset in the database, and then in the log. The two steps need not be atomic: while
+   * the offsets differ, a running consumer either skips the records below the database's offset or
+   * blocks.
    */
   static void move(Connections connections, RaftLog log, String name, String suffix, long offset)
       throws SQLException, InterruptedException {
@@ -85,8 +86,9 @@ final class Moves {
 
   /**
    * Returns whether moving the group to an offset skips a record that has not been applied. If so,
-   * slices that are already beyond the offset must not move back. This reads the records, because
-   * the row of an idle slice lags behind even if the slice has nothing left to apply.
+   * slices that are already beyond the offset must not move back. Comparing offsets is not enough,
+   * so this method reads the records: the stored offset of an idle slice lags behind even if the
+   * slice has nothing left to apply.
    */
   private static boolean skipsRecords(Connections connections, Group group, long offset)
       throws SQLException, InterruptedException {

@@ -10,8 +10,9 @@ import java.util.UUID;
  * A transactional outbox: a message reaches the log exactly once if its database transaction
  * commits, and never otherwise. Created by {@link Database#outbox}. Thread-safe.
  *
- * <p>The messages of a transaction keep their order, and follow all messages that were committed
- * before they were added. Messages of concurrent transactions may interleave.
+ * <p>The messages of a transaction keep their order, and each message follows all messages whose
+ * transactions had committed before it was added. Messages of concurrent transactions may
+ * interleave.
  */
 public interface Outbox extends AutoCloseable {
   /** The header in which each relayed record carries the id that {@code add} returned, as text. */
@@ -21,9 +22,9 @@ public interface Outbox extends AutoCloseable {
    * Adds a message to the connection's transaction. Does not access the log, so it also works while
    * the log is unavailable or after {@link #close}.
    *
-   * <p>The row goes to the relay's schema, whatever the connection's current schema is. If
-   * PostgreSQL's {@code synchronous_commit} is off, it is set to {@code local} for this
-   * transaction.
+   * <p>The row is inserted into the schema from which the relay (the task that copies the rows to
+   * the log) reads, whatever the connection's current schema is. If PostgreSQL's {@code
+   * synchronous_commit} is off, it is set to {@code local} for this transaction.
    *
    * @param connection a connection to this outbox's database, with auto-commit off
    * @param message the message; an {@link #ID_HEADER} in it is replaced
@@ -57,8 +58,9 @@ public interface Outbox extends AutoCloseable {
 
   /**
    * Returns the relay's state and the backlog. Waits at most a second for the database, and reports
-   * a failure as {@link OutboxStatus#problem} with the last known backlog. A slow count is reused
-   * for up to ten seconds, so frequent calls are cheap even with a large backlog.
+   * a failure as {@link OutboxStatus#problem} with the last known backlog. If counting the rows is
+   * slow, the result is cached for up to ten seconds, so frequent calls are cheap even with a large
+   * backlog.
    *
    * @return a snapshot
    */

@@ -16,8 +16,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Counts an outbox's rows periodically, publishes the counts to the members, and detects rows that
- * no relay takes. It runs on its own thread on every instance, because the counts matter most when
- * the relay is paused, is stuck or reads another database. Any thread may call {@link #problem}.
+ * no instance is relaying to the log. It runs on its own thread on every instance, because the
+ * counts matter most when the relay is paused, is stuck or reads another database. Any thread may
+ * call {@link #problem}.
  */
 final class OutboxMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(OutboxMonitor.class);
@@ -26,7 +27,10 @@ final class OutboxMonitor {
   private static final long MIN_DELAY_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long MAX_DELAY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /** Limits counting to about 1% of the time, up to the maximum delay. */
+  /**
+   * The delay between two counts is this many times the duration of the last count, within the
+   * minimum and maximum delay. Counting therefore normally runs at most about 1% of the time.
+   */
   private static final int DELAY_FACTOR = 100;
 
   private final Connections connections;
@@ -34,13 +38,19 @@ final class OutboxMonitor {
   private final OutboxTable table;
   private final Supplier<ConsumerFeed> feed;
 
-  /** The longest time that a healthy relay leaves a due row waiting, including a takeover. */
+  /**
+   * The longest time that a healthy relay leaves a due row waiting, including the time for a
+   * failover to another instance.
+   */
   private final Duration maxWait;
 
   private long countNanos;
   private long lastMark = OutboxTable.NO_MARK;
 
-  /** The last time at which the mark had moved, or was not expected to move. */
+  /**
+   * The last time at which the outbox's mark (the stored log offset up to which rows were relayed
+   * and deleted) had advanced, or at which no other instance was expected to be relaying.
+   */
   private long progressNanos = System.nanoTime();
 
   private volatile @Nullable RetryLaterException problem;
@@ -80,7 +90,7 @@ final class OutboxMonitor {
       feed.get().setOutboxBacklog(summary.backlog());
       problem = findStall(summary);
     } catch (SQLException | RuntimeException | OutOfMemoryError e) {
-      // The relay and Outbox.status report database failures.
+      // Log only at DEBUG, because the relay and Outbox.status already report database failures.
       LOG.debug("{} cannot count its rows", group, e);
       feed.get().setOutboxBacklog(null);
       progressNanos = System.nanoTime();
@@ -98,8 +108,10 @@ final class OutboxMonitor {
   }
 
   /**
-   * Returns a problem if rows are overdue and the mark has not moved. Comparing database ids
-   * instead would miss a copy of the database, and a relay of an earlier version.
+   * Returns a problem if rows are overdue and no relay has advanced the mark, which suggests that
+   * the active relay reads another database. Comparing the instances' database ids would not be
+   * enough: it would miss a copied database, which has the same id, and a relay that runs an
+   * earlier version.
    */
   private @Nullable RetryLaterException findStall(OutboxTable.Summary summary) {
     long now = System.nanoTime();

@@ -52,8 +52,8 @@ public final class OutboxStatus {
   }
 
   /**
-   * {@return why this instance may have repeated messages, or an empty string} A warning does not
-   * stop the relay, and remains until the outbox is opened again.
+   * {@return why this instance may have appended some messages twice, or an empty string} A warning
+   * does not stop the relay, and remains until the outbox is opened again.
    */
   public String warning() {
     return warning;

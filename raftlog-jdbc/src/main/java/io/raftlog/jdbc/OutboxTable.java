@@ -18,8 +18,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The SQL statements for one outbox's rows and for its mark, the offset before which no relayed
- * record still has a row; see {@link Relay}.
+ * The SQL statements for one outbox's rows and for its <em>mark</em>. The mark is a log offset: the
+ * rows of all relayed records before it have been deleted. See {@link Relay}.
  */
 final class OutboxTable {
   static final long NO_MARK = -1;
@@ -46,7 +46,8 @@ final class OutboxTable {
 
   record Summary(OutboxBacklog backlog, long mark) {}
 
-  @SuppressWarnings("ArrayRecordComponent") // only passes arguments, and is never compared
+  // This record only bundles arguments, and its instances are never compared.
+  @SuppressWarnings("ArrayRecordComponent")
   private record NewRow(
       UUID id, byte @Nullable [] key, byte[] headers, byte[] payload, @Nullable Instant due) {}
 
@@ -63,8 +64,8 @@ final class OutboxTable {
   }
 
   /**
-   * Inserts a row where the relay reads it. Runs on the application's connection, whose schema and
-   * database may be different from the relay's.
+   * Inserts a row into the table that the relay reads. Runs on the application's connection, whose
+   * schema and database may be different from the relay's.
    */
   UUID insert(
       Connection connection,
@@ -83,7 +84,9 @@ final class OutboxTable {
     if (tryInsert(connection, row, known.schema(), sameServer, known.server())) {
       return row.id;
     }
-    tables.refreshLater(connections); // After a server restart or failover, compare the ids.
+    // The server identifier did not match, but it also changes at a restart or failover. Try again,
+    // and identify the database by its stored id this time.
+    tables.refreshLater(connections);
     String sameId = "? = (SELECT formation FROM raftlog_mark WHERE %s)".formatted(Tables.ID_ROW);
     if (known.id() != null && tryInsert(connection, row, known.schema(), sameId, known.id())) {
       return row.id;
@@ -152,8 +155,8 @@ final class OutboxTable {
   }
 
   /**
-   * Forces index scans. The table statistics usually describe an empty table, so PostgreSQL would
-   * otherwise scan a whole backlog.
+   * Forces index scans. The table statistics were usually collected while the outbox was empty, so
+   * PostgreSQL would otherwise choose a full scan even for a large backlog.
    */
   void preferIndexes(Connection connection) throws SQLException {
     if (Dialect.of(connection) == Dialect.POSTGRESQL) {

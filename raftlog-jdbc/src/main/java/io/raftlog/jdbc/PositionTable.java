@@ -16,7 +16,11 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** The statements on one consumer group's rows in {@code raftlog_position}. */
+/**
+ * The SQL statements for one consumer group's rows in {@code raftlog_position}. Each row stores the
+ * next offset of one slice (the group's equivalent of a partition). If the group's slice count has
+ * changed, there is a set of rows for each count, and only one set is active.
+ */
 final class PositionTable {
   /**
    * The timeout for a slice's row lock. If a paused previous owner holds the lock, waiting must not
@@ -53,7 +57,8 @@ final class PositionTable {
             connection,
             "UPDATE raftlog_position SET lock_token = ? WHERE log = ? AND name = ? AND slices = ? AND slice = ? AND active")) {
       if (Dialect.of(connection) == Dialect.POSTGRESQL) {
-        lock.setQueryTimeout(LOCK_WAIT_SECONDS); // H2 has a lock timeout by default
+        // Only PostgreSQL needs this timeout, because H2 has a lock timeout by default.
+        lock.setQueryTimeout(LOCK_WAIT_SECONDS);
       }
       Sql.bind(lock, token, group.logId(), group.rowName(), batch.slices(), batch.slice());
       if (lock.executeUpdate() == 0) {
@@ -69,7 +74,8 @@ final class PositionTable {
       }
       throw e;
     }
-    // A separate statement sees what was committed while the first one waited for the lock.
+    // Read the rows with a separate statement, which sees any changes that were committed while the
+    // UPDATE above was waiting for the lock.
     List<Positions.Row> rows =
         tables.query(
             connection,
@@ -128,7 +134,8 @@ final class PositionTable {
   }
 
   /**
-   * Makes a slice count the only active one.
+   * Activates the rows for the slice count {@code initial.size()}, creating them if necessary, and
+   * deactivates the rows for all other slice counts.
    *
    * @param initial the offset of each slice, which is used if the group has no rows yet
    * @param failed the initial value of the column {@code failed} in that case
@@ -171,7 +178,11 @@ final class PositionTable {
     return rows.isEmpty();
   }
 
-  /** Moves the rows to an offset. The caller has locked the group's row in {@code raftlog_mark}. */
+  /**
+   * Sets the next offset in the group's rows. With {@code onlyForwards}, rows that are already
+   * beyond the offset are not changed. The caller has locked the group's row in {@code
+   * raftlog_mark}.
+   */
   void reset(Connection connection, long offset, boolean onlyForwards) throws SQLException {
     if (lockAll(connection).isEmpty()) {
       insert(connection, 1, 0, offset, Positions.NO_FAILURE);
@@ -225,8 +236,8 @@ final class PositionTable {
   }
 
   /**
-   * Marks the rows before the log's start as having lost commits, so that {@link Database#moveTo}
-   * does not mistake them for idle slices.
+   * Marks the rows whose offsets are before the log's start as having lost commits, so that {@link
+   * Database#moveTo} does not mistake them for idle slices.
    */
   int markLost(Connection connection, long startOffset) throws SQLException {
     return tables.update(
@@ -239,7 +250,10 @@ final class PositionTable {
         Positions.LOST);
   }
 
-  /** Returns the offset before which all records are done. */
+  /**
+   * Returns the lowest next offset among the active rows. All records before that offset have been
+   * applied or skipped.
+   */
   long lowestNext(Connection connection) throws SQLException {
     return activeRows(connection).stream().mapToLong(Positions.Row::next).min().orElse(0);
   }

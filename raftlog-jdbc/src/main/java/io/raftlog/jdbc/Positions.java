@@ -7,7 +7,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * What the database knows about the records of one slice.
+ * The offset rows that show which records of one slice (a consumer group's equivalent of a
+ * partition) have been applied to the database.
  *
  * @param own the slice's row
  * @param earlier the rows of other slice counts, by count and in slice order. They are needed
@@ -19,12 +20,14 @@ record Positions(Row own, Map<Integer, List<Row>> earlier) {
 
   /**
    * A special value of the column {@code failed}: no transactional consumer has handled the slice
-   * yet, so a non-transactional consumer may be advancing it, as during a rolling update.
+   * yet, so a non-transactional consumer may be advancing its committed offset in the log, as
+   * during a rolling update.
    */
   static final long NOT_TAKEN_OVER = -2;
 
   /**
-   * A special value of {@code failed}: the database has lost commits whose records were trimmed.
+   * A special value of {@code failed}: the database has lost commits that cannot be applied again,
+   * because their records were trimmed from the log.
    */
   static final long LOST = -3;
 

@@ -12,7 +12,10 @@ import java.util.stream.Stream;
 final class Problems {
   static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
-  /** Follows advice to call {@link Database#moveTo}. A status shows only 400 characters in all. */
+  /**
+   * The text that is appended to a message that advises calling {@link Database#moveTo}. It is
+   * short because a consumer's status shows only 400 characters.
+   */
   static final String MOVE_TOOLS =
       ". Without code, use /actuator/raftlogmove or run io.raftlog.jdbc.MoveTo";
 
@@ -49,7 +52,7 @@ final class Problems {
       return String.valueOf(failure.getMessage());
     }
     // Use the innermost exception, because the message of a failed JDBC batch contains the
-    // statement's values.
+    // statement's parameter values, which may be confidential.
     return find(failure, SQLException.class)
         .reduce((outer, inner) -> inner)
         .map(e -> describeSql(SqlFailure.of(failure), e))
@@ -73,14 +76,17 @@ final class Problems {
   }
 
   /**
-   * Returns the first line of a driver's message. Later lines may contain the statement and its
-   * values.
+   * Returns the first line of a driver's message. Later lines are omitted because they may expose
+   * the statement and its values.
    */
   static String firstLine(SQLException e) {
     return String.valueOf(e.getMessage()).lines().findFirst().orElse("");
   }
 
-  /** Returns those of a failure and its causes that have the given type, outermost first. */
+  /**
+   * Returns the exceptions of the given type in a failure's chain of causes, including the failure
+   * itself, outermost first.
+   */
   static <T> Stream<T> find(Throwable failure, Class<T> type) {
     return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
         .limit(MAX_CAUSES)

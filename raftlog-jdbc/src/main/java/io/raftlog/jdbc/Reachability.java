@@ -8,14 +8,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Tracks how long this instance has been unable to get any connection. Thread-safe. */
+/** Tracks how long this instance has been unable to get any database connection. Thread-safe. */
 final class Reachability {
   /** After this time without a connection, another instance should take over. */
   static final Duration LIMIT = Duration.ofSeconds(10);
 
   /**
-   * The shorter wait that applies once the database counts as unreachable. Slices occasionally
-   * return to an unfit instance, and should not wait for the full limit again.
+   * The shorter wait that applies once the database counts as unreachable. The consumer group
+   * occasionally assigns slices to this instance again, and these slices should not be stalled for
+   * the full {@link #LIMIT} each time.
    */
   private static final Duration RETRY_WAIT = Duration.ofSeconds(1);
 
@@ -41,8 +42,8 @@ final class Reachability {
   }
 
   /**
-   * Whether this instance has had no connection for {@link #LIMIT}. A pool that its own handlers
-   * have exhausted does not count.
+   * Whether this instance has had no connection for {@link #LIMIT}. Returns false while any
+   * connection is in use, because this instance's own handlers may just have exhausted the pool.
    */
   synchronized boolean isLost() {
     return isFailing
@@ -54,13 +55,17 @@ final class Reachability {
     return connectionsInUse > 0;
   }
 
-  /** Returns what to report about a failure outside a handler. */
+  /**
+   * Converts a failure that occurred outside a handler into an exception that makes the slice wait.
+   * If the database is unreachable, the exception also lets another instance take over.
+   */
   RetryLaterException problem(Throwable failure) {
     return isLost() ? Problems.unreachable(failure) : Problems.retryLater(failure);
   }
 
   /**
-   * Call this on the thread that is about to borrow a connection.
+   * Starts to track a request for a connection. Must be called on the thread that is about to
+   * borrow the connection.
    *
    * @param abandonsWait whether to interrupt the thread if it has no connection within the limit. A
    *     pool may wait much longer; HikariCP does so for 30 seconds
@@ -105,7 +110,7 @@ final class Reachability {
 
     /**
      * Throws a timeout exception if the request failed because this class interrupted it. The
-     * pool's own exception would speak of an interrupt, which would confuse an operator.
+     * pool's own exception would report an interrupt, which would confuse an operator.
      */
     synchronized void throwIfTimedOut(Exception failure) throws SQLException {
       if (hasTimedOut && !isConnected) {

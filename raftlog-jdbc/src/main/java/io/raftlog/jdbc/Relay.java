@@ -36,8 +36,9 @@ final class Relay {
 
   /**
    * The number of due rows that one query lists. It covers many batches, because each query must
-   * first skip the index entries of all rows deleted since the last vacuum. Resuming after the last
-   * row instead would miss late commits.
+   * first skip the index entries of all rows deleted since the last vacuum. The query cannot
+   * instead start after the last relayed row, because it would miss earlier rows whose transactions
+   * committed late.
    */
   private static final int LISTED_ROWS = 20_000;
 
@@ -72,7 +73,8 @@ final class Relay {
   }
 
   /**
-   * Takes over if necessary, and relays one batch.
+   * Relays one batch of rows. If this relay has no producer yet, it first takes over: it fences the
+   * previous relay, and deletes the rows that are already in the log.
    *
    * @param expectsRows whether to skip the cheap query that tests for due rows
    * @return whether there may be more to do immediately
@@ -126,7 +128,8 @@ final class Relay {
   }
 
   private Producer takeOver() throws SQLException, InterruptedException {
-    // Query first, so that a database outage does not fill the log with registrations.
+    // Query the database before registering the producer. Each registration is written to the log,
+    // so retries during a database outage would otherwise fill the log.
     boolean isNew = connections.autoCommit(table::mark) == OutboxTable.NO_MARK;
     Producer registered = register();
     long end =
@@ -185,9 +188,10 @@ final class Relay {
   }
 
   /**
-   * Whether any due row is old enough to have been relayed before an offset, so that its record may
-   * have been trimmed and the row may be relayed twice. Retention often trims past an idle outbox's
-   * mark, which is harmless if all rows are newer.
+   * Returns whether any due row is old enough that it may already have been relayed to an offset
+   * below {@code offset}. If the log was trimmed up to that offset, the relay cannot find the row's
+   * record, and may append it twice. Retention often trims past an idle outbox's mark, which is
+   * harmless if all rows are newer than the trimmed records.
    */
   private boolean hasRowOlderThan(long offset) throws SQLException, InterruptedException {
     OutboxTable.Backlog backlog = connections.autoCommit(table::backlog);

@@ -4,7 +4,10 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What a relay has achieved and what it is waiting for. Thread-safe. */
+/**
+ * Tracks the progress of an outbox's {@link Relay}: the number of relayed rows, its mark (the log
+ * offset up to which rows have been deleted), and any current wait or failure. Thread-safe.
+ */
 final class RelayProgress {
   /** The time after which a wait for the database or the log is reported as a problem. */
   static final Duration SLOW = Duration.ofSeconds(5);

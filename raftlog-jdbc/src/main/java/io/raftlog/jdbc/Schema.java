@@ -30,7 +30,9 @@ final class Schema {
     try {
       connections.transaction(Schema::createIfMissing);
     } catch (SQLException e) {
-      // The tables may be in a later schema of the search path, where this role can only use them.
+      // Ignore a missing privilege if the tables are accessible anyway. They may exist in a later
+      // schema of the search path, and this role may be allowed to use tables but not to create
+      // them.
       if (!DENIED_STATES.contains(String.valueOf(e.getSQLState())) || !areVisible(connections)) {
         throw e;
       }
@@ -70,7 +72,8 @@ final class Schema {
       connections.autoCommit(connection -> Sql.update(connection, select));
       return true;
     } catch (SQLException e) {
-      return false; // The caller reports why the tables could not be created.
+      // Ignore this error, because the caller reports why the tables could not be created.
+      return false;
     }
   }
 

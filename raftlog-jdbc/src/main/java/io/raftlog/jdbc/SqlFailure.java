@@ -11,11 +11,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Classifies the failure of a transaction, and decides what follows it. Both steps are pure
- * functions. If the causes of a failure have several kinds, the kind that is declared first wins.
+ * Classifies the failure of a transaction, and decides how the consumer reacts. Both steps are pure
+ * functions. If the exceptions in a chain of causes match several constants, the constant that is
+ * declared first wins.
  */
 enum SqlFailure {
-  /** A {@link RetryLaterException}. */
+  /** The failure is, or was caused by, a {@link RetryLaterException}. */
   POSTPONED,
 
   /** PostgreSQL ended an idle transaction. It also closes the connection. */
@@ -62,7 +63,7 @@ enum SqlFailure {
 
   private static final Pattern OWN_TABLE = Pattern.compile("(?i)raftlog_(outbox|mark|position)");
 
-  /** How far a delivery had come when it failed. */
+  /** The stage that a delivery had reached when it failed. */
   enum Phase {
     BEFORE_HANDLER,
     IN_HANDLER,
@@ -76,9 +77,12 @@ enum SqlFailure {
      * counts a failed attempt for a single record.
      */
     FAIL,
-    /** Wait and report, without using an attempt. */
+    /**
+     * Report the problem in the consumer's status and retry later, without counting a failed
+     * delivery attempt.
+     */
     WAIT,
-    /** Wait and report, and let another instance take over. */
+    /** Like {@link #WAIT}, but also let another instance take over this consumer's slices. */
     UNFIT
   }
 
@@ -108,7 +112,8 @@ enum SqlFailure {
     if (Problems.find(failure, RetryLaterException.class).findAny().isPresent()) {
       return POSTPONED;
     }
-    // A timeout that closes the connection may be hidden behind the rollback that then fails.
+    // Also inspect suppressed exceptions. After a timeout has closed the connection, the rollback
+    // fails too, and the timeout may appear only as a suppressed exception.
     Stream<SqlFailure> hiddenTimeouts =
         Problems.find(failure, Throwable.class)
             .flatMap(cause -> Stream.of(cause.getSuppressed()))
@@ -141,12 +146,16 @@ enum SqlFailure {
       return situation.isUnreachable ? Outcome.UNFIT : Outcome.WAIT;
     }
     if (situation.records > 1 && this != POSTPONED) {
-      return Outcome.FAIL; // Split the batch: its size may cause deadlocks and timeouts.
+      // Failing makes raftlog redeliver the records one at a time, which helps if the batch's size
+      // has caused a deadlock or a timeout.
+      return Outcome.FAIL;
     }
     boolean blamesRecord =
         switch (this) {
           case POSTPONED, NO_CONNECTION, ENVIRONMENT, OWN_SCHEMA -> false;
-          case IDLE_TIMEOUT -> situation.hadIdleTimeout; // A JVM pause can cause one too.
+          // Blame the record only for its second idle timeout, because a JVM pause can also cause
+          // an idle timeout.
+          case IDLE_TIMEOUT -> situation.hadIdleTimeout;
           case STATEMENT_TIMEOUT -> situation.phase == Phase.IN_HANDLER;
           case SCHEMA -> situation.schemaWait.compareTo(MAX_MIGRATION) >= 0;
           case LIMIT, RECORD -> true;

@@ -19,7 +19,10 @@ import java.util.function.LongSupplier;
  * its own transactions. Thread-safe.
  */
 public final class SqlRetries {
-  /** A slice's first and latest schema error since its last success. */
+  /**
+   * The times of a slice's first and latest schema error (such as a missing table) since its last
+   * successful batch.
+   */
   private record SchemaErrors(long firstNanos, long lastNanos) {}
 
   private final Reachability reachability;
@@ -34,8 +37,8 @@ public final class SqlRetries {
 
   /**
    * Wraps a handler, so that a database outage or a migration makes the slice wait without using up
-   * a record's attempts. The SQL state among the causes of the handler's exception decides what
-   * follows.
+   * a record's delivery attempts. The SQL state among the causes of the handler's exception
+   * determines how the failure is handled.
    *
    * <p>If the handler could get no connection, the returned handler throws {@link
    * RetryLaterException} for a batch of any size, and {@link UnfitInstanceException} after ten
@@ -80,8 +83,8 @@ public final class SqlRetries {
   }
 
   /**
-   * Throws if the slice must wait without counting an attempt. Otherwise the caller rethrows the
-   * failure.
+   * Throws a {@link RetryLaterException} if the failure must not count as a delivery attempt. If
+   * this method returns, the caller rethrows the original failure.
    */
   void throwIfNoAttempt(Batch batch, Phase phase, Throwable failure) {
     SqlFailure kind = SqlFailure.of(failure);
@@ -110,8 +113,9 @@ public final class SqlRetries {
   }
 
   /**
-   * Returns how long the slice has had schema errors. A long gap begins a new period, because the
-   * slice was idle or had another owner in between.
+   * Records a schema error, and returns how long the slice has been failing with such errors. The
+   * measurement restarts after a long time without an error, because the slice was idle or had
+   * another owner in between.
    */
   private Duration recordSchemaError(Batch batch) {
     long now = clockNanos.getAsLong();

@@ -26,7 +26,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Adds rows, and runs a {@link Relay} while this instance owns the outbox's consumer group. */
+/**
+ * Implements {@link Outbox}: inserts messages into the outbox table, and runs the {@link Relay}
+ * that copies them to the log. All instances join a consumer group, and only the instance that owns
+ * the group's single slice runs its relay.
+ */
 final class TableOutbox implements Outbox {
   private static final Logger LOG = LoggerFactory.getLogger(TableOutbox.class);
 
@@ -161,8 +165,8 @@ final class TableOutbox implements Outbox {
     try {
       while (!stopping.isDone()) {
         Threads.awaitDone(stopping, relayWhileOwner());
-        // Rejoin the group after a delay. The feed can have ended without stopping the outbox only
-        // because a permission is missing.
+        // Rejoin the group after a delay. If the consumer has ended but the outbox is still
+        // running, the cause is a missing permission, which may be granted later.
         if (feed.ended().isDone() && !Threads.awaitDone(stopping, REJOIN_DELAY)) {
           feed = joinGroup();
         }
@@ -182,8 +186,9 @@ final class TableOutbox implements Outbox {
    */
   private Duration relayWhileOwner() throws InterruptedException {
     try {
-      // A standby looks up the tables too, because add() needs their location, and an unfit
-      // instance must be able to recover.
+      // Look up the tables even on an instance that is not relaying. add() needs their location,
+      // and an instance that has lost its database connection must notice when the database is
+      // back.
       if (!hasFoundTables) {
         connections.tables.refresh(connections);
         hasFoundTables = true;
@@ -216,8 +221,8 @@ final class TableOutbox implements Outbox {
   }
 
   /**
-   * Reports or clears a problem, in this outbox's status and the cluster's. Returns whether the
-   * status changed.
+   * Reports or clears a problem, in this outbox's status and in the consumer status that all
+   * members see. Returns whether the status changed.
    */
   private boolean report(@Nullable RetryLaterException problem) {
     boolean hasChanged = progress.finish(problem == null ? "" : Problems.describe(problem));

@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Knows in which database and schema raftlog's tables are, and qualifies their names, so that a
+ * Tracks in which database and schema raftlog's tables are, and qualifies their names, so that a
  * connection's current schema does not matter. Thread-safe.
  *
  * <p>The schema is fixed when a relay or a consumer first uses the tables. Until then, {@link
@@ -69,8 +69,9 @@ final class Tables {
   /**
    * Returns the schema that {@link #probe} has found, or else looks up the tables on this
    * connection. The probed schema is preferred because messages may already have been added there,
-   * and because a pooled connection may keep the schema that its previous user has set. It is
-   * ignored if a routing data source gave the probe another database.
+   * and because a pooled connection may keep the schema that its previous user has set. The probed
+   * schema is ignored if the probe was connected to another database, as can happen with a routing
+   * data source.
    */
   private String probedOrCurrentSchema(Connection connection) throws SQLException {
     Location probed = location;
@@ -146,7 +147,10 @@ final class Tables {
     return Objects.requireNonNull(found.id, "the database's id was deleted while it was created");
   }
 
-  /** Refreshes on another thread, because the caller may hold the pool's only connection. */
+  /**
+   * Runs {@link #refresh} on another thread, because the caller may hold the pool's only
+   * connection.
+   */
   void refreshLater(Connections connections) {
     Runnable task =
         () -> {

@@ -29,8 +29,9 @@ final class TransactionalConsumer implements ConsumeHandler<List<LogRecord>>, Ex
   private static final Logger LOG = LoggerFactory.getLogger(TransactionalConsumer.class);
 
   /**
-   * The limit on attempts to align a slice's row. Two suffice, unless an owner with another slice
-   * count interferes.
+   * The maximum number of attempts to align a slice's offset row, which means creating the row or
+   * advancing it to the start of a batch. Two attempts suffice, unless a consumer with another
+   * slice count changes the rows concurrently.
    */
   private static final int MAX_ALIGNMENT_STEPS = 5;
 
@@ -40,9 +41,14 @@ final class TransactionalConsumer implements ConsumeHandler<List<LogRecord>>, Ex
     NOT_ALIGNED
   }
 
-  /** One try of a transaction that needs the slice's row. */
+  /**
+   * One attempt at a transaction that requires the slice's offset row to be aligned with the batch.
+   */
   private interface Attempt {
-    /** {@code isChecked} tells whether a gap before the batch has been compared with the log. */
+    /**
+     * Runs the transaction. {@code isChecked} is true if any gap between the row's offset and the
+     * start of the batch has already been checked against the log.
+     */
     Outcome run(boolean isChecked) throws Exception;
   }
 
@@ -92,7 +98,9 @@ final class TransactionalConsumer implements ConsumeHandler<List<LogRecord>>, Ex
       return confirmations.check(expected);
     } catch (SQLException e) {
       if (SqlFailure.of(e) == SqlFailure.NO_CONNECTION && connections.reachability.isInUse()) {
-        throw e; // Running handlers have exhausted the pool, which must not stop their slices.
+        // Running handlers have exhausted the connection pool. Rethrow the plain exception, because
+        // a RetryLaterException would block all slices of this consumer.
+        throw e;
       }
       throw connections.reachability.problem(e);
     }
@@ -136,7 +144,9 @@ final class TransactionalConsumer implements ConsumeHandler<List<LogRecord>>, Ex
     boolean followsSuccess = Objects.equals(nextAfterSuccess.remove(batch.slice()), batch.from());
     try {
       if (hung != null && hung.abandon() && hung.batch.size() == 1) {
-        markFailed(hung.batch); // an operator may have skipped its record
+        // Mark the hung call's record as failed, because an operator may have skipped that record,
+        // and the resulting gap must not be mistaken for lost commits.
+        markFailed(hung.batch);
       }
       // Mark the record as failed in advance if this may be its last attempt, because a crash would
       // leave no chance to mark it afterwards. A record that follows a success and has more
@@ -150,9 +160,9 @@ final class TransactionalConsumer implements ConsumeHandler<List<LogRecord>>, Ex
         alignment.remember(batch, true);
       }
     } catch (Exception | Error e) {
-      // Unless the batch will be split, its first record may now go to the dead-letter log or be
-      // skipped by an operator, so mark it as failed. Marking also reveals whether the commit
-      // succeeded despite its exception.
+      // Unless the batch will be redelivered one record at a time, its first record may now go to
+      // the dead-letter log or be skipped by an operator, so mark it as failed. Marking also
+      // reveals whether the commit succeeded despite its exception.
       boolean mayBePassed =
           call.hasStarted() && (batch.size() == 1 || SqlFailure.of(e) == SqlFailure.POSTPONED);
       if (!mayBePassed || markFailed(batch) != Outcome.ALREADY_DONE || batch.size() > 1) {
@@ -202,7 +212,8 @@ final class TransactionalConsumer implements ConsumeHandler<List<LogRecord>>, Ex
             });
       } catch (Exception e) {
         request.throwIfTimedOut(e);
-        // On a broken connection, a framework reports the failed rollback instead of its cause.
+        // Prefer the original exception. On a broken connection, a framework throws the failure of
+        // its rollback instead.
         throw Objects.requireNonNullElse(failure.get(), e);
       }
     }
@@ -240,9 +251,9 @@ final class TransactionalConsumer implements ConsumeHandler<List<LogRecord>>, Ex
   }
 
   /**
-   * Stores in the slice's row that a batch's first record has failed, so that the database accepts
-   * a later gap at that record, after a dead letter or a skip. If that cannot be stored, the slice
-   * waits and no attempt is counted.
+   * Stores in the slice's row that a batch's first record has failed, so that the gap is not
+   * mistaken for lost commits if the record is later skipped or sent to the dead-letter log. If the
+   * mark cannot be stored, the slice waits and no attempt is counted.
    */
   private Outcome markFailed(Batch batch) {
     LogRecord record = batch.get(0);
@@ -270,7 +281,9 @@ final class TransactionalConsumer implements ConsumeHandler<List<LogRecord>>, Ex
   private PositionTable.@Nullable Lock lockIfAligned(
       Connection connection, Batch batch, boolean isChecked) throws SQLException {
     PositionTable.Lock lock = table.lock(connection, batch);
-    // Dead letters and skips leave a gap before the batch, but so does a seek that has replaced it.
+    // The row may be behind the batch's start because records were skipped or sent to the
+    // dead-letter log, which is harmless, or because a backward seek has made this batch obsolete.
+    // Accept a gap only after it has been checked against the log.
     long required = isChecked ? batch.confirmed().orElse(batch.from()) : batch.from();
     return lock != null && lock.positions().own().next() >= required ? lock : null;
   }
