@@ -28,6 +28,8 @@ public @interface RaftLogCluster {
   /** {@return the ids of the logs; methods that take no log id use the first} */
   String[] logs() default TestCluster.DEFAULT_LOG;
 
-  /** {@return how long each wait of the cluster may take before the test fails} */
+  /**
+   * {@return how long each waiting method of {@link TestCluster} may block before the test fails}
+   */
   int timeoutSeconds() default TestCluster.DEFAULT_TIMEOUT_SECONDS;
 }

@@ -244,7 +244,10 @@ public final class TestCluster implements AutoCloseable {
     return start(node.id().value(), new MemoryStorage());
   }
 
-  /** Starts a node with the next id, adds it to the members, and waits until it votes. */
+  /**
+   * Starts a node with the next unused id, such as n4, adds it to the members, and waits until it
+   * votes.
+   */
   public RaftLogNode addNode() {
     String id = "n" + (ids.size() + 1);
     RaftLogNode node = start(id, new MemoryStorage());
@@ -488,7 +491,10 @@ public final class TestCluster implements AutoCloseable {
       return this;
     }
 
-    /** Adds a log with {@link #quickOptions}. Without a log, the cluster has one named "test". */
+    /**
+     * Adds a log with {@link #quickOptions}. If no log is added, the cluster gets one log named
+     * "test".
+     */
     public Builder log(String logId) {
       return log(logId, quickOptions().build());
     }
