@@ -63,7 +63,10 @@ final class LogCopy {
   private CompletableFuture<ReadResult> read;
   private long next = NOT_STARTED;
 
-  /** The duration of the last read, with its backoff. Set by the thread that completes the read. */
+  /**
+   * The duration of the last read, including the backoff before it. Set by the thread that
+   * completes the read.
+   */
   private volatile long readNanos;
 
   /**
@@ -147,7 +150,7 @@ final class LogCopy {
       throw handleFailure(Failure.of(e));
     }
     if (!result.records().isEmpty() && isPaused()) {
-      // Keeps the records, and checks again after the backoff.
+      // The subscription is paused. Hold back these records, and check again after the backoff.
       read = signalWhenDone(CompletableFuture.supplyAsync(() -> result, BACKOFF));
       return new ArrayList<>();
     }

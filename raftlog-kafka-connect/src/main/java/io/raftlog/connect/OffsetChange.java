@@ -16,9 +16,10 @@ import java.util.function.BiFunction;
 import org.apache.kafka.connect.errors.ConnectException;
 
 /**
- * Applies an operator's change of a stopped connector's offsets to its subscriptions. A task
- * without a stored offset begins at its subscription, so a reset would otherwise have no effect.
- * Applying a change twice is harmless. Used by one thread.
+ * Applies an operator's change of a stopped connector's offsets to the connector's durable
+ * subscriptions in raftlog. A task without a stored offset begins at its subscription's committed
+ * offset, so a reset would otherwise have no effect. Applying a change twice is harmless. Used by
+ * one thread.
  */
 final class OffsetChange {
   /** The timeout for moving the subscriptions, well below the 90 s of Connect's REST requests. */
@@ -40,7 +41,8 @@ final class OffsetChange {
             throw new ConnectException("a partition must be {\"log\": NAME}, but was " + partition);
           }
         });
-    // For a reset, Connect passes only the partitions that have a stored offset.
+    // A reset passes only the partitions that have a stored offset. An empty map is therefore a
+    // reset before any offset was stored, and applies to all logs.
     if (offsets.isEmpty()) {
       config.logs().forEach(log -> targets.put(log, Optional.empty()));
     }

@@ -71,8 +71,8 @@ public final class RaftLogSourceTask extends SourceTask {
   }
 
   /**
-   * Returns the records of one log, so that a failure of another log cannot discard them. Waits up
-   * to a second.
+   * Returns the next records, waiting up to a second. Each call returns records of only one log,
+   * because an exception from a second log would discard the records already taken from the first.
    */
   @Override
   public @Nullable List<SourceRecord> poll() throws InterruptedException {
@@ -83,7 +83,7 @@ public final class RaftLogSourceTask extends SourceTask {
       return null;
     }
     LogCopy ready = copies.stream().filter(LogCopy::isReady).findFirst().orElseThrow();
-    // The logs take turns.
+    // Move this log to the end of the list, so that a busy log cannot starve the others.
     copies.remove(ready);
     copies.add(ready);
     return ready.take();

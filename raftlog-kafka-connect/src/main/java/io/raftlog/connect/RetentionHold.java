@@ -21,9 +21,9 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  *
  * <p>The subscription does not follow Kafka's acknowledgements, because without transactions a
- * record is acknowledged before Connect stores its offset. It moves beyond the stored offset only
- * across an unbroken range of {@link SkippedOffsets}, because an earlier record may still be in
- * flight when Connect drops a later record.
+ * record is acknowledged before Connect stores its offset. The subscription does advance past
+ * {@link SkippedOffsets}, which never reach Kafka, but only if they directly follow the stored
+ * offset. Otherwise it could pass an earlier record that is still in flight.
  */
 final class RetentionHold {
   private static final Logger LOG = LoggerFactory.getLogger(RetentionHold.class);
@@ -34,13 +34,16 @@ final class RetentionHold {
   private final Supplier<Optional<SourceOffset>> storedOffset;
   private final SkippedOffsets skipped = new SkippedOffsets();
 
-  /** Used in place of the stored offset until Connect has stored one. */
+  /** The offset at which the task began. It is used until Connect has stored an offset. */
   private volatile long initialOffset;
 
   /** The offset after the last record that Kafka has acknowledged, or else the initial offset. */
   private final AtomicLong acknowledgedEnd = new AtomicLong();
 
-  /** The end of the reads that the task has passed to Connect. Owned by the task's thread. */
+  /**
+   * The end offset, exclusive, of the last read whose records the task has passed to Connect. Owned
+   * by the task's thread.
+   */
   private long readEnd;
 
   /** The value of {@link #readEnd} when the latest poll began. Owned by the task's thread. */
@@ -96,8 +99,8 @@ final class RetentionHold {
    * Called when a poll begins, which means that Connect has sent or dropped all earlier records.
    *
    * @param hasCommitted whether Connect has committed a transaction since the previous poll. That
-   *     transaction covered all records returned before that poll, so those that Kafka has not
-   *     acknowledged were dropped by a transform
+   *     transaction covered all records returned before that poll, so any of those records that
+   *     Kafka has not acknowledged were dropped by a transform
    */
   void onPoll(boolean hasCommitted) {
     if (hasCommitted) {

@@ -5,9 +5,9 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The offsets of one log that will never reach Kafka: snapshots, timers, other groups' replayed
- * records, and records that a transform has dropped. Connect stores no offset for them.
- * Thread-safe.
+ * The offsets of one log that will never reach Kafka: a state machine's internal snapshot and timer
+ * records, dead-letter records that were replayed for other consumer groups, and records that a
+ * transform has dropped. Connect stores no offset for them. Thread-safe.
  */
 final class SkippedOffsets {
   /** Maps the first offset of each unbroken range to its end, which is exclusive. */

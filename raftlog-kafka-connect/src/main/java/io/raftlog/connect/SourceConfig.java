@@ -26,7 +26,10 @@ final class SourceConfig extends AbstractConfig {
   static final String RETRY_TIMEOUT = "raftlog.retry.timeout.ms";
   static final String TOPIC_PREFIX = "topic.prefix";
 
-  /** One hour. Connect never restarts a failed task, so this must outlast an ordinary outage. */
+  /**
+   * The default time for which a task retries before it fails: one hour. Connect never restarts a
+   * failed task, so the timeout must outlast an ordinary outage.
+   */
   private static final long DEFAULT_RETRY_TIMEOUT_MILLIS = 3_600_000;
 
   SourceConfig(Map<String, String> properties) {

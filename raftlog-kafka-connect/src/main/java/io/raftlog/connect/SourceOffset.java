@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
  * The offset that Connect stores for a log. Its keys are a stored format, and must not change.
  *
  * @param next the offset of the next record to copy
- * @param formation the formation id of the log that the offset refers to; null if an operator has
- *     set the offset for any log of that name
+ * @param formation the random id that the log was given when it was bootstrapped, which
+ *     distinguishes it from other logs of the same name; null if an operator has set the offset
+ *     without an id, in which case the offset applies to any log of that name
  */
 record SourceOffset(long next, @Nullable String formation) {
   static Map<String, String> partition(String log) {
@@ -42,14 +43,17 @@ record SourceOffset(long next, @Nullable String formation) {
     return Map.of("next", next, "formation", formation);
   }
 
-  /** Returns the offset in its log of a record that this connector has created. */
+  /**
+   * Returns the raftlog offset of the record from which this connector has created a {@code
+   * SourceRecord}.
+   */
   static long offsetOf(SourceRecord record) {
     return (Long) Objects.requireNonNull(record.sourceOffset().get("next")) - 1;
   }
 
   /**
    * Returns a log's formation id, which distinguishes it from other logs of the same name. A client
-   * knows the id after its first response.
+   * knows the id once it has received a response from a member.
    */
   static String formationOf(RaftLog log) {
     return log.status().formationId().orElseThrow().toString();

@@ -101,7 +101,8 @@ final class Validation {
     if (config.logs().isEmpty()) {
       reject(SourceConfig.LOGS, "name at least one log");
     }
-    // A topic's name has at most 249 characters, and a log's name at most 64.
+    // The prefix may have 185 characters: Kafka's limit of 249 for a topic name, minus the maximum
+    // of 64 for a log name.
     if (!config.topic("").matches("[A-Za-z0-9._-]{0,185}")) {
       reject(
           SourceConfig.TOPIC_PREFIX,
@@ -154,7 +155,8 @@ final class Validation {
       try {
         check.join();
       } catch (CompletionException e) {
-        // Other failures, such as a timeout during an election, say nothing about the settings.
+        // Report only a missing permission. Other failures, such as a timeout during an election,
+        // do not mean that the settings are wrong.
         if (Failure.of(e).cause() instanceof AccessRefusedException refused) {
           reject(tokenKey(), String.valueOf(refused.getMessage()));
         }
