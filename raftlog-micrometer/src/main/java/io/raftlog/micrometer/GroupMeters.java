@@ -14,8 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes the pauses, slices and backlog of one log's consumer groups. Only one thread at a time
- * may use it.
+ * Publishes gauges for one log's consumer groups: whether each group is paused, its lag per slice
+ * and as a time, and its pending dead-letter records. Only one thread at a time may use it.
  */
 final class GroupMeters {
   private static final String GROUP = "subscription";

@@ -56,7 +56,7 @@ final class LogMeters implements LogObserver {
   private final GroupMeters groups;
   private final QuotaMeters quotas;
 
-  /** The last term in which a leader was known; 0 before the first. */
+  /** The last term in which a leader was known; 0 until the first leader is known. */
   private final AtomicLong leaderTerm = new AtomicLong();
 
   LogMeters(
@@ -245,7 +245,9 @@ final class LogMeters implements LogObserver {
   @Override
   public void refresh() {
     LogStatus status = log.status();
-    statusChanged(status); // catches a leader that was elected before this observer was added
+    // Process the current status too, because no event reports a leader that was elected before
+    // this observer was added.
+    statusChanged(status);
     if (status.isAlive()) { // skip a stopped replica, whose disk measurement is stale
       status.disk().ifPresent(node::diskMeasured);
     }
@@ -298,7 +300,10 @@ final class LogMeters implements LogObserver {
     Map<String, Long> flags = new HashMap<>();
     if (node.isMember) {
       subscriptions.forEach(subscription -> flags.put(subscription.name(), 0L));
-    } else { // A client knows only its own consumers.
+      // Report only the groups that this client has joined, because a client cannot see the
+      // consumers
+      // of other instances.
+    } else {
       consumers.forEach(consumer -> flags.put(consumer.name(), 0L));
     }
     consumers.stream().filter(test).forEach(consumer -> flags.put(consumer.name(), 1L));

@@ -40,17 +40,24 @@ final class MeterGroup {
     this.tags = tags;
   }
 
-  /** A group with the same tags, which is removed separately. */
+  /**
+   * Returns a new group with the same tags. Its meters are removed independently of this group's.
+   */
   MeterGroup another() {
     return new MeterGroup(registry, tags);
   }
 
-  /** A group with one more tag, which is removed separately. */
+  /**
+   * Returns a new group with one more tag. Its meters are removed independently of this group's.
+   */
   MeterGroup another(String key, String value) {
     return new MeterGroup(registry, tags.and(key, value));
   }
 
-  /** A group with more or replaced tags, which is removed separately. */
+  /**
+   * Returns a new group with added or replaced tags. Its meters are removed independently of this
+   * group's.
+   */
   MeterGroup another(Tags more) {
     return new MeterGroup(registry, tags.and(more));
   }
