@@ -15,7 +15,8 @@ package io.raftlog.spring;
  * @param failures the number of failed delivery attempts
  * @param deadLetters the number of records sent to the dead-letter log
  * @param problem why the listener is retrying, waiting or cannot receive records, or which records
- *     of unknown types it has skipped although no setting asked for that; otherwise empty
+ *     of unknown types it has skipped although skipping was not explicitly configured; otherwise
+ *     empty
  */
 public record ListenerStatus(
     String name,

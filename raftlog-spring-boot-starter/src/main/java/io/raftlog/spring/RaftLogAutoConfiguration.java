@@ -82,7 +82,9 @@ public final class RaftLogAutoConfiguration {
   }
 
   @Bean
-  @Lazy(false) // The other members need this one, whether the application uses it or not.
+  // Start the node eagerly, because the other members need it for their quorum even if no bean uses
+  // it.
+  @Lazy(false)
   @ConditionalOnRaftLogMember
   @ConditionalOnMissingBean(RaftLogs.class)
   RaftLogNode raftLogNode(
@@ -184,7 +186,8 @@ public final class RaftLogAutoConfiguration {
     boolean mayChangeId = isClient && properties.producerId() == null;
     return StartFailure.ofProperties(
         () -> {
-          // Instances with the same unresolved placeholder would fence each other.
+          // Reject an unresolved placeholder. All instances would otherwise use the same literal
+          // producer id, and fence each other.
           Assert.isTrue(
               !producerId.contains("${"),
               "cannot resolve the placeholder in raftlog.producer-id=%s; define its variable"

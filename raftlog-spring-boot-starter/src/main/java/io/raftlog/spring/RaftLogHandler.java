@@ -12,8 +12,8 @@ import java.lang.annotation.Target;
  *
  * <p>A record's {@linkplain RaftLogType type header} names a class, and the record goes to the
  * method whose payload parameter has that class. At most one method may instead take a parameter
- * without a type name, such as a {@link io.raftlog.LogRecord} or a {@code String}. That default
- * method receives all other records.
+ * whose class does not identify a record type, such as a {@link io.raftlog.LogRecord} or a {@code
+ * String}. That default method receives all other records.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

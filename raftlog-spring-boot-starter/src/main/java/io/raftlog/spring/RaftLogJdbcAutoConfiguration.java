@@ -45,7 +45,9 @@ public final class RaftLogJdbcAutoConfiguration {
 
   @Bean
   @Lazy(false)
-  @DependsOnDatabaseInitialization // Otherwise a lazy Flyway would find our tables in its schema.
+  // Run the application's migrations first. Otherwise a lazily initialized Flyway would find
+  // raftlog's tables in a schema that it expects to be empty.
+  @DependsOnDatabaseInitialization
   ApplicationDatabase raftLogApplicationDatabase(
       DataSource dataSource,
       RaftLogProperties properties,

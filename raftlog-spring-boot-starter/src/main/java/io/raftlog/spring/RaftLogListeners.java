@@ -113,7 +113,7 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
    *
    * @param name a {@linkplain ListenerStatus#name listener name}, or a subscription name, which
    *     selects this application's listeners with that subscription on all logs
-   * @return a future that completes when the pause is durable; calls may still be running
+   * @return a future that completes when the pause is durable; listener calls may still be running
    * @throws IllegalArgumentException if no listener with a subscription has that name, or if this
    *     member does not have the listener's log
    */

@@ -40,7 +40,7 @@ import org.springframework.util.unit.DataSize;
  * @param transport Connections between nodes.
  * @param tls Mutual TLS between members.
  * @param storage Storage settings of this node.
- * @param admin Endpoint for the command line.
+ * @param admin Admin endpoint, which the raftlog command-line tool connects to.
  * @param leadsOnlyIfItMust Whether this node becomes leader only if no other voter can. Useful for
  *     a high-latency node.
  * @param servers Addresses (host:port) at which the members serve clients. Makes this process a
@@ -232,7 +232,7 @@ public record RaftLogProperties(
     }
 
     /**
-     * What a log keeps; see {@link io.raftlog.Retention}.
+     * A log's retention policy; see {@link io.raftlog.Retention}.
      *
      * @param age Time for which records are retained. A number without a unit means days.
      * @param bytes Former name of min-bytes. This is a minimum; use max-bytes to limit the size.
@@ -269,7 +269,7 @@ public record RaftLogProperties(
   }
 
   /**
-   * The start and retries of listeners.
+   * The startup and retry settings of listeners.
    *
    * @param autoStartup Whether listeners start with the application.
    * @param attempts Number of delivery attempts before a record goes to the dead-letter log.
@@ -343,11 +343,12 @@ public record RaftLogProperties(
       @Nullable DataSize diskWarningBytes) {}
 
   /**
-   * The endpoint for the command line; see {@link io.raftlog.admin.AdminServer.Builder}.
+   * The admin endpoint, which the raftlog command-line tool connects to; see {@link
+   * io.raftlog.admin.AdminServer.Builder}.
    *
-   * @param enabled Whether to serve the command line. Needs a token or a token file.
-   * @param address Address (host:port) to listen on. Defaults to 127.0.0.1:7500. Beyond loopback it
-   *     needs TLS.
+   * @param enabled Whether to start the admin endpoint. Needs a token or a token file.
+   * @param address Address (host:port) to listen on. Defaults to 127.0.0.1:7500. An address other
+   *     than loopback requires TLS.
    * @param token Admin token, which grants access to all records.
    * @param tokenFile File that holds the token.
    * @param tlsBundle Name of an SSL bundle with a key store. Turns HTTPS on.
@@ -368,7 +369,8 @@ public record RaftLogProperties(
   }
 
   /**
-   * This process as a client; see {@link io.raftlog.RaftLogClient.Builder}. A member ignores it.
+   * The settings that apply if this process is a client; see {@link
+   * io.raftlog.RaftLogClient.Builder}. A member ignores them.
    *
    * @param id Name in log lines, metrics and the producer id. Defaults to the host's name.
    * @param token Token with which this client authenticates.
@@ -393,7 +395,8 @@ public record RaftLogProperties(
    * The endpoint for clients; see {@link io.raftlog.netty.NettyAcceptor}. A client ignores it.
    *
    * @param address Address (host:port) to listen on. Turns the endpoint on. It needs a rules file,
-   *     a token, a token file or a ClientAccess bean, and beyond loopback TLS.
+   *     a token, a token file or a ClientAccess bean. An address other than loopback also requires
+   *     TLS.
    * @param rulesFile ACL file with the clients' tokens and permissions. Changes take effect without
    *     a restart.
    * @param token Token that grants a client all permissions on all logs.

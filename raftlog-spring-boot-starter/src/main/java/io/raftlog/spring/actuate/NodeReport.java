@@ -52,7 +52,8 @@ final class NodeReport {
     this.listeners = listeners;
     this.outbox = outbox;
     if (!(node instanceof RaftLogNode)) {
-      var unused = node.observe((log, usage) -> opened(log)); // The observer ends with the client.
+      // The observer need not be removed, because closing the client removes it.
+      var unused = node.observe((log, usage) -> opened(log));
     }
   }
 
@@ -125,7 +126,10 @@ final class NodeReport {
     return node instanceof RaftLogNode;
   }
 
-  /** Finds a log without opening it on a client. Empty if the log has just been deleted. */
+  /**
+   * Finds a log. On a client, considers only the logs that are already open, because opening
+   * another log would affect readiness. Empty if the log has just been deleted.
+   */
   Optional<RaftLog> findLog(String id) {
     if (isMember()) {
       return node.findLog(id);

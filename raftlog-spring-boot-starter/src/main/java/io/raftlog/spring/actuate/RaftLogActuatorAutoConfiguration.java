@@ -53,7 +53,10 @@ public final class RaftLogActuatorAutoConfiguration {
       return new RaftLogEndpoint(report);
     }
 
-    /** Needs its own property, so that a default access for all endpoints does not enable it. */
+    /**
+     * Creates the endpoint that moves offsets. It must be enabled by its own access property, so
+     * that a default access level for all endpoints cannot enable it by accident.
+     */
     @Bean
     @ConditionalOnAvailableEndpoint
     @ConditionalOnProperty(
@@ -105,8 +108,8 @@ public final class RaftLogActuatorAutoConfiguration {
     }
 
     /**
-     * Binds the metrics to the registry in an application without the actuator, which would
-     * otherwise bind them. With the actuator, the second binding has no effect.
+     * Binds the metrics to the registry in case the application does not use Spring Boot Actuator.
+     * If Actuator is present, it binds them too, and the second binding has no effect.
      */
     @Bean
     SmartInitializingSingleton raftLogMetricsBinding(

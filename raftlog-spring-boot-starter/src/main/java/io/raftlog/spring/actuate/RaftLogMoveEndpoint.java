@@ -62,7 +62,10 @@ public final class RaftLogMoveEndpoint {
     }
   }
 
-  /** Puts the reason into the body, because Spring Boot hides an exception's message by default. */
+  /**
+   * Creates an error response with the reason in its body, because Spring Boot hides an exception's
+   * message by default.
+   */
   private static WebEndpointResponse<Map<String, Object>> error(int status, String reason) {
     return new WebEndpointResponse<>(Map.of("error", reason), status);
   }

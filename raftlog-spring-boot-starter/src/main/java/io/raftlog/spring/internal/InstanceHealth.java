@@ -19,7 +19,7 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 
 /**
  * Decides whether the instance is alive and ready, for the probes, the health component, the
- * metrics and the log. Thread-safe.
+ * metrics and log messages. Thread-safe.
  *
  * <p>A member's health is that of its node. A client does not know which logs its application
  * needs, so this class also checks the logs of the {@link RaftLog} beans.

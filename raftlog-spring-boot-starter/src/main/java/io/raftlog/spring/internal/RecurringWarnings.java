@@ -9,8 +9,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
 /**
- * Limits the log lines about frequent events without leaving any event out. The first event of a
- * kind is logged immediately, and further events as one line per interval. Thread-safe.
+ * Rate-limits the log messages about frequent events, while still counting every event. The first
+ * event of a kind is logged immediately, and further events are summarized in one line per
+ * interval. Thread-safe.
  */
 public final class RecurringWarnings {
   private static final long INTERVAL_SECONDS = 10;

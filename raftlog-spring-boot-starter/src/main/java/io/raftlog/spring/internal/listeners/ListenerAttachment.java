@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Attaches a listener to its log, which means starting its consumer or, without a subscription,
- * fixing where it starts reading. Whichever thread sees the log first does this, so that the
- * listener cannot miss a record that this thread appends next. Thread-safe; never waits for the
- * cluster.
+ * fixing where it starts reading. The first thread that finds the log attaches the listener, even
+ * if it is an application thread that is about to append. The listener therefore cannot miss that
+ * thread's record. Thread-safe; never waits for the cluster.
  */
 final class ListenerAttachment {
   /**

@@ -120,8 +120,8 @@ public final class ListenerCalls {
   }
 
   /**
-   * Describes the records of unknown types that were skipped although no setting asks for skipping.
-   * Returns an empty string if there are none.
+   * Describes the records of unknown types that were skipped although skipping was not explicitly
+   * configured. Returns an empty string if there are none.
    */
   String skipProblem() {
     PayloadReader.Skipped last = lastUnconfiguredSkip;

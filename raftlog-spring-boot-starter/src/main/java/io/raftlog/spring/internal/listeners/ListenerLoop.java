@@ -102,8 +102,8 @@ public final class ListenerLoop implements Runnable {
     }
 
     /**
-     * Whether this problem is minor, so that the status shows a report of skipped records instead,
-     * if there is one.
+     * Returns whether this problem is minor. If the listener has skipped records of unknown types,
+     * its status reports those records instead of a minor problem.
      */
     boolean isMinor() {
       return Set.of(ProblemKind.NONE, ProblemKind.WARNING, ProblemKind.DELAYED).contains(kind);
@@ -153,7 +153,9 @@ public final class ListenerLoop implements Runnable {
         // commits. Register it explicitly, because the lambda below hides that interface.
         handler instanceof ExternalStore store ? options.withStore(store) : options,
         records -> {
-          allAttached.get(); // This listener may append to the logs of the other listeners.
+          // Wait until all listeners have subscribed. This listener may append to their logs, and
+          // they could otherwise miss those records.
+          allAttached.get();
           calls.handle(records, handler);
         });
   }
@@ -298,8 +300,8 @@ public final class ListenerLoop implements Runnable {
 
   /**
    * Waits until the listener's log and dead-letter log exist, and returns the listener's
-   * attachment. A log that is created at runtime is missing before its creation, and at first on a
-   * node with a wiped disk.
+   * attachment. A log that is created at runtime may not have been created yet, or may not have
+   * been replicated yet to a node whose disk was wiped.
    */
   private ListenerAttachment.Attached awaitAttachment() throws Stopped {
     attachment.allowRetry(true);
@@ -345,7 +347,8 @@ public final class ListenerLoop implements Runnable {
 
   private void warnOfMissingLog(String problem) {
     if (node instanceof RaftLogClient client && client.member().isEmpty()) {
-      LOG.warn("{} {}", label, problem); // A disconnected client cannot tell which logs exist.
+      // Do not list the available logs, because a disconnected client does not know them.
+      LOG.warn("{} {}", label, problem);
     } else {
       LOG.warn("{} {}; the available logs are {}", label, problem, node.logs());
     }
@@ -455,14 +458,17 @@ public final class ListenerLoop implements Runnable {
         calls.handle(batch);
         return null;
       } catch (Exception | Error e) {
-        checkRunning(); // The shutdown may have caused the failure.
+        // Stop without reporting the failure if the listener is shutting down, because the shutdown
+        // may have caused it.
+        checkRunning();
         Optional<RetryLaterException> later = ListenerMethod.findRetryLater(e);
         if (later.isEmpty()) {
           return e;
         }
         postpone(batch.get(0).offset(), later.get());
       } finally {
-        Thread.interrupted(); // A leftover interrupt would fail the method's next call.
+        // Clear any pending interrupt, which would make the listener method's next call fail.
+        Thread.interrupted();
       }
     }
   }

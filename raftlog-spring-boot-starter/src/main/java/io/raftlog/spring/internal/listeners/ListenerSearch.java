@@ -32,8 +32,8 @@ import org.springframework.core.type.classreading.SimpleMetadataReaderFactory;
 import org.springframework.util.ClassUtils;
 
 /**
- * Finds the beans that have listeners. Creates a lazy bean only if it may have one. Owned by the
- * thread that starts the application.
+ * Finds the beans that have listeners. Creates a lazy bean only if that bean may have a listener.
+ * Owned by the thread that starts the application.
  */
 public final class ListenerSearch {
   private static final Logger LOG = LoggerFactory.getLogger(ListenerSearch.class);
@@ -80,7 +80,9 @@ public final class ListenerSearch {
           ? null
           : AutoProxyUtils.determineTargetClass(beans, beanName);
     } catch (CannotLoadBeanClassException e) {
-      return null; // A lazy bean whose library is not on the class path.
+      // Ignore a lazy bean whose class cannot be loaded, because its library is not on the class
+      // path.
+      return null;
     }
   }
 
@@ -126,7 +128,8 @@ public final class ListenerSearch {
     try {
       return declaresListener(classFiles.getMetadataReader(type.getName()).getAnnotationMetadata());
     } catch (IOException e) {
-      return false; // A generated class has no file.
+      // A class that was generated at runtime, such as a proxy, has no class file to read.
+      return false;
     }
   }
 

@@ -10,8 +10,9 @@ import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.availability.ReadinessState;
 
 /**
- * Reports the application as live or ready only while its node is too. Publishes no events, so it
- * never overrides the application's own REFUSING_TRAFFIC state. Thread-safe.
+ * Reports the application as live or ready only while its raftlog node or client is also alive or
+ * ready, respectively. Publishes no events, so it never overrides the application's own
+ * REFUSING_TRAFFIC state. Thread-safe.
  */
 public final class NodeAvailability extends ApplicationAvailabilityBean {
   private final ObjectProvider<InstanceHealth> health;

@@ -45,7 +45,9 @@ public final class StateMachineBeans implements BeanFactoryPostProcessor {
             state.isPrototype(),
             name,
             "it must be a prototype bean, because the node needs a new instance for each empty state");
-        state.setAutowireCandidate(false); // An injected instance would never receive commands.
+        // Forbid injecting the state machine class itself. Spring would inject a separate instance,
+        // which never receives commands.
+        state.setAutowireCandidate(false);
         ((BeanDefinitionRegistry) beans)
             .registerBeanDefinition(name + ".replicated", definition(beans, name, type));
       }
@@ -86,7 +88,9 @@ public final class StateMachineBeans implements BeanFactoryPostProcessor {
     // Exclude the bean from ahead-of-time processing, because Spring cannot generate code for an
     // instance supplier. This class registers the bean again at run time.
     definition.setAttribute(BeanRegistrationAotProcessor.IGNORE_REGISTRATION_ATTRIBUTE, true);
-    definition.setLazyInit(false); // Readiness and timers need it even if no bean injects it.
+    // Start the state machine even if no bean injects it, because it affects readiness and must run
+    // its timers.
+    definition.setLazyInit(false);
     return definition;
   }
 
@@ -122,7 +126,8 @@ public final class StateMachineBeans implements BeanFactoryPostProcessor {
         : node.replicated(log, () -> beans.getBean(name, StateMachine.class), options);
   }
 
-  @SuppressWarnings("unchecked") // The bean's definition has the real type arguments.
+  // The cast is safe, because the bean definition declares the real type arguments to Spring.
+  @SuppressWarnings("unchecked")
   private static Object startTyped(
       RaftLogNode node, String log, Supplier<Object> states, StateOptions options) {
     return node.replicatedTyped(

@@ -78,7 +78,7 @@ public final class MicrometerObservations implements Observations, SmartInitiali
             .observe(() -> insert.apply(withHeaders(message, headers, Message.MAX_HEADERS - 1))));
   }
 
-  /** Returns an observation that puts its trace into the headers when it starts. */
+  /** Returns an observation that adds its trace context to {@code headers} when it starts. */
   private Observation sending(String name, String logId, Map<String, String> headers) {
     SenderContext<Map<String, String>> context =
         new SenderContext<>((carrier, header, value) -> headers.put(header, value));

@@ -20,7 +20,7 @@ import tools.jackson.databind.json.JsonMapper;
 public final class JsonConverters {
   /** One of the starter's own converters. */
   interface Json extends PayloadConverter {
-    /** Throws {@link IllegalArgumentException} if no payload can become this type. */
+    /** Throws {@link IllegalArgumentException} if no payload can be converted to this type. */
     void checkReadable(Type type);
   }
 
@@ -28,8 +28,8 @@ public final class JsonConverters {
 
   /**
    * Checks that Jackson can instantiate a type, by reading an empty JSON object. {@code
-   * faultyClass} returns the class that an exception blames, or null if the exception blames the
-   * input.
+   * faultyClass} extracts from a Jackson exception the class whose definition is invalid, or
+   * returns null if the exception is about the input.
    */
   private static void probe(
       Json converter, Type type, Function<Exception, @Nullable Class<?>> faultyClass) {

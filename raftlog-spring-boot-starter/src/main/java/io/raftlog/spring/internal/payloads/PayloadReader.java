@@ -22,13 +22,14 @@ import org.springframework.core.ResolvableType;
 import org.springframework.util.Assert;
 
 /**
- * Reads a listener's payload parameter, with regard to the record's type header. The header only
- * chooses among the classes that the parameter permits; no class is loaded by name. Thread-safe.
+ * Reads a listener's payload parameter, taking the record's type header into account. The header
+ * only chooses among the classes that the parameter permits; no class is loaded by name.
+ * Thread-safe.
  *
  * <p>If the header names a type that another listener on the log accepts, the record is ignored.
- * The exception is a record that has every field of this parameter's class, which is then treated
- * as a partial view of the record's type. {@link UnknownTypes} describes what happens to all other
- * types.
+ * The exception is a record that has every field of this parameter's class, in which case the
+ * record is delivered, because the class is taken to be a partial view of the record's type. {@link
+ * UnknownTypes} describes what happens to all other types.
  */
 public final class PayloadReader {
   /**

@@ -33,7 +33,7 @@ record PayloadShape(Class<?> type, List<DataField> fields, PayloadConverter conv
     }
   }
 
-  /** Returns null if the class's fields are not accessible. */
+  /** Inspects the fields of a type. Returns null if they are not accessible by reflection. */
   static @Nullable PayloadShape of(Type type, PayloadConverter converter) {
     boolean isJackson = converter instanceof JsonConverters.Json;
     Class<?> raw = ResolvableType.forType(type).toClass();
@@ -43,7 +43,9 @@ record PayloadShape(Class<?> type, List<DataField> fields, PayloadConverter conv
       ReflectionUtils.doWithFields(
           raw, field -> fields.add(describe(field, blank, isJackson)), PayloadShape::isData);
     } catch (RuntimeException e) {
-      return null; // A module does not open the class or a superclass.
+      // Reflection has failed, because the module of the class or of a superclass does not open its
+      // package.
+      return null;
     }
     return new PayloadShape(raw, fields, converter);
   }
@@ -52,7 +54,9 @@ record PayloadShape(Class<?> type, List<DataField> fields, PayloadConverter conv
     try {
       return converter.read(new byte[] {'{', '}'}, type);
     } catch (IOException | RuntimeException e) {
-      return null; // The class requires some field.
+      // The class cannot be created from an empty JSON object, so its default field values are
+      // unknown.
+      return null;
     }
   }
 
@@ -60,7 +64,8 @@ record PayloadShape(Class<?> type, List<DataField> fields, PayloadConverter conv
       throws IllegalAccessException {
     field.setAccessible(true);
     List<String> names = new ArrayList<>(List.of(field.getName()));
-    // With a custom converter, Jackson's annotations may not be on the class path.
+    // Read Jackson's annotations only if Jackson is the converter. With a custom converter, they
+    // may not be on the class path.
     JsonProperty property = isJackson ? field.getAnnotation(JsonProperty.class) : null;
     if (property != null) {
       names.add(property.value());
@@ -93,7 +98,7 @@ record PayloadShape(Class<?> type, List<DataField> fields, PayloadConverter conv
    * values, because a field may be set to its default value, and a setter may fill a field with
    * another name.
    *
-   * @param value what was read from the record; null if that has failed
+   * @param value the converted payload; null if the conversion failed
    */
   boolean isMostlyMissingFrom(LogRecord record, @Nullable Object value) {
     if (fields.isEmpty() || !(converter instanceof JsonConverters.Json)) {
@@ -108,7 +113,8 @@ record PayloadShape(Class<?> type, List<DataField> fields, PayloadConverter conv
       if (value == null) {
         return true;
       }
-      // A field that the mapper itself leaves out, such as a null, is not missing.
+      // Serialize the value again to see which fields the mapper writes. A field that the mapper
+      // omits, such as a null, does not count as missing.
       Set<String> written = namesIn(converter.write(value));
       filled = Math.max(filled, written.stream().filter(given::contains).count());
       return value.getClass() == type && 2 * filled <= Math.min(fields.size(), written.size());
@@ -121,7 +127,7 @@ record PayloadShape(Class<?> type, List<DataField> fields, PayloadConverter conv
    * Whether a record provides every field of this class. Returns false for a class without fields,
    * which would otherwise match every record.
    *
-   * @param value what was read from the record; null if that failed
+   * @param value the converted payload; null if the conversion failed
    * @param source the record's own class. Its fields count as provided, since a writer may omit
    *     nulls and defaults
    */

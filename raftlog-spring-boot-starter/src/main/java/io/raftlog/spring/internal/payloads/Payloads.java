@@ -53,7 +53,7 @@ public final class Payloads {
 
   /**
    * Encodes a record key. Accepts only types with a stable encoding, because equal keys must reach
-   * the same slice.
+   * the same slice (partition) of a consumer group.
    */
   public static byte[] writeKey(Object key) {
     if (key instanceof byte[] bytes) {

@@ -23,7 +23,8 @@ public final class UnconvertibleException extends Exception {
    * header, which should name the converter's exception.
    */
   @Override
-  @SuppressWarnings("OverrideThrowableToString") // getMessage cannot drop this class's name.
+  // Overriding getMessage would not be enough, because Throwable.toString adds this class's name.
+  @SuppressWarnings("OverrideThrowableToString")
   public String toString() {
     return String.valueOf(getCause());
   }

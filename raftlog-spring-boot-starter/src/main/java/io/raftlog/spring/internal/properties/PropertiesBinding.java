@@ -19,8 +19,9 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.PropertySource;
 
 /**
- * Binds {@link RaftLogProperties} and {@link AddedProperties} from {@link PropertySources} and with
- * {@link PropertyValues}, and leaves the application's other properties alone. Stateless.
+ * Binds {@link RaftLogProperties} and {@link AddedProperties} using the sources that {@link
+ * PropertySources} has prepared and the converters of {@link PropertyValues}. The application's
+ * other properties are not affected. Stateless.
  *
  * <p>{@link #onStart} makes Spring's binder skip these two records. The binder then creates a
  * default instance, which {@link #onCreate} replaces with the bound one.

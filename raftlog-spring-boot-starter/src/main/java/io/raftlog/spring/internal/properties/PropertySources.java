@@ -70,8 +70,9 @@ final class PropertySources {
   }
 
   /**
-   * Returns the origins of the unknown environment variables and system properties. Spring rejects
-   * unknown properties only if they come from other sources.
+   * Returns the origins of the unknown environment variables and system properties. They are
+   * collected for a warning, because Spring rejects an unknown property only if it comes from
+   * another source, such as a configuration file.
    */
   List<String> ignored() {
     return ignored;
@@ -250,8 +251,8 @@ final class PropertySources {
   /**
    * Decides whether a retention keyword (forever or needed) or the nested retention options apply,
    * and hides the other. Options override the keyword only if they include an age or a minimum
-   * size. With a maximum size alone, a log that was to be kept forever would inherit the default
-   * age.
+   * size. If a maximum size alone could override the keyword, a log that was to be kept forever
+   * would inherit the default age.
    */
   private void resolveRetention(int position, ConfigurationPropertyName keyword) {
     List<ConfigurationProperty> options =

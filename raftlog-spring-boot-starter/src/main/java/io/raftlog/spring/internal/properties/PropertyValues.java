@@ -71,7 +71,10 @@ final class PropertyValues {
     }
   }
 
-  /** Whether a size is positive, below 1 MiB and without a unit, which was probably forgotten. */
+  /**
+   * Returns whether a size has no unit and is positive but below 1 MiB, which suggests that the
+   * unit was forgotten.
+   */
   static boolean isSmallUnitlessSize(String value) {
     return value.matches("0*[1-9][0-9]{0,6}")
         && Long.parseLong(value) < DataSize.ofMegabytes(1).toBytes();

@@ -39,8 +39,9 @@ import org.slf4j.LoggerFactory;
  * <p>A producer that has failed is replaced only after all its appends have completed, so that
  * retried appends keep their order.
  *
- * <p>An append cannot be cancelled once the producer has it. An append with a timeout therefore
- * stays in the queue while no leader is known, where it can still expire without any effect.
+ * <p>An append cannot be cancelled once it has been passed to the producer. An append with a
+ * timeout therefore stays in the queue while no leader is known, where it can still expire without
+ * any effect.
  *
  * <p>Clients on one host have the same default producer id. A fenced client switches to {@code
  * id/2}, then {@code id/3} and so on, and retries its appends, until each client has its own id. An
@@ -340,7 +341,9 @@ public final class LazyProducer {
     boolean isDenied = failure instanceof AccessRefusedException;
     if (isDenied
         || (failure instanceof RaftLogException && !(failure instanceof BackpressureException))) {
-      producer = null; // The producer has failed, and fails its other appends too.
+      // Drop the producer, because it has failed permanently. Its other in-flight appends will fail
+      // too.
+      producer = null;
     }
     boolean mustChangeId = mayChangeId && failure instanceof ProducerFencedException;
     isIdTaken |= mustChangeId;

@@ -22,7 +22,7 @@ public final class BundleCertificates {
 
   public BundleCertificates(BeanFactory beans, ResourceLoader resources) {
     this.beans = beans;
-    // As in Spring's SslAutoConfiguration: a location without a prefix is a file.
+    // Treat a location without a prefix as a file path, as Spring's SslAutoConfiguration does.
     this.resources = ApplicationResourceLoader.get(resources, true);
   }
 

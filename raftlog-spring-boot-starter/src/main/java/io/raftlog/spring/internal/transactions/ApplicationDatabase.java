@@ -24,7 +24,7 @@ import org.springframework.util.function.SingletonSupplier;
 public final class ApplicationDatabase implements SmartInitializingSingleton {
   private static final Logger LOG = LoggerFactory.getLogger(ApplicationDatabase.class);
 
-  /** The row that an outbox would relay next to a log. */
+  /** The next row that one outbox would relay to one log. */
   record FirstRow(String log, String outbox, boolean isOverdue) {}
 
   private final DataSource dataSource;
@@ -107,7 +107,10 @@ public final class ApplicationDatabase implements SmartInitializingSingleton {
     }
   }
 
-  /** Returns the first row of each outbox and log, except the rows of other in-memory logs. */
+  /**
+   * Returns the next row to relay for each pair of outbox and log. With in-memory logs, excludes
+   * the rows of other application contexts, which have a different name suffix.
+   */
   List<FirstRow> firstRows() {
     return allFirstRows().stream()
         .filter(row -> row.outbox().endsWith(nameSuffix))

@@ -88,7 +88,9 @@ public final class OutboxRelays implements OutboxReports, SmartLifecycle, AutoCl
     database.open();
     isEnabled = true;
     if (isRunning()) {
-      start(); // Restart the search, which ends if the tables are missing at startup.
+      // Restart the background search for rows, because it has ended if the tables were missing at
+      // startup.
+      start();
     }
   }
 
@@ -113,7 +115,9 @@ public final class OutboxRelays implements OutboxReports, SmartLifecycle, AutoCl
       Outbox outbox = opened.outbox(log, name, options.withMaxMessageBytes(maxBytes));
       relays.put(log.id(), new Relay(log, outbox));
       if (isClosed) {
-        outbox.close(); // A closed outbox still accepts rows, for the next run.
+        // The application is shutting down, so stop the new relay. A closed outbox still accepts
+        // rows, which another instance or the next run relays.
+        outbox.close();
       }
       onLog.forEach(action -> action.accept(log.id()));
       return outbox;
@@ -125,7 +129,8 @@ public final class OutboxRelays implements OutboxReports, SmartLifecycle, AutoCl
   private void searchUntil(CountDownLatch end) {
     try {
       while (search()) {
-        // A client knows no logs until it has connected, so look for missing logs sooner.
+        // Search again sooner while logs are missing. On a client, all logs appear to be missing
+        // until it has connected.
         if (end.await(missingLogs.isEmpty() ? SEARCH_INTERVAL_SECONDS : 1, TimeUnit.SECONDS)) {
           return;
         }
@@ -280,7 +285,8 @@ public final class OutboxRelays implements OutboxReports, SmartLifecycle, AutoCl
   }
 
   /**
-   * Starts after the listeners, so that a new consumer group receives the rows of an earlier run.
+   * Returns a phase that starts the relays after the listeners. A new consumer group then exists
+   * before rows from an earlier run of the application are relayed, and receives them.
    */
   @Override
   public int getPhase() {

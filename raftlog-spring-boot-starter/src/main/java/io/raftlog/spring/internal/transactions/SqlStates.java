@@ -40,7 +40,9 @@ final class SqlStates {
     }
     if (failure instanceof TransactionSystemException rollback
         && rollback.getApplicationException() instanceof Exception original) {
-      // The rollback has failed, and Spring has replaced the listener's exception.
+      // The rollback has failed, so Spring has thrown its own exception in place of the listener's.
+      // Use the listener's exception if it has an SQL state, and otherwise assume a lost
+      // connection.
       return hasState(original) ? original : new SQLException(text, CONNECTION_LOST, failure);
     }
     if (hasState(failure)) {
