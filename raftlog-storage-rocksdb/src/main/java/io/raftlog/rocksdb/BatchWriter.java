@@ -25,8 +25,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes the changes of all logs on the storage's writer thread: everything queued since the last
- * sync becomes one batch with one sync (group commit). Then each log gets the result. The writer
- * thread owns all fields except those guarded by {@code submitLock}.
+ * sync becomes one batch with one sync (group commit). Then each log is notified whether its writes
+ * are durable or have failed. The writer thread owns all fields except those guarded by {@code
+ * submitLock}.
  *
  * <p>The next batch grows while a sync is in progress, so a busier node needs fewer syncs per
  * write. No write waits for a batch to fill.

@@ -5,7 +5,10 @@ import io.raftlog.rocksdb.wal.DurableMark;
 import java.io.IOException;
 import org.rocksdb.RocksDBException;
 
-/** Makes batches durable. Called by the writer thread only. */
+/**
+ * Writes batches of changes to the disk and syncs them, on behalf of {@link BatchWriter}. Called by
+ * the writer thread only.
+ */
 interface Committer {
   /**
    * Prepares an empty batch to be filled. An exception is fatal, as in {@link #commit}.
@@ -24,8 +27,9 @@ interface Committer {
   boolean isMarkDirty();
 
   /**
-   * Syncs the {@link DurableMark}, and writes any deferred keys to RocksDB. Called when nothing has
-   * been written for a while, and when the writer thread ends.
+   * Syncs the {@link DurableMark}, and writes to RocksDB any keys that earlier commits have
+   * buffered on the heap. Called when nothing has been written for a while, and when the writer
+   * thread ends.
    */
   void syncMark() throws IOException, RocksDBException;
 }

@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compacts sparse (mostly unused) write-ahead log files by moving their live entries, one {@link
- * EntryMove} at a time. Owned by the reclaimer thread.
+ * Compacts sparse (mostly unused) write-ahead log files by copying their live (neither trimmed nor
+ * truncated) entries to the newest file, one {@link EntryMove} at a time. Owned by the thread of
+ * the {@link SpaceReclaimer}.
  */
 final class EntryMover {
   /** The result of a step. */
@@ -26,7 +27,8 @@ final class EntryMover {
      */
     NOTHING,
     /**
-     * Nothing was moved, because RocksDB must first flush the raised layout version to its tables.
+     * Nothing was moved yet. The first move requires a newer version of the database layout, and
+     * RocksDB has not flushed the new version number to its table files.
      */
     NEEDS_TABLES,
     /**
@@ -35,7 +37,10 @@ final class EntryMover {
     PROGRESS
   }
 
-  /** The disk space that a move leaves free, in bytes, because a failed write stops the storage. */
+  /**
+   * The disk space that a move must leave free, in bytes. A write that fails on a full disk would
+   * stop the storage.
+   */
   private static final long SPARE_BYTES = 4L << 20;
 
   private static final Logger LOG = LoggerFactory.getLogger(EntryMover.class);

@@ -42,8 +42,9 @@ final class FileUsage {
 
   /**
    * The threshold that is used instead of {@link #SPARSE} for a file from which entries were
-   * removed. Other files keep the lower threshold: record headers alone can push a file of small
-   * entries below this one, so its entries would be moved again and again.
+   * removed. A file from which nothing was removed uses the lower threshold. If its entries are
+   * small, record headers alone can make it less than 80% live, so with this threshold its entries
+   * would be moved again and again.
    */
   private static final double SPARSE_AFTER_LOSS = 0.8;
 
@@ -139,7 +140,8 @@ final class FileUsage {
   private void addSpans(int log, long fromFile, long toFile) {
     for (Span span : UsedFiles.read(database, log, used -> used.spans(fromFile, toFile))) {
       Usage usage = files.get(span.file);
-      if (usage != null) { // a missing file is reported when the log is opened
+      // Skip entries whose file is missing. That error is reported when the log is opened.
+      if (usage != null) {
         usage.spans.add(span);
       }
     }
@@ -189,9 +191,10 @@ final class FileUsage {
   }
 
   /**
-   * Chooses entries to move out of sparse files. The more a move costs, the more waste is accepted:
-   * if two fifths of the sparsest file are live, sparse files may waste a tenth of the size of all
-   * files. As a result, entries that the next trims remove are rarely moved.
+   * Chooses entries to move out of sparse files. A file with many live entries is expensive to
+   * compact, so the fuller the sparsest file is, the more unused space is tolerated. For example,
+   * if 40% of that file is live, unused space may reach 10% of the size of all files. This delay
+   * avoids copying entries that are about to be trimmed anyway.
    *
    * @param acceptedBytes additional bytes of waste to tolerate
    * @return null when no move is worth its cost

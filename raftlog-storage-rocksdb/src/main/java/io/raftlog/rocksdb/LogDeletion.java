@@ -10,8 +10,9 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
 /**
- * Deletes a log in one record, so a crash leaves all of it or nothing. Queued for the writer
- * thread; its caller waits for it.
+ * A task that deletes a log. The deletion is a single write-ahead log record, so a crash leaves the
+ * log either intact or completely deleted. The writer thread runs the task, and the caller waits
+ * for it.
  *
  * <p>Deleted entry locations can reappear in RocksDB (see {@link UsedFiles}). To keep such
  * locations from being used, the log's number is never reused, and its first index is set beyond
@@ -19,7 +20,10 @@ import org.rocksdb.RocksIterator;
  */
 record LogDeletion(Database database, String logId, int number, CompletableFuture<Void> done)
     implements Task {
-  /** Describes the deletion as a trim of the whole log, for the reclaimer. */
+  /**
+   * Describes the deletion as a trim of the whole log, so that the {@link SpaceReclaimer} frees the
+   * log's disk space.
+   */
   Trim asTrim() {
     return new Trim(number, Long.MAX_VALUE, Long.MAX_VALUE);
   }

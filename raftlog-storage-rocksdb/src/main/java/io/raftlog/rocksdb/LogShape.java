@@ -53,7 +53,8 @@ final class LogShape {
     final long removeTo = lastIndex + 1;
     final long oldFirst = firstIndex;
     List<TermStart> dropped = new ArrayList<>();
-    // When no entry is left, the term that began before the first index is removed too.
+    // Drop the terms that start within the truncated entries. If the truncation leaves no entry,
+    // drop all terms, including a term whose first entries were trimmed earlier.
     while (!terms.isEmpty() && (end == firstIndex || terms.get(terms.size() - 1).index() >= end)) {
       dropped.add(terms.remove(terms.size() - 1));
     }

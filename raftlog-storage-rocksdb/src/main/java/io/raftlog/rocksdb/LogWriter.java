@@ -87,7 +87,7 @@ final class LogWriter {
 
   /**
    * Called when the added writes are durable. Reports their truncation and trim to the reclaimer,
-   * which must not delete files any earlier.
+   * which may delete the files of removed entries only once the removal is durable.
    */
   void committed() {
     if (truncatedFrom > 0) {

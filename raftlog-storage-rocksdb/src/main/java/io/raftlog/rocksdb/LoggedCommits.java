@@ -13,9 +13,10 @@ import java.util.function.LongConsumer;
 import org.rocksdb.RocksDBException;
 
 /**
- * Writes each batch to the write-ahead log, syncs it, and then puts its keys into RocksDB. The keys
- * of appends are deferred until the next periodic check, any other change, the end of the file, or
- * a pause in writing. Owned by the writer thread.
+ * Writes each batch to the write-ahead log, syncs it, and then puts its keys into RocksDB. To save
+ * CPU time, the keys of appended entries are first buffered on the heap. They are written to
+ * RocksDB at the next periodic health check, before any change that is not an append, at the end of
+ * a write-ahead log file, or when writing pauses. Owned by the writer thread.
  */
 final class LoggedCommits implements Committer, AutoCloseable {
   /**
@@ -69,7 +70,10 @@ final class LoggedCommits implements Committer, AutoCloseable {
     this.gauge = gauge;
   }
 
-  /** Tells a listener the number of the current file, now and whenever the next one begins. */
+  /**
+   * Calls the listener with the number of the current write-ahead log file, immediately and
+   * whenever a new file is started.
+   */
   void reportFilesTo(LongConsumer listener) {
     fileListener = listener;
     listener.accept(log.fileNumber());
@@ -89,13 +93,16 @@ final class LoggedCommits implements Committer, AutoCloseable {
     if (isFinished || isCheckDue) {
       withDatabase(database::checkBackgroundErrors);
     }
-    // The task may read RocksDB, and the reclaimer needs all keys of a finished file there.
+    // Write the buffered keys to RocksDB now. A task that does more than append may read them, and
+    // the SpaceReclaimer must see all keys of a finished file to know which entries it holds.
     if (isFinished || !first.onlyAppends()) {
       withDatabase(database::applyPending);
     }
     if ((isFinished || inOwnFile) && log.hasRecordInFile()) {
       beginFile();
-      if (isFinished) { // otherwise this batch gets its own file; the next one flushes
+      // If the new file was started only because this batch needs its own file, skip the flush. The
+      // next batch starts another file, and flushes then.
+      if (isFinished) {
         withDatabase(database::flush);
       }
       fileListener.accept(log.fileNumber());
@@ -139,14 +146,15 @@ final class LoggedCommits implements Committer, AutoCloseable {
   }
 
   /**
-   * Runs an operation on RocksDB. If RocksDB has run out of file descriptors, reopens it and
+   * Runs an operation on RocksDB. If RocksDB has run out of file descriptors, reopens RocksDB and
    * replays all unflushed records from the write-ahead log, including the current batch.
    */
   private void withDatabase(Action action) throws IOException, RocksDBException {
     try {
       action.run();
     } catch (IOException | RocksDBException e) {
-      // report a lost directory first, because RocksDB's error would not name the cause
+      // Check first whether the data directory was deleted or replaced, because RocksDB's error
+      // would not name that cause.
       lock.check();
       if (!descriptors.awaitAfter(e, "write RocksDB's tables")) {
         throw e;

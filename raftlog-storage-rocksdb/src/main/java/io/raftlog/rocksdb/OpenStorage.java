@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs an open storage: owns its directory lock, its write-ahead log, its database and its threads.
  * Thread-safe: the lock {@code opening} guards the set of open logs and the next log number, and no
- * entries are moved between files while another thread holds it. All other fields are final.
+ * entries are moved between files while another thread holds that lock. All other fields are final.
  */
 final class OpenStorage {
   private static final Logger LOG = LoggerFactory.getLogger(OpenStorage.class);
@@ -206,7 +206,7 @@ final class OpenStorage {
     }
   }
 
-  /** Closes what was opened before a start failed, in reverse order. */
+  /** Closes, in reverse order, the resources that were already open when startup failed. */
   private static void closeAfter(Throwable failure, @Nullable AutoCloseable... opened) {
     for (int i = opened.length - 1; i >= 0; i--) {
       try {

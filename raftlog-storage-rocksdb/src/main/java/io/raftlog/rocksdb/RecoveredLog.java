@@ -16,8 +16,8 @@ import org.rocksdb.RocksIterator;
 /**
  * The state of a log when it is opened, found by a few seeks and without reading its entries.
  *
- * @param state the state for the replica
- * @param shape tracks the writes from here on
+ * @param state the stored state from which the log's Raft replica starts
+ * @param shape the log's index range and terms, which later writes update
  */
 record RecoveredLog(StoredState state, LogShape shape) {
   /**

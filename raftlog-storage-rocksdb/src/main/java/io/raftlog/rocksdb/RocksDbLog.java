@@ -200,9 +200,9 @@ final class RocksDbLog implements LogStorage {
   }
 
   /**
-   * Throws if a read has found a gap after its first entry, which means corruption. A gap at the
-   * first entry is not reported, because that entry may just have been trimmed. Corruption is
-   * therefore reported only to a read that starts before the gap.
+   * Throws a corruption error if an entry is missing in the middle of a read. If the first
+   * requested entry is missing, nothing is thrown, because that entry may just have been trimmed.
+   * Only a read that starts before the gap therefore detects the corruption.
    */
   private void checkGap(long fromIndex, long missing, long found) {
     if (missing > fromIndex) {
@@ -235,7 +235,10 @@ final class RocksDbLog implements LogStorage {
     }
   }
 
-  /** Returns the index stored under an offset key if that entry contains the offset, or else 0. */
+  /**
+   * Decodes a key and value of the {@code offsets} column family, which describe one entry. Returns
+   * that entry's index if the entry contains the record at {@code offset}, and otherwise 0.
+   */
   private long indexIfContains(byte[] key, byte[] value, long offset) {
     if (Layout.logNumberOf(key) != number) {
       return 0;

@@ -46,11 +46,12 @@ import org.jspecify.annotations.Nullable;
  *   <li>the directory is a copy, or a copy was restored over the original file by file.
  * </ul>
  *
- * <p>A node with a corrupted or copied directory can start with an empty one, as a new incarnation,
- * and the other nodes bring it up to date. A start cannot detect a restore that overwrites each
- * file in place, as {@code cp} does, or a snapshot of a whole block device or btrfs subvolume. So
- * do not restore a node's directory; start the node with an empty one. A start takes no longer than
- * reading the last few files of the write-ahead log; older entries are not read.
+ * <p>A node with a corrupted or copied directory can start with an empty one, as a new incarnation
+ * (the same node id with a new storage identity), and the other nodes bring it up to date. A start
+ * cannot detect a restore that overwrites each file in place, as {@code cp} does, or a snapshot of
+ * a whole block device or btrfs subvolume. So do not restore a node's directory; start the node
+ * with an empty one. A start takes no longer than reading the last few files of the write-ahead
+ * log; older entries are not read.
  *
  * <p><b>Resources.</b>
  *
@@ -222,7 +223,10 @@ public final class RocksDbStorage implements NodeStorage {
       this.directory = directory;
     }
 
-    /** Shortens the one-hour delay before trimmed entries are erased, for tests. */
+    /**
+     * Shortens the one-hour delay before trimmed entries are physically erased from the disk, for
+     * tests.
+     */
     Builder eraseAfter(Duration time) {
       eraseAfter = time;
       return this;
@@ -235,7 +239,7 @@ public final class RocksDbStorage implements NodeStorage {
      * will never be started again. An empty file {@code accept-copy} in the directory does the same
      * without a change of the program; the next start removes it.
      *
-     * @param accept whether to accept it
+     * @param accept whether to accept a copied directory
      * @return this
      */
     public Builder acceptCopiedDirectory(boolean accept) {

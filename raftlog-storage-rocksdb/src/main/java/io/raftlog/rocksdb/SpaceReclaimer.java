@@ -24,12 +24,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Frees disk space. It has a thread of its own, because that takes time and must not delay a write.
- * That thread owns the fields that are neither final nor volatile.
+ * Frees the disk space of trimmed and truncated entries. This work is slow and must not delay
+ * writes, so it runs on its own thread, the reclaimer thread. That thread owns the fields that are
+ * neither final nor volatile.
  *
- * <p>A file of the write-ahead log is deleted when no log needs an entry in it, and all its records
- * are in RocksDB's tables. The reclaimer looks for such files after opening, and after each trim,
- * truncation and new file. {@link EntryMover} compacts sparse (mostly unused) files.
+ * <p>A file of the write-ahead log is deleted when no log needs an entry in it, and RocksDB has
+ * flushed the changes of all the file's records to its tables. The reclaimer looks for such files
+ * after opening, and after each trim, truncation and new file. {@link EntryMover} compacts sparse
+ * (mostly unused) files.
  *
  * <p>Trimmed entries remain readable on disk until their file is deleted. To erase them, the
  * current file and all sparse files are compacted some time after a trim, however little space that
@@ -85,8 +87,8 @@ final class SpaceReclaimer implements Runnable {
   private final Semaphore wakeUps = new Semaphore(0);
 
   /**
-   * The work that the reclaimer has not handled yet, by log number: here each log's latest trim,
-   * and in {@code truncations} its lowest truncated index.
+   * The latest trim of each log that the reclaimer has not processed yet, by log number. Likewise,
+   * {@code truncations} holds the lowest index of each log's unprocessed truncations.
    */
   private final Map<Integer, Trim> trims = new ConcurrentHashMap<>();
 
@@ -101,8 +103,8 @@ final class SpaceReclaimer implements Runnable {
   private @Nullable FileUsage knownUsage;
 
   /**
-   * Whether any log was ever trimmed. Entries are not moved before that, so that older releases,
-   * which do not support moved entries, can still open the directory.
+   * Whether any log was ever trimmed. Until the first trim, no entries are moved between files, so
+   * that older releases, which do not support moved entries, can still open the directory.
    */
   private boolean isAnyTrimmed;
 
@@ -190,7 +192,7 @@ final class SpaceReclaimer implements Runnable {
       warn("reclaim disk space", cause);
       pause(RETRY_PAUSE_MILLIS);
     } catch (OutOfMemoryError e) {
-      // Waiting for a semaphore allocates memory; parking does not.
+      // Park instead of waiting for the semaphore, because parking allocates no memory.
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_PAUSE_MILLIS));
     }
   }
@@ -235,7 +237,8 @@ final class SpaceReclaimer implements Runnable {
       try {
         LOG.warn("node={} could not {}, and will try again", node, what, cause);
       } catch (OutOfMemoryError e) {
-        nextReportNanos = now; // the thread must continue, or the disk fills
+        // Log the warning next time. The error must not end this thread, or the disk would fill up.
+        nextReportNanos = now;
       }
     }
   }
@@ -246,7 +249,9 @@ final class SpaceReclaimer implements Runnable {
   private long reclaim() throws IOException {
     FileUsage usage = knownUsage;
     if (usage == null) {
-      gauge.measure(); // measure even if the work below keeps failing
+      // Measure free disk space first, so that it stays current even if the work below keeps
+      // failing.
+      gauge.measure();
       isAnyTrimmed = database.read("where the logs begin", LogRegistry::isAnyTrimmed);
       usage = new FileUsage(database, files, () -> ended);
       knownUsage = usage;

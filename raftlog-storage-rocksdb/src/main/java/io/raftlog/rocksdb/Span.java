@@ -35,9 +35,9 @@ final class Span {
 
   /**
    * Returns the size of the entries on disk, which is computed once. The size of a long span is
-   * estimated from its first entries. The size is exact for a span that one {@link EntryMove}
-   * wrote, because an underestimate could make its file look sparse, and the span would be moved
-   * again and again.
+   * estimated from its first entries. The sample covers as many entries as one {@link EntryMove}
+   * can write, so the size of a moved span is exact. An underestimate could make the span's new
+   * file look mostly unused, and compaction would move the span again and again.
    */
   long bytes(Database database) {
     if (bytes < 0) {

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Identifies, checks and formats the data directory. Used by the thread that opens the storage,
- * which has the {@link DirectoryLock}.
+ * which holds the {@link DirectoryLock}.
  *
  * <pre>{@code
  * identity         the cluster, node and incarnation that own the directory: DirectoryIdentity
@@ -112,7 +112,8 @@ final class StorageDirectory {
    * Checks that the directory belongs to this node, or formats it if it is empty.
    *
    * @param held the same directory, reached through the {@link HeldDirectory}
-   * @return the incarnation
+   * @return the incarnation, which is a random id that was generated when the directory was
+   *     formatted
    * @throws NodeStartException when the directory belongs to another node, is a copy, or is corrupt
    */
   UUID identify(String clusterId, NodeId nodeId, Path held) throws IOException, RocksDBException {

@@ -4,8 +4,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Schedules RocksDB flushes in addition to those at the end of each write-ahead log file. Startup
- * fails if an unflushed record is corrupt, so the number of such records is kept small. Owned by
- * the reclaimer thread.
+ * fails if a write-ahead log record is corrupt and RocksDB has not flushed that record's changes,
+ * so these flushes keep the number of unflushed records small. Owned by the reclaimer thread.
  */
 final class TableFlushes {
   /** A flush is due when no record was written for this long. */
@@ -30,8 +30,9 @@ final class TableFlushes {
   private long seenNanos;
 
   /**
-   * The record that was newest when {@link #isDue} started its current wait for a flush; {@code
-   * unflushedSinceNanos} is when that wait started.
+   * A record that {@link #isDue} watches to measure how long records stay unflushed; {@code
+   * unflushedSinceNanos} is when watching began. Once RocksDB has flushed this record, the newest
+   * record is watched instead.
    */
   private long unflushedRecord;
 

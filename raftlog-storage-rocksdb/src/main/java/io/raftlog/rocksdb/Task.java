@@ -24,8 +24,9 @@ interface Task {
   boolean readsBeforeItWrites();
 
   /**
-   * Whether the task needs a write-ahead log file to itself, because its bytes are needed for a
-   * much shorter or longer time than the entries around it.
+   * Whether the task needs a write-ahead log file to itself, because its data becomes obsolete much
+   * sooner or later than the entries written around it. Disk space is freed only by deleting whole
+   * files.
    */
   default boolean needsOwnFile() {
     return false;

@@ -17,9 +17,10 @@ import org.rocksdb.RocksIterator;
 
 /**
  * Finds the write-ahead log files that hold a log's entries. In this module, a run is an index
- * range of a log in which the file number never decreases. Only an {@link EntryMove} starts a new
- * run. Within a run, a binary search finds the next file without reading every location. Used by
- * one thread, while the database cannot be closed and no entry is moved.
+ * range of a log in which the file number never decreases. Appends never start a new run; only an
+ * {@link EntryMove} does, because it copies old entries to the newest file. Within a run, a binary
+ * search finds the next file without reading every location. Used by one thread, while the database
+ * cannot be closed and no entry is moved.
  *
  * <p>Locations before the log's first index are ignored. They were trimmed, but reappear if RocksDB
  * deletes the table with the tombstone while an older table still contains them.
@@ -137,7 +138,8 @@ final class UsedFiles implements AutoCloseable {
    * or a later file, or to {@code toIndex} if there is none. The index range must lie within one
    * run.
    *
-   * @return the index that follows the range's last entry in an earlier file
+   * @return the index after the last entry that is stored before {@code file}, or {@code fromIndex}
+   *     if the range has no such entry
    */
   private long seek(long file, long fromIndex, long toIndex) throws RocksDBException {
     long low = fromIndex;

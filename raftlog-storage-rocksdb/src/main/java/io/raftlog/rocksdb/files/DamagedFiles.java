@@ -6,8 +6,8 @@ import java.util.List;
 
 /**
  * Moves the files of a corrupt data directory into its subfolder {@code damaged}, so that the
- * directory is formatted again. The files are first collected in {@code damaged.new}, whose
- * presence tells a start after a crash to finish the move. Stateless.
+ * directory is formatted again. The files are first collected in {@code damaged.new}, so if that
+ * folder exists at startup, the move is incomplete and is resumed. Stateless.
  */
 public final class DamagedFiles {
   private static final String COMPLETE = "damaged";
@@ -23,7 +23,7 @@ public final class DamagedFiles {
     return directory.resolve(COMPLETE);
   }
 
-  /** Makes the next start set the files aside. */
+  /** Creates {@code damaged.new}, so that the next startup moves the corrupt files into it. */
   public static void begin(Path directory) throws IOException {
     DurableFiles.createDirectories(directory.resolve(BEGUN));
   }

@@ -30,7 +30,8 @@ public record DirectoryIdentity(
     FileFingerprint witness,
     FileFingerprint markWitness) {
   /**
-   * The version of the directory's format. Keys and values in RocksDB have {@link Layout#VERSION}.
+   * The version of the directory's format. Keys and values in RocksDB are versioned separately, by
+   * {@link Layout#VERSION}.
    */
   static final int FORMAT_VERSION = 1;
 

@@ -33,9 +33,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>Another process gets the lock, and two processes write to one directory.
  * </ol>
  *
- * <p>So {@code lock-in-process} keeps out other storages of the same process, for which the JVM has
- * a list of its own. {@code lock} keeps out other processes; a storage opens it only after it has
- * locked the first file.
+ * <p>So {@code lock-in-process} keeps out other storages of the same process, which works because
+ * the JVM tracks its file locks independently of the operating system. {@code lock} keeps out other
+ * processes; a storage opens it only after it has locked the first file.
  */
 public final class DirectoryLock implements AutoCloseable {
   private static final String IN_PROCESS_FILE = "lock-in-process";
@@ -82,7 +82,7 @@ public final class DirectoryLock implements AutoCloseable {
   /**
    * Takes the lock, without waiting for it.
    *
-   * @throws NodeStartException when another storage has it
+   * @throws NodeStartException when another storage holds the lock
    */
   public static DirectoryLock acquire(Path directory) throws IOException {
     FileChannel inProcess = open(directory.resolve(IN_PROCESS_FILE));
@@ -107,7 +107,8 @@ public final class DirectoryLock implements AutoCloseable {
    * Takes a shared lock, which keeps storages out without writing anything. Missing lock files are
    * skipped, so a copy of a data directory without these files is not locked.
    *
-   * @param opened gets the channels, which the caller closes in reverse order, also after a failure
+   * @param opened receives each channel that is opened; the caller must close the channels in
+   *     reverse order, even if this method throws
    * @throws NodeStartException when a storage has the lock
    */
   public static void share(Path directory, Consumer<Closeable> opened) throws IOException {
@@ -164,7 +165,8 @@ public final class DirectoryLock implements AutoCloseable {
    * Checks that the directory is still the one that was locked: it may have been deleted or moved,
    * and another node may have been started at its path. Costs one system call.
    *
-   * @throws DirectoryLostException when it is not; then nothing may be written there any more
+   * @throws DirectoryLostException when the directory was deleted, moved or replaced; nothing may
+   *     be written to its path afterwards
    */
   public void check() throws DirectoryLostException {
     try {

@@ -57,7 +57,7 @@ public final class DiskGauge {
     return Math.min(settings.logFileBytes(), Math.max(1 << 20, total / 32));
   }
 
-  /** Measures the disk; its size may have changed too. */
+  /** Measures the disk's free space and also its total size, because a disk can be resized. */
   public void measure() {
     lock.lock();
     try {

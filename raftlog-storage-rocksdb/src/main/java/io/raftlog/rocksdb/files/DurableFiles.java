@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 public final class DurableFiles {
   private DurableFiles() {}
 
-  /** Creates a directory and its missing parents, and makes their names durable. */
+  /** Creates a directory and its missing parents, and syncs the parent of each new directory. */
   public static void createDirectories(Path directory) throws IOException {
     if (Files.isDirectory(directory)) {
       return;
@@ -38,7 +38,8 @@ public final class DurableFiles {
       if (!Files.isDirectory(directory)) {
         throw e;
       }
-      // Another node has just created it, and may not have synced its name yet.
+      // Another node has just created the directory. Sync the parent anyway, because that node may
+      // not have done so yet.
     }
     if (parent != null) {
       syncDirectory(parent);
@@ -70,8 +71,8 @@ public final class DurableFiles {
   }
 
   /**
-   * Makes the names in a directory durable. Does nothing on Windows, where Java cannot open a
-   * directory.
+   * Syncs a directory, so that the creation, renaming and deletion of its files survive a power
+   * failure. Does nothing on Windows, where Java cannot open a directory.
    */
   public static void syncDirectory(Path directory) throws IOException {
     if (!isUnix(directory)) {
@@ -89,7 +90,7 @@ public final class DurableFiles {
 
   /**
    * Whether a file or directory exists. Unlike {@link Files#exists}, this throws when the file
-   * system cannot tell, instead of taking the file for missing.
+   * system cannot tell, instead of reporting the file as missing.
    */
   public static boolean exists(Path path) throws IOException {
     try {

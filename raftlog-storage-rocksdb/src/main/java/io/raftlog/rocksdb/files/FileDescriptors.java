@@ -9,9 +9,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Waits when the process, or the system, has no file descriptor left, so that the caller can try
- * again. An operation that could not open its file has written nothing, and the application may
- * close files and sockets at any moment. So attempts continue for as long as the storage is open.
- * One for each storage; thread-safe.
+ * again. A retry is safe and likely to succeed: an operation that could not open its file has
+ * written nothing, and the application may close files and sockets at any moment. So attempts
+ * continue for as long as the storage is open. Each storage has one instance. Thread-safe.
  */
 public final class FileDescriptors {
   /** The message of {@code strerror} for EMFILE, and the beginning of the one for ENFILE. */

@@ -39,7 +39,9 @@ public final class GradualDeletion {
         LockSupport.parkNanos(Math.min(System.nanoTime() - start, MAX_PAUSE_NANOS));
       }
     } catch (FileNotFoundException e) {
-      Files.deleteIfExists(file); // needs no file descriptor
+      // The file cannot be opened, perhaps because no file descriptor is available. Deleting it in
+      // one step needs no descriptor.
+      Files.deleteIfExists(file);
     }
   }
 

@@ -31,14 +31,15 @@ import org.slf4j.LoggerFactory;
  * <p>On Linux {@link #path} leads through an open descriptor ({@code /proc/self/fd}, see proc(5)).
  * It never reaches another directory, and in a deleted directory no file can be created through it.
  * Java does not expose a descriptor's number. So {@link #open} creates a subdirectory, opens it and
- * deletes it. Among all descriptors of the process, it finds this one by the subdirectory's inode,
- * which no other open file can have. The parent of the subdirectory is the data directory.
+ * deletes it. Among all descriptors of the process, it identifies the subdirectory's descriptor by
+ * the subdirectory's inode, which no other open file can have. The parent of the subdirectory is
+ * the data directory.
  *
- * <p>A path through a descriptor is also plain ASCII. RocksDB's Java side cannot pass on characters
- * beyond U+FFFF, because JNI has an encoding of its own for them.
+ * <p>A path through a descriptor is also plain ASCII, which helps because RocksDB's Java binding
+ * cannot pass on characters beyond U+FFFF, because JNI has an encoding of its own for them.
  *
- * <p>On other systems, and in a process that may not read its descriptors, the path is the
- * directory's own. Immutable.
+ * <p>On other systems, and in a process that may not read its descriptors, {@link #path} returns
+ * the directory's ordinary path. Immutable.
  */
 public final class HeldDirectory implements AutoCloseable {
   private static final String DESCRIPTORS = "/proc/self/fd";
@@ -54,7 +55,7 @@ public final class HeldDirectory implements AutoCloseable {
     this.subdirectory = subdirectory;
   }
 
-  /** Opens a directory. The caller has its {@link DirectoryLock}. */
+  /** Opens a directory. The caller must hold the directory's {@link DirectoryLock}. */
   public static HeldDirectory open(Path directory) throws IOException {
     if (DurableFiles.isUnix(directory) && Files.isReadable(Path.of(DESCRIPTORS))) {
       Path made = directory.resolve(SUBDIRECTORY);
@@ -103,7 +104,10 @@ public final class HeldDirectory implements AutoCloseable {
     return found;
   }
 
-  /** The key of the file that a descriptor is open for; null when it was closed meanwhile. */
+  /**
+   * Returns the file key (the inode) of the file that a descriptor refers to, or null if the
+   * descriptor has been closed in the meantime.
+   */
   private static @Nullable Object keyOf(Path descriptor) {
     try {
       return Files.readAttributes(descriptor, BasicFileAttributes.class).fileKey();

@@ -15,7 +15,8 @@ import java.util.OptionalLong;
  * @param maxOpenFiles how many files RocksDB keeps open
  * @param diskReserveBytes the free space below which the disk is full; empty for the default
  * @param diskWarningBytes the free space below which the storage warns; empty for the default
- * @param eraseAfter how long after a trim its entries are erased from the current and sparse files
+ * @param eraseAfter how long after a trim the current file and all mostly unused files are
+ *     rewritten, to erase the trimmed entries from the disk
  */
 public record StorageSettings(
     Path directory,

@@ -57,7 +57,9 @@ public final class Batch implements AutoCloseable {
     return onlyAppends;
   }
 
-  /** Records that the batch changes more than the ends of logs and their hard states. */
+  /**
+   * Records that the batch contains a change other than appended entries and updated hard states.
+   */
   public void markOtherChange() {
     onlyAppends = false;
   }
@@ -136,7 +138,8 @@ public final class Batch implements AutoCloseable {
     record.clear();
     puts.clear();
     if (onlyAppends) {
-      return; // RocksDB's batch was not used
+      // A batch of only appends never uses RocksDB's WriteBatch, so there is nothing more to clear.
+      return;
     }
     onlyAppends = true;
     if (batch.getDataSize() > KEEP_MAX_BYTES) {

@@ -32,9 +32,9 @@ import org.rocksdb.WriteOptions;
 
 /**
  * Reads and writes the open RocksDB database, and owns all of its native objects. Only one thread
- * writes: the one that opens the storage, and then the writer thread; {@link #maybeFlushSmall}
- * changes no value. Any thread may read, through {@link #read}, which keeps the native memory from
- * being freed meanwhile.
+ * writes: the one that opens the storage, and then the writer thread; the one exception, {@link
+ * #maybeFlushSmall}, only deletes a key that never exists. Any thread may read, through {@link
+ * #read}, which keeps the native memory from being freed meanwhile.
  */
 public final class Database implements AutoCloseable {
   /** A read operation. */
@@ -45,7 +45,10 @@ public final class Database implements AutoCloseable {
   /** Pause between two checks whether RocksDB accepts writes again: 1 ms. */
   private static final long STOPPED_PAUSE_NANOS = 1_000_000;
 
-  /** The number of pending keys at which they are written. Each lookup of an entry scans them. */
+  /**
+   * The number of keys buffered by {@link #defer} at which the buffer is written to RocksDB. The
+   * buffer is kept small because each lookup of an entry scans it.
+   */
   private static final int MAX_PENDING_KEYS = 1024;
 
   private static final byte[] APPLIED = Layout.metadataKey(Layout.NODE, Layout.KIND_APPLIED);
@@ -59,7 +62,8 @@ public final class Database implements AutoCloseable {
    * A consistent view of one log's keys in a column family.
    *
    * @param stored an iterator over RocksDB, which lacks some or all of the pending keys
-   * @param pending the log's newest keys, in ascending order
+   * @param pending the log's newest keys, which {@link Database#defer} has buffered on the heap, in
+   *     ascending order
    */
   public record View(RocksIterator stored, List<KeyValue> pending) implements AutoCloseable {
     @Override
@@ -87,7 +91,10 @@ public final class Database implements AutoCloseable {
 
   private boolean closed;
 
-  /** Replaced by an empty instance when its keys have been written. */
+  /**
+   * The keys that {@link #defer} has buffered. Replaced by an empty instance when the keys have
+   * been written to RocksDB.
+   */
   private volatile PendingKeys pending = new PendingKeys();
 
   private Database(Path directory, Path held, DatabaseOptions options) throws RocksDBException {
@@ -132,9 +139,9 @@ public final class Database implements AutoCloseable {
 
   /**
    * Opens RocksDB again after it has failed because it ran out of file descriptors. RocksDB does
-   * not recover from that by itself, and its Java side has no call for it. The keys that were only
-   * in memory are lost; {@code refill} puts them back before any thread can read. Called by the
-   * writer thread. Blocks until there are descriptors.
+   * not recover from that by itself, and its Java API has no method to trigger a recovery. The keys
+   * that were only in memory are lost; {@code refill} puts them back before any thread can read.
+   * Called by the writer thread. Blocks until file descriptors are available.
    *
    * @throws IOException when RocksDB cannot be opened for another reason; nothing can be read any
    *     more
@@ -164,7 +171,8 @@ public final class Database implements AutoCloseable {
   }
 
   private void closeRocks() {
-    pending = new PendingKeys(); // the keys are replayed from the write-ahead log
+    // Dropping the buffered keys is safe, because they are replayed from the write-ahead log.
+    pending = new PendingKeys();
     handles.forEach(ColumnFamilyHandle::close);
     rocks.close();
     handles.clear();
@@ -336,7 +344,8 @@ public final class Database implements AutoCloseable {
       PendingKeys before = pending;
       List<KeyValue> keys = before.of(family, logNumber);
       RocksIterator iterator = iterator(family);
-      // If the keys were written meanwhile, the iterator may already show a later truncation.
+      // Retry if the buffered keys were written to RocksDB in the meantime. The iterator might then
+      // reflect a later truncation, while our copy of the keys still lists the truncated entries.
       if (before == pending) {
         return new View(iterator, keys);
       }
@@ -345,7 +354,8 @@ public final class Database implements AutoCloseable {
   }
 
   /**
-   * Reads from any thread.
+   * Runs a read operation, and keeps the database from being closed or reopened meanwhile. Any
+   * thread may call this.
    *
    * @throws StorageException when reading fails or the database is closed
    */

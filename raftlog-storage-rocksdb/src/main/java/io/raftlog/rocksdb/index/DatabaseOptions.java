@@ -34,8 +34,9 @@ public final class DatabaseOptions implements AutoCloseable {
   private static final long WRITE_BUFFER_BYTES = 8L << 20;
 
   /**
-   * With less free disk space than this, in bytes, a flush may fail because the disk is full: the
-   * size of one write buffer of each column family, and of the largest checkpoint.
+   * With less free disk space than this, in bytes, a flush may fail because the disk is full. The
+   * value is the size of one write buffer for each column family, plus the size of the largest
+   * checkpoint.
    */
   static final long SPACE_TO_FLUSH = 3 * WRITE_BUFFER_BYTES + StorageWrite.MAX_CHECKPOINT_BYTES;
 

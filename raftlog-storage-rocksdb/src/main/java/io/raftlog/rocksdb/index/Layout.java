@@ -32,8 +32,8 @@ import java.util.TreeSet;
  * <p>Only entries with records are in {@code offsets}. A log's last index is the one in its last
  * key in {@code entries}, or the first index less one without such a key. A trim does not move a
  * TERM_START key, so the key for the first entry's term may have an index below the first index. An
- * entry is in the same file as the entry before it or in a later one, unless its index is one of
- * the run starts.
+ * entry is in the same file as the entry before it or in a later one, unless its index is listed
+ * under RUN_STARTS, which marks where moving entries to a newer file has broken that order.
  */
 public final class Layout {
   /** The version of this layout. */

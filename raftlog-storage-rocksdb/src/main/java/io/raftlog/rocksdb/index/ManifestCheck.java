@@ -14,7 +14,7 @@ import java.nio.file.Path;
  * Rejects a corrupt manifest before RocksDB reads it: a flipped bit in a record's type makes
  * RocksDB 11.8.1 loop forever. Stateless.
  *
- * <p>What a crash may leave is accepted here, and RocksDB deals with it:
+ * <p>The check accepts two defects that a crash can cause, and leaves them to RocksDB:
  *
  * <ul>
  *   <li>a manifest that ends within a record, or in zeros;

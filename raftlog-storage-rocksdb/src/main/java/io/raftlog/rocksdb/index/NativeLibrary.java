@@ -81,7 +81,8 @@ public final class NativeLibrary {
 
   private static void unpackAndLoad() throws IOException {
     Path directory = Files.createTempDirectory(PREFIX);
-    // At exit, this deletion runs after RocksDB's loader has deleted its file in the directory.
+    // The JVM deletes files at exit in reverse order of registration. Register the directory first,
+    // so that it is deleted after the library file that RocksDB's loader registers.
     directory.toFile().deleteOnExit();
     try {
       NativeLibraryLoader.getInstance().loadLibrary(directory.toString());

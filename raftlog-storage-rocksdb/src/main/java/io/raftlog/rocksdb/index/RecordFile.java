@@ -49,7 +49,8 @@ public final class RecordFile implements AutoCloseable {
   private final ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES).order(ByteOrder.LITTLE_ENDIAN);
 
   public RecordFile(Path file) throws IOException {
-    this.fileBytes = Files.size(file); // before opening, so that a failure leaks no channel
+    // Read the size before opening the channel, so that a failure here does not leak the channel.
+    this.fileBytes = Files.size(file);
     this.channel = FileChannel.open(file, StandardOpenOption.READ);
   }
 

@@ -20,12 +20,12 @@ import org.slf4j.LoggerFactory;
  * Appends to a file in whole blocks, and bypasses the operating system's cache (direct I/O).
  * Written bytes are hardly ever read from that cache, and under load, freeing memory for them there
  * can take more processor time than all other work of a node. Where the file system does not
- * support direct I/O, the cache is used. It is also used on Windows, because for direct I/O the JDK
- * opens a second handle there and never closes it ({@code setDirect0}), so that the file cannot be
- * deleted.
+ * support direct I/O, the cache is used. The cache is also used on Windows, because for direct I/O
+ * the JDK opens a second handle there and never closes it ({@code setDirect0}), so that the file
+ * cannot be deleted.
  *
  * <p>The last block is written again when something is appended to it. Owned by one thread, which
- * uses it for one file after the other.
+ * reuses this writer for one file after the other.
  */
 public final class BlockWriter implements AutoCloseable {
   /** The size of the written blocks, in bytes; no smaller than a disk's own blocks. */
@@ -122,7 +122,8 @@ public final class BlockWriter implements AutoCloseable {
   }
 
   /**
-   * Appends bytes, which are not consumed. Most of them stay in the buffer until {@link #write}.
+   * Appends bytes without changing the position of {@code bytes}. The data is buffered until {@link
+   * #write} is called or the write buffer is full.
    */
   void put(ByteBuffer bytes) throws IOException {
     for (int from = bytes.position(); from < bytes.limit(); ) {

@@ -120,12 +120,15 @@ public final class DurableMark implements AutoCloseable {
     }
   }
 
-  /** The number of the record up to which everything was synced, as far as the mark knows. */
+  /**
+   * Returns the number of the last write-ahead log record that is known to be synced. Later records
+   * may have been synced too.
+   */
   public long record() {
     return record;
   }
 
-  /** Whether {@link #sync} has something to do. */
+  /** Whether the mark was written since the last {@link #sync}. */
   public boolean isDirty() {
     return dirty;
   }

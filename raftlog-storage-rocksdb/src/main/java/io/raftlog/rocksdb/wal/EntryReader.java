@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Reads entries from the files of the write-ahead log. Each read has a reader of its own, used by
  * one thread. The reader opens its own {@code RandomAccessFile}s instead of sharing channels,
  * because an interrupted thread would close a shared channel for all other threads. Close the
- * reader after its read: Windows cannot delete a file that is open in this way, so the reclaimer
- * has to retry until it is closed.
+ * reader after its read: Windows cannot delete a file that is open in this way, so an open reader
+ * delays the deletion of unused files.
  */
 public final class EntryReader implements AutoCloseable {
   /** The maximum size of one read that covers several small entries, in bytes. */
@@ -175,7 +175,7 @@ public final class EntryReader implements AutoCloseable {
       try {
         open.close();
       } catch (IOException e) {
-        // nothing was written to it
+        // A failure to close loses no data, because the file was only read.
       }
       open = null;
     }

@@ -15,7 +15,7 @@ public final class EntryRewriter {
   private EntryRewriter() {}
 
   /**
-   * Writes and syncs an entry for each location.
+   * Overwrites each location with the entry at the same list position, and syncs the files.
    *
    * @param what describes the entries, for messages
    * @param endFile makes the writer roll over to a new file, and waits until it has
@@ -49,8 +49,8 @@ public final class EntryRewriter {
 
   /**
    * Makes the writer roll over to a new file if it is using the file to be repaired. The writer
-   * rewrites the last block of its file with each record, so a repair in that block could overwrite
-   * acknowledged records with stale bytes.
+   * rewrites the last block of its file with each record, bypassing the page cache. A repair in
+   * that block goes through the cache, and could overwrite acknowledged records with stale bytes.
    */
   private static void keepWriterOut(WalDirectory directory, long number, Runnable endFile)
       throws IOException {

@@ -31,8 +31,8 @@ public final class WalDirectory {
   }
 
   /**
-   * Creates a directory whose files are accessed through {@code name}; {@link #held()} switches to
-   * the other path.
+   * Creates a directory whose files are accessed through {@code name}; {@link #held()} returns a
+   * view that uses the path {@code held} instead.
    *
    * @param name the directory's path
    * @param held the same directory, reached through the {@link HeldDirectory}

@@ -39,8 +39,8 @@ public final class WalFile implements AutoCloseable {
   private static final int ALIGNMENT = 8;
 
   /**
-   * The payload size, in bytes, from which a record counts as large, so that no space is
-   * preallocated after it.
+   * Records with a payload of at least this many bytes count as large. No file space is
+   * preallocated after a large record.
    */
   private static final int LARGE_BYTES = 64 << 10;
 
@@ -150,7 +150,8 @@ public final class WalFile implements AutoCloseable {
   /**
    * Writes a record and syncs it. Nothing may be written after an exception.
    *
-   * @param out positioned where the record begins, and afterwards where the next one begins
+   * @param out the writer, positioned at the start of the record; this method advances it to the
+   *     start of the next record
    * @param number the record's number
    * @param payload the record's payload, which is not consumed
    * @param length the payload's length, in bytes

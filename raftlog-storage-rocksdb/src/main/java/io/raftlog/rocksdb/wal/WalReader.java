@@ -76,8 +76,8 @@ final class WalReader {
   }
 
   /**
-   * Finds the header that follows a corrupt record. If the record's own header is intact, its
-   * payload is not searched.
+   * Finds the header that follows a corrupt record. If the record's own header is intact, the
+   * position directly after its payload is tried first.
    *
    * @return the position of the header, or -1 when there is none
    */
@@ -122,8 +122,8 @@ final class WalReader {
   }
 
   /**
-   * Loads this many bytes from a position on into the window. They must not reach beyond the file's
-   * end.
+   * Ensures that the read buffer {@code window} holds {@code bytes} bytes of the file, starting at
+   * {@code position}. The range must not extend past the end of the file.
    */
   private void load(long position, int bytes) throws IOException {
     if (position >= windowStart && position + bytes <= windowStart + window.limit()) {

@@ -94,7 +94,10 @@ public final class WalRecord {
     chunk.put(at, bytes, bytes.position(), bytes.remaining()).position(at + bytes.remaining());
   }
 
-  /** The current chunk, or the next one when the current one has fewer bytes left than this. */
+  /**
+   * Returns the current chunk, or advances to the next chunk if fewer than {@code bytes} bytes are
+   * free.
+   */
   private ByteBuffer chunkWithSpace(int bytes) {
     if (chunks.get(current).remaining() < bytes) {
       endPiece();
@@ -150,11 +153,13 @@ public final class WalRecord {
     /** A key is deleted. */
     void delete(byte family, ByteBuffer key) throws RocksDBException;
 
-    /** The keys from one, inclusive, to another, exclusive, are deleted. */
+    /** The keys in the range {@code from}, inclusive, to {@code to}, exclusive, are deleted. */
     void deleteRange(byte family, ByteBuffer from, ByteBuffer to) throws RocksDBException;
   }
 
-  /** Passes the operations of an intact payload on, in order. */
+  /**
+   * Decodes an intact payload, and calls {@code operations} for each of its operations, in order.
+   */
   public static void decode(ByteBuffer payload, Operations operations) throws RocksDBException {
     for (int at = payload.position(); at < payload.limit(); ) {
       byte kind = payload.get(at);

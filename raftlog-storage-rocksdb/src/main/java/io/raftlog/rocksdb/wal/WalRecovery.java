@@ -24,8 +24,9 @@ import org.slf4j.LoggerFactory;
  *   <li>no later file exists whose header names a higher first record;
  *   <li>the {@link DurableMark} does not say that the missing record was synced;
  *   <li>no header of a record with a higher number follows. Such a record is written only when the
- *       missing one has been synced. Any bytes of a torn record may follow, but a record's header
- *       from another location never has the right checksum there.
+ *       missing one has been synced. The remains of a torn record cannot be mistaken for such a
+ *       header, even if they contain a copy of one, because a header's checksum covers its
+ *       position.
  * </ul>
  *
  * <p>One risk remains: after a power failure the mark may be stale. If the same failure corrupted
@@ -58,13 +59,13 @@ public final class WalRecovery {
   private final Replay replay;
   private final List<WalFile> files = new ArrayList<>();
 
-  /** The number of the next record, which was not found yet. */
+  /** The number of the record that the scan expects next. */
   private long next;
 
   /** Where the next record would begin. */
   private long position;
 
-  /** Where the last intact record begins, if it is in the same file. */
+  /** The position of the last intact record, if that record is in the file being scanned. */
   private long lastPosition;
 
   private WalRecovery(
@@ -160,7 +161,8 @@ public final class WalRecovery {
    *
    * @param directory the directory of the log's files
    * @param incarnation the incarnation of the files
-   * @param applied the number of the last record that is not needed
+   * @param applied the number of the last record that RocksDB has flushed, and that need not be
+   *     replayed
    * @param last the number of the last record that is durable
    * @param replay receives the records after {@code applied}, up to {@code last}, in order
    */
@@ -244,7 +246,8 @@ public final class WalRecovery {
    * header must show where the corruption ends, because otherwise it could hide the log's last
    * records.
    *
-   * @return where that record begins, or -1 if the corruption may have reached a needed record
+   * @return the position of the next record, or -1 if the corruption may extend to a record that
+   *     RocksDB has not flushed
    */
   private static long skipCorruptRecords(WalReader reader, long at, long number, long applied)
       throws IOException {

@@ -22,8 +22,8 @@ import org.rocksdb.RocksDBException;
  *       is written. So the next file shows where a file ends.
  * </ul>
  *
- * <p>A file system's block is written again when the next record begins in it. Like every other
- * log, this one relies on the disk to write a sector as a whole.
+ * <p>A file system's block is written again when the next record begins in it. This is safe as long
+ * as the disk writes each sector atomically, which is the usual assumption of write-ahead logs.
  */
 public final class WriteAheadLog implements AutoCloseable {
   private final WalDirectory directory;
@@ -78,8 +78,8 @@ public final class WriteAheadLog implements AutoCloseable {
   /**
    * Begins the next file.
    *
-   * @throws IOException when that fails. Nothing may be written any more then, but after a shortage
-   *     of file descriptors this may be called again
+   * @throws IOException when the file cannot be created. No record may be appended afterwards, but
+   *     if the cause was a shortage of file descriptors, this method may be retried
    */
   public void beginFile() throws IOException {
     UUID incarnation = current.header().incarnation();
@@ -110,7 +110,8 @@ public final class WriteAheadLog implements AutoCloseable {
    * Writes a record and syncs it.
    *
    * @return the record's number
-   * @throws IOException when it is unknown what is on the disk; nothing may be written any more
+   * @throws IOException when the write or sync fails. The file's content is then unknown, so
+   *     nothing more may be written
    */
   public long append(WalRecord record) throws IOException {
     try {
