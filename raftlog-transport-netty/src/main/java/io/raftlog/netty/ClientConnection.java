@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One connection between a client and a member. It carries frames, each prefixed with its four-byte
- * length. Any thread may send and close; the event loop owns the rest. Frames that are sent while
- * the loop is busy share one write.
+ * length. Any thread may send and close; the event loop owns all other state. Frames that are sent
+ * while the loop is busy share one write.
  */
 // Netty's futures can be ignored: a failure closes the connection, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -76,7 +76,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     this.onFault = onFault;
   }
 
-  /** Called once, before the connection gets its socket. */
+  /**
+   * Sets the receiver, and registers the connection with its event loop. Called once, before this
+   * handler is added to a socket's pipeline.
+   */
   void begin(Receiver newReceiver) {
     receiver = newReceiver;
     loop.connections.add(this);
@@ -354,7 +357,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     end("the connection was closed here");
   }
 
-  /** Closes the connection, and tells the receiver. */
+  /** Closes the connection, and passes the reason to the receiver's {@code onClosed}. */
   void end(String reason) {
     isClosed = true;
     Receiver last = receiver;

@@ -18,8 +18,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** The single event loop of an acceptor or a dialer, with its connections. Thread-safe. */
-// Netty's futures may be ignored: the threads are joined instead.
+/**
+ * The single event loop of a {@link NettyAcceptor} (on a member) or a {@link NettyDialer} (on a
+ * client), together with its connections. Thread-safe.
+ */
+// Netty's futures can be ignored, because close() waits for the event loop's thread to end.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class ClientLoop implements Executor {
   private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(4);

@@ -45,8 +45,8 @@ final class DialedHosts {
   private volatile boolean isPresuming = true;
 
   /**
-   * Registrations for all hosts in the certificate. They last until the first client connects,
-   * because until then it is unknown which host clients dial.
+   * Provisional registrations for all host names in the current certificate. They are dropped when
+   * the first client has authenticated; until then, it is unknown which host name clients use.
    */
   private final List<Certificates.Use> presumed;
 
@@ -81,7 +81,8 @@ final class DialedHosts {
           .map(name -> name.get(1).toString().replace("*", "any"))
           .toList();
     } catch (CertificateParsingException e) {
-      return List.of(); // no client can verify such names either
+      // Ignore names that cannot be parsed, because no client can verify them either.
+      return List.of();
     }
   }
 

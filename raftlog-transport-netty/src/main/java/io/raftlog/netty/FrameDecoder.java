@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * Decodes frames from the bytes of a connection whose handshake is complete. Owned by the
  * connection's event loop.
  *
- * <p>Payload bytes are copied from the network's buffer straight to where the frame's receiver will
- * read them. At most one frame of each priority is incomplete at a time, so a connection holds at
- * most two frames of maximal size.
+ * <p>Payload bytes are copied from the network's buffer directly into the array that is delivered
+ * to the listener. At most one frame of each priority is incomplete at a time, so a connection
+ * holds at most two frames of maximal size.
  */
 // Netty's futures can be ignored: a failure closes the connection, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")

@@ -17,9 +17,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * Sends frames over one connection, control frames before bulk frames. Any thread may call {@link
  * #trySend}; all else is owned by the connection's event loop.
  *
- * <p>Frames wait in a separate queue. Netty's outbound buffer is filled only up to its high water
- * mark, because control frames cannot overtake the bytes in it. A drain task moves frames from the
- * queue to Netty, and flushes many packets together. At most one drain is scheduled at a time.
+ * <p>Frames wait in this sender's own {@link OutboundQueue}. Netty's outbound buffer is filled only
+ * up to its high water mark, because control frames cannot overtake the bytes in it. A drain task
+ * moves frames from the queue to Netty, and flushes many packets together. At most one drain is
+ * scheduled at a time.
  */
 // Netty's futures can be ignored: a failure closes the connection, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")

@@ -16,9 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Waits for the other end's greeting (a {@link HandshakeMessage}), for a limited time and number of
  * bytes. Both ends of a connection do this part of the handshake. With TLS, the TLS handshake comes
- * before the greetings and counts as a part of this one: it must be over within the same time, and
- * its failures are logged here. Owned by the connection's event loop; removed from the connection
- * when the handshake has succeeded.
+ * before the greetings and shares their timeout, and TLS failures are logged here. Owned by the
+ * connection's event loop; removed from the connection when the handshake has succeeded.
  */
 // Netty's futures can be ignored: a failure closes the connection, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -52,7 +51,8 @@ abstract class HandshakeHandler extends ByteToMessageDecoder {
 
   @Override
   public void channelActive(ChannelHandlerContext ctx) throws Exception {
-    if (state == State.WAITING) { // TLS may have failed before this
+    // Start the timer only if the TLS handshake has not already failed.
+    if (state == State.WAITING) {
       startTimer(ctx);
     }
     super.channelActive(ctx);

@@ -77,8 +77,8 @@ record HandshakeMessage(
     UNSUPPORTED_VERSION(5),
     NODE_ID_IN_USE(6),
     /**
-     * Sent instead of a hello, before a gossip message. Older releases close the connection when
-     * they receive it.
+     * Sent instead of {@link #HELLO} on a connection that carries only one gossip message. Older
+     * releases do not know this kind, and close the connection.
      */
     NOTE(7);
 

@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
  * Limits the memory for frames of which only a part has arrived. Current clients split their
  * requests into small frames, so this matters for older clients. Owned by the event loop.
  *
- * <p>A connection that is waiting for memory stops reading. While any is waiting, a connection that
- * holds memory is closed if it receives less than 16 KiB in two seconds.
+ * <p>A connection that is waiting for memory stops reading. While any connection is waiting, a
+ * connection that holds memory is closed if it receives less than 16 KiB in two seconds.
  */
 final class LargeFrames {
   private static final long HOLD_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -34,9 +34,9 @@ final class LargeFrames {
    */
   boolean tryHold(ClientConnection connection, int bytes) {
     if (!holders.containsKey(connection) && !waiters.containsKey(connection)) {
-      // Once the capacity is used up, still admit a frame that needs at most 1/16 of what is left
-      // of an extra 50% of the capacity. Slow uploads of large frames then do not delay smaller
-      // frames.
+      // When the capacity is used up, a reserve of another 50% remains for smaller frames, so that
+      // slow uploads of large frames do not delay them. A frame is admitted to the reserve if it
+      // needs at most 1/16 of the reserve's free part.
       if (heldBytes < capacityBytes
           || 16L * bytes <= capacityBytes / 2 - (heldBytes - capacityBytes)) {
         hold(connection, bytes);

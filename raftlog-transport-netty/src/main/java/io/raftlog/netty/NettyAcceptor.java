@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * Accepts client connections on a member, using one dedicated thread. Create it with {@link
  * NettyClients#listen}, and configure it from a single thread before it starts.
  */
-// Netty's futures may be ignored: the repeated task ends with the loop.
+// Netty's futures can be ignored: the periodic task needs no cancellation, because it ends with the
+// event loop.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class NettyAcceptor implements ClientAcceptor {
   /**

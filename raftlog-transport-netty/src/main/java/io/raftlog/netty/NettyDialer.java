@@ -159,7 +159,9 @@ public final class NettyDialer implements ClientDialer {
         .thenAcceptAsync(
             hosts -> {
               InetAddress host = hosts.get((number / addresses.size()) % hosts.size());
-              SslContext tls = context == null ? null : context.get(); // may read a file
+              // Get the TLS context here and not on the event loop, because doing so may read a
+              // file.
+              SslContext tls = context == null ? null : context.get();
               loop.execute(() -> connect(loop, connection, address, host, tls));
             },
             on.lookups())

@@ -40,14 +40,14 @@ import org.jspecify.annotations.Nullable;
  * it dialed, on its configured port.
  *
  * <p>In the handshake, both ends of a connection exchange protocol version, cluster, node ids and
- * incarnation. A peer that does not match is rejected, and the reason is logged once a minute. Of
- * two running processes with the same node id and incarnation, the second one is rejected for as
- * long as the first one lives. Every frame carries checksums, and a connection on which one does
- * not match is closed.
+ * incarnation (a random id of the node's storage). A peer that does not match is rejected, and the
+ * reason is logged once a minute. Of two running processes with the same node id and incarnation,
+ * the second one is rejected for as long as the first one lives. Every frame carries checksums, and
+ * a connection on which one does not match is closed.
  *
  * <p>Without {@link Builder#tls} the bytes are not encrypted and peers are not authenticated: use
- * it on a network that only trusted hosts can reach. With it every connection uses mutual TLS, and
- * a peer without a certificate that the other end trusts is rejected before the greeting.
+ * it on a network that only trusted hosts can reach. With TLS, every connection uses mutual TLS,
+ * and a peer without a certificate that the other end trusts is rejected before this handshake.
  *
  * <p>Control frames overtake bulk frames, even in the middle of a large one. Frames of one priority
  * from one node to another arrive in the order of their {@link #send} calls; when a connection
@@ -65,7 +65,10 @@ public final class NettyTransport implements Transport {
   private final ReentrantLock lifecycle = new ReentrantLock();
   private State state = State.NEW;
 
-  /** Set by {@link #start}. Kept after the close, when calls to it have no effect. */
+  /**
+   * The running transport, set by {@link #start}. The field is not cleared by {@link #close},
+   * because calls to a closed {@code RunningTransport} have no effect.
+   */
   private volatile @Nullable RunningTransport running;
 
   private enum State {
@@ -90,15 +93,15 @@ public final class NettyTransport implements Transport {
   /**
    * Listens and begins to dial the other members.
    *
-   * <p>Blocks until this node's address is bound, and before that resolved, if it is a name.
+   * <p>Blocks until this node's address has been resolved and bound.
    *
    * @param context this node's identity and the addresses of all members
    * @param listener receives frames, on this transport's threads
    * @throws NodeStartException with reason {@code BAD_ADDRESS} when a member's address is not
    *     {@code host:port}, or this node's own cannot be resolved; with {@code ADDRESS_IN_USE} when
-   *     another socket has the address or it is not one of this host's; with {@code OTHER} also
-   *     when the Netty on the class path cannot work, or direct memory is short. Nothing is left
-   *     open then, and this transport is closed
+   *     the address is already bound or does not belong to this host; with {@code OTHER} also when
+   *     the Netty on the class path cannot work, or direct memory is short. Nothing is left open
+   *     then, and this transport is closed
    * @throws IllegalArgumentException when the cluster id is longer than 512 bytes in UTF-8
    * @throws IllegalStateException when it was started or closed before
    */
@@ -326,8 +329,8 @@ public final class NettyTransport implements Transport {
 
     /**
      * Enables mutual TLS on every connection. New connections use renewed certificates, and the
-     * node reports when they expire. {@link #tls(SslContext, SslContext)} says what a certificate
-     * must contain, and what it proves.
+     * node reports when the certificates expire. {@link #tls(SslContext, SslContext)} says what a
+     * certificate must contain, and what it proves.
      *
      * @param certificates must include the CA certificates that verify the other members
      * @return this builder
@@ -375,8 +378,8 @@ public final class NettyTransport implements Transport {
      * that. With Netty 4.2, an application can turn the check off in the context, by {@link
      * SslContextBuilder#endpointIdentificationAlgorithm}. Contexts of Netty 4.1 do not check by
      * themselves, so this transport always makes them check. The accepting node does not check the
-     * host. Before it reads a hello, it demands a certificate that its context trusts, whatever the
-     * context says of client authentication.
+     * host. Before it reads any data from the peer, it demands a certificate that its context
+     * trusts, whatever the context says of client authentication.
      *
      * <p><b>Trust.</b> Give both contexts a {@code trustManager}, preferably with a certificate
      * authority (CA) dedicated to this cluster. A context without one trusts the public CAs that

@@ -169,7 +169,10 @@ final class NodeLogger {
     return '"' + printable(foreign, 100) + '"';
   }
 
-  /** Like {@link #quoted}, without quotes and with at most {@code maxChars} characters. */
+  /**
+   * Sanitizes text from a peer like {@link #quoted}, but without quotes and with at most {@code
+   * maxChars} characters.
+   */
   static String printable(String foreign, int maxChars) {
     StringBuilder out = new StringBuilder();
     foreign

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * member dialed, and the one that this node dialed. Any thread may call it.
  *
  * <p>The member counts as disconnected when both connections are closed. A process that dies closes
- * both, so it is reported once. A single connection that breaks is not reported, because it is
- * dialed again.
+ * both, so the listener is notified of one disconnect. A single connection that breaks is not
+ * reported, because the dialing node reconnects.
  */
 // Netty's futures can be ignored: a failure closes the connection, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -42,7 +42,7 @@ final class PeerChannels {
   record Inbound(UUID incarnation, UUID session, Channel channel, Liveness liveness) {
     /**
      * Whether this connection is still open and comes from a different process than {@code newer},
-     * although both have the same incarnation.
+     * although both have the same incarnation (the random id of the member's storage).
      */
     boolean isRivalOf(Inbound newer) {
       return channel.isActive()
@@ -63,8 +63,8 @@ final class PeerChannels {
   }
 
   /**
-   * Sets the action for when the member has dialed this node. It gets the address from which the
-   * member dialed, and runs on any thread.
+   * Sets the callback that runs, on any thread, when the member has connected to this node. Its
+   * argument is the source address of that connection.
    */
   void whenDialedIn(Consumer<SocketAddress> action) {
     dialedIn = action;
@@ -82,8 +82,8 @@ final class PeerChannels {
    * closes the old connection.
    *
    * <p>A process that reconnects has the same session id as its older connection, and replaces that
-   * connection immediately. So does a process of another incarnation: it counts as a different
-   * node, and the cluster, not the transport, decides whether it may vote.
+   * connection immediately. A process with another incarnation also replaces the old connection: it
+   * counts as a different node, and the cluster, not the transport, decides whether it may vote.
    */
   boolean tryClaim(Inbound newer) {
     Inbound older;

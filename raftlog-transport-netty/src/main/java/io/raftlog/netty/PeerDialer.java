@@ -45,7 +45,8 @@ final class PeerDialer {
   /**
    * How long the dialer keeps trying the configured address after the member has dialed this node,
    * before it tries that connection's source address instead. The source address comes second
-   * because it may be only a gateway. A working address responds within this time.
+   * because it may be only a gateway. If the configured address works, it responds within this
+   * time.
    */
   private static final long HEAD_START_MILLIS = 200;
 
@@ -218,7 +219,7 @@ final class PeerDialer {
     sender = null;
   }
 
-  /** Stops, and closes the connection. */
+  /** Stops the dialer as {@link #stop} does, and also closes its connection. */
   void hangUp() {
     stop();
     loop.execute(

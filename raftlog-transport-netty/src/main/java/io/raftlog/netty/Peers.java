@@ -104,7 +104,8 @@ final class Peers {
   }
 
   /**
-   * Logs one line with all members that are not connected yet, as when this node is started first.
+   * Logs one line with all members that are not connected yet, which is normal if this node was
+   * started before the others.
    */
   void logMissingMembers() {
     List<String> missing = new ArrayList<>();

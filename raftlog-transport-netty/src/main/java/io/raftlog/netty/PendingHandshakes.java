@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * Limits the number of accepted connections whose handshake is incomplete. Any thread may call it.
  *
  * <p>At the limit, the connection that has waited longest is closed, not the new one. A member
- * finishes its handshake within a round trip, so slow connections from others cannot lock members
- * out.
+ * finishes its handshake within a round trip, so slow connections from other hosts cannot lock
+ * members out.
  */
 // Netty's futures can be ignored: a failure closes the connection, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -20,7 +20,7 @@ final class PendingHandshakes {
   /**
    * The maximum number of incomplete handshakes, far above the number of members that reconnect
    * together. Each such connection buffers at most one greeting or gossip message. With TLS it also
-   * has a TLS engine, and up to 64 KiB of an incomplete record.
+   * has a TLS engine, and up to 64 KiB of an incomplete TLS record.
    */
   static final int CAPACITY = 64;
 

@@ -101,13 +101,13 @@ final class RunningTransport {
   /**
    * Sets the size of the chunks in which direct memory is allocated: the page size times 2 to the
    * power of this number, or 2 MiB. Each event loop allocates its first chunk at startup and keeps
-   * it. One chunk holds the buffers of several peers, so they are served even if the rest of the
-   * process exhausts direct memory.
+   * it. One chunk holds the buffers of several peers, so these peers are served even if the rest of
+   * the process exhausts direct memory.
    */
   private static final int CHUNK_ORDER = 8;
 
   /**
-   * The longest time that closing takes: 4 seconds, within the few that {@link
+   * The longest time that closing takes: 4 seconds, which is within the few seconds that {@link
    * io.raftlog.spi.Transport#close} promises. It takes milliseconds unless a listener blocks.
    */
   private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(4);
@@ -438,7 +438,7 @@ final class RunningTransport {
     };
   }
 
-  /** The peer's dialer, or null; for tests, like the two methods below. */
+  /** Returns the peer's dialer, or null. This method and the next two exist for tests. */
   @Nullable PeerDialer dialer(NodeId peer) {
     return peers.dialer(peer);
   }
@@ -454,7 +454,10 @@ final class RunningTransport {
     return allocator.pinnedDirectMemory() - kept;
   }
 
-  /** Stops everything, and waits for that unless called from one of the threads that it ends. */
+  /**
+   * Closes all sockets and stops all threads. Waits for the threads to end, unless the caller is
+   * one of them.
+   */
   void close() {
     if (closing.compareAndSet(false, true)) {
       node.log().info("closing");

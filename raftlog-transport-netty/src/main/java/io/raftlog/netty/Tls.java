@@ -35,7 +35,10 @@ final class Tls {
 
   private static final int MAX_RECORD_TYPE = 24;
 
-  /** The longest reason in the log, in characters: the JDK's longest message, and some names. */
+  /**
+   * The maximum length of a logged failure reason, in characters. It fits the JDK's longest TLS
+   * error message plus some names from certificates.
+   */
   private static final int MAX_REASON_CHARS = 400;
 
   /**
@@ -62,7 +65,8 @@ final class Tls {
 
     /**
      * Builds contexts with empty session caches. A resumed session skips the check of the
-     * certificate, so an old cache would still admit the peers of a CA that was removed.
+     * certificate, so an old cache would still admit peers whose certificates were issued by a CA
+     * that is no longer trusted.
      */
     static Contexts of(TlsKeys keys, Consumer<SslContextBuilder> options) {
       if (keys.trusted() == null) {
@@ -165,21 +169,22 @@ final class Tls {
     add(channel, handler);
   }
 
-  /** Adds a handler before all others. */
+  /** Adds the TLS handler to a channel. Must be called before any other handler is added. */
   static void add(Channel channel, SslHandler handler) {
-    // TLS needs no timeout of its own: the timer of the whole handshake covers this part too.
+    // Disable Netty's TLS handshake timeout, because the timer in HandshakeHandler also covers the
+    // TLS handshake.
     handler.setHandshakeTimeoutMillis(0);
     channel.pipeline().addLast("tls", handler).addLast("close", new PromptClose(handler));
   }
 
   /**
-   * Closes a connection at once, on request or when TLS on it has ended.
+   * Closes a connection immediately when a close is requested or the TLS session has ended.
    *
-   * <p>By itself, TLS first waits, for seconds, until the operating system has accepted all written
-   * bytes and the {@code close_notify} after them. That never happens when the peer does not read.
-   * This handler sends {@code close_notify} if there is space for it, and does not wait. No peer
-   * relies on it: frames have a length, so a frame that was cut off is never mistaken for a
-   * complete one.
+   * <p>Without this handler, Netty's {@code SslHandler} first waits, for seconds, until the
+   * operating system has accepted all written bytes and the {@code close_notify} after them. That
+   * never happens when the peer does not read. This handler sends {@code close_notify} if there is
+   * space for it, and does not wait. No peer relies on {@code close_notify}: frames have a length,
+   * so a frame that was cut off is never mistaken for a complete one.
    *
    * <p>When the other end has sent {@code close_notify}, or OpenSSL has found a corrupted record,
    * no more bytes can be exchanged, but TLS leaves the socket open. This handler closes it.

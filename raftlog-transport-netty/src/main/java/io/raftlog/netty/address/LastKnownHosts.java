@@ -68,7 +68,9 @@ public final class LastKnownHosts {
     } catch (UnknownHostException e) {
       throw new CompletionException(e);
     } catch (OutOfMemoryError e) {
-      lookups.remove(host); // failing the future needs memory too, so it may never complete
+      // Forget this lookup, so that the next call starts a new one. Its future may never complete,
+      // because failing a future also needs memory.
+      lookups.remove(host);
       throw e;
     }
   }

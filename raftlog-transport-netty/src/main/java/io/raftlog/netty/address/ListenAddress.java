@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The socket address on which a node listens.
  *
- * <p>Without a {@code bindAddress}, that is the node's own address among the members, with one
- * exception. Debian and Ubuntu have a line {@code 127.0.1.1 <host name>} in /etc/hosts, so a host's
- * own name resolves to loopback, which members on other hosts cannot reach. If there are such
- * members, the node listens on all addresses instead.
+ * <p>Without a {@code bindAddress}, the node listens on its own address from the member list, with
+ * one exception. Debian and Ubuntu have a line {@code 127.0.1.1 <host name>} in /etc/hosts, so a
+ * host's own name resolves to loopback, which members on other hosts cannot reach. If there are
+ * such members, the node listens on all addresses instead.
  *
  * @param socket the address to bind
  * @param warning a warning for the operator, or null

@@ -54,7 +54,10 @@ public final class UncachedLookup implements HostLookup {
 
   private static final Pattern LOCALHOST = Pattern.compile("(?i)(.+\\.)?localhost\\.?");
 
-  /** Shared by the whole process, like the JDK's cache. */
+  /**
+   * The single instance for the whole process. It is shared because the JDK's cache, which it works
+   * around, is shared too.
+   */
   private static final HostLookup SHARED =
       new UncachedLookup(
           JDK,

@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Tracks how much of an outbound frame has been packed. Created by the sending thread, then owned
- * by the connection's event loop.
+ * Tracks how much of an outbound frame has been copied into network packets. Created by the sending
+ * thread, then owned by the connection's event loop.
  */
 public final class FrameCursor {
   /**
@@ -64,8 +64,8 @@ public final class FrameCursor {
   }
 
   /**
-   * Appends the next {@code bytes} bytes to a buffer. The frame must have that many left, and the
-   * buffer space for them.
+   * Appends the next {@code bytes} bytes to a buffer. The frame must have that many left, and
+   * {@code out} must have space for them.
    */
   void copyTo(ByteBuf out, int bytes) {
     int left = bytes;

@@ -56,7 +56,10 @@ public final class OutboundQueue {
     };
   }
 
-  /** Called when the frame was packed entirely. */
+  /**
+   * Stops counting a frame against the limit. Called when all its bytes have been copied into
+   * packets.
+   */
   void release(FrameCursor frame) {
     bytes.addAndGet(-frame.costBytes());
   }

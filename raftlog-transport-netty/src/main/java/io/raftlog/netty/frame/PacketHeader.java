@@ -27,7 +27,7 @@ import java.util.zip.CRC32C;
  * time.
  *
  * @param type what the packet is
- * @param priority the lane; control for pings and pongs
+ * @param priority the frame's priority; control for pings and pongs
  * @param headerBytes the length of the frame's header
  * @param bodyBytes the length of the frame's body
  * @param offset where in header + body the payload belongs
@@ -46,9 +46,9 @@ public record PacketHeader(
   public static final int BYTES = 28;
 
   /**
-   * The longest packet, its header included: 128 KiB. Control frames can go between two packets of
-   * a bulk frame, and such a packet takes 1 ms at 1 Gbit/s. Longer ones would not save anything
-   * measurable.
+   * The longest packet, its header included: 128 KiB. A control frame can be sent only between two
+   * packets of a bulk frame, so this size limits its wait to 1 ms per packet at 1 Gbit/s. Larger
+   * packets would not be measurably more efficient.
    */
   public static final int MAX_PACKET_BYTES = 128 << 10;
 

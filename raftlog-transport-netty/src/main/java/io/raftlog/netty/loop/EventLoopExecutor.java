@@ -30,7 +30,8 @@ public final class EventLoopExecutor implements Executor {
     loop.execute(() -> runInTurn(task));
   }
 
-  // The ignored future would report that the task has failed, and a node's tasks do not throw.
+  // The scheduled task's future can be ignored: it could only report an exception, and a node's
+  // tasks do not throw.
   @SuppressWarnings("FutureReturnValueIgnored")
   private void runInTurn(Runnable task) {
     if (nanosInARow < NANOS_IN_A_ROW) {

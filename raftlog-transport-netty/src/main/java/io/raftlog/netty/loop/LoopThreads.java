@@ -42,7 +42,10 @@ public final class LoopThreads implements ThreadFactory {
     }
   }
 
-  /** Describes a thread that has ended, if any. Netty does not restart an event loop. */
+  /**
+   * Returns an error message if an event loop thread has ended. Such a failure is permanent,
+   * because Netty does not restart an event loop.
+   */
   public Optional<String> findEnded() {
     if (ended == null) {
       return Optional.empty();
