@@ -5,8 +5,8 @@
  * <p>Start at {@link io.raftlog.rocksdb.RocksDbStorage}, which is all that applications use. To
  * follow a write, begin with {@code BatchWriter}; to follow a read, with {@code RocksDbLog}. {@code
  * Layout} documents RocksDB's keys and values, and {@code WalRecovery} when a node starts, or
- * refuses to start, after a crash. Applications depend on this package; no other module of raftlog
- * does.
+ * refuses to start, after a crash. Applications, the command line and the Spring Boot starter
+ * depend on this package; raftlog-core does not.
  *
  * <ul>
  *   <li>Opening and checking the directory: {@code OpenStorage}, {@code StorageDirectory}, {@code

@@ -1,7 +1,7 @@
 /**
  * Carries raftlog's frames between nodes over TCP or TLS, with Netty. Start with {@link
- * io.raftlog.netty.NettyTransport#builder}; applications may depend on this package, raftlog's
- * other modules may not.
+ * io.raftlog.netty.NettyTransport#builder}. Applications and integrations such as the Spring Boot
+ * starter depend on this package; raftlog-core does not.
  *
  * <h2>Connections</h2>
  *
