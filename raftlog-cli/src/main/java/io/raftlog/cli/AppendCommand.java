@@ -100,7 +100,9 @@ final class AppendCommand extends Action {
         .forEach(AppendCommand::checkDecoded);
     List<HeaderView> parsed = headers.stream().map(AppendCommand::header).toList();
     Cluster cluster = connection.open(terminal);
-    var unused = cluster.any(node -> node.status(log)); // fail before the user types the input
+    // Check the connection and the log now, so that the command fails before the user has typed any
+    // input.
+    var unused = cluster.any(node -> node.status(log));
     try {
       InputLines lines =
           file == null && texts.isEmpty() ? new InputLines(terminal, raw, MAX_PAYLOAD_BYTES) : null;

@@ -53,7 +53,8 @@ final class BackupCommand extends Action {
     }
     ClusterBackup backup;
     try (BackupFile target = new BackupFile(file)) {
-      target.partial().toFile().deleteOnExit(); // even after Ctrl-C
+      // Delete the partial file even if the user presses Ctrl-C.
+      target.partial().toFile().deleteOnExit();
       backup =
           directories.isEmpty()
               ? download(terminal, target)

@@ -4,7 +4,7 @@ import io.raftlog.ClusterBackup;
 import java.util.List;
 
 /**
- * What the commands print of a {@link ClusterBackup}.
+ * The parts of a {@link ClusterBackup} that the commands print.
  *
  * @param created the names of the logs that were created at runtime
  */

@@ -17,7 +17,10 @@ abstract class DeadLetterChange extends GroupCommand {
     return Endpoint.Query.of(route).with("log", log).with("name", name).with("letters", letters);
   }
 
-  /** Sends the requests of a preview, and returns the sum of their results. */
+  /**
+   * Sends the requests that a {@link Preview} has planned, repeating each until it has covered its
+   * range of offsets. Returns the sum of their results.
+   */
   final NodeView.Replayed execute(Cluster cluster, List<Preview.Step> steps, Terminal terminal) {
     NodeView.Replayed sum = new NodeView.Replayed(0, 0, 0);
     for (Preview.Step step : steps) {

@@ -46,8 +46,8 @@ final class DeadLettersCommand extends Subcommand {
   Exit run(Terminal terminal) throws IOException {
     Cluster cluster = connection.open(terminal);
     GroupsView view = cluster.any(node -> node.get(Endpoint.Query.of("groups"), GroupsView.class));
-    // Operators also name the dead-letter log itself, which must not look as if it had no dead
-    // letters.
+    // Match the LOG argument against the dead-letter log too. An operator who names that log would
+    // otherwise be told that there are no dead letters.
     List<GroupsView.DeadLetters> groups =
         view.deadLetters().stream()
             .filter(

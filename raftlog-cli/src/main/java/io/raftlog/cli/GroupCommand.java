@@ -32,7 +32,8 @@ abstract class GroupCommand extends Subcommand {
   /** Pauses or resumes the group, according to the name of this subcommand. */
   final void changePause(Terminal terminal) throws IOException {
     Cluster cluster = connection.open(terminal);
-    var unused = subscription(Place.current(cluster, log)); // rejects a mistyped name
+    // Look up the subscription first, to reject a mistyped name.
+    var unused = subscription(Place.current(cluster, log));
     post(cluster, query("groups"), terminal);
   }
 

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Describes the consumer groups' backlog. Its warnings never change an exit code. */
+/**
+ * Reports the consumer groups' lag and pending dead letters for a command's output. The report's
+ * warnings never change the command's exit code.
+ */
 final class GroupReport {
   private final GroupsView view;
   private final List<String> gaps;

@@ -69,7 +69,8 @@ final class LogsCommand {
 
     @Override
     Exit run(Terminal terminal) throws IOException {
-      if (minSize != null && Values.lacksUnit(minSize)) { // only warn: older versions allow it
+      // Only warn about the missing unit, because older versions accept such a value.
+      if (minSize != null && Values.lacksUnit(minSize)) {
         terminal.note(
             "--min-size %s has no unit, so it means bytes; `raftlog retention` changes it"
                 .formatted(minSize));

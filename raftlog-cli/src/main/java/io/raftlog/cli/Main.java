@@ -77,8 +77,8 @@ public final class Main {
    * @param args see {@code --help}
    */
   public static void main(String[] args) {
-    // Logging is configured here and not in a resource, because the command line may share a class
-    // path with a service.
+    // Configure logging in code and not in a resource file, which would also affect a service that
+    // shares the command line's class path.
     Map.of(
             "defaultLogLevel",
             "warn",
@@ -87,7 +87,7 @@ public final class Main {
             "showLogName",
             "false",
             "log.io.raftlog.internal.backup.BackupScan",
-            "info" /* progress */)
+            "info" /* reports progress */)
         .forEach(
             (name, value) ->
                 System.getProperties().putIfAbsent("org.slf4j.simpleLogger." + name, value));

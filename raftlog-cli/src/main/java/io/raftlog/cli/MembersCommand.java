@@ -230,7 +230,9 @@ final class MembersCommand {
       MembersView.Change change = node.get(MEMBERS, MembersView.class).change();
       return change == null ? "waiting for the members to confirm" : describe(change);
     } catch (Failure e) {
-      return Failure.describe(e); // a node that removes itself still reports the outcome
+      // Show the failure as the current state, and keep waiting. A node that is removing itself may
+      // fail this query, but still reports the outcome of the change.
+      return Failure.describe(e);
     }
   }
 

@@ -72,7 +72,8 @@ final class ReplayCommand extends DeadLetterChange {
       return report(execute(cluster, preview.get().steps(), terminal), terminal);
     }
     if (yes && planner.hasBookmark()) {
-      // Run even without dead letters, to move the bookmark and to finish an interrupted replay.
+      // Run the replay even if no dead letter is pending. This advances the replay bookmark (the
+      // stored progress), and finishes any interrupted replay.
       return report(
           execute(cluster, List.of(new Preview.Step(options.route(), until)), terminal), terminal);
     }

@@ -82,7 +82,10 @@ final class StoredLogs implements Closeable {
     return Optional.ofNullable(names.problem());
   }
 
-  /** Returns the names of all logs, including the catalog's log. */
+  /**
+   * Returns the names of all logs, including the catalog, which is the internal log that lists the
+   * logs created at runtime.
+   */
   Set<String> names() {
     return names.storageIds().keySet();
   }

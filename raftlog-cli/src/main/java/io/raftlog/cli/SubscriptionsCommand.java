@@ -186,9 +186,9 @@ final class SubscriptionsCommand {
     }
 
     private void skipRecord(Cluster cluster, NodeView.Log view, long position, Terminal terminal) {
-      // The subscription's position is that of its slowest slice. An offset beyond it can be
-      // skipped only if a consumer reports being blocked there, because nothing else here reveals
-      // the offsets of the other slices.
+      // The subscription's position is the committed offset of its slowest slice. The other slices'
+      // offsets are not available here, so a higher offset can be skipped only if a consumer
+      // reports that it is blocked there.
       List<NodeView.Consumer> blocked =
           consumers(view, name).stream()
               .filter(each -> Objects.equals(each.blockedOffset(), offset))

@@ -82,7 +82,10 @@ final class Terminal {
     }
   }
 
-  /** Prints aligned columns under titles that are separated by spaces. */
+  /**
+   * Prints rows as a table with aligned columns. {@code titles} holds the column titles, separated
+   * by spaces.
+   */
   void table(String titles, List<? extends List<?>> rows) {
     List<List<String>> lines = new ArrayList<>();
     lines.add(List.of(titles.split(" ", -1)));

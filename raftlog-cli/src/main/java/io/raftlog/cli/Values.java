@@ -72,7 +72,7 @@ final class Values {
     return duration.toMillis() + "ms";
   }
 
-  /** A duration in its two largest units, such as 1h30m. */
+  /** Formats a duration in its two largest units, such as 1h30m. */
   static String age(long millis) {
     Duration age = Duration.ofMillis(millis);
     if (age.toDays() > 0) {

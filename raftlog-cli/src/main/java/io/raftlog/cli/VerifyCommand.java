@@ -72,7 +72,7 @@ final class VerifyCommand extends Action {
         checksum = intact.get(0).checksum();
       }
     } catch (FileSystemException e) {
-      throw e; // the file is missing or inaccessible, not corrupted
+      throw e; // Do not report corruption, because the file is only missing or inaccessible.
     } catch (IOException e) {
       problems.add(Failure.describe(e));
     }
