@@ -73,9 +73,10 @@ final class Appender {
     int count = appends.payloads().size();
     try {
       while (stored.size() < count) {
-        // Send one record at a time until one is not a duplicate, then send the rest together. If a
-        // different, longer input reuses sequence numbers by mistake, it then stops at its first
-        // rejected record. Sent all together, its end would still be appended.
+        // Send one record at a time until one is not a duplicate, then send the rest together. This
+        // protects a caller that mistakenly reuses sequence numbers for a different, longer input:
+        // the request stops at the first rejected record. If all records were sent together, those
+        // with unused sequence numbers would still be appended.
         int from = stored.size();
         int to = from == 0 || stored.get(from - 1).duplicate() ? from + 1 : count;
         for (CompletableFuture<AppendResult> call : start(from, to, append)) {

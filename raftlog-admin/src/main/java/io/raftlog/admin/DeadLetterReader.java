@@ -40,9 +40,10 @@ final class DeadLetterReader {
   @Nullable StoredDeadLetter next() throws IOException {
     for (LogRecord record = peek(); record != null && record.offset() < to; record = peek()) {
       page.removeFirst();
-      // Skip records that have only the dead-letter headers. Such a record may carry the headers
-      // of a large dead letter that was trimmed or is in the previous window, and an empty dead
-      // letter cannot be told apart from it.
+      // Skip records that consist of only the dead-letter headers. A dead letter that is too large
+      // for these headers is followed by such a record, and that dead letter may have been trimmed
+      // or lie before this range. A dead letter that really is empty looks the same, so it is
+      // skipped too.
       if (isOnlyHeaders(record)) {
         continue;
       }

@@ -24,8 +24,8 @@ import java.util.Optional;
  */
 final class DeadLetterSearch {
   /**
-   * How much older than its source record a dead letter may appear, because the two logs have
-   * different leaders.
+   * How much older than its source record a dead letter may appear, because the two logs may have
+   * different leaders, whose clocks assign the timestamps.
    */
   private static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
 
@@ -126,7 +126,10 @@ final class DeadLetterSearch {
                 .formatted(deadLetterLog.id(), from, to, end));
   }
 
-  /** Compares the content too, because a restored or recreated log reuses offsets. */
+  /**
+   * Returns whether a dead letter belongs to one of the records being searched for. Compares the
+   * content as well as the offset, because a restored or recreated log reuses offsets.
+   */
   private boolean isWanted(StoredDeadLetter letter) {
     return letter.source().log().equals(log.id())
         && letter

@@ -48,8 +48,8 @@ final class Groups {
   }
 
   /**
-   * Measures the backlogs of all logs in at most half of the request's remaining time. A backlog is
-   * empty if it could not be read.
+   * Measures the backlogs of all logs in at most half of the request's remaining time. A log maps
+   * to an empty {@code Optional} if its backlog could not be read.
    */
   static Map<RaftLog, Optional<Backlog>> backlogs(RaftLogNode node, AdminRequest request)
       throws IOException {

@@ -27,8 +27,8 @@ record KeyScan(List<LogRecord> matches, long fromOffset) {
   private static final long SMALL_PAGE_BYTES = 256 << 10;
 
   /**
-   * Scans backwards from the exclusive offset {@code to}, until {@code from} or the end of a {@link
-   * ScanBudget}.
+   * Scans backwards from the exclusive offset {@code to}, until the scan reaches {@code from} or
+   * has used up its {@link ScanBudget}.
    */
   static KeyScan run(RaftLog log, String key, long from, long to, AdminRequest request)
       throws IOException {
@@ -48,7 +48,8 @@ record KeyScan(List<LogRecord> matches, long fromOffset) {
         continue;
       }
       if (page.nextOffset() < reached && count > 1) {
-        // The read stopped at its size limit, before the newest records.
+        // The read reached its size limit before the newest records of the range, which a backward
+        // scan needs first. Retry with a smaller range.
         pageRecords = Math.max(1, page.records().size() / 2);
         continue;
       }
@@ -71,7 +72,11 @@ record KeyScan(List<LogRecord> matches, long fromOffset) {
     return new KeyScan(List.copyOf(matches), reached);
   }
 
-  /** Returns the keys that an operator's text can mean, as for {@code raftlog read --key}. */
+  /**
+   * Returns the possible interpretations of a key that an operator has entered: its UTF-8 bytes
+   * and, for valid {@code base64:DATA}, also the decoded bytes. {@code raftlog read --key} matches
+   * keys in the same way.
+   */
   private static List<ByteBuffer> meanings(String key) {
     ByteBuffer text = UTF_8.encode(key);
     try {

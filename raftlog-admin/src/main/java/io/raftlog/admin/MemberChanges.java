@@ -77,7 +77,8 @@ final class MemberChanges {
         throw new ProblemException(
             Problem.Kind.OUTCOME_UNKNOWN, String.valueOf(cause.getMessage()));
       }
-      request.awaitChange(ticket.outcome()); // throws the cause
+      // The future has failed, so this call throws its cause.
+      request.awaitChange(ticket.outcome());
     } catch (InterruptedException e) {
       throw AdminRequest.interrupted();
     }

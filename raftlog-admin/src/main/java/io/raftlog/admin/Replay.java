@@ -68,7 +68,10 @@ final class Replay {
      * further, replays that whole window instead.
      */
     SKIP,
-    /** Skips dead letters, and fails where {@link #SKIP} would replay. */
+    /**
+     * Skips dead letters without ever replaying any. Fails if an earlier attempt has begun a window
+     * that extends further.
+     */
     DISCARD
   }
 
@@ -234,8 +237,8 @@ final class Replay {
       if (!tryReserve(offset, reservation)) {
         return new NodeView.Replayed(0, 0, until);
       }
-      // An earlier attempt may have made the reservation, and a window may since have chosen to
-      // replay the record.
+      // Check for a conflicting replay window again. The reservation may come from an earlier
+      // attempt, and a window that has opened since then may have decided to replay this record.
       request.await(deadLetterLog.endOffset(Consistency.LINEARIZABLE));
       if (hasWindowInterfered(offset)) {
         throw unfinishedWindow();
@@ -248,8 +251,9 @@ final class Replay {
   }
 
   /**
-   * Takes steps 2 and 3 of {@link SingleReplays}. Returns false if a concurrent request has already
-   * replayed or discarded the record.
+   * Reserves a dead letter for an individual replay or discard, after checking that no replay
+   * window conflicts (steps 2 and 3 in {@link SingleReplays}). Returns false if a concurrent
+   * request has already replayed or discarded the record.
    */
   private boolean tryReserve(long offset, Subscription reservation) throws IOException {
     request.await(deadLetterLog.endOffset(Consistency.LINEARIZABLE));
@@ -299,7 +303,8 @@ final class Replay {
   }
 
   private String producer(String from, Audience receivers) {
-    // The formation id distinguishes the dead-letter log from a deleted log of the same name.
+    // Include the formation id (the random id assigned when a log is bootstrapped), which
+    // distinguishes the dead-letter log from a deleted log of the same name.
     String window =
         deadLetterLog.status().formationId().orElseThrow()
             + "/"
@@ -323,7 +328,9 @@ final class Replay {
     request.await(deadLetterLog.endOffset(Consistency.LINEARIZABLE));
     DeadLetterReader reader = reader(from, to);
     if (positionOf(cursorName).orElse(0L) > from) {
-      throw takenOver(null); // The other replay may have removed marks of this window.
+      // A concurrent replay has moved the cursor. It may have removed the markers of this window's
+      // individually replayed records, so continuing could replay them again.
+      throw takenOver(null);
     }
     String producer = producer(Long.toString(from), audience);
     long sequence = 0;

@@ -15,7 +15,9 @@ import java.util.Set;
  */
 record ReplayProgress(long firstOffset, Set<Long> done) {
   static ReplayProgress of(RaftLog deadLetterLog, Source source, AdminRequest request) {
-    // Read the marks first, because a replay removes them after it has moved the bookmark.
+    // Read the markers of individually replayed records before the bookmark, which stores the
+    // progress of bulk replays. A replay first moves the bookmark and then removes the markers, so
+    // the other order could report a replayed record as pending.
     Set<Long> done =
         new SingleReplays(deadLetterLog, source.log(), source.subscription(), request).done();
     String bookmark = Protocol.replayCursor(source.log(), source.subscription());

@@ -14,11 +14,12 @@ import java.util.stream.Collectors;
 
 /**
  * Tracks the dead-letter records that are replayed or discarded individually, before the group's
- * replay bookmark has reached them. Each such record is marked by a subscription of the dead-letter
- * log. Owned by a request's thread.
+ * replay bookmark (the stored progress of bulk replays) has reached them. Each such record is
+ * marked by a subscription of the dead-letter log. Owned by a request's thread.
  *
- * <p>All attempts at a {@link Replay} window must agree on which records to leave out, so replaying
- * the record at offset N takes these steps:
+ * <p>A bulk {@link Replay} processes one range of offsets at a time, called a window. All attempts
+ * at a window must agree on which records to leave out, so replaying the record at offset N takes
+ * these steps:
  *
  * <ol>
  *   <li>Claim {@code replay-end/@N/LOG/GROUP} at N.

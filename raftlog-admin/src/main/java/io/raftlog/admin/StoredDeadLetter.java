@@ -56,8 +56,8 @@ record StoredDeadLetter(LogRecord content, LogRecord description, Source source)
   }
 
   /**
-   * Returns the root cause, or the exception if the dead letter is too large or too old to have
-   * that header.
+   * Returns the root-cause header. Falls back to the exception header if the root cause is missing,
+   * because the dead letter was too large or was written by an older version.
    */
   String rootCause() {
     return DeadLetter.header(description, DeadLetter.ROOT_CAUSE).orElseGet(this::exception);

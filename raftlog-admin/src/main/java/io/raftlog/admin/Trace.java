@@ -153,7 +153,8 @@ final class Trace {
     if (owner.blockedOffset().isEmpty()) {
       return "%s: the consumer on %s reports: %s".formatted(place, owner.node(), owner.problem());
     }
-    // A consumer reports only one problem, which may concern another of its slices.
+    // Check whether the reported problem affects this record. A consumer reports only one problem,
+    // which may concern another of its slices.
     long blocked = owner.blockedOffset().getAsLong();
     return blocked >= position && blocked <= record.offset() && blocksSlice(blocked, slice, group)
         ? "%s, which fails on %s: %s"

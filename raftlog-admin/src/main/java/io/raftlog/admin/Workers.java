@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs requests on a bounded number of threads, each with a deadline. Thread-safe.
  *
- * <p>The JDK's server reads and writes on these threads without a timeout; its own limits are
- * properties of the whole JVM. A thread that misses its deadline is therefore interrupted, which
- * closes its connection.
+ * <p>The JDK's server reads and writes on these threads without a timeout; its own timeouts are
+ * system properties, which would affect the whole JVM. A thread that misses its deadline is
+ * therefore interrupted, which closes its connection.
  */
 final class Workers implements Executor {
   static final int THREADS = 16;

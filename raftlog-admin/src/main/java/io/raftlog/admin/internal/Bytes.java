@@ -23,8 +23,8 @@ public record Bytes(@Nullable String text, @Nullable String base64, @Nullable In
     if (bytes.remaining() <= maxBytes) {
       return of(bytes);
     }
-    // Cutting before one of the up to three continuation bytes of a character would make text look
-    // binary.
+    // Move the cut back to the start of a UTF-8 character, by up to three bytes. A cut within a
+    // character would make the text invalid, so it would be shown as Base64.
     int length = maxBytes;
     while (length > Math.max(0, maxBytes - 3)
         && (bytes.get(bytes.position() + length) & 0xC0) == 0x80) {
@@ -41,7 +41,7 @@ public record Bytes(@Nullable String text, @Nullable String base64, @Nullable In
         return new Bytes(text, null);
       }
     } catch (CharacterCodingException e) {
-      // not text
+      // The value is not valid UTF-8, so fall back to Base64.
     }
     return new Bytes(null, UTF_8.decode(Base64.getEncoder().encode(bytes.duplicate())).toString());
   }

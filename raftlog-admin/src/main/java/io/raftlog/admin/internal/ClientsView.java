@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The clients of one node, and the use of their quotas. */
 public record ClientsView(String node, List<Client> clients, List<Quota> quotas) {
-  /** See {@link ClientStatus}. */
+  /** The JSON form of a {@link ClientStatus}. */
   public record Client(
       String id, String principal, String address, long connectedMillis, List<String> logs) {
     static Client of(ClientStatus client) {
@@ -21,7 +21,10 @@ public record ClientsView(String node, List<Client> clients, List<Quota> quotas)
     }
   }
 
-  /** See {@link QuotaStatus}. The principal is null for a quota that all clients share. */
+  /**
+   * The JSON form of a {@link QuotaStatus}. The principal is null for a quota that all clients
+   * share.
+   */
   public record Quota(
       String log,
       @Nullable String principal,

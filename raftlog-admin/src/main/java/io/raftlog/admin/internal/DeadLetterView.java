@@ -16,7 +16,10 @@ public record DeadLetterView(
     @Nullable String instance,
     State state,
     List<String> committedBy) {
-  /** What has happened since the failure. A dead letter is pending in every state but the last. */
+  /**
+   * What has happened to a dead letter since its record failed. A dead letter counts as pending in
+   * every state except {@code REPLAYED_OR_DISCARDED}.
+   */
   public enum State {
     PENDING,
     /** A consumer group of the dead-letter log has committed the record. */

@@ -97,9 +97,10 @@ public final class GroupWarnings {
   }
 
   /**
-   * Gives advice for a dead-letter log that has a consumer group of its own. The log does not know
-   * whether such a group retries the records or only reports them, so the warning remains, but it
-   * must not advise a replay.
+   * Gives advice for a dead-letter log that has a consumer group of its own. That group may retry
+   * the records or only report them, and raftlog cannot tell which. The dead letters therefore
+   * still cause a warning, but the warning must not recommend a replay, which might process them
+   * twice.
    */
   private static String remedyWithReader(
       GroupsView.DeadLetters letters, GroupsView.Group reader, String operands) {

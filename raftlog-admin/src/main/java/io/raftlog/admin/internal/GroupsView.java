@@ -30,8 +30,9 @@ public record GroupsView(
   }
 
   /**
-   * Whether a subscription processes records, unlike a replay bookmark, a retention hold or the
-   * subscription of an outbox's relay.
+   * Returns whether a subscription belongs to an application's consumer. Returns false for the
+   * subscriptions that raftlog uses for bookkeeping: replay progress, a {@link LetterHold}, or an
+   * outbox's relay.
    */
   public static boolean processesRecords(String subscription) {
     return !DeadLetter.isReplayBookmark(subscription)

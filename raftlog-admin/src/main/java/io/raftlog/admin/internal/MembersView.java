@@ -6,9 +6,9 @@ import io.raftlog.NodeId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** See {@link ClusterStatus}. */
+/** The JSON form of a {@link ClusterStatus}. */
 public record MembersView(List<Member> members, @Nullable Change change) {
-  /** See {@link MemberStatus}. */
+  /** The JSON form of a {@link MemberStatus}. */
   public record Member(
       String node,
       String address,
@@ -29,7 +29,7 @@ public record MembersView(List<Member> members, @Nullable Change change) {
     }
   }
 
-  /** See {@link ClusterStatus.Change}. */
+  /** The JSON form of a {@link ClusterStatus.Change}. */
   public record Change(
       ClusterStatus.Phase phase,
       List<String> joining,
@@ -44,7 +44,10 @@ public record MembersView(List<Member> members, @Nullable Change change) {
     }
   }
 
-  /** Whether a requested change is done. If not, ask the same node again with the ticket. */
+  /**
+   * Whether a requested membership change is done. If it is not, the caller polls the same node
+   * with the ticket, which identifies the change.
+   */
   public record Progress(String ticket, boolean done) {}
 
   public static MembersView of(ClusterStatus status) {

@@ -182,7 +182,7 @@ public final class NodeProblems {
 
   /**
    * Whether a log is ready. A state machine that is waiting for other members to be updated counts
-   * as ready, as it does for its node.
+   * as ready, just as it does in its node's own readiness check.
    */
   public static boolean isReady(NodeView node, NodeView.Log log) {
     NodeView.Machine machine = log.stateMachine();

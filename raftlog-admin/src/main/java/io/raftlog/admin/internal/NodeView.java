@@ -37,8 +37,8 @@ public record NodeView(
     @Nullable List<String> unconfigured,
     @Nullable List<Certificate> certificates) {
   /**
-   * See {@link CertificateStatus}. The node's clock decides whether the certificate expires soon or
-   * has expired.
+   * The JSON form of a {@link CertificateStatus}. The node's clock decides whether the certificate
+   * expires soon or has expired.
    */
   public record Certificate(
       String subject, long expiresMillis, boolean due, boolean expired, @Nullable String refusal) {
@@ -54,7 +54,7 @@ public record NodeView(
   }
 
   /**
-   * See {@link LogStatus}.
+   * The JSON form of a {@link LogStatus}.
    *
    * @param ready whether the replica is ready, regardless of its state machine, as earlier versions
    *     of the command line expect
@@ -123,7 +123,7 @@ public record NodeView(
    */
   public record Current(Log status, @Nullable Long offsetAtTime) {}
 
-  /** See {@link OutboxBacklog}. {@code backlog} counts the due rows. */
+  /** The JSON form of an {@link OutboxBacklog}. {@code backlog} counts the due rows. */
   public record Outbox(long backlog, long delayed, long oldestMillis) {
     static Outbox of(OutboxBacklog rows) {
       return new Outbox(rows.dueRows(), rows.delayedRows(), rows.oldestAge().toMillis());
@@ -131,7 +131,7 @@ public record NodeView(
   }
 
   /**
-   * See {@link ConsumerStatus}.
+   * The JSON form of a {@link ConsumerStatus}.
    *
    * @param outbox the figures of the outbox that this consumer's group relays, which are the same
    *     for all its consumers; null if they are unknown, or the group is not an outbox
@@ -227,7 +227,7 @@ public record NodeView(
   }
 
   /**
-   * See {@link StateStatus}.
+   * The JSON form of a {@link StateStatus}.
    *
    * @param snapshotOffset null if the node runs an earlier version
    */
@@ -255,7 +255,7 @@ public record NodeView(
     }
   }
 
-  /** See {@link PeerStatus}. */
+  /** The JSON form of a {@link PeerStatus}. */
   public record Peer(
       String node, boolean connected, @Nullable String problem, @Nullable Long behind) {
     static Peer of(PeerStatus peer) {

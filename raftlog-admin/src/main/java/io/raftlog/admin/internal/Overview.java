@@ -71,7 +71,10 @@ public record Overview(
         groups.deadLetters());
   }
 
-  /** Derives the members from the peers of the local replicas, which needs no majority. */
+  /**
+   * Derives the member list from the peers of the local replicas, so that the list is available
+   * even without a majority.
+   */
   private static List<Member> membersOf(NodeView node) {
     Map<String, NodeView.Peer> peers = new TreeMap<>();
     Map<String, Long> leads = new HashMap<>();

@@ -184,10 +184,13 @@ public final class ReplayPlanner {
     return text.toString();
   }
 
-  /** Warns of a group that consumes the dead-letter log, as a delayed retry group does. */
+  /**
+   * Returns a warning that another consumer group reads the dead-letter log. If that group retries
+   * the records, a replay would process them twice.
+   */
   private String readerWarning(SubscriptionStatus reader, List<ReplayPlan.Pending> chosen) {
-    // An older node does not say who has committed a record, and a plan for all groups lists no
-    // records.
+    // The number of dead letters that the reader has committed is unknown in two cases: an older
+    // node does not report it, and a plan for --all-groups lists no individual records.
     boolean isKnown =
         !options.allGroups() && chosen.stream().allMatch(letter -> letter.committedBy() != null);
     long committed =

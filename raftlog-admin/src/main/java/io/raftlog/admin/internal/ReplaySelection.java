@@ -27,8 +27,9 @@ final class ReplaySelection {
         pending.stream().collect(Collectors.groupingBy(ReplayPlan.Pending::origin)).values()) {
       // Skip all dead letters of this source record if it has succeeded since, and otherwise all
       // but the newest. It has succeeded if it was redelivered after its last failure. A lagging
-      // clock can make that failure look older than the seek that caused it, so also require more
-      // deliveries, counting the first, than failures.
+      // clock can make that failure look older than the seek that caused it, so also require that
+      // the number of deliveries (the original one plus the redeliveries) exceeds the number of
+      // failures.
       boolean isSettled =
           failures.get(failures.size() - 1).redeliveries() > 0
               && failures.get(0).redeliveries() >= failures.size();

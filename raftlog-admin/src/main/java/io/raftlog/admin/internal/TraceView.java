@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * The records with one key in a range of a log, and their state in each consumer group.
  *
  * @param toOffset the exclusive end of the scanned range
- * @param more whether a limit stopped the scan, which continues before {@code fromOffset}
+ * @param more whether a limit stopped the backward scan early; a further request can continue below
+ *     {@code fromOffset}
  * @param notes what could not be checked
  * @param records in the order of the log
  */
@@ -33,9 +34,9 @@ public record TraceView(
     COMMITTED,
     WAITING,
     DEAD_LETTERED,
-    /** The record's dead letter is no longer pending, and its copy was found. */
+    /** The record's dead letter is no longer pending, and its replayed copy was found. */
     REPLAYED,
-    /** The record's dead letter is no longer pending, and no copy was found. */
+    /** The record's dead letter is no longer pending, and no replayed copy was found. */
     REPLAYED_OR_DISCARDED
   }
 
@@ -71,7 +72,7 @@ public record TraceView(
   /** The newest dead letter of a record. */
   public record Failed(String log, long offset, String rootCause) {}
 
-  /** Adds the scan of the range that directly precedes this one. */
+  /** Returns this trace merged with the trace of the directly preceding range of offsets. */
   public TraceView withEarlier(TraceView earlier) {
     return new TraceView(
         log,
@@ -90,8 +91,8 @@ public record TraceView(
    */
   public static List<Match> linkCopies(List<Match> matches) {
     record Origin(long offset, String group) {}
-    // A copy that fails and is replayed again keeps its origin, so each record is linked to the
-    // nearest later copy.
+    // All replayed copies name the original record's offset, even if a copy has failed and was
+    // replayed again. So link each record to the nearest later copy with the same origin.
     Map<Origin, Long> nextCopies = new HashMap<>();
     Deque<Match> linked = new ArrayDeque<>();
     for (int i = matches.size() - 1; i >= 0; i--) {
