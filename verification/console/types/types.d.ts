@@ -115,6 +115,7 @@ export interface DeadLetter {
   instance?: string;
   state: "PENDING" | "CONSUMED" | "REDELIVERED" | "SOURCE_MISSING" | "REPLAYED_OR_DISCARDED";
   committedBy: string[];
+  failedAgainIn: string[];
 }
 
 export interface DeadLetterPage {
@@ -130,5 +131,6 @@ export interface Preview {
 
 export interface StepResult {
   letters: bigint;
+  duplicates: bigint;
   nextOffset: bigint;
 }

@@ -52,29 +52,36 @@ final class DeadLetterQueries {
     long to = Math.min(end, from + ScanBudget.MAX_OFFSETS);
     ScanBudget budget = new ScanBudget(request);
     DeadLetterReader reader = new DeadLetterReader(deadLetterLog, from, to, request, any -> true);
-    List<DeadLetterView> letters = new ArrayList<>();
+    List<StoredDeadLetter> letters = new ArrayList<>();
     for (StoredDeadLetter letter = reader.next(); letter != null; letter = reader.next()) {
-      boolean isPending = progress.isPending(letter.offset());
-      if (letter.source().equals(source) && (all || isPending)) {
-        List<String> committedBy = letter.committedBy(readers);
-        letters.add(
-            new DeadLetterView(
-                RecordView.of(letter.content(), request.maxValueBytes()),
-                letter.sourceOffset().orElse(null),
-                letter.exception(),
-                letter.rootCause(),
-                DeadLetter.header(letter.description(), DeadLetter.INSTANCE).orElse(null),
-                isPending
-                    ? pendingState(letter, logEnd, seeks, committedBy)
-                    : DeadLetterView.State.REPLAYED_OR_DISCARDED,
-                committedBy));
+      if (letter.source().equals(source) && (all || progress.isPending(letter.offset()))) {
+        letters.add(letter);
         budget.keep(letter.content());
       }
       if (budget.isSpent()) {
-        return new DeadLetterView.Page(letters, letter.offset() + 1, end);
+        to = letter.offset() + 1;
+        break;
       }
     }
-    return new DeadLetterView.Page(letters, to, end);
+    DeadLetterSearch retries =
+        DeadLetterSearch.ofRetries(node, deadLetterLog, letters, readers, request);
+    List<DeadLetterView> views = new ArrayList<>();
+    for (StoredDeadLetter letter : letters) {
+      List<String> committedBy = letter.committedBy(readers);
+      views.add(
+          new DeadLetterView(
+              RecordView.of(letter.content(), request.maxValueBytes()),
+              letter.sourceOffset().orElse(null),
+              letter.exception(),
+              letter.rootCause(),
+              DeadLetter.header(letter.description(), DeadLetter.INSTANCE).orElse(null),
+              progress.isPending(letter.offset())
+                  ? pendingState(letter, logEnd, seeks, committedBy)
+                  : DeadLetterView.State.REPLAYED_OR_DISCARDED,
+              committedBy,
+              retries.failedGroups(letter.offset())));
+    }
+    return new DeadLetterView.Page(views, to, end);
   }
 
   private DeadLetterView.State pendingState(

@@ -38,6 +38,15 @@ final class DeadLetterReader {
   }
 
   @Nullable StoredDeadLetter next() throws IOException {
+    StoredDeadLetter letter = nextIncludingCopies();
+    while (letter != null && letter.isReplayedCopy()) {
+      letter = nextIncludingCopies();
+    }
+    return letter;
+  }
+
+  /** Like {@link #next}, but also returns {@linkplain StoredDeadLetter#isReplayedCopy copies}. */
+  @Nullable StoredDeadLetter nextIncludingCopies() throws IOException {
     for (LogRecord record = peek(); record != null && record.offset() < to; record = peek()) {
       page.removeFirst();
       // Skip records that consist of only the dead-letter headers. A dead letter that is too large

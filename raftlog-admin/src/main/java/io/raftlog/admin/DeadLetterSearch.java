@@ -29,6 +29,9 @@ final class DeadLetterSearch {
    */
   private static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
 
+  /** The size of the matching dead letters at which the search of one log stops. */
+  private static final long MAX_KEPT_BYTES = 16 << 20;
+
   /**
    * A record's newest dead letter in one group, with a remark on what has happened to it, which may
    * be empty.
@@ -40,11 +43,23 @@ final class DeadLetterSearch {
   private final RaftLogNode node;
   private final RaftLog log;
   private final AdminRequest request;
+  private final boolean followsRetries;
+  private final List<String> notes = new ArrayList<>();
   private final Map<Long, LogRecord> records = new HashMap<>();
   private final Map<Target, Found> found = new HashMap<>();
   private final Map<String, Redeliveries> seeks = new HashMap<>();
 
   DeadLetterSearch(RaftLogNode node, RaftLog log, List<LogRecord> wanted, AdminRequest request) {
+    this(node, log, wanted, request, true);
+  }
+
+  private DeadLetterSearch(
+      RaftLogNode node,
+      RaftLog log,
+      List<LogRecord> wanted,
+      AdminRequest request,
+      boolean followsRetries) {
+    this.followsRetries = followsRetries;
     this.node = node;
     this.log = log;
     this.request = request;
@@ -53,7 +68,6 @@ final class DeadLetterSearch {
 
   /** Runs the search, and returns notes on what it could not check. */
   List<String> run() throws IOException {
-    List<String> notes = new ArrayList<>();
     if (records.isEmpty()) {
       return notes;
     }
@@ -70,7 +84,7 @@ final class DeadLetterSearch {
     }
     if (!unchecked.isEmpty()) {
       notes.add(
-          "%s could not check %s for dead letters, including %s, so a committed record may have failed"
+          "member %s could not check %s for dead letters, including %s, so a committed record may have failed"
               .formatted(node.id(), Words.count(unchecked.size(), "log"), unchecked.get(0)));
     }
     return notes;
@@ -80,44 +94,84 @@ final class DeadLetterSearch {
     return Optional.ofNullable(found.get(new Target(group, offset)));
   }
 
+  /**
+   * Searches for second failures: dead letters that a consumer group of the dead-letter log has
+   * sent to its own dead-letter log.
+   */
+  static DeadLetterSearch ofRetries(
+      RaftLogNode node,
+      RaftLog deadLetterLog,
+      List<StoredDeadLetter> letters,
+      List<GroupStatus> readers,
+      AdminRequest request)
+      throws IOException {
+    List<LogRecord> committed =
+        letters.stream()
+            .filter(letter -> !letter.committedBy(readers).isEmpty())
+            .map(StoredDeadLetter::content)
+            .toList();
+    DeadLetterSearch search = new DeadLetterSearch(node, deadLetterLog, committed, request, false);
+    search.run();
+    return search;
+  }
+
+  /** Returns the names of the groups that have a dead letter for the record at an offset. */
+  List<String> failedGroups(long offset) {
+    return found.keySet().stream()
+        .filter(target -> target.offset() == offset)
+        .map(Target::group)
+        .sorted()
+        .toList();
+  }
+
   /** Searches one dead-letter log. Returns a note if only a part of it was searched. */
   private Optional<String> search(RaftLog deadLetterLog) throws IOException {
     long end = request.endOffset(deadLetterLog);
     long start = deadLetterLog.status().startOffset();
+    if (start > 0 && request.await(deadLetterLog.offsetAt(earliestFailure())) <= start) {
+      notes.add(
+          "the dead letters before offset %s of log %s were trimmed, so a committed record may have failed"
+              .formatted(start, deadLetterLog.id()));
+    }
     long from = start;
     if (end - start > ScanBudget.MAX_OFFSETS) {
-      long oldest = records.values().stream().mapToLong(LogRecord::timestamp).min().orElseThrow();
-      from =
-          Math.max(
-              start,
-              request.await(
-                  deadLetterLog.offsetAt(Instant.ofEpochMilli(oldest).minus(CLOCK_SKEW))));
+
+      from = Math.max(start, request.await(deadLetterLog.offsetAt(earliestFailure())));
     }
     long to = Math.min(end, from + ScanBudget.MAX_OFFSETS);
     ScanBudget budget = new ScanBudget(request);
     Map<Source, ReplayProgress> progress = new HashMap<>();
     List<GroupStatus> readers = Groups.processing(deadLetterLog);
     DeadLetterReader reader = new DeadLetterReader(deadLetterLog, from, to, request, any -> true);
+    List<StoredDeadLetter> letters = new ArrayList<>();
+    long keptBytes = 0;
     for (StoredDeadLetter letter = reader.next(); letter != null; letter = reader.next()) {
       if (isWanted(letter)) {
-        boolean isPending =
-            progress
-                .computeIfAbsent(
-                    letter.source(), source -> ReplayProgress.of(deadLetterLog, source, request))
-                .isPending(letter.offset());
-        found.merge(
-            new Target(letter.source().subscription(), letter.sourceOffset().orElseThrow()),
-            new Found(
-                new TraceView.Failed(deadLetterLog.id(), letter.offset(), letter.rootCause()),
-                letter.content().timestamp(),
-                isPending,
-                remark(letter, readers)),
-            (first, second) -> first.timestamp() > second.timestamp() ? first : second);
+        letters.add(letter);
+        keptBytes += ScanBudget.sizeOf(letter.content());
       }
-      if (budget.isSpent()) {
+      if (budget.isSpent() || keptBytes > MAX_KEPT_BYTES) {
         to = letter.offset() + 1;
         break;
       }
+    }
+    DeadLetterSearch retries =
+        ofRetries(node, deadLetterLog, followsRetries ? letters : List.of(), readers, request);
+    notes.addAll(retries.notes);
+    for (StoredDeadLetter letter : letters) {
+      boolean isPending =
+          progress
+              .computeIfAbsent(
+                  letter.source(), source -> ReplayProgress.of(deadLetterLog, source, request))
+              .isPending(letter.offset());
+      found.merge(
+          new Target(letter.source().subscription(), letter.sourceOffset().orElseThrow()),
+          new Found(
+              new TraceView.Failed(deadLetterLog.id(), letter.offset(), letter.rootCause()),
+              letter.content().timestamp(),
+              isPending,
+              remark(letter, readers, retries.failedGroups(letter.offset()))),
+          (first, second) -> first.timestamp() > second.timestamp() ? first : second);
     }
     return from == start && to == end
         ? Optional.empty()
@@ -142,8 +196,15 @@ final class DeadLetterSearch {
             .isPresent();
   }
 
-  private String remark(StoredDeadLetter letter, List<GroupStatus> readers) {
-    List<String> groups = letter.committedBy(readers);
+  private Instant earliestFailure() {
+    long oldest = records.values().stream().mapToLong(LogRecord::timestamp).min().orElseThrow();
+    return Instant.ofEpochMilli(oldest).minus(CLOCK_SKEW);
+  }
+
+  private String remark(
+      StoredDeadLetter letter, List<GroupStatus> readers, List<String> failedAgainIn) {
+    List<String> groups = new ArrayList<>(letter.committedBy(readers));
+    groups.removeAll(failedAgainIn);
     boolean isRedelivered =
         seeks
                 .computeIfAbsent(
@@ -151,6 +212,7 @@ final class DeadLetterSearch {
                 .count(letter.description())
             > 0;
     return (groups.isEmpty() ? "" : ", committed there by " + String.join(", ", groups))
+        + (failedAgainIn.isEmpty() ? "" : ", failed again in " + String.join(", ", failedAgainIn))
         + (isRedelivered ? ", from before a seek that redelivers the record" : "");
   }
 }

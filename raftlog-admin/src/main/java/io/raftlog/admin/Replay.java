@@ -80,6 +80,8 @@ final class Replay {
    */
   private static final int WINDOW = 100;
 
+  static final String PRODUCER_PREFIX = "raftlog-replay-";
+
   private static final List<String> REPLAY_HEADERS =
       List.of(DeadLetter.REPLAY_OFFSET, DeadLetter.REPLAY_LOG, DeadLetter.REPLAY_SUBSCRIPTION);
 
@@ -183,7 +185,10 @@ final class Replay {
     if (position >= until && positionOf(endName).isEmpty()) {
       return new NodeView.Replayed(0, 0, position);
     }
-    StartAt wanted = StartAt.offset(isSkip ? until : Math.min(until, position + WINDOW));
+    boolean isContested =
+        mode == Mode.DISCARD
+            && (positionOf(endName).isPresent() || singles.hasReservationBefore(until));
+    StartAt wanted = StartAt.offset(isSkip ? until : windowEnd(position));
     try (Subscription end =
             request.await(deadLetterLog.subscription(endName, wanted, SubscribeOptions.DEFAULT));
         Subscription cursor = request.await(deadLetterLog.subscription(cursorName))) {
@@ -194,7 +199,7 @@ final class Replay {
       }
       NodeView.Replayed done =
           isSkip && end.position() <= until
-              ? new NodeView.Replayed(0, 0, Math.max(position, end.position()))
+              ? new NodeView.Replayed(0, isContested ? 1 : 0, Math.max(position, end.position()))
               : append(
                   Math.max(cursor.position(), deadLetterLog.status().startOffset()),
                   end.position());
@@ -234,6 +239,8 @@ final class Replay {
       return new NodeView.Replayed(0, 0, until);
     }
     try (Subscription reservation = singles.begin(offset)) {
+      // An existing reservation may belong to a replay, whose append this request cannot stop.
+      boolean isContested = reservation.position() > offset;
       if (!tryReserve(offset, reservation)) {
         return new NodeView.Replayed(0, 0, until);
       }
@@ -244,7 +251,7 @@ final class Replay {
         throw unfinishedWindow();
       }
       singles.finish(offset, reservation);
-      return new NodeView.Replayed(1, 0, until);
+      return new NodeView.Replayed(1, isContested ? 1 : 0, until);
     } catch (SubscriptionFencedException e) {
       throw takenOver(e);
     }
@@ -288,6 +295,25 @@ final class Replay {
         "a concurrent replay of these dead letters has taken over; it is safe to retry", cause);
   }
 
+  /**
+   * Chooses the end of a new window, so that a {@linkplain StoredDeadLetter#isReplayedCopy copy}
+   * can only be the window's last record. Older versions replay such copies, and may finish the
+   * same window. Omitting a copy from the middle would therefore give the following records
+   * different sequence numbers in the two versions.
+   */
+  private long windowEnd(long from) throws IOException {
+    long to = Math.min(until, from + WINDOW);
+    DeadLetterReader reader = reader(from, to);
+    for (var letter = reader.nextIncludingCopies();
+        letter != null;
+        letter = reader.nextIncludingCopies()) {
+      if (letter.isReplayedCopy()) {
+        return letter.offset() + 1;
+      }
+    }
+    return to;
+  }
+
   private long position() throws IOException {
     if (until > request.await(deadLetterLog.endOffset(Consistency.LINEARIZABLE))) {
       throw new IllegalArgumentException("until is beyond the end of log " + deadLetterLog.id());
@@ -319,7 +345,7 @@ final class Replay {
         receivers == Audience.ALL_GROUPS
             ? ""
             : "for-" + UUID.nameUUIDFromBytes(source.subscription().getBytes(UTF_8)) + "-";
-    return "raftlog-replay-" + group + UUID.nameUUIDFromBytes(window.getBytes(UTF_8));
+    return PRODUCER_PREFIX + group + UUID.nameUUIDFromBytes(window.getBytes(UTF_8));
   }
 
   private NodeView.Replayed append(long from, long to) throws IOException {
@@ -336,7 +362,12 @@ final class Replay {
     long sequence = 0;
     long count = 0;
     long duplicates = 0;
-    for (StoredDeadLetter letter = reader.next(); letter != null; letter = reader.next()) {
+    for (var letter = reader.nextIncludingCopies();
+        letter != null;
+        letter = reader.nextIncludingCopies()) {
+      if (letter.isReplayedCopy() && letter.offset() == to - 1) {
+        break; // See windowEnd.
+      }
       AppendResult result =
           request.awaitChange(
               reserved.contains(letter.content().offset())

@@ -58,6 +58,11 @@ final class SingleReplays {
     return offsets(DONE);
   }
 
+  /** Whether the replay or discard of a record before an offset is running or was interrupted. */
+  boolean hasReservationBefore(long until) {
+    return offsets(RESERVED).stream().anyMatch(offset -> offset < until);
+  }
+
   /** Begins the replay of one record by claiming its reservation (step 1). */
   Subscription begin(long offset) throws IOException {
     if (deadLetterLog.subscriptions().stream().filter(each -> each.name().startsWith(DONE)).count()

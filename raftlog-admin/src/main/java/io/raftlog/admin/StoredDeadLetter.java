@@ -41,6 +41,14 @@ record StoredDeadLetter(LogRecord content, LogRecord description, Source source)
     return content.offset();
   }
 
+  /**
+   * Whether this record was replayed to a consumer group of the dead-letter log, such as a retry
+   * group. Such a copy keeps the headers of the first dead letter, but is not a new failure.
+   */
+  boolean isReplayedCopy() {
+    return content.producerId().startsWith(Replay.PRODUCER_PREFIX);
+  }
+
   Optional<Long> sourceOffset() {
     return offsetHeader(description, DeadLetter.OFFSET);
   }

@@ -44,7 +44,12 @@ final class Trace {
     // order, so a record that has just failed does not appear as committed.
     List<GroupStatus> groups = Groups.processing(log);
     DeadLetterSearch deadLetters = new DeadLetterSearch(node, log, scan.matches(), request);
-    List<String> notes = deadLetters.run();
+    List<String> notes = new ArrayList<>(deadLetters.run());
+    if (request.flag("local") && !log.status().isReady()) {
+      notes.add(
+          "log %s is not ready on member %s, so newer records and commits may be missing"
+              .formatted(log.id(), node.id()));
+    }
     List<ConsumerStatus> consumers = log.consumers();
     List<TraceView.Match> matches = new ArrayList<>();
     for (LogRecord record : scan.matches()) {

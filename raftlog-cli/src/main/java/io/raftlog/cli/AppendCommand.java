@@ -35,7 +35,7 @@ final class AppendCommand extends Action {
   private static final int BATCH_BYTES = 256 << 10;
 
   private static final int MAX_PAYLOAD_BYTES = 2 << 20;
-  private static final int REPLACEMENT_CHARACTER = 0xFFFD;
+  static final int REPLACEMENT_CHARACTER = 0xFFFD;
 
   @Mixin final Connection connection = new Connection();
 

@@ -123,11 +123,7 @@ final class DeadLettersCommand extends Subcommand {
   private static List<?> row(DeadLetterView letter) {
     RecordView record = letter.record();
     Bytes key = record.key();
-    String state =
-        Words.of(letter.state())
-            + (letter.committedBy().isEmpty()
-                ? ""
-                : " by " + String.join(", ", letter.committedBy()));
+    String state = state(letter);
     return Arrays.asList(
         record.offset(),
         Values.time(record.timestamp()),
@@ -135,5 +131,13 @@ final class DeadLettersCommand extends Subcommand {
         key == null ? null : RecordFormat.shown(key),
         state,
         letter.rootCause());
+  }
+
+  private static String state(DeadLetterView letter) {
+    if (!letter.failedAgainIn().isEmpty()) {
+      return "failed again in " + String.join(", ", letter.failedAgainIn());
+    }
+    return Words.of(letter.state())
+        + (letter.committedBy().isEmpty() ? "" : " by " + String.join(", ", letter.committedBy()));
   }
 }

@@ -14,18 +14,21 @@ import picocli.CommandLine.Option;
 final class RecordFilter {
   @Option(
       names = "--key",
+      converter = SearchText.class,
       paramLabel = "KEY",
       description = "Print only records with this key. Write a binary key as base64:DATA.")
   @Nullable String key;
 
   @Option(
       names = {"-H", "--header"},
+      converter = SearchText.class,
       paramLabel = "NAME[=VALUE]",
       description = "Print only records with this header. Repeatable.")
   List<String> headers = new ArrayList<>();
 
   @Option(
       names = "--contains",
+      converter = SearchText.class,
       paramLabel = "TEXT",
       description =
           "Print only records whose payload contains this text (case-sensitive). Repeatable.")

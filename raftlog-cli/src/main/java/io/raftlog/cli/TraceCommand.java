@@ -27,6 +27,7 @@ final class TraceCommand extends Action {
 
   @Option(
       names = "--key",
+      converter = SearchText.class,
       required = true,
       paramLabel = "KEY",
       description = "The key to trace. Write a binary key as base64:DATA.")
@@ -149,11 +150,20 @@ final class TraceCommand extends Action {
     } else if (trace.startOffset() > 0) {
       terminal.text("The records before offset %s were trimmed.".formatted(trace.startOffset()));
     }
-    if (trace.records().stream()
-        .flatMap(match -> match.groups().stream())
-        .anyMatch(group -> group.state() == TraceView.State.COMMITTED)) {
-      terminal.text("A committed record was handled or skipped, or its dead letter was trimmed.");
+    if (hasState(trace, TraceView.State.COMMITTED)) {
+      terminal.text(
+          "A committed record was handled, was skipped, precedes the group's start, or has a dead letter that was trimmed or deleted.");
+    }
+    if (hasState(trace, TraceView.State.WAITING)) {
+      terminal.text(
+          "A waiting record may have been handled since the last commit, or before the group changed its slice count.");
     }
     trace.notes().forEach(note -> terminal.text("WARNING: " + note));
+  }
+
+  private static boolean hasState(TraceView trace, TraceView.State state) {
+    return trace.records().stream()
+        .flatMap(match -> match.groups().stream())
+        .anyMatch(group -> group.state() == state);
   }
 }

@@ -114,6 +114,52 @@ class DeadLetterCommandsTest extends OrdersNodeTest {
   }
 
   @Test
+  void shouldWarnIfAReplayHadReservedTheDiscardedDeadLetter() {
+    assertThat(shell.ok(DISCARD + "--offset 0 --yes")).doesNotContain("WARNING");
+    for (int offset = 1; offset <= 2; offset++) {
+      failed
+          .subscription(
+              "replay-end/@%s/orders/mails".formatted(offset),
+              StartAt.offset(offset + 1),
+              SubscribeOptions.DEFAULT)
+          .join()
+          .close();
+    }
+
+    assertThat(shell.ok(DISCARD + "--offset 1 --yes")).contains("WARNING", "still delivered");
+    assertThat(shell.ok(DISCARD + "--before 3 --yes")).contains("WARNING", "still delivered");
+  }
+
+  @Test
+  void shouldShowThatTheRetryGroupHasFailedToo() {
+    retryAndFailOffset1();
+
+    assertThat(shell.ok(LIST + " orders mails"))
+        .containsSubsequence("consumed by retry", "failed again in retry", "consumed by retry");
+    assertThat(shell.ok("trace orders --key k"))
+        .contains(
+            "offset 0 of failed, committed there by retry",
+            "offset 1 of failed, failed again in retry");
+  }
+
+  @Test
+  void shouldNotMistakeACopyForTheRetryGroupForANewDeadLetter() {
+    retryAndFailOffset1();
+    shell.ok(DISCARD + "--before 3 --yes");
+    shell.ok("subscriptions replay failed retry parked --yes");
+    isFixed = false;
+    shell.ok("append orders bad3");
+    awaitCaughtUp(orders, "mails");
+    isFixed = true;
+
+    assertThat(shell.ok(LIST + " orders mails --json")).hasLineCount(1).contains("bad3");
+    assertThat(shell.ok("trace orders --key k")).doesNotContain("dead lettered");
+    shell.ok(REPLAY + "--yes");
+    awaitCaughtUp(orders, "mails");
+    assertThat(handled).containsExactly("tea", "bad3");
+  }
+
+  @Test
   void shouldShowThatASeekHasRedeliveredARecord() {
     shell.ok("subscriptions seek orders mails 3 --yes");
 
@@ -141,6 +187,18 @@ class DeadLetterCommandsTest extends OrdersNodeTest {
     assertThat(shell.fails(Exit.DENIED, DISCARD + "--offset 1 --yes"))
         .contains("token is read-only");
     assertThat(shell.ok(LIST)).contains("3 pending");
+  }
+
+  private void retryAndFailOffset1() {
+    failed.consume(
+        "retry",
+        ONE_ATTEMPT.withDeadLetters("parked"),
+        record -> {
+          if (record.offset() == 1) {
+            throw new IllegalStateException("the mailbox is still full");
+          }
+        });
+    awaitCaughtUp(failed, "retry");
   }
 
   private static Endpoint.Query query(String route) {

@@ -44,6 +44,7 @@ abstract class OrdersNodeTest {
           .storage(new MemoryStorage())
           .log("orders", OPTIONS)
           .log("failed", OPTIONS)
+          .log("parked", OPTIONS)
           .start();
   final RaftLog orders = node.log("orders");
   final RaftLog failed = node.log("failed");

@@ -10,6 +10,7 @@ import io.raftlog.ConsumerStatus;
 import io.raftlog.Message;
 import io.raftlog.admin.internal.Protocol;
 import io.raftlog.admin.internal.TraceView;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -62,6 +63,31 @@ class TraceCommandTest extends OrdersNodeTest {
 
     orders.pause("mails").join();
     assertThat(shell.ok(TRACE)).contains("behind offset 0: the group is paused");
+  }
+
+  @Test
+  void shouldWarnThatTheDeadLetterMayHaveBeenTrimmed() {
+    shell.ok("append orders --key k bad0 bad1");
+    consume(ONE_ATTEMPT);
+    awaitCaughtUp(orders, "mails");
+    assertThat(shell.ok(TRACE)).doesNotContain("WARNING");
+    failed.trimBefore(1).join();
+
+    assertThat(shell.ok(TRACE))
+        .contains("WARNING: the dead letters before offset 1 of log failed were trimmed");
+  }
+
+  @Test
+  void shouldRejectSearchTextThatTheLocaleCouldNotDecode() {
+    for (String command :
+        List.of(
+            "trace orders --key",
+            "read orders --key",
+            "read orders --contains",
+            "tail orders -H")) {
+      assertThat(shell.fails(Exit.USAGE, command + " caf" + (char) 0xFFFD))
+          .contains("LC_ALL=C.UTF-8");
+    }
   }
 
   @Test

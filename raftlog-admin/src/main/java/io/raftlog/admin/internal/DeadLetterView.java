@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
  * A record of a dead-letter log, with its cause and state.
  *
  * @param committedBy the consumer groups of the dead-letter log that have committed the record
+ * @param failedAgainIn the groups of the dead-letter log that have dead-lettered this record again
  */
 public record DeadLetterView(
     RecordView record,
@@ -15,7 +16,8 @@ public record DeadLetterView(
     String rootCause,
     @Nullable String instance,
     State state,
-    List<String> committedBy) {
+    List<String> committedBy,
+    List<String> failedAgainIn) {
   /**
    * What has happened to a dead letter since its record failed. A dead letter counts as pending in
    * every state except {@code REPLAYED_OR_DISCARDED}.

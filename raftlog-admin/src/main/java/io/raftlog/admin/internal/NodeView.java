@@ -184,6 +184,8 @@ public record NodeView(
    * The numbers of dead letters that were replayed, or are waiting to be, in one range of the
    * dead-letter log, which ends before {@code nextOffset}.
    *
+   * @param duplicates the copies that an earlier attempt had appended. For a discard, 1 if an
+   *     unfinished replay may have appended a copy
    * @param strays the counted dead letters whose source log has a different record, or no record,
    *     at their source offset
    * @param straysEnd the offset after the last stray; 0 without one

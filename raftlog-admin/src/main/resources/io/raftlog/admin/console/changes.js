@@ -7,6 +7,9 @@ import { html } from "./lit-html.js";
 import { recordDetails } from "./record.js";
 import { banner } from "./widgets.js";
 
+const CONTESTED_DISCARD =
+  "Discarded, but another replay or discard had already begun. Copies that it appends are still delivered.";
+
 /** @param {Group} group */
 export function pauseOrResumeButton({ log, name, paused }) {
   const label = paused ? "Resume" : "Pause";
@@ -62,8 +65,9 @@ export function replayAndDiscardButtons(source, offset, after) {
         const { text, steps } = await get("dead-letters/preview", { ...source, action, offset, timeoutMillis: 60_000 });
         /** @param {(progress: string) => void} report */
         const run = async (report) => {
-          const total = await runSteps(source, steps, report);
+          const { total, duplicates } = await runSteps(source, steps, report);
           if (action === "replay") return `Replayed ${plural(total, "dead letter")}.`;
+          if (duplicates > 0n) return CONTESTED_DISCARD;
           if (offset === undefined) return "Discarded the pending dead letters.";
           return total > 0n ? "Discarded the dead letter." : "The dead letter had already been replayed or discarded.";
         };
@@ -74,20 +78,22 @@ export function replayAndDiscardButtons(source, offset, after) {
 }
 
 /**
- * Runs the steps that the member has planned, and returns the number of records that they affected.
+ * Runs the steps that the member has planned, and returns the sums of their results.
  * @param {DeadLetterSource} source @param {Preview["steps"]} steps @param {(progress: string) => void} report
  */
 async function runSteps(source, steps, report) {
   let total = 0n;
+  let duplicates = 0n;
   for (const { route, until } of steps) {
     let reached = -1n;
     while (reached < until) {
       const result = /** @type {StepResult} */ (await post(route, { ...source, until }));
       if (result.nextOffset <= reached) throw new Error(`No progress was made at offset ${reached}. Try again.`);
       total += result.letters;
+      duplicates += result.duplicates;
       reached = result.nextOffset;
       report(`Reached offset ${reached} of ${source.letters}.`);
     }
   }
-  return total;
+  return { total, duplicates };
 }

@@ -15,7 +15,7 @@ const MAX_REQUESTS = 10;
 
 const STATES = {
   PENDING: badge("warn", "Pending"),
-  CONSUMED: badge("good", "Consumed"),
+  CONSUMED: badge("neutral", "Consumed"),
   REDELIVERED: badge("neutral", "Redelivered by a seek"),
   SOURCE_MISSING: badge("bad", "Original is missing"),
   REPLAYED_OR_DISCARDED: badge("neutral", "Replayed or discarded"),
@@ -95,10 +95,13 @@ function deadLetterTable(source, rows, expanded, refresh) {
   const cause = ({ record, rootCause, instance }) => html`${excerpt({ text: rootCause }, 300)}
     <p class="muted">${dateTime(record.timestamp)} ${instance && `on ${instance}`}</p>`;
   /** @param {DeadLetter} row */
-  const status = ({ state, committedBy }) => [
-    STATES[state],
-    committedBy.map((name) => html`<p class="muted">by ${groupLink({ log: source.letters, name })}</p>`),
-  ];
+  const status = ({ state, committedBy, failedAgainIn }) =>
+    state === "CONSUMED" && failedAgainIn.length > 0
+      ? [badge("bad", "Failed again"), readers("in", failedAgainIn)]
+      : [STATES[state], readers("by", committedBy)];
+  /** @param {string} preposition @param {string[]} names */
+  const readers = (preposition, names) =>
+    names.map((name) => html`<p class="muted">${preposition} ${groupLink({ log: source.letters, name })}</p>`);
   /** @param {DeadLetter} row */
   const actions = ({ record, state }) =>
     state === "REPLAYED_OR_DISCARDED" ? "" : replayAndDiscardButtons(source, record.offset, refresh);

@@ -81,8 +81,10 @@ function coverage(log, key, { fromOffset, toOffset, startOffset, more, records }
   const older = html`<a href=${href("trace", { log, key, before: fromOffset })}>Scan older records</a>.`;
   const trimmed = startOffset > 0n ? "Older records have been trimmed." : "";
   return html`<p>Found ${plural(records.length, "record")} in offsets ${fromOffset} to ${toOffset - 1n}.
-    ${more ? older : trimmed}
-    <span class="muted">A committed record was either handled or skipped.</span></p>`;
+    ${more ? older : trimmed}</p>
+    <p class="muted">A committed record was handled, was skipped, precedes the group's start, or has a dead letter that
+    was trimmed or deleted. A waiting record may have been handled since the last commit, or before the group changed
+    its slice count.</p>`;
 }
 
 /** @param {string} log @param {TracedRecord} traced @param {() => unknown} refresh */

@@ -40,6 +40,7 @@ class ReservedNamesPageTest {
           "raftlog-index",
           "raftlog-jdbc-",
           "raftlog-jdbc-refresh",
+          "raftlog-monitor-",
           "raftlog-outbox-backlog",
           "raftlog-rocksdb");
 
