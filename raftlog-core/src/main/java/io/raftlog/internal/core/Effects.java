@@ -64,7 +64,10 @@ public record Effects(
   public record Notice(Kind kind, NodeId peer) {
     /** The kinds of warning. */
     public enum Kind {
-      /** This node's disk was wiped: it must not vote until it has been readmitted. */
+      /**
+       * This node's disk was wiped: it must not vote until the leader has brought it up to date and
+       * made it a voter again.
+       */
       AWAITING_READMISSION,
       /**
        * The peer's log has the same name but was bootstrapped separately; its messages are ignored.

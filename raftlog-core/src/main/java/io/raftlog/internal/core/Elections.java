@@ -23,8 +23,8 @@ final class Elections {
   private final RaftState state;
 
   /**
-   * The incarnation of the candidate that this replica last voted for, or null if it has not voted
-   * since it started.
+   * The incarnation (the random id of the storage) of the candidate that this replica last voted
+   * for, or null if it has not voted since it started.
    */
   private @Nullable UUID votedForIncarnation;
 

@@ -28,8 +28,9 @@ final class FollowerLogic {
 
   void onAppendRequest(Envelope envelope, AppendRequest request, long nowNanos) {
     if (request.isPlanned() && !state.plan.isAgreed() && state.log.membership() == null) {
-      // Wait until this node has a plan from the catalog. Without it, the log's first membership
-      // would look like a misconfiguration.
+      // The cluster's members can change at runtime, and this node has not received the current
+      // member list yet. Ignore the request until it has. Otherwise the log's first membership
+      // could differ from the configured members, and would look like a misconfiguration.
       return;
     }
     boolean isForThisIncarnation = state.cluster.recognisesOrNotices(envelope);
@@ -80,7 +81,8 @@ final class FollowerLogic {
     // Limit the commit to the verified index, not to the last index: beyond it, the log may still
     // hold another leader's entries.
     state.advanceCommitTo(Math.min(request.commitIndex(), verified));
-    // A new leader may not know yet that the entries of a snapshot are committed.
+    // Entries that an installed snapshot covers are known to be committed. Commit them even if a
+    // new leader's commit index is still lower.
     state.advanceCommitTo(Math.min(state.snapshotIndex, verified));
     if (request.isCommitNotice()) {
       follower.isForwardingTracked |= !request.entries().isEmpty();
@@ -93,12 +95,13 @@ final class FollowerLogic {
 
   /**
    * Rejects an append request that is addressed to another incarnation, so that the leader learns
-   * this replica's incarnation and uses it in its next request.
+   * this replica's incarnation and uses it in its next request. An <i>incarnation</i> is the random
+   * id that a node's storage receives when it is formatted.
    *
    * <p>This replica's storage is empty, and it must not follow a leader until a request names its
    * incarnation. Any other request may be a delayed one from a log that no member has any more.
-   * Following it would store that log's formation id, and the replica would then reject every other
-   * formation id forever.
+   * Following it would store that log's unique id (its formation id), and the replica would then
+   * reject the messages of the real log forever.
    */
   private void introduceItself(Envelope envelope, AppendRequest request, long nowNanos) {
     if (request.term() > state.term()) {
@@ -186,8 +189,8 @@ final class FollowerLogic {
   /** See {@link RaftCore#restartAfter}. */
   long restartAfter(
       long baseIndex, long baseTerm, long snapshotIndex, EntryLog.MembershipAt membership) {
-    // Ignore the snapshot if the log already has its base entry (§7). The later entries must be
-    // kept, because this replica may have acknowledged them.
+    // Ignore the snapshot if the log already has the last entry that the leader has trimmed (§7).
+    // The later entries must be kept, because this replica may have acknowledged them.
     boolean hasBase = baseIndex <= state.commitIndex() || state.log.termAt(baseIndex) == baseTerm;
     if (hasBase || !(state.role() instanceof Follower)) {
       return 0;
@@ -225,9 +228,9 @@ final class FollowerLogic {
   }
 
   /**
-   * Sets whether an append or a read on this node waits for a commit. When the first one begins to
-   * wait, the uncommitted entries are acknowledged again, now with {@code wantsCommit}. Otherwise
-   * the leader would report their commit only with its next heartbeat.
+   * Sets whether an append or a read on this node waits for a commit. When the first such call
+   * begins to wait, the uncommitted entries are acknowledged again, now with {@code wantsCommit}.
+   * Otherwise the leader would report their commit only with its next heartbeat.
    */
   void wantCommit(boolean wanted) {
 

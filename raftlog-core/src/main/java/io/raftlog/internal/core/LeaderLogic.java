@@ -47,8 +47,9 @@ final class LeaderLogic {
   }
 
   /**
-   * The control entry that must be proposed next. A leader begins with a control entry of its own
-   * term, since it commits only entries of its term by counting replicas (§5.4.2).
+   * Returns the no-op or membership entry that must be proposed next, if any. A leader begins its
+   * term with such an entry, because it may commit only entries of its own term by counting
+   * replicas (§5.4.2).
    */
   Optional<WantedControl> wantedControl() {
     if (leader.firstIndex == 0) {
@@ -127,8 +128,8 @@ final class LeaderLogic {
   /**
    * Whether this leader is bootstrapping the log, and the first membership is not durable here yet.
    * Until then it sends no append requests, because even a heartbeat makes a follower store the
-   * formation id, without a membership. If this leader then crashed and lost that id, the follower
-   * would reject every other formation id forever.
+   * log's new random id (its formation id), without a membership. If this leader then crashed and
+   * lost that id, the follower would reject every other formation id forever.
    */
   private boolean isForming() {
     long first = leader.firstIndex;
@@ -307,10 +308,10 @@ final class LeaderLogic {
   }
 
   /**
-   * Whether a response from this incarnation counts for the follower's progress. A node that
-   * responds under a new incarnation has lost its storage, so its progress is reset. But while the
-   * known incarnation is a voter that still responds, no other incarnation is accepted. Otherwise a
-   * copy of the node's old disk could take the voter's place.
+   * Whether a response from this incarnation (the random id of the sender's storage) counts for the
+   * follower's progress. A node that responds under a new incarnation has lost its storage, so its
+   * progress is reset. But while the known incarnation is a voter that still responds, no other
+   * incarnation is accepted. Otherwise a copy of the node's old disk could take the voter's place.
    */
   private boolean knows(FollowerProgress p, UUID incarnation, long nowNanos) {
     if (p.member().incarnation().equals(incarnation)) {
@@ -453,9 +454,10 @@ final class LeaderLogic {
   }
 
   /**
-   * Transfers leadership from a {@linkplain Reluctance reluctant} leader. The target must have
-   * responded within the last heartbeat interval, because the previous leader may have handed over
-   * in order to shut down, and a transfer to a stopped node blocks appends for an election timeout.
+   * Transfers leadership from a {@linkplain Reluctance reluctant} leader, which is configured to
+   * lead only as a last resort. The target must have responded within the last heartbeat interval,
+   * because the previous leader may have handed over in order to shut down, and a transfer to a
+   * stopped node blocks appends for an election timeout.
    */
   void handBack(Predicate<NodeId> isEligible, long nowNanos) {
     if (!mayTransferAgain(nowNanos) || state.reluctance.isPausing(nowNanos)) {

@@ -11,8 +11,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses a leader's next membership: it completes a joint consensus, readmits a voter whose disk
- * was wiped, or moves towards the {@link MemberPlan} (§6). Owned by the loop thread.
+ * Chooses a leader's next membership: it completes a joint consensus, restores the vote of a member
+ * whose disk was wiped, or moves towards the <i>plan</i>, the voters that the cluster wants all
+ * logs to have (§6, {@link MemberPlan}). Owned by the loop thread.
  */
 final class MembershipChanges {
   private final RaftState state;
@@ -80,8 +81,9 @@ final class MembershipChanges {
       return membership.settled();
     }
     if (membership.planVersion() == MemberPlan.FOUNDING) {
-      // Keep the founding voters until this node has a plan from the catalog. Nodes bootstrap the
-      // catalog with exactly these incarnations, so they must not change before the catalog exists.
+      // This membership defines the initial voters of the catalog, the internal log that stores the
+      // cluster's metadata. Every node must bootstrap the catalog with exactly these voters, so do
+      // not change them until the catalog exists and has supplied a plan.
       return state.plan.isAgreed() ? membership.withPlanVersion(MemberPlan.FIRST_AGREED) : null;
     }
     for (FollowerProgress p : leader.tracker.followers()) {

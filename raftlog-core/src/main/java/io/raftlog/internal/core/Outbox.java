@@ -78,7 +78,10 @@ final class Outbox {
     roleChanged = true;
   }
 
-  /** Sends messages whose write has become durable, unless their term is over. */
+  /**
+   * Sends the held messages, because the write that they waited for is durable. Drops messages from
+   * an earlier term.
+   */
   void release(List<Send> held) {
     for (Send send : held) {
       if (send.envelope().message().term() == state.term()) {

@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides which messages to accept, based on the sender's membership, formation id and incarnation.
  * Owned by the loop thread.
+ *
+ * <p>A <i>formation id</i> is the random id that a log receives at bootstrap. An <i>incarnation</i>
+ * is the random id that a node's storage receives when it is formatted, so it changes when the disk
+ * is wiped. The <i>plan</i> lists the members that the cluster wants the log to have.
  */
 final class PeerRecognition {
   /**
@@ -191,7 +195,8 @@ final class PeerRecognition {
    * The other nodes of the current membership and of the plan, sorted. Returns the same list
    * instance until the membership or the plan changes.
    */
-  @SuppressWarnings("ReferenceEquality") // identity only detects a stale cache
+  // Comparing by identity is enough, because a false mismatch only recomputes the cached list.
+  @SuppressWarnings("ReferenceEquality")
   List<NodeId> peers() {
     Membership membership = state.log.membership();
     if (membership != peersOf || state.plan != peersPlan) {

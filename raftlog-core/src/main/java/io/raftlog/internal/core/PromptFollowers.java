@@ -137,8 +137,7 @@ final class PromptFollowers {
   /** Returns the earlier of a deadline and the time at which all held entries must be sent. */
   long nextDeadlineNanos(long otherNanos) {
     // The deadline applies even if no entry is held. Moving it earlier for each new entry would
-    // wake
-    // the thread that waits for deadlines.
+    // wake the thread that waits for deadlines.
     return mayHold ? Nanos.earlier(otherNanos, progressNanos + holdNanos) : otherNanos;
   }
 }

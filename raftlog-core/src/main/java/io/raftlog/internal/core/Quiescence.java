@@ -3,8 +3,9 @@ package io.raftlog.internal.core;
 import io.raftlog.NodeId;
 
 /**
- * Lets node-level heartbeats replace the Raft heartbeats of an idle log. They only reset timers and
- * renew leases: no commit, vote or read ever depends on them. Owned by the loop thread.
+ * Lets node-level heartbeats replace the Raft heartbeats of an idle log. Node-level heartbeats only
+ * reset timers and renew the leases of consumers: no commit, vote or read ever depends on them.
+ * Owned by the loop thread.
  */
 public final class Quiescence {
   private final RaftState state;

@@ -130,9 +130,9 @@ public final class RaftCore {
 
   private void onAppendResponse(Envelope envelope, AppendResponse response, long nowNanos) {
     if (response.term() > term()) {
-      // Step down even if the response comes from a learner, or from a node without a formation id.
-      // Such a node rejects entries from a lower term and never starts an election, so it could
-      // never receive entries unless the leader's term catches up with its term.
+      // Step down even if the response comes from a learner, or from a node whose storage is still
+      // empty. Such a node rejects entries from a lower term and never starts an election, so it
+      // could never receive entries unless the leader's term catches up with its term.
       state.becomeFollower(response.term(), null, nowNanos);
     } else if (response.term() == term() && role() instanceof Leader leader) {
       leader.leading.onAppendResponse(envelope, response, nowNanos);
@@ -177,8 +177,9 @@ public final class RaftCore {
 
   /**
    * Transfers leadership to the voter with the highest matchIndex (thesis §3.10), choosing a
-   * {@linkplain Reluctance reluctant} voter only as a last resort. Rejects proposals during the
-   * transfer, for at most an election timeout. Does nothing if this replica is not the leader.
+   * {@linkplain Reluctance reluctant} voter (configured with {@code leadsOnlyIfItMust}) only as a
+   * last resort. Rejects proposals during the transfer, for at most an election timeout. Does
+   * nothing if this replica is not the leader.
    */
   public void transferLeadership(long nowNanos) {
     transferLeadership(node -> true, nowNanos);
@@ -293,11 +294,11 @@ public final class RaftCore {
   }
 
   /**
-   * Replaces a follower's log by an empty one that continues after the base of a snapshot (§7). To
-   * be called right after {@link #takeEffects}.
+   * Replaces a follower's log by an empty log, in order to install a snapshot (§7). The log
+   * continues after {@code baseIndex}, the last entry that the leader has trimmed. Must be called
+   * right after {@link #takeEffects}.
    *
-   * @param snapshotIndex the index at which the snapshot's tables were saved; at least {@code
-   *     baseIndex}
+   * @param snapshotIndex the index at which the snapshot was taken; at least {@code baseIndex}
    * @param membership the membership at {@code snapshotIndex}
    * @return the id of the write that the caller must make now; 0 if the snapshot is not needed
    */
@@ -370,8 +371,9 @@ public final class RaftCore {
       return null;
     }
     OptionalLong confirmed = leader.tracker.confirmedNanos(nowNanos);
-    // Allow three heartbeat intervals, because confirming an idle log through node-level heartbeats
-    // takes one heartbeat from each node and then the next one.
+    // Allow three heartbeat intervals. An idle log is confirmed by the periodic heartbeats between
+    // nodes: this node sends one, the peer echoes it in its next heartbeat, and that confirmation
+    // must last until the following one arrives.
     long graceNanos = 3 * state.config.heartbeatNanos();
     return confirmed.isEmpty()
         ? null
@@ -382,12 +384,10 @@ public final class RaftCore {
     return new Quiescence(state, this);
   }
 
-  /** The settings. */
   public CoreConfig config() {
     return state.config;
   }
 
-  /** The current role. */
   public Role role() {
     return state.role();
   }

@@ -36,8 +36,8 @@ final class RaftState {
   private boolean hardStateChanged;
 
   /**
-   * The formation id that this replica had before it won the bootstrap election. It is restored if
-   * the replica is deposed before it appends its first entry.
+   * The log's id (see {@link HardState#formation}) that this replica had before it won the
+   * bootstrap election. It is restored if the replica is deposed before it appends its first entry.
    */
   private UUID unformed = Envelope.UNFORMED;
 
@@ -94,8 +94,8 @@ final class RaftState {
   }
 
   /**
-   * Whether the cluster's catalog controls the log's members. That requires feature level 4 on all
-   * nodes.
+   * Whether the log's members come from the cluster's replicated metadata (the catalog) instead of
+   * the static configuration. That requires feature level 4 on all nodes.
    */
   boolean isPlanned() {
     Membership membership = log.membership();
@@ -109,9 +109,10 @@ final class RaftState {
     if (role instanceof Leader leading) {
       leading.reads.fail(outbox.readGrants());
       if (log.membership() == null) {
-        // Deposed before its first entry, so discard the new formation id. With an id but no
-        // membership, this replica could neither become a candidate nor vote, and the log could
-        // never be bootstrapped.
+        // This leader won the bootstrap election, but was deposed before it appended its first
+        // entry. Discard the id that it chose for the log. With an id but no membership, this
+        // replica could neither become a candidate nor vote, and the log could never be
+        // bootstrapped.
         setHardState(new HardState(term(), hardState.votedFor(), unformed));
       }
     }

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps leadership away from a <i>reluctant</i> replica: one whose node is configured with {@code
- * leadsOnlyIfItMust}. It only delays elections and chooses transfer targets, so safety never
- * depends on it. Owned by the loop thread.
+ * leadsOnlyIfItMust}. This class only delays elections and chooses transfer targets, so safety
+ * never depends on it. Owned by the loop thread.
  *
  * <ol>
  *   <li>A reluctant replica that has won its pre-vote waits until all other replicas have had time

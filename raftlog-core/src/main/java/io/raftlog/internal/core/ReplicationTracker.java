@@ -37,8 +37,8 @@ final class ReplicationTracker {
   }
 
   /**
-   * Adds and drops followers when the peers have changed. A learner's first response reveals its
-   * incarnation.
+   * Adds and drops followers when the peers have changed. The id of a learner's storage (its
+   * incarnation) is not in the membership, so it stays unknown until the learner first responds.
    */
   void followPeers(long nowNanos) {
     boolean hasChanged = !peers.equals(state.cluster.peers());
@@ -104,8 +104,8 @@ final class ReplicationTracker {
   }
 
   /**
-   * The highest value that a quorum has reached. During a change of membership, a quorum of the old
-   * and one of the new voters must have reached it (§6).
+   * The highest value that a quorum has reached. During a change of membership, a majority of the
+   * old voters and a majority of the new voters must have reached it (§6).
    */
   private long quorum(long own, ToLongFunction<FollowerProgress> ofFollower) {
     Membership membership = state.log.membership();

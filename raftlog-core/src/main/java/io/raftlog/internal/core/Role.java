@@ -16,11 +16,7 @@ public sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
     LEADER
   }
 
-  /**
-   * Which of the roles it is.
-   *
-   * @return the role
-   */
+  /** Returns the kind of this role. */
   Kind kind();
 
   /**

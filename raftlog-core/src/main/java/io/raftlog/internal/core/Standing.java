@@ -6,11 +6,15 @@ public enum Standing {
   UNFORMED,
   /** The replica votes and counts towards a quorum. */
   VOTER,
-  /** This node is not in the membership. It receives entries as long as it is in the plan. */
+  /**
+   * This node is not in the membership. It receives entries as long as the cluster lists it as a
+   * member.
+   */
   LEARNER,
   /**
-   * The membership lists another incarnation of this node, because its disk was wiped. The replica
-   * receives entries, but neither votes nor counts towards a quorum until it is readmitted.
+   * This node's disk was wiped, and the membership still lists the id of its old storage. The
+   * replica receives entries, but neither votes nor counts towards a quorum until the leader has
+   * added its new storage to the membership.
    */
   AWAITING_READMISSION
 }

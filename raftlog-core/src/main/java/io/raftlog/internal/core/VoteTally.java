@@ -12,7 +12,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts votes or pre-votes, by node and incarnation. Owned by the loop thread.
+ * Counts votes or pre-votes, by node and incarnation (the random id of the node's storage). Owned
+ * by the loop thread.
  *
  * <p>A log has no membership before bootstrap. All configured members must then grant their votes,
  * each with empty storage, so that a minority of wiped nodes cannot bootstrap a second log.

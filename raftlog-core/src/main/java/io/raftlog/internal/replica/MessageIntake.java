@@ -93,7 +93,9 @@ final class MessageIntake {
     }
   }
 
-  /** Handles a message that is not for the core. */
+  /**
+   * Handles a forwarded append or a ReadIndex message, which the Raft core does not process itself.
+   */
   private void receiveOwn(Received received, long nowNanos) {
     Envelope envelope = received.envelope();
     if (envelope.message() instanceof ForwardRequest request) {

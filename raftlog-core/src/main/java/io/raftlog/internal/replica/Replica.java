@@ -51,8 +51,9 @@ import org.jspecify.annotations.Nullable;
  * #doWork} is called by one thread at a time, the loop thread, which owns all state here. Methods
  * that other threads may call say so.
  *
- * <p>A replica is deterministic if its ports are: time is an argument, and events from other
- * threads wait in the inbox for the next round of the loop.
+ * <p>Each call of {@code doWork} is a <i>round</i>. A replica is deterministic if its {@link
+ * ReplicaPorts} are: the current time is passed as an argument, and events from other threads wait
+ * in the inbox for the next round of the loop.
  */
 public final class Replica {
   private final ReplicaConfig config;
@@ -174,32 +175,44 @@ public final class Replica {
     log.recovered(recovery, applier.view().endOffset());
   }
 
-  /** Returns the entry point for appends and control runs; any thread. */
+  /**
+   * Returns the entry point for appends and control operations, such as offset commits. Any thread
+   * may call this.
+   */
   public AppendAccumulator appends() {
     return accumulator;
   }
 
-  /** Returns the entry point for reads; any thread. See {@link io.raftlog.RaftLog#read}. */
+  /**
+   * Returns the entry point for reads. Any thread may call this. See {@link
+   * io.raftlog.RaftLog#read}.
+   */
   public LogReader reader() {
     return reading.reader();
   }
 
-  /** Returns the entry point for trims; any thread. */
+  /** Returns the entry point for trims. Any thread may call this. */
   public TrimCalls trims() {
     return trimming.calls();
   }
 
-  /** The committed offsets of the durable subscriptions, as known to this replica; any thread. */
+  /**
+   * The committed offsets of the durable subscriptions, as known to this replica. Any thread may
+   * call this.
+   */
   public PositionTable positions() {
     return applier.tables().positions();
   }
 
-  /** See {@link io.raftlog.internal.replica.log.ReplicatedTables#usedLevel}; any thread. */
+  /**
+   * See {@link io.raftlog.internal.replica.log.ReplicatedTables#usedLevel}. Any thread may call
+   * this.
+   */
   public int appliedLevel() {
     return applier.tables().usedLevel();
   }
 
-  /** See {@link Journal#usedLevel}; any thread. */
+  /** See {@link Journal#usedLevel}. Any thread may call this. */
   public int usedLevel() {
     return Math.max(journal.usedLevel(), appliedLevel());
   }
@@ -214,12 +227,12 @@ public final class Replica {
     return applier.tables().producers();
   }
 
-  /** See {@link LogApplier#onProducerTurnover}; any thread. */
+  /** See {@link LogApplier#onProducerTurnover}. Any thread may call this. */
   public void onProducerTurnover(Runnable task) {
     applier.onProducerTurnover(task);
   }
 
-  /** The link to a state machine; any thread. */
+  /** The link to a state machine. Any thread may call this. */
   public MachineLink machine() {
     return applier.machine();
   }
@@ -236,7 +249,7 @@ public final class Replica {
     return config;
   }
 
-  /** The status of this replica; any thread. */
+  /** The status of this replica. Any thread may call this. */
   public LogStatus status() {
     return status.current();
   }
@@ -250,7 +263,7 @@ public final class Replica {
   }
 
   /**
-   * Queues a received message for the loop; any thread.
+   * Queues a received message for the loop. Any thread may call this.
    *
    * @throws io.raftlog.internal.format.entry.MalformedEntryException when the body is malformed
    */
@@ -259,17 +272,20 @@ public final class Replica {
         envelope, body, message -> loop.runIfRunning(() -> messages.receive(message, roundNanos)));
   }
 
-  /** Queues the loss of a peer's connection for the loop; any thread. */
+  /** Queues the loss of a peer's connection for the loop. Any thread may call this. */
   public void disconnected(NodeId peer) {
     inbox.disconnected(peer, () -> loop.runIfRunning(() -> core.disconnected(peer, roundNanos)));
   }
 
-  /** Queues a transfer of leadership for the loop; any thread. */
+  /** Queues a transfer of leadership for the loop. Any thread may call this. */
   public void transferLeadership(List<NodeId> candidates, boolean areNamed) {
     loop.execute(() -> core.yieldLeadership(candidates::contains, areNamed, roundNanos));
   }
 
-  /** Begins to close; leadership is handed over first. Any thread; see {@link #isClosed}. */
+  /**
+   * Begins to close this replica, which first hands over its leadership. Any thread may call this.
+   * {@link #isClosed} tells when the close is complete.
+   */
   public void beginClose() {
     loop.execute(() -> beginClose(roundNanos));
   }
@@ -394,8 +410,8 @@ public final class Replica {
     }
     log.tellWithheld(core.standing(), nowNanos);
     members.refresh();
-    // Also store the feature level of the applied tables. After a checkpoint was restored, it may
-    // be higher than the level of any stored entry.
+    // Also store the newest format (feature level) that the applied state uses. After a leader's
+    // checkpoint was installed, it may be newer than the format of any stored entry.
     journal.useLevel(appliedLevel());
     journal.writeLevelIfChanged(ports.storage());
     tenure.refresh(nowNanos);
@@ -410,7 +426,9 @@ public final class Replica {
       readRounds.onGrant(grant);
       return;
     }
-    ports.wakeUp().run(); // entries appended now are sent in the next round
+    // The second check of the held-back appends may have added entries to the log. Run another
+    // round to send them.
+    ports.wakeUp().run();
     if (confirmed.origin().node().equals(config.core().self())) {
       dispatcher.onConfirmed(confirmed, nowNanos);
     } else if (confirmed.answer().complete()) {
@@ -437,7 +455,9 @@ public final class Replica {
     refuse(LogStatus.Role.CLOSED, closed, Optional.empty());
     long abandoned = pending.failClosed(closed);
     completions.flush();
-    hasClosed = true; // if memory runs out before this, the replica fails instead
+    // Set this flag last. If memory runs out above, the replica is then treated as failed, and
+    // still fails its waiting calls.
+    hasClosed = true;
     log.closed(abandoned);
   }
 

@@ -9,7 +9,7 @@ import java.util.UUID;
  * The settings of a replica's Raft algorithm.
  *
  * @param self this node
- * @param incarnation this node's incarnation
+ * @param incarnation the random id that this node's storage received when it was formatted
  * @param plan the members that the log should have when the replica starts
  * @param electionTimeoutNanos a follower starts an election after hearing nothing from its leader
  *     for between one and two times this duration

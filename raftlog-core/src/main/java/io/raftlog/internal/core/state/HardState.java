@@ -26,9 +26,9 @@ public record HardState(long term, @Nullable NodeId votedFor, UUID formation) {
   private static final int MAY_COMPRESS = 0x524C7638;
 
   /**
-   * Marks a log whose offset commits may be packed by default. It is the 24 bits, "v12", that
-   * follow {@link #MAY_COMPRESS} in the formation id of a log bootstrapped at feature level 12 or
-   * later.
+   * Marks a log whose offset commits may use the compact (packed) encoding by default. It is the 24
+   * bits, "v12", that follow {@link #MAY_COMPRESS} in the formation id of a log bootstrapped at
+   * feature level 12 or later.
    */
   private static final long MAY_PACK = 0x763132;
 

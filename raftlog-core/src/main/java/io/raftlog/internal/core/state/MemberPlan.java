@@ -15,7 +15,10 @@ import java.util.List;
  */
 public record MemberPlan(
     long version, List<NodeId> voters, List<NodeId> learners, boolean isSettled) {
-  /** The plan version of the membership with which the cluster's catalog is bootstrapped. */
+  /**
+   * The plan version of the membership with which the catalog is bootstrapped. The <i>catalog</i>
+   * is the internal log that stores the cluster's logs and members, and supplies all later plans.
+   */
   public static final long FOUNDING = 1;
 
   /** The version of the catalog's first plan, whose voters are the nodes that bootstrapped it. */

@@ -23,7 +23,8 @@ public final class MembersDifferException extends IllegalStateException {
   }
 
   /**
-   * Compares a membership of the log with the configuration, unless the cluster has a catalog.
+   * Compares a membership of the log with the configuration, unless the cluster's members come from
+   * its replicated metadata instead of the configuration.
    *
    * @param membership the membership, from the storage or from a leader
    * @param plan this node's plan

@@ -4,7 +4,7 @@ import io.raftlog.internal.format.entry.Membership;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A control entry that the leader must create and propose.
+ * A no-op or membership entry that the leader must create and propose.
  *
  * @param membership the membership in the entry, or null for a no-op
  */

@@ -3,8 +3,9 @@ package io.raftlog.internal.handles.consume;
 import java.util.BitSet;
 
 /**
- * The slices that the leader has assigned to a consumer, and their lease. Used only by the serial
- * tasks of its {@link GroupConsumer}, except that any thread may read the lease.
+ * The {@linkplain Slice slices} (partitions of the group) that the leader has assigned to a
+ * consumer, and their lease. Used only by the serial tasks of its {@link GroupConsumer}, except
+ * that any thread may read the lease.
  */
 final class Assignment {
   private final ConsumeCall call;

@@ -4,11 +4,12 @@ package io.raftlog.internal.handles.consume;
  * The delivery state of the record at a slice's committed offset: its number of attempts, and any
  * wait before the next attempt. The slice's owner stores this note in the log for the next owner.
  *
- * <p>The note is stored in the nonce of a claim, which every version treats as a random number. The
- * note is therefore fenced like a claim, a seek erases it, and it needs no feature level. From the
- * highest bit, the nonce has a zero, 24 bits of a hash of the offset, 2 bits for the kind, 7 for
- * the attempts and 30 random bits. Any commit changes the offset and so invalidates the note,
- * without another write.
+ * <p>A consumer becomes a slice's owner by appending a <i>claim</i>, which carries a random number,
+ * the <i>nonce</i>. The owner stores a note by claiming the slice again, with the note encoded in
+ * the nonce. The note is therefore fenced like a claim, a seek erases it, and older raftlog
+ * versions preserve it without understanding it. From the highest bit, the nonce has a zero, 24
+ * bits of a hash of the offset, 2 bits for the kind, 7 for the attempts and 30 random bits. Any
+ * commit changes the offset and so invalidates the note, without another write.
  *
  * <p>For a note that describes a wait, the last 30 bits are: 1 bit that marks {@link
  * Kind#POSTPONED}, 4 for the time unit, the lowest 15 bits of the due time in that unit, and 10

@@ -6,8 +6,8 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the attempts for a slice's next record, across owners. Used only by the serial tasks of
- * its {@link GroupConsumer}.
+ * Counts the delivery attempts for the next record of a {@link Slice}, including the attempts made
+ * by the slice's earlier owners. Used only by the serial tasks of its {@link GroupConsumer}.
  *
  * <p>Successful attempts are not written to the log, so finding the record that crashes a process
  * takes several steps:
@@ -96,7 +96,7 @@ final class Attempts {
 
   private long clearedNanos;
 
-  /** The time that the notes before suspect records have taken. */
+  /** The total time spent on storing attempts in the log before suspect records were delivered. */
   private long notingNanos;
 
   Attempts(ConsumeCall call) {
@@ -181,7 +181,9 @@ final class Attempts {
       return 1;
     }
     if (notingNanos >= Timings.PROMPT_NANOS) {
-      return SMALL_BATCH; // on a slow network, a write for each record is too slow for any handler
+      // Storing each attempt takes too long on this network. Use small batches, even if the handler
+      // accepts only one record per call.
+      return SMALL_BATCH;
     }
     return clearedNanos >= Timings.PROMPT_NANOS
         ? Math.min(SMALL_BATCH, call.handling().maxRecords())
@@ -281,7 +283,7 @@ final class Attempts {
       return new AttemptNote(AttemptNote.Kind.WORKING, used);
     }
     // Store the due time even if it has passed. Without it, the next owner would wait for the whole
-    // backoff again.
+    // backoff a second time.
     return isWaiting || used > 0
         ? new AttemptNote(last.waitKind, used, last.dueMillis)
         : AttemptNote.NONE;

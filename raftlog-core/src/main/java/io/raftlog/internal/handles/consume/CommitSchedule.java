@@ -4,7 +4,7 @@ import java.util.Collection;
 
 /**
  * Decides when a consumer commits the offsets of its slices. The slices commit together, so that
- * they share one entry. Used only by the serial tasks of its {@link GroupConsumer}.
+ * their commits share one log entry. Used only by the serial tasks of its {@link GroupConsumer}.
  */
 final class CommitSchedule {
 
@@ -32,9 +32,9 @@ final class CommitSchedule {
   }
 
   /**
-   * Returns true once a second, to start a sweep: a commit of all slices, including those that have
-   * only skipped other slices' records. All consumers of a process sweep at the same time, so that
-   * their commits can share an entry.
+   * Returns true once a second, to start a sweep: a commit of all slices, including slices that
+   * have handled no record, but whose offsets have advanced past the records of other slices. All
+   * consumers of a process sweep at the same time, so that their commits can share an entry.
    *
    * @param handled the number of records handled so far. If it is unchanged since the last sweep,
    *     the consumer is idle and may commit without waiting for its commit interval

@@ -27,10 +27,11 @@ import java.util.stream.LongStream;
  *     from its timestamp
  * @param consumers the consumers of the sender and of its clients. If any belongs to a client, the
  *     encoding appends each consumer's instance and connection epoch after the assignments. If any
- *     is unfit, it appends those fields and then each consumer's fitness
+ *     is unfit, it appends those fields and then whether each consumer is {@linkplain Fitness
+ *     healthy enough} to own slices
  * @param grants the assignments for the receiver's consumers on the logs that the sender leads
  * @param isLast whether the sender is closing, so that it accepts no further lease. It is encoded
- *     after the fitness, and only if it is true or the extension follows
+ *     after those flags, and only if it is true or the extension follows
  */
 record ConsumerHeartbeat(
     long session,
@@ -39,7 +40,10 @@ record ConsumerHeartbeat(
     List<Entry> consumers,
     List<Grant> grants,
     boolean isLast) {
-  /** Bounds the memory for decoding an extension. Today's fields need at most 45 bytes. */
+  /**
+   * The maximum size of the protobuf extension per consumer, which bounds the memory for decoding
+   * it. The current fields need at most 45 bytes.
+   */
   private static final int MAX_EXTENSION_BYTES_PER_CONSUMER = 256;
 
   ConsumerHeartbeat(
@@ -162,7 +166,8 @@ record ConsumerHeartbeat(
       }
     }
     boolean isLast = in.available() > 0 && in.readBoolean();
-    // An oversized extension is ignored, not rejected, so that a later version keeps its leases.
+    // Ignore an oversized extension instead of rejecting the heartbeat. Otherwise the consumers of
+    // a future version with larger extensions would lose their leases.
     if (in.available() > 0
         && in.available() <= (long) named.size() * MAX_EXTENSION_BYTES_PER_CONSUMER) {
       Map<Long, ConsumerDetails> byId = ConsumerDetails.decode(in.readAllBytes());

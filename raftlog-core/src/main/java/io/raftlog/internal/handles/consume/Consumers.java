@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Manages the consumers of a node. It works in rounds: each round lets {@link Leases} assign the
  * slices of the logs that the node leads, and sends heartbeats. Any thread may call the methods.
- * The rounds run on the timer's thread, and only that thread changes their state.
+ * The rounds run on the timer's thread, and only that thread changes the state that they use.
  *
  * <p>Every node receives every heartbeat, so a new leader already knows the owners and their
  * leases. The periodic tick runs only while the node knows of a consumer. A client uses this class
@@ -216,7 +216,10 @@ public final class Consumers {
     };
   }
 
-  /** On a client: tells a consumer that its member has rejected it. */
+  /**
+   * Tells one of this client's consumers that the member to which the client is connected has
+   * rejected it. Called only on a client.
+   */
   public void refuse(long id, RuntimeException cause) {
     Optional.ofNullable(own.get(id)).ifPresent(consumer -> consumer.rejected(cause));
   }

@@ -63,8 +63,8 @@ final class Delivery {
   }
 
   /**
-   * Delivers the records. Stops at the first failure, and retires the slice when the consumer no
-   * longer owns it.
+   * Delivers the records. Stops at the first failure, and marks the slice for release when the
+   * consumer no longer owns it.
    *
    * @param mayHandle tests whether the consumer may start a handler call at the given time
    * @param mustYield tests whether the remaining records must wait
@@ -125,12 +125,15 @@ final class Delivery {
     lock.lock();
     try {
       running = null;
-      call.ports().threads().clearInterrupt(); // a leftover interrupt would fail the next call
+      // Clear the interrupt flag, because a leftover interrupt would make the next handler call
+      // fail.
+      call.ports().threads().clearInterrupt();
       if (isAbandoned) {
         return false;
       }
       slice.batchFrom = batch.lastOffset() + 1;
-      // set before the position, because a commit reads the position first
+      // Update batchFrom and the confirmed offset before the position. A concurrent commit reads
+      // the position first, and must then see values that are at least as new.
       slice.claim.confirm(slice.batchFrom);
       slice.position = nextOffset;
       return true;
@@ -167,7 +170,8 @@ final class Delivery {
   }
 
   /** Abandons a handler call unless it has already returned, and returns whether it did. */
-  @SuppressWarnings("ReferenceEquality") // compares the identity of the call
+  // The comparison is by identity, to check that the same handler call is still running.
+  @SuppressWarnings("ReferenceEquality")
   boolean tryAbandon(Running slow, boolean interrupts) {
     lock.lock();
     try {

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether an instance is fit (healthy enough) to own slices. The leader assigns slices to
- * an unfit consumer only if the group has no fit one. Used only by the serial tasks of its {@link
- * GroupConsumer}.
+ * an unfit consumer only if the group has no fit consumer. Used only by the serial tasks of its
+ * {@link GroupConsumer}.
  */
 final class Fitness {
   /**
@@ -30,8 +30,8 @@ final class Fitness {
   private long lastStallNanos;
 
   /**
-   * Whether the next successful handler call clears {@link #lastStall}, as it does when the handler
-   * or the external store's check caused the stall.
+   * Whether the next successful handler call clears {@link #lastStall}. That is the case if the
+   * stall was caused by the handler, or by the check of the consumer's database.
    */
   private boolean endsWithSuccess;
 

@@ -27,8 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The consumer that one call of {@link io.raftlog.RaftLog#consume} creates. It owns the slices that
- * the leader assigns to it, and passes through the states of its {@link Lifecycle}.
+ * The consumer that one call of {@link io.raftlog.RaftLog#consume} creates. It owns the {@linkplain
+ * Slice slices} (partitions of the group) that the leader assigns to it, and passes through the
+ * states of its {@link Lifecycle}.
  *
  * <p>Any thread may call its methods. Its state is used only by tasks that run one at a time, which
  * this package calls the consumer's <i>serial tasks</i>. {@link #step} runs after each task and
@@ -58,9 +59,9 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
   private volatile GroupMember member;
 
   /**
-   * Whether the consumer asks the leader for slices. It does when, as of the last tick, the
-   * dead-letter log is not missing, and either the replica has caught up or the consumer already
-   * has slices.
+   * Whether the consumer asks the leader for slices. That requires that its dead-letter log, if it
+   * has one, exists, and that either the replica has caught up or the consumer already has slices.
+   * Updated by the periodic {@link #tick}.
    */
   private boolean wantsSlices;
 
@@ -378,7 +379,9 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
   private void retireIfLost(Slice slice, BitSet assigned) {
     boolean isFenced = slice.isFenced();
     if (isFenced && slice.claim.isTrimmed()) {
-      claims.pause(Timings.WRITE_NANOS); // give Seeks.skipTrimmed time to commit after its claim
+      // Seeks.skipTrimmed may have taken the slice in order to move it past trimmed records. Wait
+      // before claiming the slice back, so that its commit is not fenced.
+      claims.pause(Timings.WRITE_NANOS);
     }
     if (isFenced
         || mustReclaim

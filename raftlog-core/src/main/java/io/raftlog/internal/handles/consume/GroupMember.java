@@ -5,7 +5,7 @@ import java.util.BitSet;
 /**
  * The state of a consumer that the leader needs to assign slices. Immutable.
  *
- * @param id random, so it differs from those of other nodes and of earlier starts
+ * @param id a random number that identifies the consumer across nodes and restarts
  * @param slices the slice count that the consumer is configured with
  * @param isWilling whether it wants slices
  * @param held the slices that are assigned to it, or that it has not released yet

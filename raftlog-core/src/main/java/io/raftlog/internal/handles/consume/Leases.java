@@ -24,8 +24,10 @@ import org.jspecify.annotations.Nullable;
  * <p>An old owner stops before the next owner starts, even across a change of the leader:
  *
  * <ol>
- *   <li>An owner counts its lease from when it sent a heartbeat, and the leader from its arrival.
- *   <li>A leader renews no lease beyond what a majority has confirmed; see {@link Tenure}.
+ *   <li>An owner counts its lease from when it sent a heartbeat, whereas the leader counts it from
+ *       the heartbeat's arrival, so the lease expires on the owner first.
+ *   <li>A leader renews leases only while a majority has recently confirmed its leadership; see
+ *       {@link Tenure}.
  *   <li>A new leader does not know the leases of unreachable nodes. Until those leases are certain
  *       to have expired, it assigns a free slice only after it has heard from all nodes, or from
  *       the slice's last owner.
@@ -52,7 +54,7 @@ final class Leases {
     }
   }
 
-  /** The result of one round. */
+  /** The result of one call of {@link #assign}, which is called a <i>round</i>. */
   static final class Round {
     /** The nodes that must receive a heartbeat: the peers of every log that has consumers. */
     final Set<NodeId> peers = new TreeSet<>();
@@ -217,8 +219,10 @@ final class Leases {
   }
 
   /**
-   * A node that closed just before the election, such as the previous leader, has reported its
-   * final state. A node that closed earlier may have restarted and received a lease since.
+   * Whether this leader knows a node's consumers as of its election, because the node has sent a
+   * heartbeat since then. A node that closed just before the election, such as the previous leader,
+   * also counts, because it has reported its final state. A node that closed earlier does not
+   * count, because it may have restarted and received a lease since.
    */
   private boolean hasAnswered(NodeId node, Tenure tenure) {
     return node.equals(ports.self())

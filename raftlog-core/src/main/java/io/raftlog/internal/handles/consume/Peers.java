@@ -13,8 +13,10 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
- * Exchanges heartbeats with the other nodes, and keeps the last one of each. Used only by the
- * timer's thread; any thread may call {@link #forEachLive}.
+ * Exchanges {@link ConsumerHeartbeat}s with the other nodes, and keeps each node's last heartbeat.
+ * Every heartbeat carries an <i>echo</i>, which identifies the last heartbeat that its sender has
+ * received from its receiver. Used only by the timer's thread; any thread may call {@link
+ * #forEachLive}.
  */
 final class Peers {
   /** A heartbeat, and when it arrived. */
@@ -52,7 +54,8 @@ final class Peers {
   private final Map<NodeId, Sent> sent = new HashMap<>();
 
   /**
-   * Peers that have no heartbeat from this node, or have just started. They get one immediately.
+   * Peers that have just started, or have not received any heartbeat from this node. They are sent
+   * a heartbeat immediately.
    */
   private final Set<NodeId> unanswered = new TreeSet<>();
 
@@ -170,9 +173,12 @@ final class Peers {
     List<MemberState> states = states(own.stream());
     Set<NodeId> all = new TreeSet<>(round.peers);
     all.addAll(unanswered);
-    all.addAll(sent.keySet()); // so that former peers learn that the last consumer is gone
+    // Include the previous recipients, so that they learn when the last consumer is gone.
+    all.addAll(sent.keySet());
     if (isClosed) {
-      all.addAll(heard.keySet()); // so that the next leader does not wait for this node
+      // Announce the close to every known node, so that the next leader does not wait for this
+      // node.
+      all.addAll(heard.keySet());
     }
     for (NodeId peer : all) {
       Leases.Renewal renewal = round.renewalOf(peer);

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A remote consumer is kept for one lease after its last heartbeat, even if its connection has
  * closed, because its client may still be working. The lease always expires on the client first,
- * because the client counts it from when it sent that heartbeat. The client counts from an even
- * earlier time if the leader's assignment responds to a heartbeat that this member sent before the
- * client's heartbeat arrived.
+ * because the client counts it from when it sent that heartbeat. The leader may so far have seen
+ * only an older heartbeat of this member. In that case this member moves the lease's start back
+ * accordingly when it forwards the assignment.
  */
 final class RemoteConsumers {
   /**

@@ -43,7 +43,10 @@ final class Retries {
     this.fitness = fitness;
   }
 
-  /** Continues with the attempts and the wait of a slice's previous owner. */
+  /**
+   * Restores the attempt count and any unfinished backoff that the slice's previous owner has
+   * stored in the log.
+   */
   void inherit(Slice slice, AttemptNote note) {
     long offset = slice.position;
     slice.attempts.inherit(note, offset);
@@ -91,7 +94,8 @@ final class Retries {
    * continue the wait. This owner waits for at least {@code minNanos}.
    */
   private void waitOnAnyOwner(Slice slice, AttemptNote.Kind kind, long nanos, long minNanos) {
-    // +2, because both this duration and the wall clock are rounded down
+    // Add 2 ms so that the wait never ends early, because both this duration and the wall clock are
+    // rounded down to milliseconds.
     long millis = TimeUnit.NANOSECONDS.toMillis(nanos) + 2;
     slice.attempts.waits(slice.position, kind, call.ports().wallMillis() + millis);
     steps.waitFor(slice, Math.max(nanos, minNanos));
@@ -130,7 +134,8 @@ final class Retries {
     if (outcome.isUnfit()) {
       fitness.stalled(text, failure == FailureRule.Failure.INSTANCE);
     }
-    // An unfit instance gives the leader time to assign the slice to another one.
+    // If the failure is blamed on this instance, wait long enough for the leader to assign the
+    // slice to another instance.
     long minNanos = outcome.isUnfit() ? Timings.WRITE_NANOS : 0;
     switch (outcome.next()) {
       case DELIVER_SINGLY -> deliverSingly(slice, failed);
@@ -174,7 +179,9 @@ final class Retries {
     long offset = slice.position;
     if (isUnfit) {
       slice.attempts.postponed(offset, ConsumerProblem.reported(later));
-      steps.waitFor(slice, nanos); // not stored: another instance need not wait
+      // Do not store this wait in the log. The problem is specific to this instance, so a new owner
+      // need not wait.
+      steps.waitFor(slice, nanos);
     } else {
       slice.attempts.postponed(
           offset, ConsumerProblem.retryLater(offset, String.valueOf(later.getMessage())));
@@ -227,7 +234,8 @@ final class Retries {
 
   /**
    * Handles a failed write to the dead-letter log. The write may have succeeded nevertheless, so
-   * after a backoff the slice is claimed again, which finds out. The record gets no new attempts.
+   * after a backoff the slice is claimed again, which reveals whether the record reached that log.
+   * The record gets no new attempts.
    */
   private void deadLetterFailed(Slice slice, String target, Throwable failure) {
     long offset = slice.position;

@@ -70,7 +70,10 @@ public final class Seeks {
             .thenCompose(end -> skipTrimmed(group, startOffset));
   }
 
-  /** Claims a slice and commits an offset. Has no effect if its owner claims it back in between. */
+  /**
+   * Takes ownership of a slice and commits an offset. The commit has no effect if the slice's
+   * consumer takes the slice back between the two steps.
+   */
   private CompletableFuture<Void> tryAdvance(SubscriptionId slice, long offset) {
     Subscribed known = log.positions().get(slice);
     if (known == null) {
@@ -157,8 +160,8 @@ public final class Seeks {
     if (slicesOf(group).stream().map(log.positions()::positionOf).distinct().count() > 1) {
       return trySeek(lastSeek, group, Mode.RESLICE, slices, 0);
     }
-    // The start offset is used only if the group is removed meanwhile, so that the seek creates it
-    // again.
+    // The start offset is used only if the group is removed meanwhile, in which case the seek
+    // creates it again.
     return offsets
         .of(start)
         .thenCompose(

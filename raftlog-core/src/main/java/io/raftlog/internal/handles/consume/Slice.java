@@ -9,8 +9,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One slice, from its claim until its consumer releases it. Used only by the serial tasks of its
- * {@link GroupConsumer}; a {@link Delivery} uses the volatile fields.
+ * A consumer's state for one <i>slice</i>: a subset of the log's records, chosen by key, with its
+ * own committed offset. A slice is like a Kafka partition, but each consumer group chooses its own
+ * slice count. This object lives from the consumer's <i>claim</i>, which makes it the slice's owner
+ * and fences the previous owner, until the consumer releases the slice. Used only by the serial
+ * tasks of its {@link GroupConsumer}; a {@link Delivery} uses the volatile fields.
  *
  * <p>A slice starts by {@link Writing} its claim, and every other state leads back to {@link Idle}.
  * A slice that the consumer must give up is marked as retired: it finishes its current state,
@@ -23,7 +26,7 @@ final class Slice {
   /** Waits for records, or for a free handler thread. */
   record Idle() implements State {}
 
-  /** The handler has the slice's records. */
+  /** The slice's records are being passed to the handler. */
   record Delivering(Delivery delivery) implements State {}
 
   /** Waits for a backoff, or for the delay of the next record. */
@@ -67,7 +70,7 @@ final class Slice {
 
   /**
    * Whether the slice has handled a whole chunk since it last discarded its buffered records. Only
-   * then may a client's reads for the slice grow.
+   * then may a client increase the size of its reads for this slice.
    */
   boolean isStreaming;
 

@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
  * timer's thread.
  *
  * <ol>
- *   <li>Unfit consumers get slices only if no consumer is fit.
+ *   <li>{@linkplain Fitness Unhealthy} consumers get slices only if no consumer is healthy.
  *   <li>A slice stays with its consumer. A new leader learns the owners from the heartbeats.
  *   <li>A free slice goes to the {@linkplain Seniority established} consumer that has the fewest
  *       slices; ties go to the least loaded instance.
- *   <li>A consumer that has two slices more than another gives one up. So does a consumer with one
- *       more, if its instance has far more slices in total.
+ *   <li>A consumer that has two slices more than another gives one up. A difference of one slice is
+ *       enough if the first consumer's instance has far more slices in total.
  *   <li>A slice is assigned to its next owner only when no other consumer still holds it.
  * </ol>
  */

@@ -16,7 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A consumer's ownership of one slice in the log, and the writes that it permits. Used only by the
+ * A consumer's ownership of one {@link Slice}, which it acquires by appending a <i>claim</i> to the
+ * log. Also makes the writes that only the owner may make, such as offset commits. Used only by the
  * serial tasks of its {@link GroupConsumer}, except that a claim in progress sets the volatile
  * fields.
  */
@@ -161,8 +162,8 @@ final class SliceClaim {
   }
 
   /**
-   * Builds the commit for an offset. Omits the confirmed offset if the log already has it, so that
-   * the commit can use the compact encoding.
+   * Builds the commit for an offset. Omits the confirmed offset (how far the consumer's database
+   * has committed) if the log already has it, so that the commit can use the compact encoding.
    */
   private ControlRun.Position commitOf(long offset) {
     var commit = new ControlRun.Position(id, generation, offset);
@@ -213,8 +214,8 @@ final class SliceClaim {
 
   /** Commits an offset, and stores a note about the record there. */
   CompletableFuture<?> note(long offset, AttemptNote note) {
-    // Wait for the commit in flight. A note is stored by a new claim, which changes the generation
-    // and would fence that commit.
+    // Wait for the commit in flight. A note is stored by a new claim, which counts as a change of
+    // the owner and would fence that commit.
     CompletableFuture<?> before =
         commit == null ? CompletableFuture.completedFuture(null) : commit.then();
     CompletableFuture<?> reached =

@@ -63,8 +63,8 @@ final class SliceCountChange {
   }
 
   /**
-   * Schedules the next attempt. The backoff is randomized, because the seeks of all groups of a log
-   * compete.
+   * Schedules the next attempt. The backoff is randomized, because a log accepts only one seek at a
+   * time, and several groups may be trying to change their slice counts.
    */
   private void ended(@Nullable Throwable cause) {
     long nanos =

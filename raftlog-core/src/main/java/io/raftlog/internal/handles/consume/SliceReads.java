@@ -26,8 +26,9 @@ import org.jspecify.annotations.Nullable;
  * Reads the log for the slices of one consumer. Each read names the slices that it is for, so a
  * client receives only its own records. Used only by the serial tasks of its {@link GroupConsumer}.
  *
- * <p>A slow or blocked slice falls behind and reads for itself, so it delays no other slice. Since
- * every read scans the log, slices join one read again as soon as they are close to each other.
+ * <p>A slow or blocked slice falls behind and then uses a separate read, so it delays no other
+ * slice. Since every read scans the log, slices share a read again as soon as they are close to
+ * each other.
  */
 final class SliceReads {
   private static final int READ_RECORDS = ConsumeOptions.MAX_BATCH;
@@ -40,7 +41,7 @@ final class SliceReads {
    */
   private static final int NEAR_OFFSETS = 8_192;
 
-  /** A slice with fewer buffered chunks than this triggers a read. */
+  /** A slice with fewer buffered chunks (results of earlier reads) than this triggers a read. */
   private static final int FEW_CHUNKS = 2;
 
   /** A slice with this many buffered chunks accepts no more. */
@@ -77,7 +78,9 @@ final class SliceReads {
     /** When the log was first seen to have records for this read. */
     OptionalLong dueNanos = OptionalLong.empty();
 
-    /** Starts a read for slices that are sorted by their cursors. */
+    /**
+     * Starts a read for slices that are sorted by their cursors, the next offsets that they need.
+     */
     Read(List<Slice> readers) {
       this.from = readers.get(0).cursor;
       this.beganAtEnd = from >= call.log().endOffset();
@@ -251,7 +254,8 @@ final class SliceReads {
     List<Slice> readers = unserved();
     readers.removeIf(slice -> slice.cursor < from || slice.cursor - offset >= NEAR_OFFSETS);
     if (readers.isEmpty()) {
-      return; // a handler thread has just retired the slice
+      // A handler thread has just marked the slice for release, so there is nothing to read.
+      return;
     }
     Read read = new Read(readers);
     underWay.add(read);

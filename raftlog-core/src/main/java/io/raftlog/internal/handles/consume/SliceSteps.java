@@ -48,7 +48,8 @@ record SliceSteps(ConsumeCall call, SliceOwner owner) {
     if (slice.claim.commit != null || !mayWrite(slice)) {
       return false;
     }
-    // clear before reading the position, because a delivery sets the flag after the position
+    // Clear the flag before reading the position. A delivery sets the flag after it advances the
+    // position, so a concurrent advance then triggers another commit.
     slice.isCommitDue = false;
     long position = slice.position;
     if (slice.claim.hasCommitted(position)) {
@@ -115,7 +116,9 @@ record SliceSteps(ConsumeCall call, SliceOwner owner) {
 
   /** Starts a wait. The slice keeps its records, unless {@link SliceReads} needs the memory. */
   private void startWait(Slice slice, long nanos, boolean isDelay, Runnable then) {
-    slice.isCommitDue = true; // an operator can skip only the record at the committed offset
+    // Commit up to the waiting record, because an operator can skip only the record at the
+    // committed offset.
+    slice.isCommitDue = true;
     slice.state = new Slice.Waiting(call.nowNanos() + nanos, isDelay, then);
     // Schedule a wake-up only for a short wait. The periodic tick ends longer waits, because a
     // pending timer task would keep the timer of a closed node alive.

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * tasks of its {@link GroupConsumer}.
  *
  * <p>{@link #advance} checks what has finished, and callbacks only wake the consumer. If a wake-up
- * is lost to an OutOfMemoryError, the next tick makes up for it.
+ * is lost to an OutOfMemoryError, the consumer's next periodic check does the work instead.
  */
 final class SliceWork {
   private static final Logger LOG = LoggerFactory.getLogger(SliceWork.class);
@@ -141,7 +141,9 @@ final class SliceWork {
     LogRecord first = records.get(0);
     if (!store.permits(slice)) {
       if (store.problem() != null) {
-        steps.waitFor(slice, Timings.RETRY_PAUSE_NANOS); // a waiting slice can give up its memory
+        // Put the slice into a waiting state, in which its buffered records can be dropped if
+        // memory is scarce.
+        steps.waitFor(slice, Timings.RETRY_PAUSE_NANOS);
       }
       return false;
     }

@@ -15,7 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Builds and logs a consumer's status. Owned by its serial tasks; any thread may read the status.
+ * Builds and logs a consumer's status. Used only by the serial tasks of its {@link GroupConsumer};
+ * any thread may read the status.
  */
 final class StatusReporter {
   private static final Logger LOG = LoggerFactory.getLogger(StatusReporter.class);
@@ -54,7 +55,10 @@ final class StatusReporter {
         now.problem == null || showsWarning ? warning : now.problem.text());
   }
 
-  /** Sets the backlog that heartbeats carry. Any thread may call this. */
+  /**
+   * Sets the backlog of the application's database outbox, which heartbeats report to the other
+   * nodes. Any thread may call this.
+   */
   void setOutboxBacklog(@Nullable OutboxBacklog backlog) {
     outbox =
         backlog == null

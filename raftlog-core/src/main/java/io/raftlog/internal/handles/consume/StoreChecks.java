@@ -136,8 +136,8 @@ final class StoreChecks {
   }
 
   private CompletableFuture<Boolean> start(ExternalStore store, List<Slice> held) {
-    // Prefer a slice that is waiting for the check. Such a slice writes no attempt note, so its
-    // generation stays valid until the store id is appended.
+    // Prefer a slice that is waiting for the check. A running slice may claim itself again to store
+    // an attempt note, and that would fence the append of the store id.
     Slice slice =
         held.stream().filter(each -> !passed.contains(each)).findAny().orElse(held.get(0));
     Subscribed known = call.log().positions().get(slice.claim.id);

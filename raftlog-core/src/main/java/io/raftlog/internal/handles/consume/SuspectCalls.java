@@ -20,7 +20,10 @@ final class SuspectCalls {
   /** When each running delivery began. */
   private final Map<Object, Long> running = new HashMap<>();
 
-  /** The slice that runs alone, or is waiting to. */
+  /**
+   * The slice whose record is being handled with no other handler call running, or is waiting for
+   * the other calls to end. Null if there is none.
+   */
   private volatile @Nullable Turn exclusive;
 
   boolean tryBegin(Object slice, boolean hasCrashed, long nowNanos) {

@@ -12,17 +12,18 @@ import java.time.Duration;
  * The fixed durations of consumer groups. Most depend on each other, in this order:
  *
  * <ol>
- *   <li>A {@linkplain #TICK_NANOS tick} is the precision of all longer durations. Only shorter ones
- *       get a timer task, because a pending task keeps the timer of a closed node alive.
+ *   <li>A {@linkplain #TICK_NANOS tick} is the precision of all longer durations. Only shorter
+ *       durations get a timer task, because a pending task keeps the timer of a closed node alive.
  *   <li>A {@linkplain #WRITE_NANOS write} normally ends within a second, even across an election.
  *       The pauses that give another instance time to write are that long.
  *   <li>The default lease of 3 s spans {@linkplain #RENEWALS several renewals} and a write.
  *   <li>After 5 s, which exceeds the default lease, a crashed owner has been replaced. The waits
  *       for other slices, for a last write and for a lagging replica end then.
  *   <li>After {@linkplain #SLOW_NANOS 10 s}, all those waits are over, so whatever has not advanced
- *       is reported and makes the instance unfit.
- *   <li>{@linkplain #PROBATION_NANOS 30 s} of probation equal three such stalls, so a faulty
- *       instance has no slices most of the time.
+ *       is reported and makes the instance {@linkplain Fitness unfit}, so that its slices are
+ *       reassigned.
+ *   <li>The instance stays unfit for {@linkplain #PROBATION_NANOS 30 s}, three times as long as
+ *       such a stall, so a faulty instance has no slices most of the time.
  *   <li>A handler call is reported as hung only after {@linkplain #HUNG_NANOS a minute}.
  * </ol>
  *
@@ -62,7 +63,10 @@ public final class Timings {
    */
   static final long URGENT_COMMIT_NANOS = MILLISECONDS.toNanos(20);
 
-  /** The commit interval of slices that have only skipped other slices' records. */
+  /**
+   * The commit interval of a slice that has handled no record, but whose offset has advanced past
+   * the records of other slices.
+   */
   static final long SWEEP_NANOS = SECONDS.toNanos(1);
 
   /**
@@ -73,8 +77,8 @@ public final class Timings {
 
   /**
    * The time after which a handler counts as slow, measured over the records of one read or over
-   * the first suspect records after a crash. A slow handler gets smaller reads, and gets suspect
-   * records in batches.
+   * the first records that are delivered one at a time because they are suspected of having crashed
+   * the previous owner. A slow handler gets smaller reads, and gets suspect records in batches.
    */
   static final long PROMPT_NANOS = SECONDS.toNanos(1);
 

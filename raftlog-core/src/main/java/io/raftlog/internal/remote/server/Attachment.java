@@ -105,8 +105,8 @@ final class Attachment {
   }
 
   /**
-   * Counts a call against a budget share until it completes, and then passes on its result or sends
-   * its failure.
+   * Waits for a call, and counts {@code amount} against this client's share of a {@link Budget}
+   * meanwhile. Then passes the call's result to {@code then}, or sends its failure to the client.
    */
   <T> void await(
       long id, CompletableFuture<T> call, Budget.Share share, long amount, Consumer<T> then) {
@@ -170,7 +170,9 @@ final class Attachment {
    * Handles a client's ping by sending the view if it has changed. Unlike {@link #sendNews}, it
    * does not build a view when nothing has changed.
    */
-  @SuppressWarnings("ReferenceEquality") // the log keeps its copy until the table changes
+  // Comparing by identity is enough, because ServedLog returns the same snapshot of the
+  // subscriptions until they change.
+  @SuppressWarnings("ReferenceEquality")
   void onPing(long nowNanos) {
     if (sentEnd != log.backend.endOffset()
         || sentStart != log.backend.startOffset()
@@ -232,7 +234,9 @@ final class Attachment {
     return view.setStartOffset(log.backend.startOffset()).setEndOffset(log.backend.endOffset());
   }
 
-  @SuppressWarnings("ReferenceEquality") // the log keeps its copy until the table changes
+  // Comparing by identity is enough, because ServedLog returns the same snapshot of the
+  // subscriptions until they change.
+  @SuppressWarnings("ReferenceEquality")
   private void addPositions(View.Builder view, ServedLog.Positions present) {
     if (present == sentPositions) {
       return;

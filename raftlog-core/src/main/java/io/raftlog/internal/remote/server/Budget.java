@@ -49,9 +49,9 @@ final class Budget {
   }
 
   /**
-   * Whether an amount may be taken. Any amount may while less than half of the budget is used.
-   * After that, an amount may be at most a quarter of what is left, so that small amounts still
-   * fit.
+   * Whether an amount may be taken. Any amount is allowed while less than half of the budget is
+   * used. After that, an amount may be at most a quarter of what is left, so that small amounts
+   * still fit.
    */
   boolean fits(long amount) {
     long most = capacity.getAsLong();

@@ -55,7 +55,7 @@ final class Drain {
     return "member %s is shutting down".formatted(endpoint.host.id());
   }
 
-  /** The last reply of a connection that the member ends. */
+  /** Builds the reply that this member sends just before it closes a client's connection. */
   Reply.Builder farewell() {
     return Reply.newBuilder().setFault(Faults.of(Fault.Kind.UNAVAILABLE, reason()));
   }

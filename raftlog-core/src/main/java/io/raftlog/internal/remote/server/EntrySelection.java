@@ -38,8 +38,8 @@ record EntrySelection(int maxRecords, int minBytes, int maxBytes) {
   }
 
   /**
-   * Returns consecutive entries, beginning with the one that holds an offset. Returns none if the
-   * records should be sent individually.
+   * Returns consecutive entries, beginning with the entry that holds {@code offset}. Returns an
+   * empty list if the records should be sent individually.
    *
    * @param cached returns the committed entry that holds an offset, or null
    */

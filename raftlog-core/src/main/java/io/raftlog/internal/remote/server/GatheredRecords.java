@@ -10,8 +10,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The packed records of one reply, from one or more consecutive scans. It holds only copies, so the
- * scanned entries can leave the cache. Owned by the endpoint's thread.
+ * Accumulates the encoded records of one reply to a client, from one or more consecutive reads
+ * (scans) of the log. It holds only copies of the records, so it does not keep their entries in
+ * memory. Used only by the thread that serves clients.
  */
 final class GatheredRecords {
   private ByteString packed = ByteString.EMPTY;
@@ -26,7 +27,8 @@ final class GatheredRecords {
     List<LogRecord> records = scan.records();
     Records part = PackedRecords.pack(scan, maxBytes - packed.size(), last);
     if (count > 0 && packed.size() + part.getPacked().size() > Messages.MAX_READ_BYTES) {
-      // A very large record gets a reply of its own.
+      // This scan's records would make the reply too large, so leave them for the client's next
+      // read.
       return part.toBuilder().setPacked(packed).setNextOffset(records.get(0).offset()).build();
     }
     int added = countBefore(records, part.getNextOffset());

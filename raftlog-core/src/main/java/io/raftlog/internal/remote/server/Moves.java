@@ -9,13 +9,16 @@ import io.raftlog.internal.remote.wire.Messages;
  * clients.
  */
 record Moves(Endpoint endpoint) {
-  /** A difference of less than an eighth of the other member's clients is not worth a move. */
+  /**
+   * A client moves here for load balancing only if the two members' client counts differ by at
+   * least 1/8 of the other member's count.
+   */
   private static final int TOLERANCE_PARTS = 8;
 
   /**
-   * Whether a request to move is worth checking the client's token. While token checks are queuing,
-   * a move that only balances the load is not, because clients without any connection take
-   * priority.
+   * Whether to authenticate a client that asks to move here, instead of declining immediately.
+   * While token checks are queuing, a move that only balances the load is declined, because clients
+   * without any connection take priority.
    */
   boolean considers(Move move) {
     return !move.getFrom().equals(endpoint.host.id().value())

@@ -120,7 +120,8 @@ final class NameQuotas {
   /**
    * Admits a call that may create a producer.
    *
-   * @param nonce the nonce of a registration, or 0
+   * @param nonce the number that identifies a producer registration (see {@link ClientNonces}), or
+   *     0 for an append without a registration
    * @return false if the call must be retried in a moment
    * @throws AccessRefusedException if a quota is used up
    */
@@ -202,9 +203,9 @@ final class NameQuotas {
     if (ClientNonces.isClose(run.nonce())) {
       reclaimer.producersChanged(who);
     }
-    // Once the registration has completed, let the next copy of the table end this admission.
-    // Waiting for the id to appear in a copy is not enough, because it may be closed and evicted
-    // before that.
+    // Once the registration has completed, let the next copy of the table remove the id from the
+    // admitted map. Waiting for the id to appear in a copy is not enough, because it may be closed
+    // and evicted before that.
     var unused =
         call.thenRunAsync(
             () ->

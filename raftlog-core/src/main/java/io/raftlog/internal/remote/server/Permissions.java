@@ -23,8 +23,8 @@ record Permissions(ClientRights rights) {
   }
 
   /**
-   * Whether a name is that of the producer or retention hold which a consumer group uses in its
-   * dead-letter log, and the principal may both consume as that group and append to the log.
+   * Whether a name is that of the producer or the internal subscription that a consumer group uses
+   * in its dead-letter log, and the principal may both consume as that group and append to the log.
    */
   private boolean isOwnDeadLetterName(String logId, String name) {
     return rights.allows(Action.APPEND, logId)

@@ -10,7 +10,7 @@ import java.util.List;
  * and only these are evicted for it. Immutable.
  *
  * <p>The log does not store who created an id. An id therefore belongs to the principal with the
- * most specific pattern that matches it, or to several principals if their patterns are equal.
+ * most specific ACL pattern that matches it, or to several principals if their patterns are equal.
  */
 final class ProducerOwnership {
   private final String logId;

@@ -20,9 +20,10 @@ import org.slf4j.LoggerFactory;
  * its call. Used only by the thread that serves clients.
  *
  * <p>It evicts the principal's closed and abandoned ids. If there are none, it appends a
- * <i>tick</i>, which is a registration of {@link #CLOCK}. Only entries advance log time, so without
- * a tick no id would expire in a log whose writers are all rejected. The tick also makes this
- * member see the producers that were closed through other members.
+ * <i>tick</i>: a dummy registration of the internal producer {@link #CLOCK}. Producer ids expire
+ * only when a new entry records the current time, so without a tick no id would expire in a log
+ * whose writers are all rejected. The tick also makes this member see the producers that were
+ * closed through other members.
  */
 final class ProducerReclaimer {
   static final ProducerId CLOCK = ProducerId.internal("clock");
@@ -39,8 +40,8 @@ final class ProducerReclaimer {
   private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /**
-   * The maximum remaining validity of a tick after a call is rejected. A rejection never extends
-   * it.
+   * Once a call has been rejected, further calls may rely on the same tick for at most this long.
+   * This only ever shortens {@link #TICK_NANOS}.
    */
   private static final long REJECTING_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -160,7 +161,8 @@ final class ProducerReclaimer {
     if (tick == Tick.NONE) {
       tick = Tick.SENT;
       changed.clear();
-      // The nonce only has to differ from the previous one: another member's tick is just as good.
+      // The registration's nonce need not be random. If another member sends the same nonce, one
+      // tick is dropped as a duplicate, and the other tick serves both members.
       var unused =
           log.append(new ControlRun.Registration(CLOCK, clockRegistration, clockRegistration + 1))
               .whenCompleteAsync(

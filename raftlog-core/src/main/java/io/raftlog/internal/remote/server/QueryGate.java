@@ -42,7 +42,10 @@ final class QueryGate {
       return result;
     }
 
-    /** To be called when the query has ended, even if it was cancelled. */
+    /**
+     * Stops counting the query's result. Must be called when the query has ended, even if it was
+     * cancelled.
+     */
     void release() {
       count(-Math.max(0, held.getAndSet(RELEASED)));
     }

@@ -40,8 +40,8 @@ final class QuotaWatch {
   private static final int MAX_MATCHES = 10_000;
 
   /**
-   * The number of producer ids per skipped measurement. Each measurement copies the producer table,
-   * so a log with a large table is measured less often.
+   * One measurement is skipped for every this many producer ids in the log. Each measurement copies
+   * the producer table, so a log with a large table is measured less often.
    */
   private static final int MAX_COPIED_IDS = 20_000;
 

@@ -36,8 +36,8 @@ final class ServedLog {
     static final Positions NONE = new Positions(new PositionTable(), 0, 0, Map.of());
 
     /**
-     * Whether this snapshot's owners are still those of the current table, which a checkpoint may
-     * have replaced.
+     * Whether no subscription has changed its owner since this snapshot was taken. Returns false if
+     * the replica has replaced the whole table, as it does when it installs a leader's checkpoint.
      */
     boolean hasOwnersOf(PositionTable present) {
       return table.equals(present) && ownerChanges == present.ownerChanges();

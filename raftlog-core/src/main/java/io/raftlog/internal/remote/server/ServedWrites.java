@@ -32,7 +32,10 @@ import org.jspecify.annotations.Nullable;
  * until the client resumes with the throttled request.
  */
 final class ServedWrites {
-  /** The backoff for a new producer id while the producer table is being counted. */
+  /**
+   * The backoff for a call with a new producer id while this member recounts the log's producers to
+   * check the quotas.
+   */
   private static final int NAME_PAUSE_MILLIS = 2;
 
   /**
@@ -47,8 +50,8 @@ final class ServedWrites {
   private final Budget.Share appends;
 
   /**
-   * Control runs, such as offset commits, and trims have their own share of the log's in-flight
-   * budget, so that this connection's appends cannot block them.
+   * Trims and control operations, such as offset commits, have their own share of the log's
+   * in-flight budget, so that this connection's appends cannot block them.
    */
   private final Budget.Share controls;
 
@@ -131,8 +134,8 @@ final class ServedWrites {
   }
 
   /**
-   * Checks the permission to append, and parses the records. In a state machine's log each record
-   * is a command.
+   * Checks the permission to append, and parses the records. If the log has a state machine, each
+   * record is a command, so the permission to submit commands is required too.
    */
   private RecordBodies records(String producer, ByteString encoded) {
     permissions.check(Action.APPEND, log.id(), producer);
@@ -201,7 +204,9 @@ final class ServedWrites {
       long id, CompletableFuture<T> call, int bytes, Function<T, Reply.Builder> reply) {
     if (Futures.failureOf(call) instanceof BackpressureException full) {
       isThrottled = true;
-      attachment.sendNews(); // a client that knows of a full disk rejects appends itself
+      // Send the log's current state first. If the cause is a full disk, the client then rejects
+      // further appends itself.
+      attachment.sendNews();
       attachment.later(id, Attachment.PAUSE_MILLIS, String.valueOf(full.getMessage()));
     } else {
       attachment.await(

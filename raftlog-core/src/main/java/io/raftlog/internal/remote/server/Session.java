@@ -60,7 +60,10 @@ final class Session implements ClientChannel.Receiver, ClientSession {
    */
   private static final int MAX_LOGS = 8_192;
 
-  /** Large enough for a heartbeat with the maximum number of consumers per client. */
+  /**
+   * The initial limit on the size of a client's frames. It is large enough for a consumer heartbeat
+   * that lists the maximum number of consumers per client.
+   */
   private static final int SMALLEST_FRAME_LIMIT = 2 << 20;
 
   /**
@@ -103,7 +106,8 @@ final class Session implements ClientChannel.Receiver, ClientSession {
   private int frameLimit = SMALLEST_FRAME_LIMIT;
   private Set<String> sentLogIds = Set.of();
 
-  // Set before the session opens; the consumers' thread reads them.
+  // This field and the next two are set during the handshake. They are volatile because the thread
+  // that manages consumer groups reads them.
   private volatile Hello hello = Hello.getDefaultInstance();
   private volatile NodeId client = new NodeId("unknown");
   private volatile Permissions permissions = new Permissions(ClientRights.of("unknown"));
@@ -174,8 +178,8 @@ final class Session implements ClientChannel.Receiver, ClientSession {
                   "member %s does not support this call; upgrade the member"
                       .formatted(endpoint.host.id())));
       default -> {
-        // Without an attachment, the client sent this request before it learned of the detach.
-        // Ignore it.
+        // If the log is not attached, this member has detached it, and the client sent the request
+        // before it learned of that. Ignore the request.
         Attachment attachment = attachments.get(request.getLog());
         if (attachment != null) {
           attachment.handle(request);
@@ -299,15 +303,18 @@ final class Session implements ClientChannel.Receiver, ClientSession {
         .build();
   }
 
-  @SuppressWarnings("ReferenceEquality") // the endpoint keeps its set until the logs change
+  // Comparing by identity is enough, because the endpoint returns the same set until its logs
+  // change.
+  @SuppressWarnings("ReferenceEquality")
   private void pong() {
     Reply.Builder pong = Reply.newBuilder().setClients(endpoint.connections());
     if (news.isDue(heardNanos)) {
       List.copyOf(attachments.values()).forEach(attachment -> attachment.onPing(heardNanos));
       Set<String> logIds = endpoint.logIds();
       if (logIds != sentLogIds) {
-        // Remember the current set that is sent, not the set from the last sweep, which misses a
-        // log that is created and deleted between two sweeps.
+        // Remember the set that is actually sent, which may be newer than the endpoint's cached
+        // set. Otherwise the client would never learn of the deletion of a log that existed only
+        // between two refreshes of that cache.
         Set<String> current = endpoint.host.logIds();
         sentLogIds = current.equals(logIds) ? logIds : current;
         pong.setLogs(visible(current));
@@ -481,7 +488,7 @@ final class Session implements ClientChannel.Receiver, ClientSession {
     endpoint.remove(this);
   }
 
-  /** The connection's status; any thread. */
+  /** The connection's status. Any thread may call this. */
   ClientStatus status() {
     List<String> logIds =
         attachments.values().stream().map(each -> each.log.id()).sorted().toList();
@@ -489,7 +496,7 @@ final class Session implements ClientChannel.Receiver, ClientSession {
     return new ClientStatus(client, principal(), channel.remote(), age, logIds);
   }
 
-  // ---- for the consumers, on their thread
+  // The methods below implement ClientSession. The thread that manages consumer groups calls them.
 
   @Override
   public NodeId client() {

@@ -28,8 +28,8 @@ final class SessionBulk {
   private static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /**
-   * Replaces {@link #STUCK_NANOS} while the memory for uploads is short, so that other uploads may
-   * be throttled.
+   * The shorter limit that replaces {@link #STUCK_NANOS} while memory for uploads is scarce,
+   * because a stuck upload may then cause other uploads to be throttled.
    */
   private static final long CONTENDED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -70,8 +70,9 @@ final class SessionBulk {
     }
     View view = reply.getView();
     if (view.hasState() || view.getPositionsCount() > 0) {
-      // Send the view separately and immediately. It lists changes since the previous view, so no
-      // later view may overtake it.
+      // Send the reply's view (its update of the log's state and subscriptions) separately and
+      // immediately. Each view lists only the changes since the previous view, so a later view must
+      // not overtake it.
       channel.accept(Reply.newBuilder().setLog(reply.getLog()).setView(view).build().toByteArray());
       reply.clearView();
     }
@@ -96,7 +97,7 @@ final class SessionBulk {
     countedBytes = sender.queuedBytes();
   }
 
-  /** Whether replies are queued, and the client has echoed no probe since {@code nanos}. */
+  /** Whether replies are queued, and the client has acknowledged no data since {@code nanos}. */
   boolean isUnreadSince(long nanos) {
     return sender.isBlockedSince(nanos);
   }
@@ -110,7 +111,8 @@ final class SessionBulk {
    * Handles a bulk message from the client. Returns the reassembled frame if the message was its
    * last part, and otherwise null.
    *
-   * @param throttle gets the head of a request for which the endpoint has no memory
+   * @param throttle called with a request, without its data, if the endpoint has no memory to
+   *     receive that data
    */
   byte @Nullable [] receive(Bulk bulk, int maxBytes, Consumer<Request> throttle) {
     byte[] frame = null;

@@ -23,7 +23,10 @@ final class SharedScans {
    */
   static final long MAX_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  /** Consumers within this distance find each other's entries in the cache. */
+  /**
+   * Two consumers that are at most this many bytes apart in the log can share the same cached
+   * entries.
+   */
   private static final long NEAR_BYTES = 5L << 20;
 
   /**

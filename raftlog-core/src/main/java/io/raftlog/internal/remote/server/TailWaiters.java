@@ -19,14 +19,16 @@ import org.jspecify.annotations.Nullable;
  * append then wakes the endpoint once, however many clients wait. Used only by the thread that
  * serves clients.
  */
-@SuppressWarnings({"CollectionUndefinedEquality", "UndefinedEquals"}) // futures compare by identity
+// Futures are deliberately compared by identity.
+@SuppressWarnings({"CollectionUndefinedEquality", "UndefinedEquals"})
 final class TailWaiters {
   /** Every waiter is woken at least this often. */
   static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
   /**
-   * How long a read may delay reporting that it has skipped other slices' records. Offset commits
-   * and retention depend on that report.
+   * The maximum time for which a consumer's read may skip records of other consumers without
+   * replying. The consumer can commit past those records, and so allow them to be trimmed, only
+   * after a reply.
    */
   static final long SKIP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 

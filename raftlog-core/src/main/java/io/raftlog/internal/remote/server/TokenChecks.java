@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Connections that wait with the same token share one check, and a closed connection is not
  * checked. New connections are served newest first: under overload, the oldest would time out
- * during its check, and so would every connection after it. They alternate with the periodic
- * rechecks of open connections, so that a reconnect storm cannot postpone a revocation
+ * during its check, and so would every connection after it. New connections alternate with the
+ * periodic rechecks of open connections, so that a reconnect storm cannot postpone a revocation
  * indefinitely.
  */
 final class TokenChecks {

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Journal implements StorageListener {
   /**
-   * A write that is not yet known to be durable: its id for the storage, its id for the core (0 for
-   * a checkpoint or a feature level), and when it began.
+   * A write that is not yet known to be durable: its id for the storage, its id for the core (0 if
+   * the Raft core did not request the write, as for a checkpoint), and when it began.
    */
   private record InFlight(long storageWriteId, long coreWriteId, long sinceNanos) {}
 
@@ -92,7 +92,10 @@ public final class Journal implements StorageListener {
     useLevel(recovery.usedLevel());
   }
 
-  /** The highest feature level that this replica's log is known to have used; any thread. */
+  /**
+   * The highest feature level that this replica's log is known to have used. Any thread may call
+   * this.
+   */
   public int usedLevel() {
     return usedLevel;
   }
@@ -133,7 +136,10 @@ public final class Journal implements StorageListener {
     return writingNanos;
   }
 
-  /** Sets the probe that reports to the log's observers; null if there are none. Any thread. */
+  /**
+   * Sets the probe that reports to the log's observers; null if there are none. Any thread may call
+   * this.
+   */
   public void observe(@Nullable Probe newProbe) {
     probe = newProbe;
   }
@@ -168,7 +174,9 @@ public final class Journal implements StorageListener {
         throw new IllegalStateException("entry %s is not in memory to be written".formatted(index));
       }
       entries.add(entry.stored());
-      useLevel(entry.featureLevel()); // stored atomically with the entry
+      // Raise the log's feature level in the hard state, which is stored atomically with this
+      // entry.
+      useLevel(entry.featureLevel());
       bytes += entry.length();
       uncompressedBytes += entry.uncompressedLength();
     }
@@ -208,8 +216,8 @@ public final class Journal implements StorageListener {
   }
 
   /**
-   * Writes a checkpoint, and trims the entries up to its base. The hard state goes with it, so that
-   * the stored commit index is as new as the checkpoint.
+   * Writes a checkpoint, and deletes the entries up to index {@code base}. The same write stores
+   * the hard state, so that the stored commit index is as new as the checkpoint.
    */
   public void writeCheckpoint(
       LogStorage storage, ByteBuffer tables, long base, RaftCore core, TimeSteps timeSteps) {
@@ -229,7 +237,10 @@ public final class Journal implements StorageListener {
             base == 0 ? 0 : base + 1));
   }
 
-  /** Replaces all entries by a snapshot, in one atomic write; the log continues after its base. */
+  /**
+   * Replaces all entries by a snapshot, in one atomic write; the log continues after the last entry
+   * that the leader has trimmed.
+   */
   public void writeSnapshot(
       LogStorage storage,
       long coreWriteId,
@@ -306,8 +317,9 @@ public final class Journal implements StorageListener {
   }
 
   /**
-   * Whether the next checkpoint is due. Large tables are written less often, because a storage may
-   * keep an old checkpoint for as long as the entries beside it.
+   * Whether the next checkpoint is due. Large checkpoints are written less often, because a storage
+   * may keep each old checkpoint on disk for as long as the entries that were written around the
+   * same time.
    *
    * @param since bytes of entries applied since the last checkpoint
    * @param interval the minimum bytes of entries between two checkpoints

@@ -11,9 +11,9 @@ import java.util.function.Supplier;
 
 /**
  * Throttles readers that catch up from storage while the node's logs grow quickly. Each reader is
- * limited to 1.5 times the append rate, so it still catches up. Readers have no id, so a load that
- * begins at the offset where an earlier load ended is attributed to the same reader. Any reading
- * thread.
+ * limited to 1.5 times the append rate, so it still catches up. Readers have no id, so a storage
+ * read (a <i>load</i>) that begins at the offset where an earlier load ended is attributed to the
+ * same reader. Any of the threads that read from storage may call this class.
  */
 final class CatchUpPacer {
   /**
@@ -62,7 +62,8 @@ final class CatchUpPacer {
     long began = pauses.nowNanos();
     List<LogEntry> entries = storage.get();
     if (byEndOffset.size() >= MAX_READERS) {
-      byEndOffset.clear(); // most of them have stopped reading
+      // Forget all readers to bound the map. Most of them have probably stopped reading.
+      byEndOffset.clear();
     }
     byEndOffset.put(
         entries.get(entries.size() - 1).header().endOffset(),

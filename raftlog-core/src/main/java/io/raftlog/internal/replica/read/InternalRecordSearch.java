@@ -5,7 +5,8 @@ import io.raftlog.internal.replica.log.LogEntry;
 import java.util.function.LongFunction;
 
 /**
- * Finds the end of a series of internal records without reading all of them. Used by one thread.
+ * Finds the end of a series of internal records, such as the parts of a state machine's snapshot,
+ * without reading all of them. Used by one thread.
  *
  * <p>A producer's sequence numbers increase by one per record. So if two of its records differ as
  * much in offset as in sequence number, all records between them belong to that producer too.

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Accepts the callers' reads: serves a read immediately if it can, and otherwise lets it wait. Any
- * thread.
+ * thread may call this class.
  */
 public final class LogReader {
   /** Longest wait: 146 years, so that deadlines can be compared without overflow. */

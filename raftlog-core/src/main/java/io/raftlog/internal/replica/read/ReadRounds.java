@@ -240,7 +240,7 @@ public final class ReadRounds {
   /**
    * Whether this replica is known to have applied everything that was committed up to {@code
    * maxStalenessNanos} ago. If so, that holds for any {@link CommittedRange} obtained after this
-   * call. Any thread.
+   * call. Any thread may call this.
    */
   boolean isFresh(long nowNanos, long maxStalenessNanos) {
     Long asOf = freshAsOfNanos;
@@ -255,7 +255,9 @@ public final class ReadRounds {
   long nextDeadlineNanos(long otherwiseNanos) {
     Round round = asked;
     if (round == null || core.role().leader() == null) {
-      return otherwiseNanos; // no leader to ask; when one appears, the loop runs
+      // There is no leader to ask. No timer is needed, because the loop runs when a leader becomes
+      // known.
+      return otherwiseNanos;
     }
     long again = askAgainNanos(round);
     return again - otherwiseNanos < 0 ? again : otherwiseNanos;

@@ -26,7 +26,10 @@ record TimeSearch(LongFunction<LogEntry> entries) {
     for (long end : ends) {
       long found = firstBetween(from, end, epochMillis);
       if (found > from) {
-        first = -1; // there is an older record, so what was found before is older too
+        // This range starts with a record from before the requested time. Any match in an earlier
+        // range was appended before that record, and only had a wrong timestamp, so discard that
+        // match.
+        first = -1;
       }
       if (found < end) {
         first = first < 0 ? found : first;

@@ -26,7 +26,10 @@ public final class WaitingRead {
   /** Whether {@link #awaitedEnd} has grown. */
   boolean hasSkipped;
 
-  /** The group in which it waits; null before that, and after it was withdrawn. */
+  /**
+   * The group in which this read waits. Null before the read joins a group, and after it has timed
+   * out or was cancelled.
+   */
   @Nullable ReadGroup group;
 
   private WaitingRead(long awaitedEnd, @Nullable SliceFilter filter, long deadlineNanos) {

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Holds every read that was called on this node and has to wait: for a leader's confirmation in
  * {@link ReadRounds}, or here for the log to grow. Owned by the loop thread, except {@link
- * #reader}; bounded by {@link LogReader}.
+ * #reader}; {@link LogReader} limits the number of reads.
  *
  * <p>A read that waits for the log to grow costs nothing: no timer, no message, no round of the
  * loop. Reads that wait for the same end offset complete together, when the log has reached it.
@@ -75,12 +75,12 @@ public final class WaitingReads {
     this.reader = new LogReader(config, records, rounds, this);
   }
 
-  /** Accepts the callers' reads; any thread. */
+  /** Accepts the callers' reads. Any thread may call this. */
   public LogReader reader() {
     return reader;
   }
 
-  /** Queues a read to wait for its condition; any thread. */
+  /** Queues a read to wait for its condition. Any thread may call this. */
   void add(WaitingRead read) {
     long awaitedEnd = read.awaitedEnd;
     if (!isCheckPlanned || read.needsConfirmation()) {
@@ -122,7 +122,7 @@ public final class WaitingReads {
     due.add(read);
   }
 
-  /** Removes a read whose caller has completed its future; any thread. */
+  /** Removes a read whose caller has completed its future. Any thread may call this. */
   void abandon(WaitingRead read) {
     loop.execute(
         () -> {
@@ -146,8 +146,9 @@ public final class WaitingReads {
   }
 
   /**
-   * Ends the reads whose deadline has passed, and asks for confirmations. To be called before the
-   * core's effects are taken.
+   * Ends the reads whose deadline has passed, and asks for confirmations. Must be called before the
+   * Raft core's pending messages are collected, so that they include the heartbeats that confirm
+   * the reads.
    */
   public void ask(long nowNanos) {
     takeArrivals();
@@ -163,13 +164,14 @@ public final class WaitingReads {
   }
 
   /**
-   * Completes the wait of reads that may read now. To be called after the core's effects were
-   * carried out.
+   * Completes the wait of reads that may read now. Must be called after newly committed entries
+   * have been applied.
    */
   public void settle(long nowNanos) {
     CommittedRange view = applier.view();
     // Do not complete confirmed reads while a snapshot is being restored. Their callers go on to
-    // use the tables, which are outdated until the restore has finished.
+    // use the tables of producers and committed offsets, which are outdated until the restore has
+    // finished.
     int told = applier.isRestoring() ? 0 : rounds.settle(applier.appliedIndex(), view);
     boolean isCheck = isCheckPlanned && nowNanos - checkNanos >= 0;
     if (isCheck) {
@@ -279,7 +281,9 @@ public final class WaitingReads {
     byAwaitedEnd.values().forEach(group -> group.fail(cause, completions));
     byAwaitedEnd.clear();
     for (WaitingRead left = due.first(); left != null; left = due.first()) {
-      completions.fail(left.future, cause); // The read was moving from one group to another.
+      // This read is in none of the groups above, because the replica failed while moving it from
+      // one group to another.
+      completions.fail(left.future, cause);
       due.remove(left);
     }
     records.close(cause);
