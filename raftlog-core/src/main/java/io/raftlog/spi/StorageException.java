@@ -4,8 +4,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown when a storage operation fails: the disk failed, or stored bytes are corrupted. The log's
- * replica on this node stops; the other nodes continue. {@link #isCorruption} selects what the
- * application is told: that the stored data cannot be trusted, or that it cannot be read.
+ * replica on this node stops, unless only reading an entry has failed; the other nodes continue.
+ * {@link #isCorruption} selects what the application is told: that the stored data cannot be
+ * trusted, or that it cannot be read.
  */
 public final class StorageException extends RuntimeException {
   private static final long serialVersionUID = 1;

@@ -33,8 +33,9 @@ final class EarlierOffsets {
   private final Map<SubscriptionId, Long> offsets = new HashMap<>();
 
   /**
-   * A copy of the table of committed offsets as it was captured. Later seeks update only its {@code
-   * GroupMarks} (see {@link #followMarks}), which the backup then stores.
+   * The table of committed offsets at the start of the backup. Its committed offsets never change.
+   * The table also records how far each slice had got before a change of the slice count; {@link
+   * #followMarks} keeps that progress up to date, and the backup stores it.
    */
   private final PositionTable captured;
 
@@ -47,7 +48,10 @@ final class EarlierOffsets {
         .forEach(id -> offsets.put(id, table.positionOf(id)));
   }
 
-  /** Applies the next entry after the earlier checkpoint. */
+  /**
+   * Applies the subscription operations in one entry. Call this in log order for each entry between
+   * the capture of the offsets and the end of the backup.
+   */
   void add(LogEntry entry) {
     if (entry.checkBody().holdsRecords()) {
       for (RunCursor run = entry.runs(); run.nextRun(); ) {

@@ -169,9 +169,10 @@ final class LeaderLogic {
   }
 
   /**
-   * Whether to delay a small request so that it can collect more entries. It is delayed while the
-   * follower's last request is in flight, but only until that request's entries are durable here,
-   * since the leader's own next write begins no sooner.
+   * Whether to delay a small request in order to batch more entries. The delay ends when the
+   * previously sent entries are acknowledged by this follower, committed, or durable on the leader.
+   * Waiting costs little, because the leader cannot write the new entries to its own disk until its
+   * current write finishes.
    */
   private boolean mayGrow(FollowerProgress p) {
     long lastSent = p.nextIndex() - 1;
@@ -185,8 +186,10 @@ final class LeaderLogic {
   }
 
   /**
-   * Whether the follower receives its next entries only after their commit. It does not acknowledge
-   * such entries, so it must receive an ordinary request before they fill its in-flight window.
+   * Whether this follower is <i>spare</i>: the other members can commit the next entries without
+   * it, so the leader sends them only after the commit (see {@link PromptFollowers}). Those
+   * requests get no response, so their entries stay in flight. Returns false once half of the
+   * in-flight window is used, so that the next request asks for an acknowledgement.
    */
   private boolean isSpare(FollowerProgress p) {
     return prompt.isSpare(p)

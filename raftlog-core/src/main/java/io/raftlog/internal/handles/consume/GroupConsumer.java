@@ -217,8 +217,8 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
   }
 
   /**
-   * Handles a member's rejection of this client's consumer. A consumer that was never accepted
-   * ends. A consumer that was accepted before only reports the problem and retries with each
+   * Called on a client when the node that it is connected to rejects this consumer. If the consumer
+   * has never been accepted, it fails. Otherwise it reports the problem and retries with each
    * heartbeat, because the cause may be a temporary mistake in the ACL.
    */
   void rejected(RuntimeException cause) {
@@ -379,8 +379,8 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
   private void retireIfLost(Slice slice, BitSet assigned) {
     boolean isFenced = slice.isFenced();
     if (isFenced && slice.claim.isTrimmed()) {
-      // Seeks.skipTrimmed may have taken the slice in order to move it past trimmed records. Wait
-      // before claiming the slice back, so that its commit is not fenced.
+      // Seeks.skipTrimmed may have claimed the slice in order to commit an offset past the trimmed
+      // records. Back off, because claiming the slice again now would fence that commit.
       claims.pause(Timings.WRITE_NANOS);
     }
     if (isFenced

@@ -83,8 +83,8 @@ public final class EntryCompressor {
    * prevent a downgrade.
    */
   private boolean isPackingWanted() {
-    // ON counts as an opt-in only for a statically configured log. A log created at runtime stores
-    // AUTO as ON, so there ON may not be the user's choice.
+    // Compression.ON also opts in to packing, but only for a statically configured log. A log
+    // created at runtime stores AUTO as ON, so ON does not prove that the user opted in.
     boolean isStatic = config.logId().equals(config.storageId());
     return isWanted()
         && (core.hardState().mayPackCommits()

@@ -24,8 +24,8 @@ final class CatchUpPacer {
   private static final double LEAD = 1.5;
 
   /**
-   * A pause lasts at most this many times as long as the reader's previous load and its processing.
-   * A reader therefore keeps at least 1/8 of its unthrottled speed, and a fast host stays fast.
+   * Limits a pause to this multiple of the time that the reader spent reading and processing its
+   * previous batch. A throttled reader therefore keeps at least 1/8 of its unthrottled speed.
    */
   private static final int MAX_PAUSE_FACTOR = 7;
 
