@@ -129,7 +129,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Subscription {{ $labels.subscription }} of {{ $labels.log }} has {{ $value }} pending dead letters
-          description: Fix the cause, then run `raftlog subscriptions replay {{ $labels.log }} {{ $labels.subscription }} {{ $labels.dead_letter_log }}`.
+          description: Fix the cause, then run `raftlog status`, which says whether to replay or discard the records in {{ $labels.dead_letter_log }}.
       - alert: RaftLogTemplateFailures
         expr: sum by (job, member) (increase(raftlog_template_failures_total[15m])) > 0
         labels: {severity: warning}
