@@ -216,27 +216,27 @@ final class ChangeDriver {
           ? Optional.of(catchingUp(member.id()))
           : Optional.empty();
     }
-    Note note = gossip.from(member.id()).orElse(null);
+    GossipMessage message = gossip.from(member.id()).orElse(null);
     boolean takesPart = member.role() != MemberRole.NONE || member.target() != MemberRole.NONE;
     boolean isNew =
         local.roster().member(node.id()).filter(own -> own.role() == MemberRole.NONE).isPresent();
     // Members that stay must have the same statically configured logs. A new node also compares its
     // logs with those of leaving members, because all old members may be leaving.
-    if (note != null
+    if (message != null
         && (isNew ? takesPart : member.target() != MemberRole.NONE)
-        && note.logsHash() != node.builderLogsHash()) {
+        && message.logsHash() != node.builderLogsHash()) {
       return Optional.of(
           "has different logs in its builder than node %s; configure the same logs on both"
               .formatted(node.id()));
     }
-    if (mustCatchUp && note == null) {
+    if (mustCatchUp && message == null) {
       return Optional.of(
           "does not respond at %s%s; start it with an empty storage, or cancel the change"
               .formatted(
                   member.address(),
                   node.connection(member.id()).problem().map(why -> " (" + why + ")").orElse("")));
     }
-    return mustCatchUp && note != null && note.kind() != Note.Kind.CAUGHT_UP
+    return mustCatchUp && message != null && message.kind() != GossipMessage.Kind.CAUGHT_UP
         ? Optional.of(catchingUp(member.id()))
         : Optional.empty();
   }

@@ -38,7 +38,7 @@ public final class ClusterAgent {
   private final FirstElections elections;
   private final Reconciler reconciler;
   private final CatalogLog catalog;
-  private final NoteInbox inbox;
+  private final GossipInbox inbox;
   private final AddressBook addresses;
   private final Gossip gossip;
   private final KnownCluster known;
@@ -76,7 +76,7 @@ public final class ClusterAgent {
     wanted = reconciler.applied();
     catalog = new CatalogLog(node, elections, wakeAgent);
     catalog.openIfDue(wanted);
-    inbox = new NoteInbox(wakeAgent);
+    inbox = new GossipInbox(wakeAgent);
     addresses = new AddressBook(node, wanted);
     gossip = new Gossip(node, addresses);
     known = new KnownCluster(node, gossip, wanted);
@@ -97,7 +97,7 @@ public final class ClusterAgent {
   }
 
   /** The inbox for the gossip messages that the transport delivers. */
-  public NoteInbox inbox() {
+  public GossipInbox inbox() {
     return inbox;
   }
 
@@ -133,13 +133,15 @@ public final class ClusterAgent {
    */
   public long work() {
     long now = node.nowNanos();
-    for (NoteInbox.Arrival arrival = inbox.poll(); arrival != null; arrival = inbox.poll()) {
+    for (GossipInbox.Arrival arrival = inbox.poll(); arrival != null; arrival = inbox.poll()) {
       NodeId from = arrival.from();
-      Note said = arrival.note();
+      GossipMessage said = arrival.message();
       if (said != null && gossip.provesSecondCluster(said, known.roster(), known.isNew(now))) {
         known.leaveSecondCluster(from, said.roster());
       }
-      gossip.receive(arrival, known.roster(), now).ifPresent(note -> receive(from, note, now));
+      gossip
+          .receive(arrival, known.roster(), now)
+          .ifPresent(message -> receive(from, message, now));
     }
     catalog.state().ifPresent(state -> known.learn(state, now));
     DesiredState next = known.wanted(now);
@@ -159,7 +161,8 @@ public final class ClusterAgent {
     boolean hasCalls = waits.work();
     Optional<List<NodeId>> founding = client.takeWanted().or(() -> restored.wantedFounding(local));
     founding.ifPresent(catalog::proposeFounding);
-    Note.Kind kind = founding.isPresent() ? Note.Kind.WANTS_CATALOG : noteKind(local);
+    GossipMessage.Kind kind =
+        founding.isPresent() ? GossipMessage.Kind.WANTS_CATALOG : gossipKind(local);
     gossip.work(kind, founding.orElse(List.of()), next.roster(), now);
     if (elections.work(now)) {
       return CALL_NANOS;
@@ -174,21 +177,21 @@ public final class ClusterAgent {
     return hasCalls ? CALL_NANOS : gossip.pauseNanos(now);
   }
 
-  private void receive(NodeId from, Note note, long nowNanos) {
-    known.learn(note.roster(), nowNanos);
-    switch (note.kind()) {
-      case WANTS_CATALOG -> catalog.proposeFounding(note.leaving());
-      case POLL -> polls.onPoll(from, note);
-      case ANSWER -> polls.onAnswer(from, note);
+  private void receive(NodeId from, GossipMessage message, long nowNanos) {
+    known.learn(message.roster(), nowNanos);
+    switch (message.kind()) {
+      case WANTS_CATALOG -> catalog.proposeFounding(message.leaving());
+      case POLL -> polls.onPoll(from, message);
+      case ANSWER -> polls.onAnswer(from, message);
       case PLAIN, CAUGHT_UP, DEPARTED -> {}
     }
   }
 
-  private Note.Kind noteKind(DesiredState local) {
+  private GossipMessage.Kind gossipKind(DesiredState local) {
     if (local.isRemoved()) {
-      return Note.Kind.DEPARTED;
+      return GossipMessage.Kind.DEPARTED;
     }
-    return driver.isReadyToJoin(local) ? Note.Kind.CAUGHT_UP : Note.Kind.PLAIN;
+    return driver.isReadyToJoin(local) ? GossipMessage.Kind.CAUGHT_UP : GossipMessage.Kind.PLAIN;
   }
 
   /**

@@ -30,11 +30,11 @@ final class FirstElections {
    */
   void add(String logId, Membership founders) {
     Replica replica = node.logs().replica(logId).orElseThrow();
-    List<NodeId> present =
+    List<NodeId> current =
         founders.voterIds().stream().filter(id -> node.connection(id).connected()).toList();
-    if (!present.isEmpty()
-        && present
-            .get(Math.floorMod(replica.config().storageId().hashCode(), present.size()))
+    if (!current.isEmpty()
+        && current
+            .get(Math.floorMod(replica.config().storageId().hashCode(), current.size()))
             .equals(node.id())) {
       elections.add(
           new Election(replica, node.nowNanos() + replica.config().core().electionTimeoutNanos()));

@@ -16,9 +16,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Sends this node's copy of the member list ({@link Roster}) to its peers, and remembers each
- * peer's last gossip message ({@link Note}). The catalog's log cannot deliver the roster, because a
- * node needs the roster before it can follow a leader that it does not know yet. Used only by the
- * cluster thread.
+ * peer's last gossip message ({@link GossipMessage}). The catalog's log cannot deliver the roster,
+ * because a node needs the roster before it can follow a leader that it does not know yet. Used
+ * only by the cluster thread.
  */
 final class Gossip {
   static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -32,7 +32,7 @@ final class Gossip {
   /** A peer counts as silent after this time without a message. */
   private static final long SILENCE_NANOS = 3 * INTERVAL_NANOS;
 
-  private record Heard(Note note, long nanos) {}
+  private record Heard(GossipMessage message, long nanos) {}
 
   private final ClusterContext node;
   private final AddressBook addresses;
@@ -45,7 +45,7 @@ final class Gossip {
   private final Set<RosterMember> returned = new LinkedHashSet<>();
 
   private List<NodeId> leaving = List.of();
-  private Note.Kind sentKind = Note.Kind.PLAIN;
+  private GossipMessage.Kind sentKind = GossipMessage.Kind.PLAIN;
   private long sentRevision;
   private long sentNanos;
   private long introducedNanos;
@@ -62,27 +62,31 @@ final class Gossip {
    * if the message may come from another cluster with the same name, or if its sender is not
    * trusted.
    */
-  Optional<Note> receive(NoteInbox.Arrival arrival, Roster roster, long nowNanos) {
+  Optional<GossipMessage> receive(GossipInbox.Arrival arrival, Roster roster, long nowNanos) {
     NodeId from = arrival.from();
     if (!arrival.isFromPeer() && roster.member(from).isEmpty()) {
       roster.formerMember(from).ifPresent(returned::add);
     }
-    Note note = arrival.note();
-    if (note == null || isForeign(note, roster)) {
+    GossipMessage message = arrival.message();
+    if (message == null || isForeign(message, roster)) {
       return Optional.empty();
     }
     Optional<RosterMember> lost =
-        note.roster()
+        message
+            .roster()
             .member(from)
             .flatMap(member -> roster.lostMember(member.id(), member.incarnation()));
     if (lost.isPresent() && roster.member(from).isPresent()) {
       returned.add(lost.get()); // The sender is a removed node whose id has been reused.
       return Optional.empty();
     }
-    if (arrival.isFromPeer() && note.kind() != Note.Kind.POLL && note.kind() != Note.Kind.ANSWER) {
-      heard.put(from, new Heard(note, nowNanos));
+    if (arrival.isFromPeer()
+        && message.kind() != GossipMessage.Kind.POLL
+        && message.kind() != GossipMessage.Kind.ANSWER) {
+      heard.put(from, new Heard(message, nowNanos));
     }
-    return Optional.of(note).filter(any -> arrival.isFromPeer() || believesStranger(note, roster));
+    return Optional.of(message)
+        .filter(any -> arrival.isFromPeer() || believesStranger(message, roster));
   }
 
   /**
@@ -91,11 +95,11 @@ final class Gossip {
    * node with a wiped disk, and the members in its configuration may all be gone. Such a node
    * therefore trusts any roster that contains its id.
    */
-  private boolean believesStranger(Note note, Roster roster) {
-    return note.toIncarnation().equals(node.self().incarnation())
+  private boolean believesStranger(GossipMessage message, Roster roster) {
+    return message.toIncarnation().equals(node.self().incarnation())
         || (!roster.isAgreed()
             && node.logs().replicas().noneMatch(replica -> replica.status().formed())
-            && note.roster().member(node.id()).isPresent());
+            && message.roster().member(node.id()).isPresent());
   }
 
   /**
@@ -106,9 +110,10 @@ final class Gossip {
    *     could equally be left over from an abandoned cluster, so this node believes the sender only
    *     if its own cluster has a single member
    */
-  boolean provesSecondCluster(Note note, Roster roster, boolean isNew) {
+  boolean provesSecondCluster(GossipMessage message, Roster roster, boolean isNew) {
     boolean namesFormerSelf =
-        note.roster()
+        message
+            .roster()
             .member(node.id())
             .filter(
                 member ->
@@ -124,14 +129,15 @@ final class Gossip {
       return false;
     }
     return roster.members().size() == 1
-        ? differ(roster.origin(), note.roster().origin())
+        ? differ(roster.origin(), message.roster().origin())
             || (!roster.isAgreed() && !formations.isEmpty())
-        : isNew && isForeign(note, roster);
+        : isNew && isForeign(message, roster);
   }
 
-  private boolean isForeign(Note note, Roster roster) {
-    return differ(roster.origin(), note.roster().origin())
-        || (note.logsHash() == node.builderLogsHash() && differ(formation(), note.formation()));
+  private boolean isForeign(GossipMessage message, Roster roster) {
+    return differ(roster.origin(), message.roster().origin())
+        || (message.logsHash() == node.builderLogsHash()
+            && differ(formation(), message.formation()));
   }
 
   private static boolean differ(UUID left, UUID right) {
@@ -147,23 +153,23 @@ final class Gossip {
   }
 
   /** A peer's last gossip message, unless the peer is silent or disconnected. */
-  Optional<Note> from(NodeId peer) {
+  Optional<GossipMessage> from(NodeId peer) {
     return Optional.ofNullable(heard.get(peer))
         .filter(last -> node.connection(peer).connected())
-        .map(Heard::note);
+        .map(Heard::message);
   }
 
   /**
    * Sends the gossip messages that are due. A cluster without a catalog sends none, unless a call
    * is waiting for the catalog.
    */
-  void work(Note.Kind kind, List<NodeId> leaving, Roster roster, long nowNanos) {
+  void work(GossipMessage.Kind kind, List<NodeId> leaving, Roster roster, long nowNanos) {
     this.leaving = leaving;
     heard.values().removeIf(last -> nowNanos - last.nanos() >= SILENCE_NANOS);
-    if (!roster.isAgreed() && kind == Note.Kind.PLAIN) {
+    if (!roster.isAgreed() && kind == GossipMessage.Kind.PLAIN) {
       return;
     }
-    boolean isBusy = kind != Note.Kind.PLAIN || roster.phase() != Roster.Phase.SETTLED;
+    boolean isBusy = kind != GossipMessage.Kind.PLAIN || roster.phase() != Roster.Phase.SETTLED;
     if (kind != sentKind
         || roster.revision() != sentRevision
         || nowNanos - sentNanos >= (isBusy ? BUSY_NANOS : INTERVAL_NANOS)) {
@@ -174,7 +180,7 @@ final class Gossip {
           .filter(id -> !id.equals(node.id()))
           .forEach(peer -> send(peer, kind, roster, 0, LogsReport.EMPTY));
     }
-    if (kind != Note.Kind.DEPARTED && nowNanos - introducedNanos >= INTERVAL_NANOS) {
+    if (kind != GossipMessage.Kind.DEPARTED && nowNanos - introducedNanos >= INTERVAL_NANOS) {
       introducedNanos = nowNanos;
       returned.forEach(member -> introduce(member, roster));
       roster.members().stream()
@@ -198,9 +204,9 @@ final class Gossip {
    */
   private void introduce(RosterMember member, Roster roster) {
     if (!member.id().equals(node.id())) {
-      Note note =
-          new Note(
-              Note.Kind.PLAIN,
+      GossipMessage message =
+          new GossipMessage(
+              GossipMessage.Kind.PLAIN,
               member.incarnation(),
               formation(),
               node.builderLogsHash(),
@@ -211,13 +217,13 @@ final class Gossip {
       boolean isReplaced =
           roster.member(member.id()).filter(now -> !now.equals(member)).isPresent();
       String address = isReplaced ? member.address() : addresses.addressOf(member, roster);
-      node.transport().introduce(member.id(), address, note.encode());
+      node.transport().introduce(member.id(), address, message.encode());
     }
   }
 
-  void send(NodeId to, Note.Kind kind, Roster roster, long pollId, LogsReport report) {
-    Note note =
-        new Note(
+  void send(NodeId to, GossipMessage.Kind kind, Roster roster, long pollId, LogsReport report) {
+    GossipMessage message =
+        new GossipMessage(
             kind,
             RosterMember.UNKNOWN,
             formation(),
@@ -226,6 +232,6 @@ final class Gossip {
             pollId,
             report,
             leaving);
-    node.transport().send(to, new Frame(Frame.Priority.CONTROL, note.encode(), List.of()));
+    node.transport().send(to, new Frame(Frame.Priority.CONTROL, message.encode(), List.of()));
   }
 }

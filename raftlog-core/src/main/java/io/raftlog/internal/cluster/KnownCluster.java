@@ -159,7 +159,10 @@ final class KnownCluster {
         .removeIf(
             id ->
                 roster().member(id).isPresent()
-                    || gossip.from(id).filter(note -> note.kind() != Note.Kind.DEPARTED).isEmpty());
+                    || gossip
+                        .from(id)
+                        .filter(message -> message.kind() != GossipMessage.Kind.DEPARTED)
+                        .isEmpty());
     return new DesiredState(
         catalog,
         List.copyOf(departing.keySet()),

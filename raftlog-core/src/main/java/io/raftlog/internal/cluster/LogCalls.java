@@ -170,13 +170,13 @@ public final class LogCalls {
     }
     boolean hadIt = reconciler.hasConfiguredData(name);
     for (NodeId peer : state.roster().ids(member -> !member.id().equals(node.id()))) {
-      Note note = gossip.from(peer).orElse(null);
-      if (note == null && hadIt && node.connection(peer).connected()) {
+      GossipMessage message = gossip.from(peer).orElse(null);
+      if (message == null && hadIt && node.connection(peer).connected()) {
         return Optional.empty();
       }
-      if (note != null
-          && note.logsHash() != node.builderLogsHash()
-          && (hadIt || note.logsHash() == node.builderLogsHashWith(name))) {
+      if (message != null
+          && message.logsHash() != node.builderLogsHash()
+          && (hadIt || message.logsHash() == node.builderLogsHashWith(name))) {
         throw new IllegalStateException(
             "the builder of node %s may configure the log %s, so nothing was created. Retry when all builders configure the same logs"
                 .formatted(peer, name));

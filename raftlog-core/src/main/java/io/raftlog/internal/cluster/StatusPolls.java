@@ -40,7 +40,7 @@ final class StatusPolls {
   private final Waits waits;
 
   /** Each member's last response. A poll's id is the time when it was sent. */
-  private final Map<NodeId, Note> answers = new HashMap<>();
+  private final Map<NodeId, GossipMessage> answers = new HashMap<>();
 
   private long polledNanos;
 
@@ -73,11 +73,12 @@ final class StatusPolls {
     return waits.until(() -> collect(sinceNanos));
   }
 
-  void onPoll(NodeId from, Note poll) {
-    gossip.send(from, Note.Kind.ANSWER, local.get().roster(), poll.pollId(), ownReport.get());
+  void onPoll(NodeId from, GossipMessage poll) {
+    gossip.send(
+        from, GossipMessage.Kind.ANSWER, local.get().roster(), poll.pollId(), ownReport.get());
   }
 
-  void onAnswer(NodeId from, Note answer) {
+  void onAnswer(NodeId from, GossipMessage answer) {
     answers.put(from, answer);
     answers.keySet().retainAll(addresses.members().keySet());
   }
@@ -114,7 +115,8 @@ final class StatusPolls {
     if (now - polledNanos >= REPEAT_NANOS) {
       polledNanos = now;
       asked.forEach(
-          member -> gossip.send(member, Note.Kind.POLL, state.roster(), now, LogsReport.EMPTY));
+          member ->
+              gossip.send(member, GossipMessage.Kind.POLL, state.roster(), now, LogsReport.EMPTY));
     }
     return Optional.empty();
   }

@@ -21,7 +21,7 @@ public record Effects(
     List<Send> sends,
     @Nullable Write write,
     long commitIndex,
-    List<ReadGrant> reads,
+    List<ReadIndexResult> reads,
     @Nullable RoleChange roleChange,
     List<Notice> notices) {
 
@@ -44,7 +44,7 @@ public record Effects(
    * @param readIndex the index that must be applied before the read; -1 if this replica does not
    *     lead
    */
-  public record ReadGrant(long readId, long readIndex) {}
+  public record ReadIndexResult(long readId, long readIndex) {}
 
   /**
    * A new role, term or leader.

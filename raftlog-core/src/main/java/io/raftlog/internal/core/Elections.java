@@ -234,7 +234,7 @@ final class Elections {
       candidate.tally.grant(envelope.from(), envelope.fromIncarnation());
       leadIfWon(candidate, nowNanos);
     } else {
-      candidate.tally.refuse(envelope.from(), envelope.fromIncarnation());
+      candidate.tally.reject(envelope.from(), envelope.fromIncarnation());
       if (candidate == state.role() && candidate.tally.isLost(state.log.membership())) {
         state.becomeFollower(state.term(), null, nowNanos);
       }

@@ -213,14 +213,14 @@ final class FollowerLogic {
    * Acknowledges durable entries, with one response for all entries of a write. A heartbeat is
    * acknowledged immediately, so that a slow disk does not look like a lost follower.
    */
-  private void respond(Follower follower, boolean atOnce, boolean isDeferrable) {
+  private void respond(Follower follower, boolean immediately, boolean isDeferrable) {
     NodeId leader = follower.leader();
     if (leader == null || !follower.owesResponse || !state.writes.isDurable(follower.termWriteId)) {
       return;
     }
     long match = Math.min(follower.verifiedIndex, state.writes.durableIndex());
     boolean complete = match == follower.verifiedIndex;
-    if (complete || atOnce || match > follower.respondedIndex) {
+    if (complete || immediately || match > follower.respondedIndex) {
       follower.respondedIndex = match;
       follower.owesResponse = !complete;
       sendSuccess(leader, follower, match, isDeferrable && complete);

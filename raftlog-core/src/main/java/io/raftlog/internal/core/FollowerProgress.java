@@ -215,7 +215,7 @@ final class FollowerProgress {
 
   void sent(long lastIndex, int bytes, long nowNanos) {
     entriesSentNanos = nowNanos;
-    noteUnqueued(nowNanos);
+    recordUnqueued(nowNanos);
     onTheWay(lastIndex, bytes);
   }
 
@@ -234,8 +234,8 @@ final class FollowerProgress {
     if (!continuesCatchUp()) {
       growth = 1;
     } else if (isQuick(config, nowNanos)) {
-      long most = Math.max(MAX_GROWTH, config.maxInflightBytes() / 2 / config.maxAppendBytes());
-      growth = (int) Math.min(2L * growth, most);
+      long max = Math.max(MAX_GROWTH, config.maxInflightBytes() / 2 / config.maxAppendBytes());
+      growth = (int) Math.min(2L * growth, max);
     }
     long grown = Math.min((long) growth * config.maxAppendBytes(), config.maxInflightBytes());
     return (int) Math.max(config.maxAppendBytes(), grown);
@@ -290,7 +290,7 @@ final class FollowerProgress {
     if (readRequestId > 0 || !hasWindow(config)) {
       return false;
     }
-    noteUnqueued(nowNanos);
+    recordUnqueued(nowNanos);
     readRequestId = requestId;
     readBeganNanos = nowNanos;
     return true;
@@ -318,7 +318,7 @@ final class FollowerProgress {
    * @return the maximum bytes of entries that the probe may carry
    */
   int beginProbe(int maxBytes, long requestId, long nowNanos) {
-    noteUnqueued(nowNanos);
+    recordUnqueued(nowNanos);
     probedAgain = probeOutstanding;
     if (probedAgain) {
       boolean isThere = lastContactNanos - probeSentNanos > 0;
@@ -339,7 +339,7 @@ final class FollowerProgress {
     probeBytes = bytes;
   }
 
-  private void noteUnqueued(long nowNanos) {
+  private void recordUnqueued(long nowNanos) {
     if (!hasEntriesInFlight()) {
       lastUnqueuedNanos = nowNanos;
     }

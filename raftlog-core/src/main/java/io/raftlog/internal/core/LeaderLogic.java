@@ -59,10 +59,10 @@ final class LeaderLogic {
   }
 
   boolean hasCapacity(long bytesForOthers) {
-    long room = state.config.maxUncommittedBytes() - bytesForOthers;
+    long limitBytes = state.config.maxUncommittedBytes() - bytesForOthers;
     return leader.firstIndex > 0
         && leader.transferTarget == null
-        && state.log.sizes().bytesAfter(state.commitIndex()) < room
+        && state.log.sizes().bytesAfter(state.commitIndex()) < limitBytes
         && !leader.lag.isFull();
   }
 
@@ -103,7 +103,7 @@ final class LeaderLogic {
       leader.tracker.followers().forEach(p -> p.measureCatchUp(state.commitIndex()));
     }
     if (ownTermCommitted()) {
-      leader.changes.noteCommitIndex(nowNanos);
+      leader.changes.recordCommitIndex(nowNanos);
     }
     confirmReads();
   }
@@ -210,9 +210,9 @@ final class LeaderLogic {
   }
 
   private boolean probe(FollowerProgress p, long nowNanos) {
-    long patience = state.config.electionTimeoutNanos();
+    long timeoutNanos = state.config.electionTimeoutNanos();
     long from = p.nextIndex();
-    if (from > state.log.lastIndex() || p.awaitsProbe(nowNanos, patience)) {
+    if (from > state.log.lastIndex() || p.awaitsProbe(nowNanos, timeoutNanos)) {
       return false;
     }
     boolean isInMemory = from >= state.log.sizes().fromIndex();
@@ -384,7 +384,7 @@ final class LeaderLogic {
   }
 
   private void confirmReads() {
-    leader.reads.confirmed(leader.tracker.quorumRequestId(), state.outbox.readGrants());
+    leader.reads.confirmed(leader.tracker.quorumRequestId(), state.outbox.readResults());
   }
 
   void tick(long nowNanos) {

@@ -43,7 +43,7 @@ final class MembershipChanges {
   }
 
   /** Begins a new catch-up round if one is due. Requires a committed entry of this term. */
-  void noteCommitIndex(long now) {
+  void recordCommitIndex(long now) {
     if (now - roundBeganNanos >= state.config.electionTimeoutNanos()) {
       roundBeganNanos = now;
       roundCommitIndex = state.commitIndex();

@@ -2,7 +2,7 @@ package io.raftlog.internal.core;
 
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.Effects.Notice;
-import io.raftlog.internal.core.Effects.ReadGrant;
+import io.raftlog.internal.core.Effects.ReadIndexResult;
 import io.raftlog.internal.core.Effects.RoleChange;
 import io.raftlog.internal.format.entry.Member;
 import io.raftlog.internal.format.message.AppendRequest;
@@ -21,7 +21,7 @@ final class Outbox {
   private final RaftState state;
   private final Set<Notice> noticed = new HashSet<>();
   private List<Send> sends = new ArrayList<>();
-  private List<ReadGrant> reads = new ArrayList<>();
+  private List<ReadIndexResult> reads = new ArrayList<>();
   private List<Notice> notices = new ArrayList<>();
   private boolean roleChanged;
 
@@ -70,7 +70,7 @@ final class Outbox {
     }
   }
 
-  List<ReadGrant> readGrants() {
+  List<ReadIndexResult> readResults() {
     return reads;
   }
 

@@ -39,20 +39,20 @@ final class PendingReads {
   }
 
   /** Releases the current round's reads if a quorum has responded to the round's request. */
-  void confirmed(long requestId, List<Effects.ReadGrant> grants) {
+  void confirmed(long requestId, List<Effects.ReadIndexResult> results) {
     if (inRound.isEmpty() || requestId < roundRequestId) {
       return;
     }
     for (long readId : inRound) {
-      grants.add(new Effects.ReadGrant(readId, roundReadIndex));
+      results.add(new Effects.ReadIndexResult(readId, roundReadIndex));
     }
     inRound = new ArrayList<>();
   }
 
-  void fail(List<Effects.ReadGrant> grants) {
+  void fail(List<Effects.ReadIndexResult> results) {
     for (List<Long> reads : List.of(inRound, waiting)) {
       for (long readId : reads) {
-        grants.add(new Effects.ReadGrant(readId, -1));
+        results.add(new Effects.ReadIndexResult(readId, -1));
       }
     }
     inRound = new ArrayList<>();

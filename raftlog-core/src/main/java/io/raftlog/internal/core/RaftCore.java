@@ -2,7 +2,7 @@ package io.raftlog.internal.core;
 
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.Effects.Notice;
-import io.raftlog.internal.core.Effects.ReadGrant;
+import io.raftlog.internal.core.Effects.ReadIndexResult;
 import io.raftlog.internal.core.state.CoreConfig;
 import io.raftlog.internal.core.state.EntryLog;
 import io.raftlog.internal.core.state.HardState;
@@ -171,7 +171,7 @@ public final class RaftCore {
     if (role() instanceof Leader leader) {
       leader.reads.add(readId);
     } else {
-      state.outbox.readGrants().add(new ReadGrant(readId, -1));
+      state.outbox.readResults().add(new ReadIndexResult(readId, -1));
     }
   }
 

@@ -107,7 +107,7 @@ final class RaftState {
       setHardState(hardState.inTerm(newTerm));
     }
     if (role instanceof Leader leading) {
-      leading.reads.fail(outbox.readGrants());
+      leading.reads.fail(outbox.readResults());
       if (log.membership() == null) {
         // This leader won the bootstrap election, but was deposed before it appended its first
         // entry. Discard the id that it chose for the log. With an id but no membership, this

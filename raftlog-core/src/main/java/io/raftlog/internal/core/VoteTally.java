@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class VoteTally {
   private final Map<NodeId, UUID> granted = new TreeMap<>();
-  private final Map<NodeId, UUID> refused = new TreeMap<>();
+  private final Map<NodeId, UUID> rejected = new TreeMap<>();
 
   void grant(NodeId from, UUID incarnation) {
     granted.put(from, incarnation);
   }
 
-  void refuse(NodeId from, UUID incarnation) {
-    refused.put(from, incarnation);
+  void reject(NodeId from, UUID incarnation) {
+    rejected.put(from, incarnation);
   }
 
   boolean isWon(@Nullable Membership membership, List<NodeId> configured) {
@@ -37,7 +37,7 @@ final class VoteTally {
   }
 
   boolean isLost(@Nullable Membership membership) {
-    return membership != null && isMajority(refused, membership);
+    return membership != null && isMajority(rejected, membership);
   }
 
   /** The voters of a newly bootstrapped log: all members, since all have granted their votes. */

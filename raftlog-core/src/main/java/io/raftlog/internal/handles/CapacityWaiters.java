@@ -39,7 +39,7 @@ public final class CapacityWaiters {
   }
 
   /** Creates another queue that waits for the same capacity. */
-  public CapacityWaiters anotherLine() {
+  public CapacityWaiters anotherQueue() {
     return new CapacityWaiters(first);
   }
 
@@ -76,7 +76,7 @@ public final class CapacityWaiters {
     NonBlockingThread.checkMayWait();
     if (!line.isLocked()) {
       CompletableFuture<T> called = call.get();
-      if (!Futures.isRefused(called)) {
+      if (!Futures.isRejected(called)) {
         return called;
       }
     }
@@ -88,7 +88,7 @@ public final class CapacityWaiters {
         // thread.
         first.add(thread);
         CompletableFuture<T> called = call.get();
-        if (!Futures.isRefused(called)) {
+        if (!Futures.isRejected(called)) {
           return called;
         }
         LockSupport.parkNanos(this, RETRY_NANOS);

@@ -100,7 +100,7 @@ public final class ExportSubscription {
                 throw new TooManySubscriptionsException(
                     id.toString(), PositionTable.MAX_SUBSCRIPTIONS);
               }
-              return claim.isDone() ? commit(claim.inForce(), claim.next(), toOffset) : done();
+              return claim.isDone() ? commit(claim.currentEpoch(), claim.next(), toOffset) : done();
             });
   }
 

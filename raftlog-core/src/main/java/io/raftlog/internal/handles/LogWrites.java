@@ -34,7 +34,7 @@ final class LogWrites implements ProducerLog {
   private final GatedAppends appends;
   private final Callbacks callbacks;
   private final TaskTimer timer;
-  private final CapacityWaiters room;
+  private final CapacityWaiters capacityWaiters;
   private final LongSupplier nonces;
 
   /** The producers and subscriptions that wait for capacity, each with the task that retries. */
@@ -46,7 +46,7 @@ final class LogWrites implements ProducerLog {
       AppendGate gate,
       Callbacks callbacks,
       TaskTimer timer,
-      CapacityWaiters room,
+      CapacityWaiters capacityWaiters,
       LongSupplier nonces) {
     this.node = node;
     this.log = log;
@@ -54,7 +54,7 @@ final class LogWrites implements ProducerLog {
     this.appends = new GatedAppends(log, gate);
     this.callbacks = callbacks;
     this.timer = timer;
-    this.room = room;
+    this.capacityWaiters = capacityWaiters;
     this.nonces = nonces;
   }
 
@@ -79,8 +79,8 @@ final class LogWrites implements ProducerLog {
   }
 
   @Override
-  public CapacityWaiters room() {
-    return room;
+  public CapacityWaiters capacityWaiters() {
+    return capacityWaiters;
   }
 
   @Override
@@ -99,7 +99,7 @@ final class LogWrites implements ProducerLog {
   }
 
   @Override
-  public void refused(RaftLogException cause) {
+  public void rejected(RaftLogException cause) {
     appends.countFailure(cause);
   }
 

@@ -58,7 +58,7 @@ public final class NodeLog implements RaftLog {
   private final String id;
   private final LogBackend log;
   private final Subscriptions subscriptions;
-  private final CapacityWaiters room;
+  private final CapacityWaiters capacityWaiters;
   private final Consumers consumers;
   private final AppendGate gate;
   final LogWrites writes;
@@ -73,20 +73,21 @@ public final class NodeLog implements RaftLog {
       Subscriptions subscriptions,
       Callbacks callbacks,
       TaskTimer timer,
-      CapacityWaiters room,
+      CapacityWaiters capacityWaiters,
       Consumers consumers) {
     this.node = node;
     this.id = log.logId();
     this.log = log;
     this.subscriptions = subscriptions;
-    this.room = room;
+    this.capacityWaiters = capacityWaiters;
     this.consumers = consumers;
     this.gate = new AppendGate(log, timer, callbacks);
-    this.writes = new LogWrites(node, log, gate, callbacks, timer, room, consumers::nonce);
+    this.writes =
+        new LogWrites(node, log, gate, callbacks, timer, capacityWaiters, consumers::nonce);
     this.offsets = new Offsets(log);
     this.positions = new PositionMover(log, writes::sendLater);
     this.producers = new OpenProducers(log, timer);
-    log.onRelease(room::freed);
+    log.onRelease(capacityWaiters::freed);
     positions.readPositions();
   }
 
@@ -153,7 +154,7 @@ public final class NodeLog implements RaftLog {
   @Override
   public <T> CompletableFuture<T> whenRoom(Supplier<CompletableFuture<T>> call)
       throws InterruptedException {
-    return room.await(call);
+    return capacityWaiters.await(call);
   }
 
   @Nullable BackpressureException rejectionOfResults() {

@@ -72,16 +72,16 @@ final class OpenProducers {
    * Renews the idle producers whose registration is still valid. Renewing an expired or evicted
    * producer would recreate it as a new one.
    */
-  private void renew(BiPredicate<ProducerId, Long> isInForce) {
-    List<ProducerHandle> inForce;
+  private void renew(BiPredicate<ProducerId, Long> isValid) {
+    List<ProducerHandle> valid;
     lock.lock();
     try {
-      inForce = handles.stream().filter(handle -> handle.isInForce(isInForce)).toList();
+      valid = handles.stream().filter(handle -> handle.isValid(isValid)).toList();
     } finally {
       lock.unlock();
     }
-    if (!inForce.isEmpty()) {
-      timer.execute(() -> inForce.forEach(ProducerHandle::renewIfIdle), 0);
+    if (!valid.isEmpty()) {
+      timer.execute(() -> valid.forEach(ProducerHandle::renewIfIdle), 0);
     }
   }
 

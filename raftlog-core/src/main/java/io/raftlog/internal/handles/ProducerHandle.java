@@ -53,7 +53,7 @@ final class ProducerHandle implements Producer {
   private final ProducerLog log;
   private final ProducerId producer;
   private final ReentrantLock lock = new ReentrantLock();
-  private final CapacityWaiters room;
+  private final CapacityWaiters capacityWaiters;
   private final ProducerTally tally;
 
   /** Appends without an outcome, in order. */
@@ -145,11 +145,11 @@ final class ProducerHandle implements Producer {
     this.log = log;
     this.tally = new ProducerTally(log, producer);
     this.producer = producer;
-    this.registration = registered.inForce();
+    this.registration = registered.currentEpoch();
     this.nextSequence = registered.next();
     this.lastSequence = registered.next() - 1;
     this.lastOffset = registered.lastOffset();
-    this.room = log.room().anotherLine();
+    this.capacityWaiters = log.capacityWaiters().anotherQueue();
   }
 
   /** Registers a producer, replacing its current registration. */
@@ -162,7 +162,7 @@ final class ProducerHandle implements Producer {
   /**
    * Whether this handle may still append, given a predicate that tests its producer's registration.
    */
-  boolean isInForce(BiPredicate<ProducerId, Long> registrations) {
+  boolean isValid(BiPredicate<ProducerId, Long> registrations) {
     return ended == null && registrations.test(producer, registration);
   }
 
@@ -209,7 +209,7 @@ final class ProducerHandle implements Producer {
     try {
       cause = closed;
       if (outcome != null && outcome.isDone()) {
-        registration = outcome.inForce();
+        registration = outcome.currentEpoch();
         // The producer expired or was evicted before the renewal.
         if (outcome.next() <= lastSequence) {
           cause = new UnknownProducerException(id(), lastSequence + 1);
@@ -269,12 +269,12 @@ final class ProducerHandle implements Producer {
     try {
       RuntimeException over = tally.rejection(ended == null ? closed : ended);
       if (over != null) {
-        return refuse(over);
+        return reject(over);
       }
       long bytes = EntryDraft.bytesFor(producer, records);
       long maxBytes = waiting > 0 ? log.maxWaitingBytes() : log.maxInFlightBytes();
       if (window.size() >= MAX_WINDOW || (!window.isEmpty() && windowBytes + bytes > maxBytes)) {
-        return refuse(windowIsFull());
+        return reject(windowIsFull());
       }
       append = new Unsettled(nextSequence, records.count(), bytes);
       log.checkLimits(producer, nextSequence, records);
@@ -304,12 +304,12 @@ final class ProducerHandle implements Producer {
   @Override
   public <T> CompletableFuture<T> whenRoom(Supplier<CompletableFuture<T>> call)
       throws InterruptedException {
-    return room.await(call);
+    return capacityWaiters.await(call);
   }
 
-  private CompletableFuture<AppendResult> refuse(RuntimeException cause) {
+  private CompletableFuture<AppendResult> reject(RuntimeException cause) {
     if (cause instanceof RaftLogException known) {
-      log.refused(known);
+      log.rejected(known);
     }
     return CompletableFuture.failedFuture(cause);
   }
@@ -368,7 +368,7 @@ final class ProducerHandle implements Producer {
     } finally {
       lock.unlock();
     }
-    log.room().freed();
+    log.capacityWaiters().freed();
     try {
       if (othersWait) {
         // Send the waiting appends before completing this append's future, because its callback may
@@ -395,7 +395,7 @@ final class ProducerHandle implements Producer {
   private void onFailure(
       Unsettled append, Throwable thrown, @Nullable Supplier<RecordBodies> records) {
     boolean again = false;
-    Throwable told = thrown;
+    Throwable reported = thrown;
     lock.lock();
     try {
       append.isInFlight = false;
@@ -408,13 +408,13 @@ final class ProducerHandle implements Producer {
         waiting++;
         again = true;
       } else {
-        told =
+        reported =
             // A reused sequence proves that this append is not in the log, because a different
             // record is stored under its sequence number.
             thrown instanceof SequenceReusedException
                 ? thrown
                 : verdict(append, repeatable && ended != null ? ended : thrown);
-        remove(append, told);
+        remove(append, reported);
       }
     } finally {
       lock.unlock();
@@ -423,14 +423,14 @@ final class ProducerHandle implements Producer {
       sendWaiting();
       return;
     }
-    log.room().freed();
+    log.capacityWaiters().freed();
     // End the producer before failing the future, so that the future's callback cannot append more
     // records.
     end(
         thrown instanceof AccessRefusedException denial
             ? denial
             : UnsentAppends.reasonForOthers(thrown));
-    append.future.completeExceptionally(told);
+    append.future.completeExceptionally(reported);
   }
 
   /**

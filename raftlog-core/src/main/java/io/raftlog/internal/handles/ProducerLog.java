@@ -33,7 +33,7 @@ interface ProducerLog {
   void checkLimits(ProducerId producer, long firstSequence, RecordBodies records);
 
   /** Reports to the log's observers that the producer itself has rejected an append. */
-  default void refused(RaftLogException cause) {}
+  default void rejected(RaftLogException cause) {}
 
   /** Returns a random number above 0, which identifies a registration or a claim. */
   long nonce();
@@ -57,7 +57,7 @@ interface ProducerLog {
   long maxWaitingBytes();
 
   /** Returns the queue in which blocking callers wait while too much data is in flight. */
-  CapacityWaiters room();
+  CapacityWaiters capacityWaiters();
 
   /** Runs a task that completes futures, on the thread for callbacks. */
   void complete(Runnable task);

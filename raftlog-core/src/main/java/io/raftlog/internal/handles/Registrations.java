@@ -39,6 +39,7 @@ final class Registrations {
                 outcome.isDone()
                     ? CompletableFuture.completedFuture(outcome)
                     : attempt(
-                        log, new Registration(run.producer(), outcome.inForce(), run.nonce())));
+                        log,
+                        new Registration(run.producer(), outcome.currentEpoch(), run.nonce())));
   }
 }

@@ -96,7 +96,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
       NodeLog log, SubscriptionId id, ControlOutcome claimed, SubscribeOptions options) {
     this.log = log;
     this.id = id;
-    this.generation = claimed.inForce();
+    this.generation = claimed.currentEpoch();
     this.position = claimed.next();
     this.acceptedOffset = claimed.next();
     this.options = options;
@@ -154,7 +154,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
                       CompletableFuture.failedFuture(
                           new TooManySubscriptionsException(
                               id.toString(), PositionTable.MAX_SUBSCRIPTIONS));
-                  default -> claim(log, id, nonce, outcome.inForce(), start, options);
+                  default -> claim(log, id, nonce, outcome.currentEpoch(), start, options);
                 });
   }
 
@@ -218,7 +218,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
 
   /** Queues a commit. {@code results} is null for a plain commit. */
   private CompletableFuture<Void> submit(long nextOffset, @Nullable List<Message> results) {
-    CompletableFuture<Void> told;
+    CompletableFuture<Void> future;
     RaftLogException over;
     CommitBatch first;
     lock.lock();
@@ -233,7 +233,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
                     .formatted(id, passed));
       }
       over = ended;
-      told = over == null ? tryQueue(nextOffset, results) : CompletableFuture.failedFuture(over);
+      future = over == null ? tryQueue(nextOffset, results) : CompletableFuture.failedFuture(over);
       first = inFlight == null ? nextBatch() : null;
     } finally {
       lock.unlock();
@@ -244,7 +244,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
     if (first != null) {
       send(first);
     }
-    return told;
+    return future;
   }
 
   private CompletableFuture<Void> tryQueue(long nextOffset, @Nullable List<Message> results) {
@@ -270,8 +270,8 @@ final class SubscriptionHandle implements Subscription, RecordSource {
           "the position %s is beyond this node's end offset %s"
               .formatted(nextOffset, log.endOffset()));
     }
-    BackpressureException refused = rejection(records);
-    return refused == null ? queue(nextOffset, records) : CompletableFuture.failedFuture(refused);
+    BackpressureException rejected = rejection(records);
+    return rejected == null ? queue(nextOffset, records) : CompletableFuture.failedFuture(rejected);
   }
 
   private @Nullable BackpressureException rejection(@Nullable RecordBodies records) {
@@ -296,8 +296,8 @@ final class SubscriptionHandle implements Subscription, RecordSource {
       batch = new CommitBatch();
       waiting.add(batch);
     }
-    CompletableFuture<Void> told = new CompletableFuture<>();
-    batch.calls.add(told);
+    CompletableFuture<Void> future = new CompletableFuture<>();
+    batch.calls.add(future);
     waitingCalls++;
     if (records != null) {
       batch.results.add(records);
@@ -307,7 +307,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
     batch.position = Math.max(batch.position, nextOffset);
     acceptedOffset = Math.max(acceptedOffset, nextOffset);
     rejectedOffsets.remove(nextOffset);
-    return told;
+    return future;
   }
 
   /**
@@ -427,8 +427,8 @@ final class SubscriptionHandle implements Subscription, RecordSource {
       // wait for the next commit.
       send(following);
     }
-    log.writes.room().freed();
-    tell(batch, failure != null && batch.doubtful ? unknown(failure) : failure);
+    log.writes.capacityWaiters().freed();
+    complete(batch, failure != null && batch.doubtful ? unknown(failure) : failure);
     int abandoned =
         (failure == null ? 0 : batch.calls.size())
             + dropped.stream().mapToInt(unsent -> unsent.calls.size()).sum();
@@ -437,7 +437,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
           "subscription \"%s\" was closed and abandoned %s commits, so records from offset %s on may be redelivered; wait for the last commit before closing"
               .formatted(id, abandoned, position));
     }
-    dropped.forEach(unsent -> tell(unsent, over));
+    dropped.forEach(unsent -> complete(unsent, over));
     log.positions().moveSoon();
   }
 
@@ -447,7 +447,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
             .formatted(id, cause.getMessage()));
   }
 
-  private void tell(CommitBatch batch, @Nullable Throwable failure) {
+  private void complete(CommitBatch batch, @Nullable Throwable failure) {
     log.writes.completeAll(
         batch.calls.stream()
             .<Runnable>map(

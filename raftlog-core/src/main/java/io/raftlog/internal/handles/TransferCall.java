@@ -50,7 +50,7 @@ public final class TransferCall {
       return CompletableFuture.completedFuture(status.leader().orElseThrow());
     }
     if (status.role() != LogStatus.Role.LEADER) {
-      return refuse("only the leader can transfer leadership", status);
+      return reject("only the leader can transfer leadership", status);
     }
     List<NodeId> connected =
         status.peers().stream()
@@ -59,14 +59,14 @@ public final class TransferCall {
             .filter(candidates::contains)
             .toList();
     if (connected.isEmpty()) {
-      return refuse("no connected member among the candidates " + candidates, status);
+      return reject("no connected member among the candidates " + candidates, status);
     }
     replica.transferLeadership(connected, areNamed);
     poll(ELECTION_TIMEOUTS * replica.config().core().electionTimeoutNanos());
     return result;
   }
 
-  private CompletableFuture<NodeId> refuse(String problem, LogStatus status) {
+  private CompletableFuture<NodeId> reject(String problem, LogStatus status) {
     return CompletableFuture.failedFuture(new IllegalStateException(describe(problem, status)));
   }
 

@@ -113,8 +113,8 @@ final class ClientRequests {
             usage.own().bytes()));
   }
 
-  private static QuotaStatus quota(String name, String principal, long most, long used, long own) {
-    long limit = Math.max(0, shareEnd(most, used, own) - (used - own));
+  private static QuotaStatus quota(String name, String principal, long max, long used, long own) {
+    long limit = Math.max(0, shareEnd(max, used, own) - (used - own));
     return new QuotaStatus(name, Optional.of(principal), own, limit);
   }
 
@@ -128,8 +128,8 @@ final class ClientRequests {
    * Returns the total table size at which a principal's share is full. At that size, the principal
    * has used half of the capacity that all other ids leave unused.
    */
-  private static long shareEnd(long most, long used, long own) {
-    return most - Math.max(0, most - (used - own)) / 2;
+  private static long shareEnd(long max, long used, long own) {
+    return max - Math.max(0, max - (used - own)) / 2;
   }
 
   private static boolean isFull(RequestTable.Usage usage, StateOptions limits) {
@@ -177,7 +177,7 @@ final class ClientRequests {
       return outcome;
     }
     RequestTable.Usage usage = table.usage(principal);
-    return Outcome.refused(() -> rejection(principal, usage));
+    return Outcome.rejected(() -> rejection(principal, usage));
   }
 
   private BackpressureException rejection(String principal, RequestTable.Usage usage) {

@@ -386,8 +386,8 @@ final class MachineFeed<S extends StateMachine> {
    * this.
    */
   @Nullable RequestTable requests() {
-    MachineState<S> present = state;
-    return present == null ? null : present.requests();
+    MachineState<S> current = state;
+    return current == null ? null : current.requests();
   }
 
   /**

@@ -177,7 +177,7 @@ public final class MachineLog {
   /**
    * Makes a call, and retries it on backpressure, up to the append timeout. Background thread only.
    */
-  <T> CompletableFuture<T> whenRoom(Supplier<CompletableFuture<T>> call) {
+  <T> CompletableFuture<T> retryOnBackpressure(Supplier<CompletableFuture<T>> call) {
     long deadline = ports.nowNanos() + config.appendTimeoutNanos();
     while (true) {
       checkOpen();
@@ -220,7 +220,7 @@ public final class MachineLog {
    * only.
    */
   LogEntry entry(long offset) {
-    return await(whenRoom(() -> replica.reader().entry(offset)));
+    return await(retryOnBackpressure(() -> replica.reader().entry(offset)));
   }
 
   /**
@@ -228,7 +228,7 @@ public final class MachineLog {
    * its outcome. Only the background thread may call this.
    */
   ControlOutcome decide(ControlRun run) {
-    return await(whenRoom(() -> replica.appends().append(run)));
+    return await(retryOnBackpressure(() -> replica.appends().append(run)));
   }
 
   /**

@@ -15,12 +15,12 @@ interface Outcome {
     return future -> future.complete(answer);
   }
 
-  static Outcome refused(Supplier<RuntimeException> why) {
+  static Outcome rejected(Supplier<RuntimeException> why) {
     return future -> future.completeExceptionally(why.get());
   }
 
   /** The outcome of a command that was applied, or that was skipped if {@code answer} is null. */
   static Outcome of(long offset, @Nullable Answer answer) {
-    return answer == null ? refused(() -> new CommandSkippedException(offset)) : answered(answer);
+    return answer == null ? rejected(() -> new CommandSkippedException(offset)) : answered(answer);
   }
 }

@@ -361,8 +361,8 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
   private void endCalls(RaftLogException cause) {
     log.replica.machine().detach(link);
     log.replica.statusListeners().remove(statusListener);
-    timed.refuse(cause, unknown());
-    untilAnswered.refuse(cause, unknown());
+    timed.reject(cause, unknown());
+    untilAnswered.reject(cause, unknown());
     mailbox.failAll(cause, unknown());
   }
 
@@ -536,8 +536,8 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
       StateMachineStoppedException rejection = exception.apply(RaftLogException.Fate.NOT_APPENDED);
       stopped = rejection;
       publish();
-      timed.refuse(rejection, exception.apply(RaftLogException.Fate.UNKNOWN));
-      untilAnswered.refuse(rejection, exception.apply(RaftLogException.Fate.UNKNOWN));
+      timed.reject(rejection, exception.apply(RaftLogException.Fate.UNKNOWN));
+      untilAnswered.reject(rejection, exception.apply(RaftLogException.Fate.UNKNOWN));
       log.error(text, stop.cause());
     }
     if (stopped != null) {

@@ -56,8 +56,8 @@ public final class RequestHeap {
         .withMaxRequestBytes(limit(DEFAULTS.maxRequestBytes(), bytes, least, more));
   }
 
-  private static long limit(long most, long used, double leastShare, double moreShare) {
-    double allowed = Math.max(leastShare * most, used + moreShare * most);
-    return Math.max(1, Math.min(most, (long) allowed));
+  private static long limit(long max, long used, double leastShare, double moreShare) {
+    double allowed = Math.max(leastShare * max, used + moreShare * max);
+    return Math.max(1, Math.min(max, (long) allowed));
   }
 }

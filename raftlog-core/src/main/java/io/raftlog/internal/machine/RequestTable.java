@@ -249,11 +249,11 @@ final class RequestTable {
       }
     }
     if (!matches.isEmpty()) {
-      return Outcome.refused(
+      return Outcome.rejected(
           () -> new SequenceReusedException(request.id().text(), matches.get(0).offset()));
     }
     if (requests.size() >= request.maxRequests() || bytes >= request.maxBytes()) {
-      return Outcome.refused(() -> tableFull(request));
+      return Outcome.rejected(() -> tableFull(request));
     }
     Answer answer = apply.get();
     add(

@@ -30,7 +30,7 @@ final class SnapshotLease {
     long nonce = log.ports.nonce();
     ControlOutcome registered =
         replace(log, old -> new ControlRun.Registration(PRODUCER, old, nonce));
-    registration = registered.inForce();
+    registration = registered.currentEpoch();
     nextSequence = registered.next();
     // Never claim with generation 0. Such a claim creates the subscription if it is missing, which
     // would bring back a state machine that was removed.
@@ -46,7 +46,7 @@ final class SnapshotLease {
    */
   private static ControlOutcome replace(MachineLog log, LongFunction<ControlRun> replacing) {
     ControlOutcome first = log.decide(replacing.apply(0));
-    return first.isDone() ? first : done(log.decide(replacing.apply(first.inForce())));
+    return first.isDone() ? first : done(log.decide(replacing.apply(first.currentEpoch())));
   }
 
   private static ControlOutcome done(ControlOutcome outcome) {
@@ -71,11 +71,13 @@ final class SnapshotLease {
   CompletableFuture<AppendResult> append(Signal signal) {
     RecordBodies body = signal.encode();
     long sequence = nextSequence++;
-    return log.whenRoom(() -> log.replica.appends().append(PRODUCER, registration, sequence, body));
+    return log.retryOnBackpressure(
+        () -> log.replica.appends().append(PRODUCER, registration, sequence, body));
   }
 
   /** Commits the fully written snapshot at {@code offset}, which makes it the newest snapshot. */
   void commit(long offset) {
-    done(log.decide(new ControlRun.Position(SubscriptionId.SNAPSHOT, claim.inForce(), offset)));
+    done(
+        log.decide(new ControlRun.Position(SubscriptionId.SNAPSHOT, claim.currentEpoch(), offset)));
   }
 }

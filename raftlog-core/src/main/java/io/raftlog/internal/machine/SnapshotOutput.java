@@ -131,10 +131,10 @@ final class SnapshotOutput extends OutputStream {
     Sent oldest = inFlight.remove();
     log.await(oldest.append());
     long others = appliedBytes() - oldest.logBytes();
-    long most = log.config.maxInFlightBytes() / IN_FLIGHT_SHARES;
+    long max = log.config.maxInFlightBytes() / IN_FLIGHT_SHARES;
     // Shrink the window by at most one part at a time. Commits come in bursts, so one round trip
     // without other records does not mean that the load has ended.
-    long wanted = Math.max(windowParts - 1, Math.min(others, most) / part.capacity());
+    long wanted = Math.max(windowParts - 1, Math.min(others, max) / part.capacity());
     windowParts = Math.max(MIN_PARTS_IN_FLIGHT, wanted);
   }
 

@@ -91,7 +91,7 @@ final class SnapshotSchedule {
   void onSignal(Signal signal, long offset) {
     switch (signal.kind()) {
       case BEGIN -> {
-        noteCommit();
+        checkForCommit();
         beginOffset = offset;
         bytesBeforeBegin = uncoveredBytes;
         length = 0;
@@ -116,7 +116,7 @@ final class SnapshotSchedule {
     outdatedOffset = offset;
   }
 
-  private void noteCommit() {
+  private void checkForCommit() {
     if (length > 0 && log.snapshotOffset() >= beginOffset) {
       uncoveredBytes -= bytesBeforeBegin;
       snapshotBytes = length;
@@ -146,7 +146,7 @@ final class SnapshotSchedule {
 
   /** Whether this node should begin a snapshot now. */
   boolean isTurn(LogStatus status, long nextOffset, long nowNanos) {
-    noteCommit();
+    checkForCommit();
     boolean isDue = isDue(status) && !isLastToRun();
     if (!isDue
         || log.snapshotOffset() >= nextOffset

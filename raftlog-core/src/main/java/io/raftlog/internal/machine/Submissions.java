@@ -148,10 +148,10 @@ final class Submissions {
     }
     log.replica.machine().checkCommands(command);
     Submission submission = new Submission(command);
-    RuntimeException refused;
+    RuntimeException rejected;
     lock.lock();
     try {
-      refused = tryAdd(submission, length);
+      rejected = tryAdd(submission, length);
       if (!submission.isSent) {
         // Wake the apply thread to send the command. If the command was rejected because a disk is
         // full, the apply thread may free space by writing a snapshot.
@@ -160,7 +160,7 @@ final class Submissions {
     } finally {
       lock.unlock();
     }
-    return refused == null ? submission.answer : CompletableFuture.failedFuture(refused);
+    return rejected == null ? submission.answer : CompletableFuture.failedFuture(rejected);
   }
 
   /**
@@ -168,9 +168,9 @@ final class Submissions {
    * rejected.
    */
   private @Nullable RuntimeException tryAdd(Submission submission, int length) {
-    RuntimeException refused = log.closed() == null ? rejection : log.closed();
-    if (refused != null) {
-      return refused;
+    RuntimeException rejected = log.closed() == null ? rejection : log.closed();
+    if (rejected != null) {
+      return rejected;
     }
     if (count >= log.config.maxInFlightAppends()
         || bytes + length > log.config.maxInFlightBytes()) {
@@ -181,21 +181,21 @@ final class Submissions {
     }
     isDirect = isDirect && log.mayAppend.getAsBoolean();
     if (isDirect) {
-      refused = trySend(submission);
+      rejected = trySend(submission);
     } else {
       submission.deadlineNanos = log.ports.nowNanos() + log.config.appendTimeoutNanos();
     }
-    if (refused == null) {
+    if (rejected == null) {
       added.add(submission);
       bytes += length;
       count++;
     }
-    return refused;
+    return rejected;
   }
 
   private @Nullable RaftLogException trySend(Submission submission) {
     long sequence = Math.min(submission.sequence, nextSequence);
-    RaftLogException refused =
+    RaftLogException rejected =
         log.replica
             .appends()
             .tryAppend(
@@ -204,12 +204,12 @@ final class Submissions {
                 sequence,
                 submission.command,
                 submission);
-    if (refused == null) {
+    if (rejected == null) {
       submission.isSent = true;
       submission.sequence = sequence;
       nextSequence = Math.max(nextSequence, sequence + 1);
     }
-    return refused;
+    return rejected;
   }
 
   /**
@@ -412,7 +412,7 @@ final class Submissions {
       var unused = registering.thenRun(log.ports::wakeUp);
     } else if (registering != null && registering.isDone()) {
       if (!registering.isCompletedExceptionally() && registering.join().isDone()) {
-        beginNumbering(registering.join().inForce());
+        beginNumbering(registering.join().currentEpoch());
       }
       registering = null;
     }
@@ -432,13 +432,13 @@ final class Submissions {
   private boolean sendWaiting() {
     for (Iterator<Submission> all = waiting.iterator(); all.hasNext(); ) {
       Submission submission = all.next();
-      RaftLogException refused = submission.isSent ? null : trySend(submission);
-      if (refused != null && retryPolicy == RetryPolicy.UNTIL_ANSWERED) {
+      RaftLogException rejected = submission.isSent ? null : trySend(submission);
+      if (rejected != null && retryPolicy == RetryPolicy.UNTIL_ANSWERED) {
         return false;
       }
-      if (refused != null) {
+      if (rejected != null) {
         all.remove();
-        completions.fail(release(submission).answer, refused);
+        completions.fail(release(submission).answer, rejected);
       }
     }
     return true;
@@ -465,7 +465,7 @@ final class Submissions {
   }
 
   /** Fails the pending commands, and rejects new commands until {@link #acceptAgain} is called. */
-  void refuse(RuntimeException notAppended, RuntimeException maybeAppended) {
+  void reject(RuntimeException notAppended, RuntimeException maybeAppended) {
     answering.lock();
     try {
       lock.lock();

@@ -46,7 +46,7 @@ public final class Client {
   private final MemberLink link;
   private final Consumers consumers;
   private final Observers observers;
-  private final CapacityWaiters room = new CapacityWaiters();
+  private final CapacityWaiters capacityWaiters = new CapacityWaiters();
 
   /**
    * The open logs, referenced weakly so that a dormant log can be garbage collected. A log is
@@ -173,7 +173,7 @@ public final class Client {
                 threads.subscriptions.some(),
                 threads.callbacks,
                 threads.timer,
-                room.anotherLine(),
+                capacityWaiters.anotherQueue(),
                 consumers),
             remote);
     var unused = deleted.thenRunAsync(() -> drop(open), threads.callbacks);

@@ -1,7 +1,7 @@
 package io.raftlog.internal.node;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.cluster.NoteInbox;
+import io.raftlog.internal.cluster.GossipInbox;
 import io.raftlog.internal.format.entry.MalformedEntryException;
 import io.raftlog.internal.format.message.Envelope;
 import io.raftlog.internal.format.message.RaftMessage;
@@ -36,7 +36,7 @@ public final class FrameRouter implements TransportListener {
   private final NodeId self;
   private final WireCodec codec;
   private final Scheduler scheduler;
-  private final NoteInbox notes;
+  private final GossipInbox gossip;
   private final BiConsumer<NodeId, List<ByteBuffer>> reports;
   private final RateLimit warnings = RateLimit.forWarnings();
 
@@ -47,14 +47,14 @@ public final class FrameRouter implements TransportListener {
       NodeId self,
       WireCodec codec,
       Scheduler scheduler,
-      NoteInbox notes,
+      GossipInbox gossip,
       BiConsumer<NodeId, List<ByteBuffer>> reports,
       @Nullable String damagedData) {
     this.damagedData = damagedData;
     this.self = self;
     this.codec = codec;
     this.scheduler = scheduler;
-    this.notes = notes;
+    this.gossip = gossip;
     this.reports = reports;
   }
 
@@ -79,8 +79,8 @@ public final class FrameRouter implements TransportListener {
   @Override
   public void onFrame(NodeId from, Frame frame) {
     try {
-      if (NoteInbox.isNote(frame)) {
-        notes.addFromPeer(from, frame);
+      if (GossipInbox.isGossip(frame)) {
+        gossip.addFromPeer(from, frame);
       } else if (NodeHeartbeat.isIn(frame)) {
         scheduler.receive(from, NodeHeartbeat.decode(frame));
       } else {
@@ -95,9 +95,9 @@ public final class FrameRouter implements TransportListener {
   }
 
   @Override
-  public void onStranger(NodeId from, ByteBuffer note) {
+  public void onStranger(NodeId from, ByteBuffer message) {
     try {
-      notes.addFromStranger(from, note);
+      gossip.addFromStranger(from, message);
     } catch (Throwable e) {
       warn(from, e.toString());
     }

@@ -95,7 +95,7 @@ final class LocalLogs implements LogHost {
   private final HeapShares heap;
   private final ThreadPoolExecutor blockingReads;
   private final ThreadPoolExecutor catchUpReads;
-  private final CapacityWaiters room = new CapacityWaiters();
+  private final CapacityWaiters capacityWaiters = new CapacityWaiters();
   private final long session;
   private final Map<String, LocalLog> byLogId = new ConcurrentSkipListMap<>();
   private final Map<String, LocalLog> byStorageId = new ConcurrentHashMap<>();
@@ -272,7 +272,7 @@ final class LocalLogs implements LogHost {
             subscriptions.some(),
             callbacks,
             timer,
-            room.anotherLine(),
+            capacityWaiters.anotherQueue(),
             consumers);
     replica.members().inheritLevels(this::replicas);
     prepare.accept(replica);

@@ -159,7 +159,7 @@ final class DiskGuard {
   }
 
   /** Returns true if the node is a member of this log and has not reported a full disk. */
-  boolean hasRoom(NodeId member) {
+  boolean hasDiskSpace(NodeId member) {
     int index = members.indexOf(member);
     return index >= 0 && reports[index].fullMembers() == 0;
   }

@@ -88,12 +88,12 @@ public final class Replica {
   private boolean hasClosed;
 
   /**
-   * Why this replica has stopped, or null while it is running. {@link #isFailureTold} is set once
-   * all waiting calls have been failed.
+   * Why this replica has stopped, or null while it is running. {@link #isFailureReported} is set
+   * once all waiting calls have been failed.
    */
   private @Nullable Throwable failure;
 
-  private boolean isFailureTold;
+  private boolean isFailureReported;
 
   /** The time of the current round. */
   private long roundNanos;
@@ -295,7 +295,7 @@ public final class Replica {
    * only.
    */
   public boolean isClosed() {
-    return hasClosed || isFailureTold;
+    return hasClosed || isFailureReported;
   }
 
   /**
@@ -352,7 +352,7 @@ public final class Replica {
     if (core.hasSuccessor(nowNanos)) {
       // Do not transfer leadership to a member with a full disk, because that member would only
       // transfer it again.
-      core.handBack(disks::hasRoom, nowNanos);
+      core.handBack(disks::hasDiskSpace, nowNanos);
     }
     reading.ask(nowNanos);
     core.wantCommit(
@@ -398,8 +398,8 @@ public final class Replica {
       journal.flush(ports.storage());
     }
     applier.applyTo(effects.commitIndex(), pending);
-    for (Effects.ReadGrant grant : effects.reads()) {
-      onGrant(grant, nowNanos);
+    for (Effects.ReadIndexResult result : effects.reads()) {
+      onReadIndex(result, nowNanos);
     }
     for (Effects.Notice notice : effects.notices()) {
       log.notice(notice);
@@ -408,7 +408,7 @@ public final class Replica {
     if (change != null) {
       log.roleChanged(change, core.standing(), nowNanos);
     }
-    log.tellWithheld(core.standing(), nowNanos);
+    log.logWithheld(core.standing(), nowNanos);
     members.refresh();
     // Also store the newest format (feature level) that the applied state uses. After a leader's
     // checkpoint was installed, it may be newer than the format of any stored entry.
@@ -418,12 +418,12 @@ public final class Replica {
     status.refresh(nowNanos);
   }
 
-  private void onGrant(Effects.ReadGrant grant, long nowNanos) {
+  private void onReadIndex(Effects.ReadIndexResult result, long nowNanos) {
     Admission current = leadership.current();
     Admission.Confirmed confirmed =
-        current == null || grant.readIndex() < 0 ? null : current.confirmed(grant.readId());
+        current == null || result.readIndex() < 0 ? null : current.confirmed(result.readId());
     if (confirmed == null) {
-      readRounds.onGrant(grant);
+      readRounds.onReadIndex(result);
       return;
     }
     // The second check of the held-back appends may have added entries to the log. Run another
@@ -452,7 +452,7 @@ public final class Replica {
     journal.flush(ports.storage());
     trimming.writeLastCheckpoint(roundNanos);
     RaftLogException closed = failures.closed();
-    refuse(LogStatus.Role.CLOSED, closed, Optional.empty());
+    reject(LogStatus.Role.CLOSED, closed, Optional.empty());
     long abandoned = pending.failClosed(closed);
     completions.flush();
     // Set this flag last. If memory runs out above, the replica is then treated as failed, and
@@ -468,14 +468,14 @@ public final class Replica {
   private void fail(Throwable cause) {
     failure = cause; // Set first, so that the next round retries if memory runs out below.
     RaftLogException rejection = failures.failed(RaftLogException.Fate.NOT_APPENDED, cause);
-    refuse(LogStatus.Role.FAILED, rejection, Optional.of(AppendFailures.reason(cause)));
+    reject(LogStatus.Role.FAILED, rejection, Optional.of(AppendFailures.reason(cause)));
     pending.failAll(
         append ->
             append.attempts == 0
                 ? rejection
                 : failures.failed(RaftLogException.Fate.UNKNOWN, cause));
     completions.flush();
-    isFailureTold = true;
+    isFailureReported = true;
     log.failed(cause);
   }
 
@@ -483,7 +483,7 @@ public final class Replica {
    * Rejects new calls, and then publishes the new status. The caller fails waiting appends
    * afterwards.
    */
-  private void refuse(LogStatus.Role role, RaftLogException rejection, Optional<String> why) {
+  private void reject(LogStatus.Role role, RaftLogException rejection, Optional<String> why) {
     accumulator.close(rejection);
     reading.close(rejection);
     trimming.close(rejection);

@@ -44,7 +44,7 @@ public final class Futures {
   }
 
   /** Whether a call was rejected immediately because too much is in flight. */
-  public static boolean isRefused(CompletableFuture<?> called) {
+  public static boolean isRejected(CompletableFuture<?> called) {
     Throwable failure = failureOf(called);
     return failure != null && cause(failure) instanceof BackpressureException;
   }

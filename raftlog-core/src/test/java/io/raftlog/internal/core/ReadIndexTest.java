@@ -2,7 +2,7 @@ package io.raftlog.internal.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlog.internal.core.Effects.ReadGrant;
+import io.raftlog.internal.core.Effects.ReadIndexResult;
 import io.raftlog.internal.format.message.AppendRequest;
 import io.raftlog.internal.format.message.AppendResponse;
 import java.util.List;
@@ -38,10 +38,10 @@ final class ReadIndexTest {
 
     assertThat(lone.server().reads()).isEmpty();
     lone.receive("n3", LoneCore.acknowledgement(4, lone.only(AppendRequest.class).requestId(), 1));
-    assertThat(lone.server().reads()).containsExactly(new ReadGrant(1, 2));
+    assertThat(lone.server().reads()).containsExactly(new ReadIndexResult(1, 2));
   }
 
-  private static List<ReadGrant> reads(LoneCore lone) {
+  private static List<ReadIndexResult> reads(LoneCore lone) {
     return lone.server().reads();
   }
 
@@ -56,7 +56,7 @@ final class ReadIndexTest {
     assertThat(reads(lone)).isEmpty();
 
     lone.receive("n3", LoneCore.acknowledgement(2, round.get(1).requestId(), 1));
-    assertThat(reads(lone)).containsExactly(new ReadGrant(1, 2));
+    assertThat(reads(lone)).containsExactly(new ReadIndexResult(1, 2));
   }
 
   @Test
@@ -87,7 +87,7 @@ final class ReadIndexTest {
     assertThat(reads(lone)).isEmpty();
 
     lone.receive("n5", LoneCore.acknowledgement(2, last, 1));
-    assertThat(reads(lone)).containsExactly(new ReadGrant(1, 2));
+    assertThat(reads(lone)).containsExactly(new ReadIndexResult(1, 2));
   }
 
   @Test
@@ -99,7 +99,7 @@ final class ReadIndexTest {
 
     lone.receive("n3", new AppendResponse(2, last, false, 0, 1, 0, 0, 1, false, false));
 
-    assertThat(reads(lone)).containsExactly(new ReadGrant(1, 2));
+    assertThat(reads(lone)).containsExactly(new ReadIndexResult(1, 2));
   }
 
   @Test
@@ -116,7 +116,7 @@ final class ReadIndexTest {
     assertThat(lone.core().commitIndex()).isEqualTo(4);
     lone.receive("n2", LoneCore.acknowledgement(5, lone.only(AppendRequest.class).requestId(), 4));
 
-    assertThat(reads(lone)).containsExactly(new ReadGrant(1, 4));
+    assertThat(reads(lone)).containsExactly(new ReadIndexResult(1, 4));
   }
 
   @Test
@@ -129,7 +129,7 @@ final class ReadIndexTest {
     lone.server().read();
     lone.receive("n2", LoneCore.acknowledgement(2, lone.only(AppendRequest.class).requestId(), 2));
 
-    assertThat(reads(lone)).containsExactly(new ReadGrant(1, 2));
+    assertThat(reads(lone)).containsExactly(new ReadIndexResult(1, 2));
   }
 
   @Test
@@ -146,7 +146,7 @@ final class ReadIndexTest {
     old.read();
     cluster.run(1_000);
 
-    assertThat(old.reads()).containsExactly(new ReadGrant(1, -1));
+    assertThat(old.reads()).containsExactly(new ReadIndexResult(1, -1));
   }
 
   @Test
@@ -161,7 +161,7 @@ final class ReadIndexTest {
 
     assertThat(reads(lone))
         .containsExactlyInAnyOrder(
-            new ReadGrant(1, -1), new ReadGrant(2, -1), new ReadGrant(3, -1));
+            new ReadIndexResult(1, -1), new ReadIndexResult(2, -1), new ReadIndexResult(3, -1));
   }
 
   @Test
@@ -171,7 +171,7 @@ final class ReadIndexTest {
 
     lone.server().read();
 
-    assertThat(reads(lone)).containsExactly(new ReadGrant(1, -1));
+    assertThat(reads(lone)).containsExactly(new ReadIndexResult(1, -1));
   }
 
   @Test

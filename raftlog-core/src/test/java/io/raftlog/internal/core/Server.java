@@ -3,7 +3,7 @@ package io.raftlog.internal.core;
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.Disk.Entry;
 import io.raftlog.internal.core.Effects.Notice;
-import io.raftlog.internal.core.Effects.ReadGrant;
+import io.raftlog.internal.core.Effects.ReadIndexResult;
 import io.raftlog.internal.core.state.CoreConfig;
 import io.raftlog.internal.core.state.Recovered;
 import io.raftlog.internal.core.state.WantedControl;
@@ -32,7 +32,7 @@ final class Server {
   private final Disk disk = new Disk();
   private final SeededRandom random;
   private final List<Notice> notices = new ArrayList<>();
-  private final List<ReadGrant> reads = new ArrayList<>();
+  private final List<ReadIndexResult> reads = new ArrayList<>();
 
   /** By read, how much was committed when it was asked. */
   private final Map<Long, Long> pendingReads = new HashMap<>();
@@ -318,7 +318,7 @@ final class Server {
         e.from(), e.to(), e.formation(), e.fromIncarnation(), e.toIncarnation(), full);
   }
 
-  private void onRead(ReadGrant grant) {
+  private void onRead(ReadIndexResult grant) {
     Long asked = pendingReads.remove(grant.readId());
     if (asked == null) {
       throw new AssertionError(member + ": a read was answered twice: " + grant);
@@ -381,7 +381,7 @@ final class Server {
   }
 
   /** Answered reads since the beginning. */
-  List<ReadGrant> reads() {
+  List<ReadIndexResult> reads() {
     return reads;
   }
 

@@ -2,7 +2,7 @@ package io.raftlog.internal.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlog.internal.core.Effects.ReadGrant;
+import io.raftlog.internal.core.Effects.ReadIndexResult;
 import io.raftlog.internal.core.state.HardState;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -52,7 +52,7 @@ final class SingleNodeTest {
 
     node.read();
 
-    assertThat(node.reads()).containsExactly(new ReadGrant(1, 1));
+    assertThat(node.reads()).containsExactly(new ReadIndexResult(1, 1));
   }
 
   @Test
@@ -73,7 +73,7 @@ final class SingleNodeTest {
     assertThat(node.reads()).isEmpty();
     cluster.run(1);
 
-    assertThat(node.reads()).containsExactly(new ReadGrant(1, 7));
+    assertThat(node.reads()).containsExactly(new ReadIndexResult(1, 7));
   }
 
   @Test

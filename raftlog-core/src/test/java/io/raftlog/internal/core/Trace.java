@@ -1,7 +1,7 @@
 package io.raftlog.internal.core;
 
 import io.raftlog.internal.core.Effects.Notice;
-import io.raftlog.internal.core.Effects.ReadGrant;
+import io.raftlog.internal.core.Effects.ReadIndexResult;
 import io.raftlog.internal.core.Effects.RoleChange;
 import io.raftlog.internal.core.state.HardState;
 import io.raftlog.internal.core.state.Recovered;
@@ -107,7 +107,7 @@ final class Trace {
     line(server, () -> "commit %d".formatted(index));
   }
 
-  void read(Server server, ReadGrant grant) {
+  void read(Server server, ReadIndexResult grant) {
     line(
         server,
         () ->

@@ -32,7 +32,7 @@ final class VoteTallyTest {
   }
 
   private void refuse(String id) {
-    tally.refuse(new NodeId(id), incarnation(1));
+    tally.reject(new NodeId(id), incarnation(1));
   }
 
   @Test

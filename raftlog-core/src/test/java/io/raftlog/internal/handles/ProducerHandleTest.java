@@ -265,7 +265,7 @@ class ProducerHandleTest {
     }
 
     @Override
-    public CapacityWaiters room() {
+    public CapacityWaiters capacityWaiters() {
       return room;
     }
 

@@ -44,8 +44,8 @@ public final class Catalog implements StateMachine {
       state = Fields.decode(command, this::next);
       listener.accept(state);
       return decision(Decision.Kind.ACCEPTED, "");
-    } catch (Refusal refusal) {
-      return decision(refusal.kind, String.valueOf(refusal.getMessage()));
+    } catch (Rejection rejection) {
+      return decision(rejection.kind, String.valueOf(rejection.getMessage()));
     }
   }
 
@@ -85,11 +85,11 @@ public final class Catalog implements StateMachine {
       return state;
     }
     if (!state.roster().isAgreed()) {
-      throw new Refusal(Decision.Kind.OUTDATED, "the catalog has no members yet");
+      throw new Rejection(Decision.Kind.OUTDATED, "the catalog has no members yet");
     }
     for (CreatedLog log : logs) {
       if (state.log(log.name()).isPresent()) {
-        throw new Refusal(
+        throw new Rejection(
             Decision.Kind.CONFLICT, "a member without the backup has created log " + log.name());
       }
     }
@@ -121,10 +121,10 @@ public final class Catalog implements StateMachine {
       return state;
     }
     if (template.founders().planVersion() != state.roster().planVersion()) {
-      throw new Refusal(Decision.Kind.OUTDATED, "the voters are changing");
+      throw new Rejection(Decision.Kind.OUTDATED, "the voters are changing");
     }
     if (state.logs().size() >= MAX_LOGS) {
-      throw new Refusal(
+      throw new Rejection(
           Decision.Kind.CONFLICT,
           "the limit of %s logs created at runtime is reached; delete a log first"
               .formatted(MAX_LOGS));

@@ -42,19 +42,19 @@ public record LogTemplate(List<Long> values, Membership founders) {
    * id that a log receives at bootstrap. A log created at runtime cannot, because all raftlog
    * versions must derive the same formation id for it.
    */
-  public static LogTemplate ofNew(LogOptions options, Membership present) {
+  public static LogTemplate ofNew(LogOptions options, Membership current) {
     return of(
         options,
         options.compression() == Compression.OFF ? Compression.OFF : Compression.ON,
-        present);
+        current);
   }
 
   /** The template of a log that begins with the voters of a membership. */
-  public static LogTemplate of(LogOptions options, Membership present) {
-    return of(options, options.compression(), present);
+  public static LogTemplate of(LogOptions options, Membership current) {
+    return of(options, options.compression(), current);
   }
 
-  private static LogTemplate of(LogOptions options, Compression compression, Membership present) {
+  private static LogTemplate of(LogOptions options, Compression compression, Membership current) {
     List<Long> values =
         Stream.of(
                 LongStream.of(
@@ -78,7 +78,7 @@ public record LogTemplate(List<Long> values, Membership founders) {
     LogSettings settings =
         new LogSettings(options.maxProducers(), options.producerExpiry().toNanos());
     return new LogTemplate(
-        values, new Membership(present.voters(), List.of(), settings, present.planVersion()));
+        values, new Membership(current.voters(), List.of(), settings, current.planVersion()));
   }
 
   private static LongStream encode(Compression compression) {

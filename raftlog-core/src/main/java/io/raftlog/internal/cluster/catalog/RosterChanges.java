@@ -39,15 +39,15 @@ final class RosterChanges {
       return old;
     }
     if (old.phase() == Phase.CATCHING_UP || old.phase() == Phase.SWITCHING) {
-      throw new Refusal(
+      throw new Rejection(
           Decision.Kind.CONFLICT,
           "another membership change is in progress; wait for it, or cancel it: %s".formatted(old));
     }
     if (members.values().stream().noneMatch(member -> member.target() == MemberRole.VOTER)) {
-      throw Refusal.invalid("the cluster would have no voter; add another node first");
+      throw Rejection.invalid("the cluster would have no voter; add another node first");
     }
     if (members.size() > Membership.MAX_VOTERS) {
-      throw Refusal.invalid(
+      throw Rejection.invalid(
           "the limit of %s members is reached; remove a member first"
               .formatted(Membership.MAX_VOTERS));
     }
@@ -60,7 +60,7 @@ final class RosterChanges {
     boolean isRemoval = wanted.role() == MemberRole.NONE;
     if (member != null) {
       if (!isRemoval && !member.address().equals(wanted.address())) {
-        throw Refusal.invalid(
+        throw Rejection.invalid(
             "node %s is already a member at %s; to change its address, call replace with the same id twice"
                 .formatted(id, member.address()));
       }
@@ -79,14 +79,14 @@ final class RosterChanges {
   private void checkFree(String address) {
     List<NodeId> holders = old.ids(member -> member.address().equals(address));
     if (!holders.isEmpty()) {
-      throw Refusal.invalid(
+      throw Rejection.invalid(
           "member %s already has the address %s; use another address, or remove that member first"
               .formatted(holders.get(0), address));
     }
   }
 
-  private Refusal noMember(NodeId id) {
-    return Refusal.invalid("node %s is not a member: %s".formatted(id, old));
+  private Rejection noMember(NodeId id) {
+    return Rejection.invalid("node %s is not a member: %s".formatted(id, old));
   }
 
   /**

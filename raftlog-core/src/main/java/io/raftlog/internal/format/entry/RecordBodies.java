@@ -153,8 +153,8 @@ public final class RecordBodies {
   public static RecordBodies parse(ByteBuffer encoded, Predicate<String> maySend) {
     int end = encoded.limit();
     for (int at = encoded.position(); at < end; ) {
-      int room = end - at - EntryLayout.RECORD_HEADER_BYTES;
-      if (room < 0 || encoded.getInt(at) < 0 || encoded.getInt(at) > room) {
+      int remaining = end - at - EntryLayout.RECORD_HEADER_BYTES;
+      if (remaining < 0 || encoded.getInt(at) < 0 || encoded.getInt(at) > remaining) {
         throw new MalformedEntryException("malformed record at byte " + at);
       }
       at += EntryLayout.RECORD_HEADER_BYTES + encoded.getInt(at);

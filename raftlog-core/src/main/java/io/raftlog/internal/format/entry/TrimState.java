@@ -46,12 +46,12 @@ public record TrimState(long startOffset, long revision, @Nullable Retention ret
   }
 
   /** Whether the stored retention has a maximum size, which needs feature level 6. */
-  public boolean hasCeiling() {
+  public boolean hasMaxBytes() {
     return retention != null && retention.hasMaxBytes();
   }
 
   public int encodedBytes() {
-    return BYTES + (hasCeiling() ? Long.BYTES : 0);
+    return BYTES + (hasMaxBytes() ? Long.BYTES : 0);
   }
 
   public ByteBuffer encode() {

@@ -9,7 +9,8 @@ import java.util.BitSet;
  */
 final class Assignment {
   private final ConsumeCall call;
-  private ConsumerHeartbeat.Grant grant = new ConsumerHeartbeat.Grant(0, 0, new BitSet());
+  private ConsumerHeartbeat.SliceAssignment assignment =
+      new ConsumerHeartbeat.SliceAssignment(0, 0, new BitSet());
   private volatile long leaseEndNanos;
 
   Assignment(ConsumeCall call) {
@@ -22,8 +23,8 @@ final class Assignment {
    * accepted once the current lease has expired, because the higher term may belong to a deleted
    * log of the same name.
    */
-  boolean accepts(ConsumerHeartbeat.Grant next) {
-    return next.term() >= grant.term() || !hasLease(call.nowNanos());
+  boolean accepts(ConsumerHeartbeat.SliceAssignment next) {
+    return next.term() >= assignment.term() || !hasLease(call.nowNanos());
   }
 
   /**
@@ -31,10 +32,10 @@ final class Assignment {
    *
    * @param sinceNanos the time from which the leader counts the lease
    */
-  boolean renew(ConsumerHeartbeat.Grant next, long sinceNanos) {
-    boolean hasChanged = !next.equals(grant);
+  boolean renew(ConsumerHeartbeat.SliceAssignment next, long sinceNanos) {
+    boolean hasChanged = !next.equals(assignment);
     leaseEndNanos = sinceNanos + call.options().lease().toNanos();
-    grant = next;
+    assignment = next;
     return hasChanged;
   }
 
@@ -48,12 +49,12 @@ final class Assignment {
 
   /** Returns the assigned slices. The caller must not change the result. */
   BitSet slices() {
-    return grant.slices();
+    return assignment.slices();
   }
 
   /** Whether any leader has accepted this consumer. */
   boolean wasAdmitted() {
-    return grant.term() > 0;
+    return assignment.term() > 0;
   }
 
   /**
@@ -61,6 +62,6 @@ final class Assignment {
    * to keep slices, but not to claim them, because the current leader may have reassigned them.
    */
   boolean isOfCurrentLeader() {
-    return call.log().status().term() <= grant.term();
+    return call.log().status().term() <= assignment.term();
   }
 }

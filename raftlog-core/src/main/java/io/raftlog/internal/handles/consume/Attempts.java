@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
  * takes several steps:
  *
  * <ol>
- *   <li>An owner that claims a slice with a backlog stores an {@link AttemptNote} that says it is
+ *   <li>An owner that claims a slice with a backlog stores an {@link AttemptMarker} that says it is
  *       working.
- *   <li>If the next owner finds that note at the same offset, the slice is suspect: one of its next
- *       records may have caused a crash.
+ *   <li>If the next owner finds that marker at the same offset, the slice is suspect: one of its
+ *       next records may have caused a crash.
  *   <li>That owner delivers the next records one at a time, and stores each attempt before the
  *       call.
  *   <li>An owner that finds such an attempt knows that the process ended during that record.
@@ -73,7 +73,7 @@ final class Attempts {
     @Nullable ConsumerProblem problem;
 
     /** The kind of the last wait that the next owner must continue, and when that wait ends. */
-    AttemptNote.Kind waitKind = AttemptNote.Kind.BACKOFF;
+    AttemptMarker.Kind waitKind = AttemptMarker.Kind.BACKOFF;
 
     long dueMillis;
 
@@ -97,7 +97,7 @@ final class Attempts {
   private long clearedNanos;
 
   /** The total time spent on storing attempts in the log before suspect records were delivered. */
-  private long notingNanos;
+  private long markerWriteNanos;
 
   Attempts(ConsumeCall call) {
     this.call = call;
@@ -112,33 +112,34 @@ final class Attempts {
   }
 
   /**
-   * Continues from the note of the slice's previous owner: restores the record's attempt count, and
-   * marks the next records as suspect if that owner may have crashed.
+   * Continues from the marker of the slice's previous owner: restores the record's attempt count,
+   * and marks the next records as suspect if that owner may have crashed.
    */
-  void inherit(AttemptNote note, long offset) {
+  void inherit(AttemptMarker marker, long offset) {
     Tried tried = at(offset);
-    if (note.kind() == AttemptNote.Kind.WORKING || note.kind() == AttemptNote.Kind.CALLING) {
+    if (marker.kind() == AttemptMarker.Kind.WORKING
+        || marker.kind() == AttemptMarker.Kind.CALLING) {
       suspectUntil = call.log().endOffset();
     }
-    if (note.kind() == AttemptNote.Kind.CALLING) {
+    if (marker.kind() == AttemptMarker.Kind.CALLING) {
       String text =
           "the process ended during attempt %s of this record; fix the handler, or skip the record"
-              .formatted(note.attempts());
+              .formatted(marker.attempts());
       tried.ending = Ending.CRASHED;
-      tried.used = note.attempts();
-      tried.problem = note.attempts() < MIN_CRASHES ? null : failure(offset, text);
-    } else if (note.attempts() > 0) {
+      tried.used = marker.attempts();
+      tried.problem = marker.attempts() < MIN_CRASHES ? null : failure(offset, text);
+    } else if (marker.attempts() > 0) {
       // Deliver the record alone, because a failed batch does not count as an attempt. Allow at
       // least one more attempt, because this instance may have a corrected handler.
       singlyUntil = offset + 1;
-      tried.used = Math.min(note.attempts(), call.options().attempts() - 1);
+      tried.used = Math.min(marker.attempts(), call.options().attempts() - 1);
       tried.problem =
           failure(
               offset,
               "the record failed in attempt %s on a previous owner, whose log names the exception"
-                  .formatted(note.attempts()));
+                  .formatted(marker.attempts()));
     }
-    if (note.kind() == AttemptNote.Kind.POSTPONED) {
+    if (marker.kind() == AttemptMarker.Kind.POSTPONED) {
       tried.problem =
           ConsumerProblem.retryLater(offset, "the previous owner's handler has requested a wait");
     }
@@ -180,7 +181,7 @@ final class Attempts {
     if (cleared < SMALL_BATCH || offset < singlyUntil || used(offset) > 0) {
       return 1;
     }
-    if (notingNanos >= Timings.PROMPT_NANOS) {
+    if (markerWriteNanos >= Timings.PROMPT_NANOS) {
       // Storing each attempt takes too long on this network. Use small batches, even if the handler
       // accepts only one record per call.
       return SMALL_BATCH;
@@ -190,8 +191,8 @@ final class Attempts {
         : 1;
   }
 
-  void noted(long nanos) {
-    notingNanos += nanos;
+  void markerStored(long nanos) {
+    markerWriteNanos += nanos;
   }
 
   void suspectsSucceeded(int records, long nanos) {
@@ -216,7 +217,7 @@ final class Attempts {
     int limit = call.options().attempts();
     return used(offset)
         >= (hasCrashed(offset)
-            ? Math.max(MIN_CRASHES, Math.min(limit, AttemptNote.MAX_ATTEMPTS))
+            ? Math.max(MIN_CRASHES, Math.min(limit, AttemptMarker.MAX_ATTEMPTS))
             : limit);
   }
 
@@ -254,7 +255,7 @@ final class Attempts {
   }
 
   /** Remembers a wait that the next owner must continue. */
-  void waits(long offset, AttemptNote.Kind kind, long dueMillis) {
+  void waits(long offset, AttemptMarker.Kind kind, long dueMillis) {
     Tried tried = at(offset);
     tried.waitKind = kind;
     tried.dueMillis = dueMillis;
@@ -272,20 +273,20 @@ final class Attempts {
     return last.offset == offset ? last.problem : null;
   }
 
-  /** Returns the note to store for the next owner while no handler call is running. */
-  AttemptNote note(long offset) {
+  /** Returns the marker to store for the next owner while no handler call is running. */
+  AttemptMarker marker(long offset) {
     int used = used(offset);
     if (hasCrashed(offset)) {
-      return new AttemptNote(AttemptNote.Kind.CALLING, used);
+      return new AttemptMarker(AttemptMarker.Kind.CALLING, used);
     }
     boolean isWaiting = last.offset == offset && last.dueMillis > call.ports().wallMillis();
     if (!isWaiting && isExamining(offset)) {
-      return new AttemptNote(AttemptNote.Kind.WORKING, used);
+      return new AttemptMarker(AttemptMarker.Kind.WORKING, used);
     }
     // Store the due time even if it has passed. Without it, the next owner would wait for the whole
     // backoff a second time.
     return isWaiting || used > 0
-        ? new AttemptNote(last.waitKind, used, last.dueMillis)
-        : AttemptNote.NONE;
+        ? new AttemptMarker(last.waitKind, used, last.dueMillis)
+        : AttemptMarker.NONE;
   }
 }

@@ -15,8 +15,8 @@ public interface ClientSession {
   boolean mayConsume(String logId, String name);
 
   /** Sends the client an encoded {@link ConsumerHeartbeat} with an assignment. */
-  void grant(ByteBuffer report);
+  void sendAssignment(ByteBuffer report);
 
   /** Rejects one of the client's consumers, because it lacks permissions or a limit is reached. */
-  void refuse(long consumer, boolean lacksRights, String why);
+  void reject(long consumer, boolean lacksRights, String why);
 }

@@ -29,7 +29,7 @@ import java.util.stream.LongStream;
  *     encoding appends each consumer's instance and connection epoch after the assignments. If any
  *     is unfit, it appends those fields and then whether each consumer is {@linkplain Fitness
  *     healthy enough} to own slices
- * @param grants the assignments for the receiver's consumers on the logs that the sender leads
+ * @param assignments the assignments for the receiver's consumers on the logs that the sender leads
  * @param isLast whether the sender is closing, so that it accepts no further lease. It is encoded
  *     after those flags, and only if it is true or the extension follows
  */
@@ -38,7 +38,7 @@ record ConsumerHeartbeat(
     long stampNanos,
     Echo echo,
     List<Entry> consumers,
-    List<Grant> grants,
+    List<SliceAssignment> assignments,
     boolean isLast) {
   /**
    * The maximum size of the protobuf extension per consumer, which bounds the memory for decoding
@@ -47,8 +47,12 @@ record ConsumerHeartbeat(
   private static final int MAX_EXTENSION_BYTES_PER_CONSUMER = 256;
 
   ConsumerHeartbeat(
-      long session, long stampNanos, Echo echo, List<Entry> consumers, List<Grant> grants) {
-    this(session, stampNanos, echo, consumers, grants, false);
+      long session,
+      long stampNanos,
+      Echo echo,
+      List<Entry> consumers,
+      List<SliceAssignment> assignments) {
+    this(session, stampNanos, echo, consumers, assignments, false);
   }
 
   /** Identifies a heartbeat. */
@@ -91,7 +95,7 @@ record ConsumerHeartbeat(
   }
 
   /** The slices that the leader of a term has assigned to a consumer. */
-  record Grant(long consumer, long term, BitSet slices) {}
+  record SliceAssignment(long consumer, long term, BitSet slices) {}
 
   ByteBuffer encode() {
     byte[] extension = encodeExtension();
@@ -104,7 +108,7 @@ record ConsumerHeartbeat(
               out.writeLong(echo.session());
               out.writeLong(echo.stampNanos());
               Fields.writeList(consumers, ConsumerHeartbeat::writeEntry, out);
-              Fields.writeList(grants, ConsumerHeartbeat::writeGrant, out);
+              Fields.writeList(assignments, ConsumerHeartbeat::writeAssignment, out);
               boolean hasFitness =
                   hasLastFlag || consumers.stream().anyMatch(entry -> !entry.member().isFit());
               if (hasFitness || consumers.stream().anyMatch(entry -> entry.attachment() != 0)) {
@@ -149,11 +153,14 @@ record ConsumerHeartbeat(
     long stampNanos = in.readLong();
     Echo echo = new Echo(in.readLong(), in.readLong());
     List<Entry> entries = Fields.readList(in, entry -> readEntry(from, entry));
-    List<Grant> grants =
+    List<SliceAssignment> assignments =
         Fields.readList(
-            in, grant -> new Grant(grant.readLong(), grant.readLong(), readSlices(grant)));
+            in,
+            assignment ->
+                new SliceAssignment(
+                    assignment.readLong(), assignment.readLong(), readSlices(assignment)));
     if (in.available() == 0) {
-      return new ConsumerHeartbeat(session, stampNanos, echo, entries, grants);
+      return new ConsumerHeartbeat(session, stampNanos, echo, entries, assignments);
     }
     List<Entry> named = new ArrayList<>();
     for (Entry entry : entries) {
@@ -174,7 +181,7 @@ record ConsumerHeartbeat(
       named.replaceAll(
           entry -> entry.with(byId.getOrDefault(entry.member().id(), ConsumerDetails.NONE)));
     }
-    return new ConsumerHeartbeat(session, stampNanos, echo, named, grants, isLast);
+    return new ConsumerHeartbeat(session, stampNanos, echo, named, assignments, isLast);
   }
 
   private static void writeEntry(Entry entry, DataOutputStream out) throws IOException {
@@ -227,10 +234,11 @@ record ConsumerHeartbeat(
         0);
   }
 
-  private static void writeGrant(Grant grant, DataOutputStream out) throws IOException {
-    out.writeLong(grant.consumer());
-    out.writeLong(grant.term());
-    writeSlices(grant.slices(), out);
+  private static void writeAssignment(SliceAssignment assignment, DataOutputStream out)
+      throws IOException {
+    out.writeLong(assignment.consumer());
+    out.writeLong(assignment.term());
+    writeSlices(assignment.slices(), out);
   }
 
   private static void writeSlices(BitSet slices, DataOutputStream out) throws IOException {

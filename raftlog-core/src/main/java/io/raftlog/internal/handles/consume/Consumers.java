@@ -175,19 +175,20 @@ public final class Consumers {
     timer.execute(
         () -> {
           if (peers.receive(from, report, timer.nowNanos())) {
-            grant(report.grants(), report.echo().stampNanos());
+            applyAssignments(report.assignments(), report.echo().stampNanos());
           }
         },
         0);
   }
 
-  private void grant(List<ConsumerHeartbeat.Grant> grants, long sinceNanos) {
-    for (ConsumerHeartbeat.Grant grant : grants) {
-      GroupConsumer consumer = own.get(grant.consumer());
+  private void applyAssignments(
+      List<ConsumerHeartbeat.SliceAssignment> assignments, long sinceNanos) {
+    for (ConsumerHeartbeat.SliceAssignment assignment : assignments) {
+      GroupConsumer consumer = own.get(assignment.consumer());
       if (consumer != null) {
-        consumer.grant(grant, sinceNanos);
+        consumer.applyAssignment(assignment, sinceNanos);
       } else {
-        remoteConsumers.grant(grant, sinceNanos, timer.nowNanos());
+        remoteConsumers.forwardAssignment(assignment, sinceNanos, timer.nowNanos());
       }
     }
   }
@@ -196,7 +197,7 @@ public final class Consumers {
    * Returns the handler for the heartbeats of a client connection. It throws for a malformed
    * heartbeat. If several heartbeats are waiting for the timer, only the newest is processed.
    */
-  public Consumer<ByteBuffer> visit(ClientSession connection) {
+  public Consumer<ByteBuffer> heartbeatHandler(ClientSession connection) {
     AtomicReference<@Nullable ConsumerHeartbeat> newest = new AtomicReference<>();
     Set<Long> reported = new HashSet<>();
     Runnable take =
@@ -220,7 +221,7 @@ public final class Consumers {
    * Tells one of this client's consumers that the member to which the client is connected has
    * rejected it. Called only on a client.
    */
-  public void refuse(long id, RuntimeException cause) {
+  public void reject(long id, RuntimeException cause) {
     Optional.ofNullable(own.get(id)).ifPresent(consumer -> consumer.rejected(cause));
   }
 
@@ -313,7 +314,7 @@ public final class Consumers {
     }
     peers.send(round, entries, isRenewal, now);
     Leases.Renewal local = round.renewalOf(ports.self());
-    grant(local.grants, local.latestNanos);
+    applyAssignments(local.assignments, local.latestNanos);
     if (isLast) {
       closed.complete(null);
     } else {

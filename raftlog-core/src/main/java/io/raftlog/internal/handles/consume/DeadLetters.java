@@ -197,9 +197,9 @@ public final class DeadLetters {
    * record was trimmed. A trimmed record must precede the retention hold, so it does not belong to
    * the unfinished move.
    */
-  private static CompletableFuture<Long> sourceOffsetOf(RaftLog target, long letter) {
+  private static CompletableFuture<Long> sourceOffsetOf(RaftLog target, long deadLetterOffset) {
     return target
-        .read(letter, 1)
+        .read(deadLetterOffset, 1)
         .thenApply(
             result ->
                 DeadLetter.header(result.records().get(0), DeadLetter.OFFSET)

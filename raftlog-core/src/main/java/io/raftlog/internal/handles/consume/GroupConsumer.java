@@ -233,7 +233,7 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
   }
 
   /** Applies a leader's assignment, whose lease counts from the given time. */
-  void grant(ConsumerHeartbeat.Grant next, long sinceNanos) {
+  void applyAssignment(ConsumerHeartbeat.SliceAssignment next, long sinceNanos) {
     tasks.execute(
         () -> {
           if (assignment.accepts(next)) {

@@ -46,7 +46,7 @@ final class Leases {
    * their leases.
    */
   static final class Renewal {
-    final List<ConsumerHeartbeat.Grant> grants = new ArrayList<>();
+    final List<ConsumerHeartbeat.SliceAssignment> assignments = new ArrayList<>();
     long latestNanos;
 
     Renewal(long nowNanos) {
@@ -179,7 +179,7 @@ final class Leases {
     SliceAssignor.Shares shares =
         log.positions().marks().isPaused(id)
             ? new SliceAssignor.Shares()
-            : assignor.grants(
+            : assignor.assign(
                 live,
                 slices -> log.positions().get(id.slice(0, slices)) != null,
                 knowsAll,
@@ -195,8 +195,9 @@ final class Leases {
     for (Reported each : consumers) {
       Renewal renewal = round.renewalOf(each.node);
       renewal.latestNanos = Nanos.earlier(renewal.latestNanos, tenure.renewableUntilNanos());
-      renewal.grants.add(
-          new ConsumerHeartbeat.Grant(each.member().id(), tenure.term(), shares.of(each.member())));
+      renewal.assignments.add(
+          new ConsumerHeartbeat.SliceAssignment(
+              each.member().id(), tenure.term(), shares.of(each.member())));
     }
   }
 

@@ -37,7 +37,8 @@ final class Peers {
    */
   private record MemberState(GroupMember member, long attachment) {}
 
-  private record Sent(List<MemberState> states, List<ConsumerHeartbeat.Grant> grants) {}
+  private record Sent(
+      List<MemberState> states, List<ConsumerHeartbeat.SliceAssignment> assignments) {}
 
   private final ConsumerPorts ports;
   private final Runnable onNews;
@@ -182,7 +183,7 @@ final class Peers {
     }
     for (NodeId peer : all) {
       Leases.Renewal renewal = round.renewalOf(peer);
-      Sent next = new Sent(states, renewal.grants);
+      Sent next = new Sent(states, renewal.assignments);
       boolean asks = toAsk.remove(peer) && heard.containsKey(peer);
       if (asks) {
         // Request a response by sending a heartbeat without an echo, to which every version
@@ -194,7 +195,7 @@ final class Peers {
           || isClosed
           || isRenewal
           || !next.equals(sent.get(peer))) {
-        send(peer, echoOf(peer, renewal), own, next.grants, nowNanos);
+        send(peer, echoOf(peer, renewal), own, next.assignments, nowNanos);
         sent.put(peer, next);
       }
     }
@@ -218,9 +219,9 @@ final class Peers {
       NodeId peer,
       ConsumerHeartbeat.Echo echo,
       List<ConsumerHeartbeat.Entry> own,
-      List<ConsumerHeartbeat.Grant> grants,
+      List<ConsumerHeartbeat.SliceAssignment> assignments,
       long nowNanos) {
     ports.send(
-        peer, new ConsumerHeartbeat(session, nowNanos, echo, own, grants, isClosed).encode());
+        peer, new ConsumerHeartbeat(session, nowNanos, echo, own, assignments, isClosed).encode());
   }
 }

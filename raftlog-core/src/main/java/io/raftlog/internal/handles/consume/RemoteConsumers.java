@@ -47,12 +47,13 @@ final class RemoteConsumers {
    * An assignment from the leader, and the time from which its lease counts: when this member sent
    * the heartbeat to which the assignment responds.
    */
-  private record Granted(ConsumerHeartbeat.Grant grant, long sinceNanos) {}
+  private record ReceivedAssignment(
+      ConsumerHeartbeat.SliceAssignment assignment, long sinceNanos) {}
 
   private final ConsumerPorts ports;
   private final long session;
   private final Map<Long, RemoteConsumer> remoteConsumers = new ConcurrentSkipListMap<>();
-  private final Map<Long, Granted> grants = new HashMap<>();
+  private final Map<Long, ReceivedAssignment> assignments = new HashMap<>();
 
   RemoteConsumers(ConsumerPorts ports, long session) {
     this.ports = ports;
@@ -93,13 +94,13 @@ final class RemoteConsumers {
     }
     boolean hasNew =
         report.consumers().stream().anyMatch(e -> !remoteConsumers.containsKey(e.member().id()));
-    long room = hasNew ? roomOf(connection.principal()) : 0;
+    long capacity = hasNew ? capacityOf(connection.principal()) : 0;
     ConsumerHeartbeat.Echo echo = new ConsumerHeartbeat.Echo(report.session(), report.stampNanos());
     for (ConsumerHeartbeat.Entry entry : report.consumers()) {
       GroupMember member = entry.member();
       RemoteConsumer last = remoteConsumers.get(member.id());
-      if (admits(connection, member, last, room)) {
-        room -= last == null ? 1 : 0;
+      if (admits(connection, member, last, capacity)) {
+        capacity -= last == null ? 1 : 0;
         ConsumerHeartbeat.Entry named = entry.of(connection.client(), connection.attachment());
         remoteConsumers.put(member.id(), new RemoteConsumer(named, connection, echo, nowNanos));
         isNews |= last == null || !last.entry().member().equals(member);
@@ -107,7 +108,7 @@ final class RemoteConsumers {
           // The client has reconnected, and may have used another member in between. Drop the
           // stored assignment, because forwarding its old start time would shorten the client's
           // lease.
-          grants.remove(member.id());
+          assignments.remove(member.id());
           isNews = true;
         }
         pass(member.id(), nowNanos);
@@ -116,7 +117,7 @@ final class RemoteConsumers {
     return isNews;
   }
 
-  private long roomOf(String principal) {
+  private long capacityOf(String principal) {
     long own =
         remoteConsumers.values().stream()
             .filter(g -> g.connection().principal().equals(principal))
@@ -125,9 +126,9 @@ final class RemoteConsumers {
   }
 
   private boolean admits(
-      ClientSession connection, GroupMember member, @Nullable RemoteConsumer last, long room) {
+      ClientSession connection, GroupMember member, @Nullable RemoteConsumer last, long capacity) {
     if (!connection.mayConsume(member.logId(), member.name())) {
-      connection.refuse(
+      connection.reject(
           member.id(),
           true,
           "principal \"%s\" may not consume \"%s\" on log %s; it needs the read and subscribe permissions"
@@ -138,47 +139,50 @@ final class RemoteConsumers {
       return last.connection().principal().equals(connection.principal())
           && last.entry().attachment() <= connection.attachment();
     }
-    if (room <= 0) {
-      connection.refuse(
+    if (capacity <= 0) {
+      connection.reject(
           member.id(),
           false,
           "member %s rejected the consumer: consumer limit reached (%s for all clients, and half as many per principal)"
               .formatted(ports.self(), MAX_CONSUMERS));
     }
-    return room > 0 && ports.port(member.logId()).isPresent();
+    return capacity > 0 && ports.port(member.logId()).isPresent();
   }
 
   /**
    * Stores an assignment if it is for a remote consumer. A changed assignment is forwarded
    * immediately, and an unchanged one in response to the client's next heartbeat.
    */
-  void grant(ConsumerHeartbeat.Grant grant, long sinceNanos, long nowNanos) {
-    if (remoteConsumers.containsKey(grant.consumer())) {
-      Granted last = grants.put(grant.consumer(), new Granted(grant, sinceNanos));
-      if (last == null || !last.grant().equals(grant)) {
-        pass(grant.consumer(), nowNanos);
+  void forwardAssignment(
+      ConsumerHeartbeat.SliceAssignment assignment, long sinceNanos, long nowNanos) {
+    if (remoteConsumers.containsKey(assignment.consumer())) {
+      ReceivedAssignment last =
+          assignments.put(assignment.consumer(), new ReceivedAssignment(assignment, sinceNanos));
+      if (last == null || !last.assignment().equals(assignment)) {
+        pass(assignment.consumer(), nowNanos);
       }
     }
   }
 
   private void pass(long id, long nowNanos) {
     RemoteConsumer remote = remoteConsumers.get(id);
-    Granted granted = grants.get(id);
-    if (remote != null && granted != null) {
-      long earlierNanos = Math.max(0, remote.arrivedNanos() - granted.sinceNanos());
+    ReceivedAssignment received = assignments.get(id);
+    if (remote != null && received != null) {
+      long earlierNanos = Math.max(0, remote.arrivedNanos() - received.sinceNanos());
       ConsumerHeartbeat.Echo echo =
           new ConsumerHeartbeat.Echo(
               remote.echo().session(), remote.echo().stampNanos() - earlierNanos);
       remote
           .connection()
-          .grant(
-              new ConsumerHeartbeat(session, nowNanos, echo, List.of(), List.of(granted.grant()))
+          .sendAssignment(
+              new ConsumerHeartbeat(
+                      session, nowNanos, echo, List.of(), List.of(received.assignment()))
                   .encode());
     }
   }
 
   private boolean remove(long id) {
-    grants.remove(id);
+    assignments.remove(id);
     return remoteConsumers.remove(id) != null;
   }
 

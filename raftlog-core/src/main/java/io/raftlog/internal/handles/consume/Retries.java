@@ -47,15 +47,15 @@ final class Retries {
    * Restores the attempt count and any unfinished backoff that the slice's previous owner has
    * stored in the log.
    */
-  void inherit(Slice slice, AttemptNote note) {
+  void inherit(Slice slice, AttemptMarker marker) {
     long offset = slice.position;
-    slice.attempts.inherit(note, offset);
+    slice.attempts.inherit(marker, offset);
     if (slice.attempts.hasCrashed(offset)) {
       LOG.warn(
           "{} offset={} the previous owner ended during attempt {} of this record",
           call.label(),
           offset,
-          note.attempts());
+          marker.attempts());
       if (call.options().deadLetters().isEmpty() && slice.attempts.areExhausted(offset)) {
         // Wait before the next attempt, so that an operator has time to skip the record.
         steps.waitFor(slice, call.options().maxBackoff().toNanos());
@@ -65,11 +65,11 @@ final class Retries {
           "{} offset={} an earlier owner ended before it committed; the next records are delivered one at a time, in case one of them caused that",
           call.label(),
           offset);
-    } else if (note.isWait()) {
-      continueWait(slice, note);
-    } else if (note.attempts() > 0) {
+    } else if (marker.isWait()) {
+      continueWait(slice, marker);
+    } else if (marker.attempts() > 0) {
       // The previous owner stored no due time, as happens with earlier releases.
-      waitOnAnyOwner(slice, AttemptNote.Kind.BACKOFF, call.backoffNanos(note.attempts()), 0);
+      waitOnAnyOwner(slice, AttemptMarker.Kind.BACKOFF, call.backoffNanos(marker.attempts()), 0);
     }
   }
 
@@ -77,13 +77,13 @@ final class Retries {
    * Resumes the previous owner's wait. A backoff is capped at this instance's maximum, so that a
    * shorter setting applies immediately.
    */
-  private void continueWait(Slice slice, AttemptNote note) {
-    long nanos = TimeUnit.MILLISECONDS.toNanos(note.dueMillis() - call.ports().wallMillis());
-    if (note.kind() == AttemptNote.Kind.BACKOFF) {
+  private void continueWait(Slice slice, AttemptMarker marker) {
+    long nanos = TimeUnit.MILLISECONDS.toNanos(marker.dueMillis() - call.ports().wallMillis());
+    if (marker.kind() == AttemptMarker.Kind.BACKOFF) {
       nanos = Math.min(nanos, call.options().maxBackoff().toNanos());
     }
     slice.attempts.waits(
-        slice.position, note.kind(), call.ports().wallMillis() + nanos / 1_000_000);
+        slice.position, marker.kind(), call.ports().wallMillis() + nanos / 1_000_000);
     if (nanos > 0) {
       steps.waitFor(slice, nanos);
     }
@@ -93,7 +93,7 @@ final class Retries {
    * Makes a slice wait for {@code nanos}, and records the due time so that a new owner would
    * continue the wait. This owner waits for at least {@code minNanos}.
    */
-  private void waitOnAnyOwner(Slice slice, AttemptNote.Kind kind, long nanos, long minNanos) {
+  private void waitOnAnyOwner(Slice slice, AttemptMarker.Kind kind, long nanos, long minNanos) {
     // Add 2 ms so that the wait never ends early, because both this duration and the wall clock are
     // rounded down to milliseconds.
     long millis = TimeUnit.NANOSECONDS.toMillis(nanos) + 2;
@@ -169,7 +169,7 @@ final class Retries {
           offset,
           used,
           failed.cause());
-      waitOnAnyOwner(slice, AttemptNote.Kind.BACKOFF, call.backoffNanos(used), minWaitNanos);
+      waitOnAnyOwner(slice, AttemptMarker.Kind.BACKOFF, call.backoffNanos(used), minWaitNanos);
     }
   }
 
@@ -185,7 +185,7 @@ final class Retries {
     } else {
       slice.attempts.postponed(
           offset, ConsumerProblem.retryLater(offset, String.valueOf(later.getMessage())));
-      waitOnAnyOwner(slice, AttemptNote.Kind.POSTPONED, nanos, 0);
+      waitOnAnyOwner(slice, AttemptMarker.Kind.POSTPONED, nanos, 0);
     }
   }
 
@@ -247,7 +247,7 @@ final class Retries {
             "cannot write the dead letter to log %s; fix the cause, or skip the record: %s"
                 .formatted(target, failure)));
     slice.restartAt(offset);
-    steps.waitFor(slice, nanos, () -> steps.claim(slice, note -> {}));
+    steps.waitFor(slice, nanos, () -> steps.claim(slice, marker -> {}));
   }
 
   /** Handles a failed read at the slice's position. */

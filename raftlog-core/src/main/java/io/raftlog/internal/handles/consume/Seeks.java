@@ -83,7 +83,7 @@ public final class Seeks {
         .thenCompose(
             claim ->
                 claim.isDone()
-                    ? log.append(new ControlRun.Position(slice, claim.inForce(), offset))
+                    ? log.append(new ControlRun.Position(slice, claim.currentEpoch(), offset))
                         .thenAccept(moved -> {})
                     : done());
   }
@@ -120,7 +120,7 @@ public final class Seeks {
                     .filter(record -> record.offset() == offset)
                     .map(record -> group.slice(Batch.sliceOf(record, count), count))
                     .toList())
-        .exceptionally(damaged -> slices);
+        .exceptionally(unreadable -> slices);
   }
 
   /**

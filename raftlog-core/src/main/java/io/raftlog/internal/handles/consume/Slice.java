@@ -38,7 +38,7 @@ final class Slice {
   /** The kinds of log writes that a slice makes. */
   enum Write {
     CLAIM,
-    NOTE,
+    MARKER,
     DEAD_LETTER,
     COMMIT
   }
@@ -173,7 +173,7 @@ final class Slice {
   boolean isFenced() {
     return claim.isHeld()
         && !isWriting(Write.CLAIM)
-        && !isWriting(Write.NOTE)
+        && !isWriting(Write.MARKER)
         && claim.isReplaced();
   }
 

@@ -78,7 +78,7 @@ final class SliceAssignor {
    * @param isStored whether the log has the subscription with a number of slices
    * @param knowsAll false while a consumer that this node has not heard from may have a lease
    */
-  Shares grants(List<GroupMember> live, IntPredicate isStored, boolean knowsAll, long nowNanos) {
+  Shares assign(List<GroupMember> live, IntPredicate isStored, boolean knowsAll, long nowNanos) {
     seniority.update(live, nowNanos);
     int slices = sliceCount(live, isStored);
     List<GroupMember> takers =

@@ -23,9 +23,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class SliceClaim {
   /**
-   * The offset at which a claimed slice continues, and the previous owner's note about that record.
+   * The offset at which a claimed slice continues, and the previous owner's marker about that
+   * record.
    */
-  record Start(long offset, AttemptNote note) {}
+  record Start(long offset, AttemptMarker marker) {}
 
   final SubscriptionId id;
 
@@ -37,7 +38,7 @@ final class SliceClaim {
 
   private final ConsumeCall call;
   private volatile long generation;
-  private volatile Start noted = new Start(-1, AttemptNote.NONE);
+  private volatile Start storedMarker = new Start(-1, AttemptMarker.NONE);
   private volatile boolean isClosed;
   private long committed = -1;
 
@@ -60,26 +61,26 @@ final class SliceClaim {
    */
   CompletableFuture<Start> take() {
     Optional.ofNullable(deadLetters).ifPresent(DeadLetters::close);
-    DeadLetters letters =
+    DeadLetters writer =
         call.options().deadLetters().map(target -> new DeadLetters(call, id, target)).orElse(null);
-    deadLetters = letters;
-    if (letters == null) {
+    deadLetters = writer;
+    if (writer == null) {
       return claim();
     }
-    return letters
+    return writer
         .takeOver()
         .thenCompose(done -> claim())
         .thenCompose(
             start ->
-                letters
+                writer
                     .settle(start.offset, this::commit)
                     .thenApply(
                         offset ->
-                            offset == start.offset ? start : new Start(offset, AttemptNote.NONE)))
+                            offset == start.offset ? start : new Start(offset, AttemptMarker.NONE)))
         .whenComplete(
             (start, thrown) -> {
               if (isClosed) {
-                letters.close();
+                writer.close();
               }
             });
   }
@@ -90,20 +91,20 @@ final class SliceClaim {
       return CompletableFuture.failedFuture(fenced());
     }
     long now = call.ports().wallMillis();
-    AttemptNote note =
-        AttemptNote.decode(known.nonce(), known.position(), now)
+    AttemptMarker marker =
+        AttemptMarker.decode(known.nonce(), known.position(), now)
             .afterClaim(known.position() < call.log().endOffset(), now);
-    return claim(known.generation(), known.position(), note)
-        .thenApply(offset -> new Start(offset, AttemptNote.decode(known.nonce(), offset, now)));
+    return claim(known.generation(), known.position(), marker)
+        .thenApply(offset -> new Start(offset, AttemptMarker.decode(known.nonce(), offset, now)));
   }
 
-  private CompletableFuture<Long> claim(long replaces, long offset, AttemptNote note) {
-    long encoded = note.encode(offset, call.ports().nonce(), call.ports().wallMillis());
+  private CompletableFuture<Long> claim(long replaces, long offset, AttemptMarker marker) {
+    long encoded = marker.encode(offset, call.ports().nonce(), call.ports().wallMillis());
     return append(new ControlRun.Claim(id, replaces, encoded, 0))
         .thenApply(
             outcome -> {
-              generation = outcome.inForce();
-              noted = new Start(offset, note);
+              generation = outcome.currentEpoch();
+              storedMarker = new Start(offset, marker);
               return outcome.next();
             });
   }
@@ -207,22 +208,22 @@ final class SliceClaim {
     return offset <= committed;
   }
 
-  boolean hasNoted(long offset, AttemptNote note) {
-    Start last = noted;
-    return note.equals(last.offset == offset ? last.note : AttemptNote.NONE);
+  boolean hasStoredMarker(long offset, AttemptMarker marker) {
+    Start last = storedMarker;
+    return marker.equals(last.offset == offset ? last.marker : AttemptMarker.NONE);
   }
 
-  /** Commits an offset, and stores a note about the record there. */
-  CompletableFuture<?> note(long offset, AttemptNote note) {
-    // Wait for the commit in flight. A note is stored by a new claim, which counts as a change of
+  /** Commits an offset, and stores a marker about the record there. */
+  CompletableFuture<?> storeMarker(long offset, AttemptMarker marker) {
+    // Wait for the commit in flight. A marker is stored by a new claim, which counts as a change of
     // the owner and would fence that commit.
     CompletableFuture<?> before =
         commit == null ? CompletableFuture.completedFuture(null) : commit.then();
     CompletableFuture<?> reached =
         hasCommitted(offset) ? before : CompletableFuture.allOf(before, commit(offset));
-    return hasNoted(offset, note)
+    return hasStoredMarker(offset, marker)
         ? reached
-        : reached.thenCompose(done -> claim(generation, offset, note));
+        : reached.thenCompose(done -> claim(generation, offset, marker));
   }
 
   CompletableFuture<Void> sendToDeadLetters(LogRecord record, Throwable cause) {

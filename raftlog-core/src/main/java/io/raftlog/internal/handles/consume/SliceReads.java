@@ -99,7 +99,7 @@ final class SliceReads {
     }
 
     void cancel() {
-      underWay.remove(this);
+      inFlight.remove(this);
       result.cancel(false);
       lease.release();
     }
@@ -120,7 +120,7 @@ final class SliceReads {
   private final ConsumeCall call;
   private final Collection<Slice> slices;
   private final Runnable wakeUp;
-  private final List<Read> underWay = new ArrayList<>();
+  private final List<Read> inFlight = new ArrayList<>();
   private final ReadSize size = new ReadSize(READ_RECORDS);
   private final RateLimit parallelScans = new RateLimit(Timings.PARALLEL_SCAN_NANOS);
   private ReadLease.Kind kind = ReadLease.Kind.SLOW;
@@ -137,7 +137,7 @@ final class SliceReads {
 
   /** Hands the records of the finished reads to the slices. */
   void collect() {
-    for (Read read : List.copyOf(underWay)) {
+    for (Read read : List.copyOf(inFlight)) {
       if (read.result.isDone()) {
         ended(read);
       }
@@ -149,7 +149,7 @@ final class SliceReads {
    * tick.
    */
   @Nullable String stall(long nowNanos) {
-    for (Read read : underWay) {
+    for (Read read : inFlight) {
       if (read.from < call.log().endOffset() && !read.result.isDone()) {
         long dueNanos = read.dueNanos.orElse(nowNanos);
         read.dueNanos = OptionalLong.of(dueNanos);
@@ -172,7 +172,7 @@ final class SliceReads {
   /** Begins the reads that are needed, and cancels the others. */
   void fetch(int freeThreads) {
     slices.forEach(this::maybeDropWaitingRecords);
-    for (Read read : List.copyOf(underWay)) {
+    for (Read read : List.copyOf(inFlight)) {
       if (slices.stream().noneMatch(read::serves)) {
         read.cancel();
       }
@@ -185,7 +185,7 @@ final class SliceReads {
       if (!hasSpace(slice, FEW_CHUNKS) || isServed(slice)) {
         continue;
       }
-      if (hasBacklog(slice.cursor) && underWay.stream().anyMatch(read -> hasBacklog(read.from))) {
+      if (hasBacklog(slice.cursor) && inFlight.stream().anyMatch(read -> hasBacklog(read.from))) {
         mayScanInParallel = mayScanInParallel || parallelScans.isDue(call.nowNanos());
         if (!mayScanInParallel) {
           continue;
@@ -222,7 +222,7 @@ final class SliceReads {
   }
 
   private boolean isServed(Slice slice) {
-    for (Read read : underWay) {
+    for (Read read : inFlight) {
       if (read.serves(slice)) {
         return true;
       }
@@ -243,7 +243,7 @@ final class SliceReads {
     if (offset >= call.log().endOffset()) {
       // Cancel the other reads that wait at the end of the log. One read can wait for all slices
       // that have caught up.
-      for (Read read : List.copyOf(underWay)) {
+      for (Read read : List.copyOf(inFlight)) {
         if (read.beganAtEnd && !read.result.isDone() && !read.waitsForMemory) {
           first = Math.min(first, read.from);
           read.cancel();
@@ -258,7 +258,7 @@ final class SliceReads {
       return;
     }
     Read read = new Read(readers);
-    underWay.add(read);
+    inFlight.add(read);
     var unused = read.result.whenComplete((result, thrown) -> wakeUp.run());
   }
 
@@ -274,7 +274,7 @@ final class SliceReads {
   }
 
   private void ended(Read read) {
-    underWay.remove(read);
+    inFlight.remove(read);
     read.arrivedNanos = call.nowNanos();
     try {
       Throwable thrown = Futures.failureOf(read.result);

@@ -9,8 +9,8 @@ import java.util.function.Consumer;
  * GroupConsumer}.
  */
 record SliceSteps(ConsumeCall call, SliceOwner owner) {
-  /** Claims a slice, then passes the previous owner's {@link AttemptNote} to {@code then}. */
-  void claim(Slice slice, Consumer<AttemptNote> then) {
+  /** Claims a slice, then passes the previous owner's {@link AttemptMarker} to {@code then}. */
+  void claim(Slice slice, Consumer<AttemptMarker> then) {
     slice.state =
         write(
             Slice.Write.CLAIM,
@@ -18,18 +18,18 @@ record SliceSteps(ConsumeCall call, SliceOwner owner) {
             start -> {
               slice.claim.taken(start.offset());
               slice.moveTo(start.offset());
-              then.accept(start.note());
+              then.accept(start.marker());
             },
             cause -> retire(slice, cause));
   }
 
-  /** Commits the slice's position together with an {@link AttemptNote}. */
-  void note(Slice slice, AttemptNote note, Runnable then) {
+  /** Commits the slice's position together with an {@link AttemptMarker}. */
+  void storeMarker(Slice slice, AttemptMarker marker, Runnable then) {
     long position = slice.position;
     slice.state =
         write(
-            Slice.Write.NOTE,
-            slice.claim.note(position, note),
+            Slice.Write.MARKER,
+            slice.claim.storeMarker(position, marker),
             done -> {
               slice.claim.committed(position);
               then.run();

@@ -46,10 +46,10 @@ final class SliceWork {
   void claim(Slice slice) {
     steps.claim(
         slice,
-        note -> {
+        marker -> {
           commits.claimed();
           owner.claimed();
-          retries.inherit(slice, note);
+          retries.inherit(slice, marker);
         });
   }
 
@@ -77,7 +77,7 @@ final class SliceWork {
         }
       }
       freeThreads -=
-          slice.state instanceof Slice.Delivering || slice.isWriting(Slice.Write.NOTE) ? 1 : 0;
+          slice.state instanceof Slice.Delivering || slice.isWriting(Slice.Write.MARKER) ? 1 : 0;
       hasCommitted |=
           (slice.isRetired || (slice.isCommitDue && mayCommit)) && steps.tryCommit(slice);
     }
@@ -120,13 +120,15 @@ final class SliceWork {
   }
 
   /**
-   * Stores the due time of a long wait in an attempt note as soon as the wait begins. Storing it
+   * Stores the due time of a long wait in an attempt marker as soon as the wait begins. Storing it
    * only at the slice's release would lose it if this process crashes or all members stop.
    */
   private void maybeStore(Slice slice, Slice.Waiting waiting) {
-    AttemptNote note = slice.attempts.note(slice.position);
-    if (note.isWait() && !slice.claim.hasNoted(slice.position, note) && steps.mayWrite(slice)) {
-      steps.note(slice, note, () -> slice.state = waiting);
+    AttemptMarker marker = slice.attempts.marker(slice.position);
+    if (marker.isWait()
+        && !slice.claim.hasStoredMarker(slice.position, marker)
+        && steps.mayWrite(slice)) {
+      steps.storeMarker(slice, marker, () -> slice.state = waiting);
     }
   }
 
@@ -166,15 +168,15 @@ final class SliceWork {
       deliver(slice, count);
       return true;
     }
-    AttemptNote note =
+    AttemptMarker marker =
         count == 1
-            ? new AttemptNote(AttemptNote.Kind.CALLING, slice.attempts.used(first.offset()) + 1)
-            : new AttemptNote(AttemptNote.Kind.WORKING, 0);
-    steps.note(
+            ? new AttemptMarker(AttemptMarker.Kind.CALLING, slice.attempts.used(first.offset()) + 1)
+            : new AttemptMarker(AttemptMarker.Kind.WORKING, 0);
+    steps.storeMarker(
         slice,
-        note,
+        marker,
         () -> {
-          slice.attempts.noted(call.nowNanos() - now);
+          slice.attempts.markerStored(call.nowNanos() - now);
           deliver(slice, count);
         });
     return true;
@@ -250,7 +252,7 @@ final class SliceWork {
 
   /**
    * Ends a delivery. If its first record was suspected of causing a crash, the outcome is stored in
-   * an attempt note before the slice's next record is delivered.
+   * an attempt marker before the slice's next record is delivered.
    */
   private void delivered(Slice slice, Delivery delivery, Runnable countFailure) {
     long first = slice.chunks.element().records().get(0).offset();
@@ -273,9 +275,9 @@ final class SliceWork {
       if (hasAdvanced) {
         slice.attempts.suspectsSucceeded(delivery.limit, call.nowNanos() - delivery.queuedNanos);
       }
-      steps.note(
+      steps.storeMarker(
           slice,
-          hasAdvanced ? AttemptNote.NONE : slice.attempts.note(slice.position),
+          hasAdvanced ? AttemptMarker.NONE : slice.attempts.marker(slice.position),
           () -> {
             suspects.end(slice);
             slice.state = next;
@@ -291,9 +293,9 @@ final class SliceWork {
     if (!slice.isRetired || !slice.isIdle() || slice.claim.commit != null) {
       return false;
     }
-    AttemptNote note = slice.attempts.note(slice.position);
-    if (steps.mayWrite(slice) && !slice.claim.hasNoted(slice.position, note)) {
-      steps.note(slice, note, () -> {});
+    AttemptMarker marker = slice.attempts.marker(slice.position);
+    if (steps.mayWrite(slice) && !slice.claim.hasStoredMarker(slice.position, marker)) {
+      steps.storeMarker(slice, marker, () -> {});
       return false;
     }
     slice.restartAt(slice.position);

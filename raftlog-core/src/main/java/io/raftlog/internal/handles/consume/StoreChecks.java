@@ -137,7 +137,7 @@ final class StoreChecks {
 
   private CompletableFuture<Boolean> start(ExternalStore store, List<Slice> held) {
     // Prefer a slice that is waiting for the check. A running slice may claim itself again to store
-    // an attempt note, and that would fence the append of the store id.
+    // an attempt marker, and that would fence the append of the store id.
     Slice slice =
         held.stream().filter(each -> !passed.contains(each)).findAny().orElse(held.get(0));
     Subscribed known = call.log().positions().get(slice.claim.id);

@@ -29,20 +29,20 @@ final class Sampler {
   private volatile int stride = 1;
 
   boolean shouldTime() {
-    int present = stride;
-    if ((ThreadLocalRandom.current().nextInt() & (present - 1)) != 0) {
+    int current = stride;
+    if ((ThreadLocalRandom.current().nextInt() & (current - 1)) != 0) {
       return false;
     }
     if (samples.incrementAndGet() % (2 * TARGET) == 0) {
-      stride = Math.min(MAX_STRIDE, 2 * present);
+      stride = Math.min(MAX_STRIDE, 2 * current);
     }
     return true;
   }
 
   /** Begins the next period; samples more densely if the load has fallen. */
   void nextPeriod() {
-    int present = stride;
-    long wanted = Long.highestOneBit(samples.getAndSet(0) * present / TARGET);
-    stride = (int) Math.max(1, Math.min(present, wanted));
+    int current = stride;
+    long wanted = Long.highestOneBit(samples.getAndSet(0) * current / TARGET);
+    stride = (int) Math.max(1, Math.min(current, wanted));
   }
 }

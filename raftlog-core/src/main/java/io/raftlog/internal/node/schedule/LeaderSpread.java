@@ -130,16 +130,16 @@ final class LeaderSpread {
   private List<NodeId> ownMoves(Map<NodeId, Integer> counts) {
     List<NodeId> targets = new ArrayList<>();
     while (targets.size() < MAX_TRANSFERS) {
-      Map.Entry<NodeId, Integer> most =
+      Map.Entry<NodeId, Integer> max =
           Collections.max(counts.entrySet(), Map.Entry.comparingByValue());
       Map.Entry<NodeId, Integer> fewest =
           Collections.min(counts.entrySet(), Map.Entry.comparingByValue());
-      if (most.getValue() - fewest.getValue() <= 1) {
+      if (max.getValue() - fewest.getValue() <= 1) {
         break;
       }
-      most.setValue(most.getValue() - 1);
+      max.setValue(max.getValue() - 1);
       fewest.setValue(fewest.getValue() + 1);
-      if (most.getKey().equals(self)) {
+      if (max.getKey().equals(self)) {
         targets.add(fewest.getKey());
       }
     }

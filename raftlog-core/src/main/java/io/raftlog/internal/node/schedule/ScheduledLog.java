@@ -201,22 +201,22 @@ public final class ScheduledLog {
   private void publish(long nowNanos) {
     boolean isLinked = links.hasSeveralLogs() && !isRemoved && sleepPolicy.usesNodeHeartbeats();
     link(isLinked ? core.peers() : List.of(), core.hasYielded());
-    NodeId present = isLinked && links.hasManyLogs ? core.role().leader() : null;
-    if (!Objects.equals(present, leader)) {
-      leader = present;
+    NodeId current = isLinked && links.hasManyLogs ? core.role().leader() : null;
+    if (!Objects.equals(current, leader)) {
+      leader = current;
       placedNanos = nowNanos;
       links.hasPlacementChanged = true;
     }
     links.hasPlacementChanged |= isLinked && core.isChangingMembers();
-    long next = present != null && sleepPolicy.isSettled(nowNanos) ? hashOfState() : NONE;
+    long next = current != null && sleepPolicy.isSettled(nowNanos) ? hashOfState() : NONE;
     if (next != state) {
       withdraw();
       state = next;
       stateNanos = nowNanos;
-    } else if (present != null
+    } else if (current != null
         && token != state
         && nowNanos - stateNanos >= core.config().heartbeatNanos() / 2) {
-      partners = (leads() ? peers : List.of(present)).stream().map(links::to).toList();
+      partners = (leads() ? peers : List.of(current)).stream().map(links::to).toList();
       token = state;
       partners.forEach(link -> link.show(token, this));
     }

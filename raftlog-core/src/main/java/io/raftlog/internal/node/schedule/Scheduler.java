@@ -232,8 +232,8 @@ public final class Scheduler {
     }
   }
 
-  private void runDeferred(int most, long nowNanos) {
-    for (int left = most; left > 0 && !deferred.isEmpty(); ) {
+  private void runDeferred(int max, long nowNanos) {
+    for (int left = max; left > 0 && !deferred.isEmpty(); ) {
       ScheduledLog log = deferred.remove();
       log.isDeferred = false;
       if (nowNanos - log.deadlineNanos >= 0) {

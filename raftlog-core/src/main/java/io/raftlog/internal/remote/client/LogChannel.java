@@ -377,7 +377,7 @@ final class LogChannel implements Outbox.Sender {
    * Fails the unsent calls because the members reject the token. Calls of running producers and
    * subscribers keep waiting.
    */
-  void refuse(RuntimeException cause) {
+  void reject(RuntimeException cause) {
     outbox.removeUnsent(call -> !call.isOfHandle).forEach(call -> fail(call, cause));
   }
 

@@ -249,10 +249,10 @@ public final class MemberLink {
           () ->
               consumers
                   .get()
-                  .refuse(fault.getConsumer(), Faults.decode(fault, Faults.About.NOTHING)),
+                  .reject(fault.getConsumer(), Faults.decode(fault, Faults.About.NOTHING)),
           0);
     } else if (reply.hasFault()) {
-      refused(reply.getFault());
+      rejected(reply.getFault());
     } else if (reply.getClosing()) {
       handover.onMemberClosing();
     }
@@ -277,12 +277,12 @@ public final class MemberLink {
     }
   }
 
-  private void refused(Fault fault) {
+  private void rejected(Fault fault) {
     leave(fault.getMessage());
     if (fault.getKind() != Fault.Kind.UNAVAILABLE && ++rejections >= MAX_REJECTIONS) {
       RuntimeException cause = Faults.decode(fault, Faults.About.NOTHING);
       rejection = cause;
-      logs.active().forEach(log -> log.refuse(cause));
+      logs.active().forEach(log -> log.reject(cause));
     }
   }
 
@@ -374,25 +374,25 @@ public final class MemberLink {
     for (LogChannel log : logs.active()) {
       unserved = log.tick(now, wasPaused) ? log.problem() : unserved;
     }
-    Connection present = connection;
-    if (present == null) {
+    Connection current = connection;
+    if (current == null) {
       return;
     }
-    if (present.hasLostFrame) {
+    if (current.hasLostFrame) {
       leave("the client ran out of memory for a request or a response");
-    } else if (present.member == null) {
-      if (now - present.dialedNanos >= GREETING_NANOS * (1 + Math.min(failures / 3, 2))) {
-        leave("timed out connecting to " + present.channel.remote());
+    } else if (current.member == null) {
+      if (now - current.dialedNanos >= GREETING_NANOS * (1 + Math.min(failures / 3, 2))) {
+        leave("timed out connecting to " + current.channel.remote());
       }
-    } else if (present.isAsked && !wasPaused && now - present.askedNanos >= SILENCE_NANOS) {
+    } else if (current.isAsked && !wasPaused && now - current.askedNanos >= SILENCE_NANOS) {
       leave("the member does not respond to pings");
     } else if (unserved.isPresent() && !wasPaused && !handover.isActive()) {
       handover.failOver(unserved.get());
-    } else if (now - present.pingedNanos >= (isBusy ? BUSY_PING_NANOS : IDLE_PING_NANOS)) {
-      present.pingedNanos = now;
-      if (!present.isAsked || wasPaused) {
-        present.askedNanos = now;
-        present.isAsked = true;
+    } else if (now - current.pingedNanos >= (isBusy ? BUSY_PING_NANOS : IDLE_PING_NANOS)) {
+      current.pingedNanos = now;
+      if (!current.isAsked || wasPaused) {
+        current.askedNanos = now;
+        current.isAsked = true;
       }
       send(Request.newBuilder().setPing(true));
     }
@@ -418,7 +418,7 @@ public final class MemberLink {
   }
 
   public Optional<NodeId> member() {
-    return ask(() -> Optional.ofNullable(connection).map(present -> present.member));
+    return ask(() -> Optional.ofNullable(connection).map(current -> current.member));
   }
 
   /** See {@link io.raftlog.RaftLogClient#problem}. */
@@ -464,7 +464,7 @@ public final class MemberLink {
         () -> {
           closed = cause;
           problem = "the client is closed";
-          Optional.ofNullable(connection).ifPresent(present -> present.channel.close());
+          Optional.ofNullable(connection).ifPresent(current -> current.channel.close());
           connection = null;
           search.cancel();
           logs.removeAll().forEach(log -> log.end(cause));

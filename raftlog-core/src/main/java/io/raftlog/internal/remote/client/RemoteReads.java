@@ -95,7 +95,8 @@ final class RemoteReads {
           }
           List<LogRecord> records = found.records();
           if (filter == null) {
-            noteInternal(offset, records.isEmpty() ? found.nextOffset() : records.get(0).offset());
+            recordInternal(
+                offset, records.isEmpty() ? found.nextOffset() : records.get(0).offset());
           }
           long bytes = measure(reply, records);
           if (lease == null
@@ -172,7 +173,7 @@ final class RemoteReads {
             link.readBudget.copyBytes(lease) * (isFast ? FAST_SHARES : 1) / headerFactor);
   }
 
-  private void noteInternal(long fromOffset, long toOffset) {
+  private void recordInternal(long fromOffset, long toOffset) {
     if (toOffset > log.mirror.hidden.endOf(fromOffset)) {
       log.mirror.hidden.add(fromOffset, toOffset);
       log.mirror.onInternalRecords.run();

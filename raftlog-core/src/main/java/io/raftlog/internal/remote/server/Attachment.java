@@ -237,12 +237,12 @@ final class Attachment {
   // Comparing by identity is enough, because ServedLog returns the same snapshot of the
   // subscriptions until they change.
   @SuppressWarnings("ReferenceEquality")
-  private void addPositions(View.Builder view, ServedLog.Positions present) {
-    if (present == sentPositions) {
+  private void addPositions(View.Builder view, ServedLog.Positions current) {
+    if (current == sentPositions) {
       return;
     }
     Map<SubscriptionId, Subscribed> before = sentPositions.all();
-    present
+    current
         .all()
         .forEach(
             (id, known) -> {
@@ -251,9 +251,9 @@ final class Attachment {
               }
             });
     before.keySet().stream()
-        .filter(id -> !present.all().containsKey(id))
+        .filter(id -> !current.all().containsKey(id))
         .forEach(id -> view.addPositions(position(id)));
-    sentPositions = present;
+    sentPositions = current;
   }
 
   private static Position.Builder position(SubscriptionId id) {

@@ -17,10 +17,9 @@ final class Budget {
      * Whether the client is within its share and may take more. The size of the next amount is not
      * considered.
      */
-    boolean hasRoom() {
-      long most = capacity.getAsLong();
-      return used <= most / 3
-          || (used < most && own <= most / 3 * 2 / (users + (own == 0 ? 1 : 0)));
+    boolean hasCapacity() {
+      long max = capacity.getAsLong();
+      return used <= max / 3 || (used < max && own <= max / 3 * 2 / (users + (own == 0 ? 1 : 0)));
     }
 
     /** Takes an amount, or releases it if it is negative. */
@@ -54,8 +53,8 @@ final class Budget {
    * still fit.
    */
   boolean fits(long amount) {
-    long most = capacity.getAsLong();
-    return used < most / 2 || amount <= (most - used) / 4;
+    long max = capacity.getAsLong();
+    return used < max / 2 || amount <= (max - used) / 4;
   }
 
   boolean isUsedUp() {

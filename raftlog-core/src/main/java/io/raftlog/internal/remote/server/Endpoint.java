@@ -202,8 +202,8 @@ public final class Endpoint implements ClientEndpoint {
   private void sweep() {
     host.callbacks().probe();
     long now = nowNanos();
-    Set<String> present = host.logIds();
-    logIds = present.equals(logIds) ? logIds : present;
+    Set<String> current = host.logIds();
+    logIds = current.equals(logIds) ? logIds : current;
     logs.keySet().removeIf(log -> !log.status().isAlive());
     List.copyOf(unauthenticated).forEach(session -> session.sweep(now));
     sessions().forEach(session -> session.sweep(now));

@@ -39,8 +39,8 @@ final class ServedLog {
      * Whether no subscription has changed its owner since this snapshot was taken. Returns false if
      * the replica has replaced the whole table, as it does when it installs a leader's checkpoint.
      */
-    boolean hasOwnersOf(PositionTable present) {
-      return table.equals(present) && ownerChanges == present.ownerChanges();
+    boolean hasOwnersOf(PositionTable current) {
+      return table.equals(current) && ownerChanges == current.ownerChanges();
     }
   }
 

@@ -79,7 +79,7 @@ final class ServedWrites {
       isThrottled = true;
       attachment.later(request.getId(), Drain.BACKOFF_MILLIS, drain.reason());
     } else if (appends.taken() > 2L * Messages.WINDOW_BYTES
-        || !appends.hasRoom()
+        || !appends.hasCapacity()
         || (request.hasSubmit() && !attachment.session.hasCapacityFor(0))) {
       isThrottled = true;
       attachment.throttleForCapacity(request.getId(), "appends");
@@ -223,7 +223,7 @@ final class ServedWrites {
     boolean isRegistration = run instanceof ControlRun.Registration;
     permissions.check(
         isRegistration ? Action.APPEND : Action.SUBSCRIBE, log.id(), control.getName());
-    if (!controls.hasRoom()) {
+    if (!controls.hasCapacity()) {
       attachment.throttleForCapacity(id, "calls");
       return;
     }
@@ -276,7 +276,7 @@ final class ServedWrites {
     if (offset < 0) {
       throw new IllegalArgumentException("offset must not be negative, but was " + offset);
     }
-    if (!controls.hasRoom()) {
+    if (!controls.hasCapacity()) {
       attachment.throttleForCapacity(id, "calls");
       return;
     }

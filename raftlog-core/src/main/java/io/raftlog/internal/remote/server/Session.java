@@ -122,7 +122,7 @@ final class Session implements ClientChannel.Receiver, ClientSession {
     this.bulk = new SessionBulk(endpoint, this::write, unsent);
     this.diskReads = endpoint.diskReads.newShare();
     this.queryGate = new QueryGate(endpoint.queryResultBytes);
-    this.reports = endpoint.host.consumers().visit(this);
+    this.reports = endpoint.host.consumers().heartbeatHandler(this);
     this.rechecks = new RateLimit(RECHECK_NANOS, openedNanos);
   }
 
@@ -215,12 +215,12 @@ final class Session implements ClientChannel.Receiver, ClientSession {
     bulk.isEnabled = greeting.getAcceptsBulk();
     client = new NodeId(greeting.getClient());
     if (greeting.getProtocol() != Messages.PROTOCOL) {
-      refuse(
+      reject(
           Fault.Kind.UNSUPPORTED,
           "does not support protocol %s; upgrade the members first"
               .formatted(greeting.getProtocol()));
     } else if (!greeting.getCluster().equals(endpoint.host.clusterId())) {
-      refuse(
+      reject(
           Fault.Kind.ACCESS_REFUSED,
           "belongs to another cluster; check the cluster's name and the addresses");
     } else if (greeting.hasMove() && !endpoint.moves.considers(greeting.getMove())) {
@@ -235,22 +235,22 @@ final class Session implements ClientChannel.Receiver, ClientSession {
   private void open(Optional<ClientRights> rights, @Nullable Throwable thrown) {
     rights.ifPresent(found -> permissions = new Permissions(found));
     if (thrown != null) {
-      refuse(
+      reject(
           Fault.Kind.UNAVAILABLE, "cannot check tokens at the moment; see the member's log output");
     } else if (rights.isEmpty()) {
-      refuse(
+      reject(
           Fault.Kind.ACCESS_REFUSED,
           "does not know the token; check it against the member's access rules");
     } else if (!endpoint.host.isMember()) {
-      refuse(Fault.Kind.UNAVAILABLE, "has left its cluster");
+      reject(Fault.Kind.UNAVAILABLE, "has left its cluster");
     } else if (endpoint.host.callbacks().isStalled()) {
-      refuse(Fault.Kind.UNAVAILABLE, STALLED);
+      reject(Fault.Kind.UNAVAILABLE, STALLED);
     } else if (endpoint.drain.hasBegun()) {
       dismiss(endpoint.drain.farewell());
     } else if (hello.hasMove() && !endpoint.moves.accepts(hello.getMove(), permissions)) {
       decline();
     } else if (!endpoint.tryAdmit(this)) {
-      refuse(
+      reject(
           Fault.Kind.UNAVAILABLE,
           "rejected the connection: connection limit reached (%s in total, %s per principal)"
               .formatted(Endpoint.MAX_CONNECTIONS, Endpoint.MAX_CONNECTIONS / 2));
@@ -267,7 +267,7 @@ final class Session implements ClientChannel.Receiver, ClientSession {
     }
   }
 
-  private void refuse(Fault.Kind kind, String why) {
+  private void reject(Fault.Kind kind, String why) {
     String message = "member " + endpoint.host.id() + " " + why;
     send(Reply.newBuilder().setFault(Faults.of(kind, message)));
     drop(message);
@@ -398,7 +398,7 @@ final class Session implements ClientChannel.Receiver, ClientSession {
 
   /** Whether a reply of this size may be sent now. */
   boolean hasCapacityFor(long bytes) {
-    return (unsent.taken() < Messages.MAX_READ_BYTES && unsent.hasRoom())
+    return (unsent.taken() < Messages.MAX_READ_BYTES && unsent.hasCapacity())
         || unsent.taken() + bytes <= SMALL_BYTES;
   }
 
@@ -441,7 +441,7 @@ final class Session implements ClientChannel.Receiver, ClientSession {
     } else if (endpoint.host.callbacks().isStalled()) {
       // The member cannot complete calls. Disconnect the client, which would otherwise wait
       // indefinitely because this thread still responds to its pings.
-      refuse(Fault.Kind.UNAVAILABLE, STALLED);
+      reject(Fault.Kind.UNAVAILABLE, STALLED);
     } else if (nowNanos - heardNanos >= DEAD_NANOS) {
       drop("the client has sent nothing for 30 s");
     } else if (bulk.isUploadStuck(nowNanos)) {
@@ -519,12 +519,12 @@ final class Session implements ClientChannel.Receiver, ClientSession {
   }
 
   @Override
-  public void grant(ByteBuffer report) {
+  public void sendAssignment(ByteBuffer report) {
     endpoint.thread.execute(() -> send(Reply.newBuilder().setReport(ByteString.copyFrom(report))));
   }
 
   @Override
-  public void refuse(long consumer, boolean lacksRights, String why) {
+  public void reject(long consumer, boolean lacksRights, String why) {
     Fault.Builder fault =
         Faults.of(lacksRights ? Fault.Kind.ACCESS_REFUSED : Fault.Kind.OTHER, why);
     endpoint.thread.execute(() -> send(Reply.newBuilder().setFault(fault.setConsumer(consumer))));

@@ -195,7 +195,7 @@ public final class Controls {
               case FULL -> Controlled.Outcome.FULL;
               case FENCED, NEXT -> Controlled.Outcome.FENCED;
             })
-        .setInForce(outcome.inForce())
+        .setInForce(outcome.currentEpoch())
         .setNext(outcome.next())
         .setLastOffset(outcome.lastOffset())
         .build();

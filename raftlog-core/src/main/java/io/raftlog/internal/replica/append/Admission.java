@@ -188,7 +188,7 @@ public final class Admission {
    * Whether there is capacity for appends from a node. Half of the limit on uncommitted bytes is
    * for this node's own appends and half for forwarded appends, so that neither starves the other.
    */
-  boolean hasRoom(NodeId node) {
+  boolean hasCapacity(NodeId node) {
     for (Extent first = ownUncommitted.peek();
         first != null && first.index() <= core.commitIndex();
         first = ownUncommitted.peek()) {
@@ -237,7 +237,7 @@ public final class Admission {
    */
   private Answer decide(
       ByteBuffer draft, Origin origin, List<Verdict> verdicts, boolean isLeaderConfirmed) {
-    if (!hasRoom(origin.node()) || (!takesRecords && hasRecords(draft))) {
+    if (!hasCapacity(origin.node()) || (!takesRecords && hasRecords(draft))) {
       return Answer.SEND_AGAIN;
     }
     if (tables.producers().needsPrecedence(draft)
@@ -277,17 +277,17 @@ public final class Admission {
   }
 
   private boolean park(
-      EntryDraft refused, Origin origin, List<Verdict> verdicts, boolean untilCommitted) {
+      EntryDraft rejected, Origin origin, List<Verdict> verdicts, boolean untilCommitted) {
     // Always allow one parked batch, even above the limit, because the sending node may be
     // configured with larger limits.
-    if (parkedBytes > 0 && parkedBytes + refused.length() > maxParkedBytes) {
+    if (parkedBytes > 0 && parkedBytes + rejected.length() > maxParkedBytes) {
       return false;
     }
-    parkedBytes += refused.length();
+    parkedBytes += rejected.length();
     // The local node receives the verdicts so far immediately. For a remote node, keep them until
     // the parked appends are decided, and send all verdicts in one response.
     List<Verdict> unsent = origin.node().equals(core.config().self()) ? List.of() : verdicts;
-    Parked waiting = new Parked(origin, refused.finish(), unsent, core.nextIndex() - 1);
+    Parked waiting = new Parked(origin, rejected.finish(), unsent, core.nextIndex() - 1);
     // Keep arrival order, because accepting one batch may close the sequence gap before another.
     if (untilCommitted || !awaitingCommit.isEmpty()) {
       awaitingCommit.add(waiting);

@@ -144,9 +144,9 @@ public final class AppendAccumulator {
    * has no effect if a conflicting operation enters the log first.
    */
   public CompletableFuture<ControlOutcome> append(ControlRun run) {
-    BackpressureException refused = run.kind() == RunKind.RESULTS ? rejectionOfResults() : null;
-    if (refused != null) {
-      return CompletableFuture.failedFuture(refused);
+    BackpressureException rejected = run.kind() == RunKind.RESULTS ? rejectionOfResults() : null;
+    if (rejected != null) {
+      return CompletableFuture.failedFuture(rejected);
     }
     PendingAppend.Control control = new PendingAppend.Control(run);
     boolean mayWait = run instanceof ControlRun.Position commit && commit.mayWait();
@@ -208,10 +208,10 @@ public final class AppendAccumulator {
 
   private @Nullable RaftLogException tryAdd(
       long bytes, boolean mayWait, Consumer<AppendBatch> append) {
-    BackpressureException refused = reserve(bytes);
-    if (refused != null) {
+    BackpressureException rejected = reserve(bytes);
+    if (rejected != null) {
       RaftLogException over = closed;
-      return over == null ? refused : over;
+      return over == null ? rejected : over;
     }
     boolean isAdded = false;
     boolean worthWaking;

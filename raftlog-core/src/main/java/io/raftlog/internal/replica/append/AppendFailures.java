@@ -32,7 +32,7 @@ public final class AppendFailures {
   }
 
   /** Creates the exception for an append that the leader has rejected. */
-  RaftLogException refused(PendingAppend append, Verdict verdict) {
+  RaftLogException rejection(PendingAppend append, Verdict verdict) {
     String producer = append.subject.toString();
     long sequence = append.span().firstSequence();
     return switch (verdict.kind()) {

@@ -22,8 +22,8 @@ final class LocalRoute extends Route {
   }
 
   @Override
-  boolean hasRoom() {
-    return admission.hasRoom(core.config().self());
+  boolean hasCapacity() {
+    return admission.hasCapacity(core.config().self());
   }
 
   @Override

@@ -206,11 +206,11 @@ public abstract sealed class PendingAppend {
     }
 
     /**
-     * Whether the append belongs to the registration {@code inForce}, or was called without any
+     * Whether the append belongs to the registration {@code current}, or was called without any
      * registration.
      */
-    boolean isOf(long inForce) {
-      return registration == 0 || registration == inForce;
+    boolean isOf(long current) {
+      return registration == 0 || registration == current;
     }
 
     @Override

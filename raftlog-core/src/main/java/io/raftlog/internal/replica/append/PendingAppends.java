@@ -52,7 +52,7 @@ public final class PendingAppends implements CommitListener {
    * The producers whose first pending call was rejected, but must not fail until this replica has
    * applied more entries; see {@link #isEarly}.
    */
-  private final Set<Subject> refused = new LinkedHashSet<>();
+  private final Set<Subject> rejected = new LinkedHashSet<>();
 
   private long appliedIndex;
 
@@ -318,10 +318,10 @@ public final class PendingAppends implements CommitListener {
     for (Map.Entry<ProducerId, List<Verdict>> entry : grouped.entrySet()) {
       SubjectCalls calls = bySubject.get(entry.getKey());
       if (calls != null) {
-        noteDuplicates(calls, entry.getValue(), requestId);
-        decided &= refuse(calls, entry.getValue(), requestId);
+        markDuplicates(calls, entry.getValue(), requestId);
+        decided &= reject(calls, entry.getValue(), requestId);
         if (!failRejected(entry.getKey())) {
-          refused.add(entry.getKey());
+          rejected.add(entry.getKey());
         }
         settle(entry.getKey());
       }
@@ -334,7 +334,7 @@ public final class PendingAppends implements CommitListener {
    * several appends with the same sequence numbers, the leader accepts the first of them, so the
    * verdicts are matched starting from the last.
    */
-  private static void noteDuplicates(SubjectCalls calls, List<Verdict> verdicts, long requestId) {
+  private static void markDuplicates(SubjectCalls calls, List<Verdict> verdicts, long requestId) {
     Map<PendingAppend.Span, Integer> counts = new HashMap<>();
     for (Verdict verdict : verdicts) {
       if (verdict.kind() == Verdict.Kind.DUPLICATE) {
@@ -355,7 +355,7 @@ public final class PendingAppends implements CommitListener {
     }
   }
 
-  private boolean refuse(SubjectCalls calls, List<Verdict> verdicts, long requestId) {
+  private boolean reject(SubjectCalls calls, List<Verdict> verdicts, long requestId) {
     Map<PendingAppend.Span, Verdict> rejections = new HashMap<>();
     for (Verdict verdict : verdicts) {
       if (verdict.kind() != Verdict.Kind.DUPLICATE) {
@@ -389,7 +389,7 @@ public final class PendingAppends implements CommitListener {
       if (isEarly(head, head.rejection)) {
         return false;
       }
-      endWithout(head, failures.refused(head, head.rejection));
+      endWithout(head, failures.rejection(head, head.rejection));
       head = head(subject);
     }
     return true;
@@ -417,10 +417,10 @@ public final class PendingAppends implements CommitListener {
   public void applied(long index) {
     boolean more = index > appliedIndex;
     appliedIndex = index;
-    if (more && !refused.isEmpty()) {
-      for (Subject subject : List.copyOf(refused)) {
+    if (more && !rejected.isEmpty()) {
+      for (Subject subject : List.copyOf(rejected)) {
         if (failRejected(subject)) {
-          refused.remove(subject);
+          rejected.remove(subject);
         }
         settle(subject);
       }
@@ -511,7 +511,7 @@ public final class PendingAppends implements CommitListener {
       calls.remove(append);
       if (calls.isEmpty()) {
         bySubject.remove(append.subject);
-        refused.remove(append.subject);
+        rejected.remove(append.subject);
       }
     }
     append.end();

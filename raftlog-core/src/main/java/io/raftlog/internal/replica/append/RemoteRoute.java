@@ -122,7 +122,7 @@ final class RemoteRoute extends Route {
   }
 
   @Override
-  boolean hasRoom() {
+  boolean hasCapacity() {
     boolean oneByOne = rejections > 0 || overdue > 0;
     return core.role().kind() == Role.Kind.FOLLOWER
         && (oneByOne ? unanswered.isEmpty() : unansweredBytes < core.config().maxInflightBytes());
@@ -151,7 +151,7 @@ final class RemoteRoute extends Route {
       List<Verdict> verdicts = forward.answerWith(response);
       if (verdicts != null) {
         rejections = 0;
-        noteAnswered(forward, nowNanos);
+        recordResponse(forward, nowNanos);
         decide(verdicts, forward.requestId, nowNanos);
         pending.answered(forward.appends, forward.requestId);
       }
@@ -163,7 +163,7 @@ final class RemoteRoute extends Route {
     }
   }
 
-  private void noteAnswered(Forward forward, long nowNanos) {
+  private void recordResponse(Forward forward, long nowNanos) {
     if (nowNanos - forward.awaitedSinceNanos < core.config().electionTimeoutNanos() / 2) {
       overdue = Math.max(0, overdue - 1);
     }

@@ -24,7 +24,7 @@ abstract sealed class Route permits LocalRoute, RemoteRoute {
   /** Whether an earlier batch is in flight. */
   abstract boolean isBusy();
 
-  abstract boolean hasRoom();
+  abstract boolean hasCapacity();
 
   abstract void send(ByteBuffer draft, List<PendingAppend> appends, long requestId, long nowNanos);
 
@@ -37,7 +37,7 @@ abstract sealed class Route permits LocalRoute, RemoteRoute {
   }
 
   final boolean maySend() {
-    return !paused && hasRoom();
+    return !paused && hasCapacity();
   }
 
   void tick(long nowNanos) {

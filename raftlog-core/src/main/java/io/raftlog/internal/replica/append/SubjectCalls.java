@@ -108,9 +108,9 @@ final class SubjectCalls implements Iterable<PendingAppend> {
    */
   void find() {
     missingControls.removeIf(this::isFound);
-    long inForce = currentRegistration();
-    if (registration != inForce) {
-      registration = inForce;
+    long current = currentRegistration();
+    if (registration != current) {
+      registration = current;
       findAmongAll();
     } else if (subject instanceof ProducerId producer) {
       long last = committed.producers().lastSequence(producer);

@@ -169,7 +169,7 @@ public record Checkpoint(
     if (positions.hasSeeks()) {
       return FeatureLevels.SEEKS;
     }
-    if (tables.trim().hasCeiling() || tables.producers().hasPrecedence()) {
+    if (tables.trim().hasMaxBytes() || tables.producers().hasPrecedence()) {
       return Math.max(FeatureLevels.CEILINGS, FeatureLevels.PRECEDENCE);
     }
     if (positions.hasMachine() || positions.hasResults()) {

@@ -8,16 +8,16 @@ import io.raftlog.internal.replica.tables.PositionTable;
  *
  * @param answer DONE if the run or its effect is in the log; otherwise the reason why it never will
  *     be
- * @param inForce the producer's current registration or the subscription's current generation, or 0
- *     for none. If the run succeeded, this is the caller's own. Otherwise it is the value that a
- *     retry must name as the one to replace
+ * @param currentEpoch the producer's current registration or the subscription's current generation,
+ *     or 0 for none. If the run succeeded, this is the caller's own. Otherwise it is the value that
+ *     a retry must name as the one to replace
  * @param next for a registration, the producer's next sequence; for a subscription, its committed
  *     offset
  * @param lastOffset for a registration, the offset of the producer's last record, or -1 if it has
  *     none
  */
 public record ControlOutcome(
-    PositionTable.Answer answer, long inForce, long next, long lastOffset) {
+    PositionTable.Answer answer, long currentEpoch, long next, long lastOffset) {
   /** Whether the run or its effect is in the log. */
   public boolean isDone() {
     return answer == PositionTable.Answer.DONE;

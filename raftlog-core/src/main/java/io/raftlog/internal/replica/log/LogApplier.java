@@ -136,14 +136,14 @@ public final class LogApplier {
       feed(entry, listener);
     }
     if (entry.holdsRecords() && (awaited != null || tables.positions().hasMachine())) {
-      noteHidden(entry);
+      recordHidden(entry);
     }
     appliedIndex = entry.index();
     tail.applied(entry);
     takeTablesIfReached();
   }
 
-  private void noteHidden(LogEntry entry) {
+  private void recordHidden(LogEntry entry) {
     long offset = entry.header().firstOffset();
     for (RunCursor run = entry.runs(); run.nextRun(); offset += run.count()) {
       if (run.count() > 0 && run.producer().isInternal()) {

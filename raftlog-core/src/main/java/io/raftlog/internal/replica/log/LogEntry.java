@@ -208,7 +208,7 @@ public final class LogEntry {
                 membership != null && membership.planVersion() > 0
                     ? FeatureLevels.MEMBERS
                     : FeatureLevels.BASIC;
-            case TRIM -> trim().hasCeiling() ? FeatureLevels.CEILINGS : FeatureLevels.TRIMMING;
+            case TRIM -> trim().hasMaxBytes() ? FeatureLevels.CEILINGS : FeatureLevels.TRIMMING;
             case RECORDS -> levelOfRuns();
           };
       featureLevel = level;

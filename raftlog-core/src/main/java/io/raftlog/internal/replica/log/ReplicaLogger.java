@@ -78,7 +78,7 @@ public final class ReplicaLogger {
       beginInterval(nowNanos);
     }
     if (lines < MAX_LINES) {
-      tellRole(change, standing);
+      logRole(change, standing);
     } else {
       withheld++;
     }
@@ -88,10 +88,10 @@ public final class ReplicaLogger {
    * Logs the current role at the end of an interval in which lines were suppressed. Otherwise the
    * last logged role would stay outdated.
    */
-  public void tellWithheld(Standing standing, long nowNanos) {
+  public void logWithheld(Standing standing, long nowNanos) {
     if (withheld > 0 && lastChange != null && isIntervalOver(nowNanos)) {
       beginInterval(nowNanos);
-      tellRole(lastChange, standing);
+      logRole(lastChange, standing);
     }
   }
 
@@ -112,7 +112,7 @@ public final class ReplicaLogger {
     lines = 0;
   }
 
-  private void tellRole(Effects.RoleChange change, Standing standing) {
+  private void logRole(Effects.RoleChange change, Standing standing) {
     lines++;
     LOG.info(
         "node={} log={} role={} term={} leader={} standing={}",

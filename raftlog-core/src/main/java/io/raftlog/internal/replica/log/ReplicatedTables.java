@@ -182,12 +182,12 @@ public final class ReplicatedTables {
 
   private @Nullable ControlOutcome outcome(ControlRun.Registration run) {
     Check check = producers.checkRegistration(run.producer(), run.replaces(), run.nonce());
-    long inForce = producers.registration(run.producer());
+    long current = producers.registration(run.producer());
     return switch (check.kind()) {
       case NEXT -> null;
       case DUPLICATE ->
-          new ControlOutcome(PositionTable.Answer.DONE, inForce, check.sequence(), check.offset());
-      default -> new ControlOutcome(PositionTable.Answer.FENCED, inForce, 0, -1);
+          new ControlOutcome(PositionTable.Answer.DONE, current, check.sequence(), check.offset());
+      default -> new ControlOutcome(PositionTable.Answer.FENCED, current, 0, -1);
     };
   }
 

@@ -60,8 +60,8 @@ public final class MemoryBudget {
    * nodes. Does not overflow.
    */
   private static long saturated(long cacheBytes, long inFlightBytes) {
-    long most = Long.MAX_VALUE / 2;
-    return Math.min(cacheBytes, most) + Math.min(inFlightBytes, most / NODES) * NODES;
+    long max = Long.MAX_VALUE / 2;
+    return Math.min(cacheBytes, max) + Math.min(inFlightBytes, max / NODES) * NODES;
   }
 
   /** A budget without limits: only those of each log apply. */

@@ -310,7 +310,7 @@ public final class LogReader {
 
     private void await(WaitingRead read, Consumer<CommittedRange> then) {
       awaited = read;
-      var unused = read.future.whenComplete((view, thrown) -> goOn(view, thrown, then));
+      var unused = read.future.whenComplete((view, thrown) -> resume(view, thrown, then));
       queue.add(read);
       RaftLogException cause = records.closed();
       if (cause != null) {
@@ -322,7 +322,7 @@ public final class LogReader {
       }
     }
 
-    private void goOn(
+    private void resume(
         CommittedRange view, @Nullable Throwable thrown, Consumer<CommittedRange> then) {
       if (result.isDone()) {
         return;

@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 /** Reads that wait for the same condition, and complete together. Owned by the loop thread. */
 final class ReadGroup {
   private final Set<WaitingRead> reads = new LinkedHashSet<>();
-  private boolean told;
+  private boolean completed;
 
   void add(WaitingRead read) {
     reads.add(read);
@@ -47,18 +47,18 @@ final class ReadGroup {
     return reads.isEmpty();
   }
 
-  boolean isTold() {
-    return told;
+  boolean isCompleted() {
+    return completed;
   }
 
   /** Completes the wait of all reads: they may read now. */
-  void tell(CommittedRange view, Completions completions) {
+  void complete(CommittedRange view, Completions completions) {
     reads.forEach(read -> completions.complete(read.future, view));
-    told = true;
+    completed = true;
   }
 
   void fail(RuntimeException cause, Completions completions) {
     reads.forEach(read -> completions.fail(read.future, cause));
-    told = true;
+    completed = true;
   }
 }

@@ -2,7 +2,7 @@ package io.raftlog.internal.replica.read;
 
 import io.raftlog.NodeId;
 import io.raftlog.RaftLogException;
-import io.raftlog.internal.core.Effects.ReadGrant;
+import io.raftlog.internal.core.Effects.ReadIndexResult;
 import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.core.Role;
 import io.raftlog.internal.format.message.ReadIndexRequest;
@@ -39,7 +39,7 @@ public final class ReadRounds {
     final long term;
 
     /** Whether the node that was asked has responded that it cannot confirm its leadership. */
-    boolean refused;
+    boolean rejected;
 
     /** When the request was last sent. */
     long sentNanos;
@@ -130,7 +130,7 @@ public final class ReadRounds {
    * still counts: a high-latency leader needs two round trips.
    */
   private void askAgain(Round round, long nowNanos) {
-    if (round.refused || hasOtherLeader(round) || core.role().kind() == Role.Kind.LEADER) {
+    if (round.rejected || hasOtherLeader(round) || core.role().kind() == Role.Kind.LEADER) {
       round.group.addAll(next);
       start(round.group, nowNanos);
     } else {
@@ -168,7 +168,7 @@ public final class ReadRounds {
 
   private long askAgainNanos(Round round) {
     long timeoutNanos =
-        round.refused ? config.core().heartbeatNanos() / 4 : config.core().electionTimeoutNanos();
+        round.rejected ? config.core().heartbeatNanos() / 4 : config.core().electionTimeoutNanos();
     return round.sentNanos + timeoutNanos;
   }
 
@@ -190,12 +190,12 @@ public final class ReadRounds {
   }
 
   /** Handles the core's result for a read, which is either confirmed or failed. */
-  public void onGrant(ReadGrant grant) {
-    Remote asker = remote.remove(grant.readId());
+  public void onReadIndex(ReadIndexResult result) {
+    Remote asker = remote.remove(result.readId());
     if (asker != null) {
-      respond(asker, Math.max(0, grant.readIndex()));
+      respond(asker, Math.max(0, result.readIndex()));
     } else {
-      answered(grant.readId(), grant.readIndex());
+      answered(result.readId(), result.readIndex());
     }
   }
 
@@ -218,23 +218,23 @@ public final class ReadRounds {
       confirmed.add(new Confirmed(round.group, round.askedNanos, readIndex));
       asked = null;
     } else {
-      round.refused = true;
+      round.rejected = true;
     }
   }
 
   /** Completes the wait of the reads whose index is applied; returns their number. */
   int settle(long appliedIndex, CommittedRange view) {
-    int told = 0;
+    int completed = 0;
     for (Confirmed first = confirmed.peek(); first != null; first = confirmed.peek()) {
       if (first.readIndex() > appliedIndex) {
         break;
       }
       confirmed.remove();
       freshAsOfNanos = first.askedNanos();
-      told += first.group().size();
-      first.group().tell(view, completions);
+      completed += first.group().size();
+      first.group().complete(view, completions);
     }
-    return told;
+    return completed;
   }
 
   /**

@@ -70,6 +70,6 @@ public final class WaitingRead {
 
   boolean isOver() {
     ReadGroup waitsWith = group;
-    return waitsWith == null || waitsWith.isTold();
+    return waitsWith == null || waitsWith.isCompleted();
   }
 }

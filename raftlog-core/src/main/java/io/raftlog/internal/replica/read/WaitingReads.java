@@ -172,18 +172,18 @@ public final class WaitingReads {
     // Do not complete confirmed reads while a snapshot is being restored. Their callers go on to
     // use the tables of producers and committed offsets, which are outdated until the restore has
     // finished.
-    int told = applier.isRestoring() ? 0 : rounds.settle(applier.appliedIndex(), view);
+    int completed = applier.isRestoring() ? 0 : rounds.settle(applier.appliedIndex(), view);
     boolean isCheck = isCheckPlanned && nowNanos - checkNanos >= 0;
     if (isCheck) {
       isCheckPlanned = false;
     }
-    told += settleReached(view, nowNanos);
+    completed += settleReached(view, nowNanos);
     if (isCheck) {
-      told += reportSkips(view);
+      completed += reportSkips(view);
     }
     takeArrivals();
-    if (told > 0) {
-      due.ended(told);
+    if (completed > 0) {
+      due.ended(completed);
     }
     if (rounds.mayAsk()) {
       wakeUp.run();
@@ -206,7 +206,7 @@ public final class WaitingReads {
         byAwaitedEnd.remove(end + 1);
       }
       completed += reached.size();
-      reached.tell(view, completions);
+      reached.complete(view, completions);
     }
     return completed;
   }
@@ -251,7 +251,7 @@ public final class WaitingReads {
     if (atEnd.isEmpty()) {
       byAwaitedEnd.remove(view.endOffset() + 1);
     }
-    skipped.tell(view, completions);
+    skipped.complete(view, completions);
     return skipped.size();
   }
 

@@ -181,8 +181,8 @@ public final class ProducerTable {
     return mayReplace(state, replaces) ? Check.NEXT : Check.FENCED;
   }
 
-  private static boolean mayReplace(@Nullable ProducerState inForce, long replaces) {
-    return inForce == null || inForce.registration == 0 || inForce.registration == replaces;
+  private static boolean mayReplace(@Nullable ProducerState current, long replaces) {
+    return current == null || current.registration == 0 || current.registration == replaces;
   }
 
   /** The index of the entry with the producer's current registration, or 0 if there is none. */

@@ -129,8 +129,8 @@ final class CheckpointSender {
   }
 
   private void sendPart(NodeId follower, Transfer transfer, int position, long nowNanos) {
-    int most = Math.min(FIRST_PART_BYTES, core.config().maxAppendBytes()) << transfer.doublings;
-    send(follower, transfer, position, Math.min(most, transfer.bytes.limit() - position), nowNanos);
+    int max = Math.min(FIRST_PART_BYTES, core.config().maxAppendBytes()) << transfer.doublings;
+    send(follower, transfer, position, Math.min(max, transfer.bytes.limit() - position), nowNanos);
     transfer.partRequestId = lastRequestId;
     transfer.partNanos = nowNanos;
   }

@@ -80,7 +80,7 @@ final class Checkpoints {
 
   void writeIfDue(long nowNanos) {
     long applied = applier.appliedBytes() - writtenBytes;
-    noteGrowth(nowNanos);
+    recordGrowth(nowNanos);
     if (encoder == null
         && (isDue(applied, parts.config().checkpointBytes())
             || (!start.isReading()
@@ -92,7 +92,7 @@ final class Checkpoints {
     }
   }
 
-  private void noteGrowth(long nowNanos) {
+  private void recordGrowth(long nowNanos) {
     if (applier.appliedBytes() > seenBytes) {
       uncoveredNanos = seenBytes > writtenBytes ? uncoveredNanos : nowNanos;
       seenBytes = applier.appliedBytes();

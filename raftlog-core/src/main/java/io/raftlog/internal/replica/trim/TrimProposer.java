@@ -147,7 +147,7 @@ final class TrimProposer {
    * log a maximum size for the first time needs a newer version.
    */
   List<NodeId> tooOldFor(TrimState wanted, TrimState state) {
-    return wanted.hasCeiling() && !state.hasCeiling()
+    return wanted.hasMaxBytes() && !state.hasMaxBytes()
         ? parts.levels().below(FeatureLevels.CEILINGS)
         : List.of();
   }

@@ -45,7 +45,7 @@ public final class CallbackQueue implements Callbacks {
 
   private final NodeId node;
   private final ThreadPoolExecutor pool;
-  private final RejectedCallbacks refused = new RejectedCallbacks();
+  private final RejectedCallbacks rejected = new RejectedCallbacks();
   private final Runnable turn = this::runWaiting;
   private final Deque<Batch> waiting = new ConcurrentLinkedDeque<>();
   private final RateLimit warnings = RateLimit.forWarnings();
@@ -133,7 +133,7 @@ public final class CallbackQueue implements Callbacks {
     try {
       pool.execute(turn);
     } catch (Throwable e) {
-      refused.execute(turn, pool.isShutdown() ? null : e);
+      rejected.execute(turn, pool.isShutdown() ? null : e);
     }
   }
 

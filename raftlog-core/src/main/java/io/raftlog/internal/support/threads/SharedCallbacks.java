@@ -32,7 +32,7 @@ public final class SharedCallbacks implements Callbacks {
   private static final int STALLED_WATCHES = 3;
 
   private final Executor executor;
-  private final RejectedCallbacks refused = new RejectedCallbacks();
+  private final RejectedCallbacks rejected = new RejectedCallbacks();
   private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
 
   /** Turns that were submitted to the executor and have not begun. */
@@ -93,8 +93,8 @@ public final class SharedCallbacks implements Callbacks {
   }
 
   private void runNext() {
-    boolean goesOn = true;
-    while (goesOn) {
+    boolean continues = true;
+    while (continues) {
       Runnable next = waiting.poll();
       if (next == null) {
         return;
@@ -102,7 +102,7 @@ public final class SharedCallbacks implements Callbacks {
       if (idleWatches.get() != 0) {
         idleWatches.set(0);
       }
-      goesOn = !waiting.isEmpty() && turns.get() <= 0 && !handOver();
+      continues = !waiting.isEmpty() && turns.get() <= 0 && !handOver();
       Callbacks.run(next);
     }
   }
@@ -136,7 +136,7 @@ public final class SharedCallbacks implements Callbacks {
         // Reset the count of turns, because an executor that was shut down may have dropped turns
         // that will never run.
         turns.set(1);
-        refused.execute(this, e);
+        rejected.execute(this, e);
       }
       submitted = true;
       return !ranInline;

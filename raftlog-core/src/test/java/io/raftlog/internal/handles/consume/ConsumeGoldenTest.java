@@ -44,7 +44,7 @@ class ConsumeGoldenTest {
                         OptionalLong.of(10),
                         "why"),
                     0)),
-            List.of(new ConsumerHeartbeat.Grant(11, 12, held)));
+            List.of(new ConsumerHeartbeat.SliceAssignment(11, 12, held)));
 
     GoldenBytes.assertGolden(
         "note/consumers",
@@ -62,7 +62,7 @@ class ConsumeGoldenTest {
     List<ConsumerHeartbeat.Entry> remoteConsumers =
         List.of(own.consumers().get(0).of(new NodeId("c7"), 3));
     ConsumerHeartbeat report =
-        new ConsumerHeartbeat(1, 2, own.echo(), remoteConsumers, own.grants());
+        new ConsumerHeartbeat(1, 2, own.echo(), remoteConsumers, own.assignments());
     byte[] behind = {0, 2, 'c', '7', 0, 0, 0, 0, 0, 0, 0, 3};
 
     ByteBuffer expected =
@@ -94,7 +94,7 @@ class ConsumeGoldenTest {
             2,
             fit.echo(),
             List.of(new ConsumerHeartbeat.Entry(entry.member().unfit(), entry.status(), 0)),
-            fit.grants());
+            fit.assignments());
 
     assertThat(unfit.encode().array())
         .startsWith(golden)
@@ -118,7 +118,11 @@ class ConsumeGoldenTest {
     ConsumerDetails details = new ConsumerDetails(new ConsumerDetails.Outbox(300, 2, 7), true);
     ConsumerHeartbeat report =
         new ConsumerHeartbeat(
-            1, 2, plain.echo(), List.of(plain.consumers().get(0).with(details)), plain.grants());
+            1,
+            2,
+            plain.echo(),
+            List.of(plain.consumers().get(0).with(details)),
+            plain.assignments());
     String golden = "0a14" + "090500000000000000" + "120708ac0210021807" + "1801";
 
     assertThat(report.encode()).isEqualTo(extended(golden));
@@ -150,11 +154,11 @@ class ConsumeGoldenTest {
 
   @Test
   void shouldKeepTheBitsOfAnAttemptNote() {
-    AttemptNote note = new AttemptNote(AttemptNote.Kind.CALLING, 5);
+    AttemptMarker note = new AttemptMarker(AttemptMarker.Kind.CALLING, 5);
     long nonce = (0x9E3779L << 39) | (3L << 37) | (5L << 30) | 77;
 
     assertThat(note.encode(0, (1L << 40) | 77, 0)).isEqualTo(nonce);
-    assertThat(AttemptNote.decode(nonce, 0, 0)).isEqualTo(note);
-    assertThat(AttemptNote.decode(nonce, 1, 0)).isEqualTo(AttemptNote.NONE);
+    assertThat(AttemptMarker.decode(nonce, 0, 0)).isEqualTo(note);
+    assertThat(AttemptMarker.decode(nonce, 1, 0)).isEqualTo(AttemptMarker.NONE);
   }
 }

@@ -32,8 +32,9 @@ class GroupConsumerTest {
       await().until(() -> consumer.status().state() == ConsumerStatus.State.ACTIVE);
 
       // when
-      consumer.grant(
-          new ConsumerHeartbeat.Grant(consumer.id(), 99, new BitSet()), System.nanoTime());
+      consumer.applyAssignment(
+          new ConsumerHeartbeat.SliceAssignment(consumer.id(), 99, new BitSet()),
+          System.nanoTime());
       log.append("p", 0, new byte[1]).join();
 
       // then

@@ -23,7 +23,7 @@ class SliceAssignorTest {
   /** The log has the subscription with four slices. */
   private String grants(boolean knowsAll, GroupMember... live) {
     SliceAssignor.Shares shares =
-        plan.grants(List.of(live), slices -> slices == 4, knowsAll, nowNanos);
+        plan.assign(List.of(live), slices -> slices == 4, knowsAll, nowNanos);
     return Stream.of(live).map(each -> shares.of(each).toString()).collect(Collectors.joining(" "));
   }
 

@@ -36,7 +36,7 @@ class SuspectRecordsTest {
           .start();
   private final RaftLog log = node.log("orders");
 
-  private record Call(int records, AttemptNote.Kind storedNote) {}
+  private record Call(int records, AttemptMarker.Kind storedNote) {}
 
   @AfterEach
   void close() {
@@ -51,7 +51,7 @@ class SuspectRecordsTest {
     log.subscription(GROUP.toString()).join();
     GroupConsumer other = (GroupConsumer) log.consume("other", options, record -> {});
     LogPort port = other.log();
-    long nonce = new AttemptNote(AttemptNote.Kind.WORKING, 0).encode(0, 1, 0);
+    long nonce = new AttemptMarker(AttemptMarker.Kind.WORKING, 0).encode(0, 1, 0);
     port.append(new ControlRun.Claim(GROUP, port.positions().get(GROUP).generation(), nonce, 0))
         .join();
     List<Call> calls = new CopyOnWriteArrayList<>();
@@ -66,7 +66,7 @@ class SuspectRecordsTest {
               calls.add(
                   new Call(
                       batch.size(),
-                      AttemptNote.decode(stored.nonce(), batch.get(0).offset(), 0).kind()));
+                      AttemptMarker.decode(stored.nonce(), batch.get(0).offset(), 0).kind()));
               if (calls.size() == 1) {
                 TimeUnit.SECONDS.sleep(1); // the handler's work
               }
@@ -75,7 +75,7 @@ class SuspectRecordsTest {
     // then
     await().until(() -> feed.status().handled() == RECORDS);
     assertThat(calls).hasSize(31);
-    assertThat(calls.subList(0, 16)).containsOnly(new Call(1, AttemptNote.Kind.CALLING));
-    assertThat(calls.subList(16, 31)).containsOnly(new Call(16, AttemptNote.Kind.WORKING));
+    assertThat(calls.subList(0, 16)).containsOnly(new Call(1, AttemptMarker.Kind.CALLING));
+    assertThat(calls.subList(16, 31)).containsOnly(new Call(16, AttemptMarker.Kind.WORKING));
   }
 }

@@ -70,7 +70,7 @@ class ReplicaLoggerTest {
       for (int i = 0; i < 10; i++) {
         tell(ASKING, FOLLOWER);
       }
-      log.tellWithheld(Standing.VOTER, now);
+      log.logWithheld(Standing.VOTER, now);
     }
 
     assertThat(lines())
@@ -84,12 +84,12 @@ class ReplicaLoggerTest {
     for (int i = 0; i < 100; i++) {
       tell(FOLLOWER, ASKING);
     }
-    log.tellWithheld(Standing.VOTER, now);
+    log.logWithheld(Standing.VOTER, now);
     assertThat(lines()).hasSize(20);
 
     now += TimeUnit.MINUTES.toNanos(1);
-    log.tellWithheld(Standing.VOTER, now);
-    log.tellWithheld(Standing.VOTER, now);
+    log.logWithheld(Standing.VOTER, now);
+    log.logWithheld(Standing.VOTER, now);
 
     assertThat(lines())
         .hasSize(2)

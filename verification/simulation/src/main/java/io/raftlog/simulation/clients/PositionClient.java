@@ -207,7 +207,7 @@ final class PositionClient {
           "CommittedPositionIsSeen",
           () -> run + " " + outcome + " was called after " + committedBefore + " was committed");
       home = life;
-      generation = outcome.inForce();
+      generation = outcome.currentEpoch();
       position = outcome.next();
     } else if (run instanceof ControlRun.Position moved) {
       if (moved.equals(unsettled)) {

@@ -159,7 +159,7 @@ public final class Positions {
   void check(Told told) {
     String name = told.run().subscription().toString();
     if (told.run() instanceof ControlRun.Claim) {
-      Owner owner = new Owner(name, told.outcome().inForce());
+      Owner owner = new Owner(name, told.outcome().currentEpoch());
       Long position = began.get(owner);
       Violation.unless(
           position != null && position == told.outcome().next(),

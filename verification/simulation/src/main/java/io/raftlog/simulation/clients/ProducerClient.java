@@ -203,8 +203,8 @@ final class ProducerClient {
     if (outcome == null) {
       return; // the registration may still come into force
     }
-    if (outcome.inForce() > inForce) {
-      inForce = outcome.inForce();
+    if (outcome.currentEpoch() > inForce) {
+      inForce = outcome.currentEpoch();
     }
     if (!outcome.isDone()) {
       return;
@@ -215,7 +215,7 @@ final class ProducerClient {
         outcome.next() >= provenBefore,
         "NothingForgotten",
         () -> name + " registered: " + outcome + ", proven up to " + provenBefore);
-    if (outcome.inForce() == inForce) {
+    if (outcome.currentEpoch() == inForce) {
       registration = inForce;
       prove(outcome.next());
       goingBack = true;

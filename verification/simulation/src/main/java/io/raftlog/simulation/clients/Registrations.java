@@ -49,7 +49,7 @@ final class Registrations {
 
   /** Checks the outcome of a registration against the log. */
   void check(LogClients.Registered told) {
-    long index = told.outcome().inForce();
+    long index = told.outcome().currentEpoch();
     Long next = nextSequenceAt.getOrDefault(index, Map.of()).get(told.producer());
     Violation.unless(
         next != null && next == told.outcome().next(),

@@ -78,7 +78,7 @@ public final class SporadicProducer {
     if (outcome == null) {
       return;
     }
-    inForce = outcome.inForce();
+    inForce = outcome.currentEpoch();
     if (outcome.isDone()) {
       registration = inForce;
       next = outcome.next();

@@ -42,7 +42,7 @@ public final class AgentMutants {
                       "a repeated question drops the answer of a far leader",
                       "linearizable reads never ended",
                       "replica/read/ReadRounds.java",
-                      "if (round.refused || hasOtherLeader(round) ||",
+                      "if (round.rejected || hasOtherLeader(round) ||",
                       "if (round.id > 0 ||")
                   .andIsSlow())
           .map(Mutant::andRunsAgents)

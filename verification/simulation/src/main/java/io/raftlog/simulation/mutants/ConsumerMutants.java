@@ -138,7 +138,7 @@ public final class ConsumerMutants {
                   "idle consumers claim their slices again and again",
                   "handles/consume/Assignment.java",
                   "leaseEndNanos = sinceNanos +",
-                  "leaseEndNanos = hasLease(call.nowNanos()) && !grant.slices().isEmpty() ? leaseEndNanos : sinceNanos +"))
+                  "leaseEndNanos = hasLease(call.nowNanos()) && !assignment.slices().isEmpty() ? leaseEndNanos : sinceNanos +"))
           .map(Mutant::andRunsAgents)
           .toList();
 

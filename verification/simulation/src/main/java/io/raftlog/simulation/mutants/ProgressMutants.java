@@ -36,13 +36,13 @@ public final class ProgressMutants {
                   "a failed dead letter releases the slice",
                   "the next claim delivers the record again, without a limit",
                   "handles/consume/Retries.java",
-                  "steps.waitFor(slice, nanos, () -> steps.claim(slice, note -> {}));",
+                  "steps.waitFor(slice, nanos, () -> steps.claim(slice, marker -> {}));",
                   "slice.isRetired = true;"),
               Mutant.of(
                   "a new owner ignores earlier attempts",
                   "one record crashes every instance in turn",
                   "handles/consume/SliceWork.java",
-                  "retries.inherit(slice, note);",
+                  "retries.inherit(slice, marker);",
                   ""),
               Mutant.of(
                   "a new slice count waits for the lagging slice",
@@ -60,14 +60,14 @@ public final class ProgressMutants {
                   "a new owner does not continue the backoff",
                   "a rolling restart uses up a record's attempts",
                   "handles/consume/Retries.java",
-                  "continueWait(slice, note);",
+                  "continueWait(slice, marker);",
                   ""),
               Mutant.of(
                   "each new owner waits for the whole backoff",
                   "frequent rebalances postpone a record forever",
                   "handles/consume/Retries.java",
-                  "} else if (note.isWait()) {",
-                  "} else if (note.isWait() && note.attempts() == 0) {"),
+                  "} else if (marker.isWait()) {",
+                  "} else if (marker.isWait() && marker.attempts() == 0) {"),
               Mutant.of(
                   "a closing node does not release the slice of a running call",
                   "an orderly close counts as a crash",

@@ -2,25 +2,25 @@ package io.raftlog.internal.handles.consume;
 
 /**
  * The delivery state of the record at a slice's committed offset: its number of attempts, and any
- * wait before the next attempt. The slice's owner stores this note in the log for the next owner.
+ * wait before the next attempt. The slice's owner stores this marker in the log for the next owner.
  *
  * <p>A consumer becomes a slice's owner by appending a <i>claim</i>, which carries a random number,
- * the <i>nonce</i>. The owner stores a note by claiming the slice again, with the note encoded in
- * the nonce. The note is therefore fenced like a claim, a seek erases it, and older raftlog
+ * the <i>nonce</i>. The owner stores a marker by claiming the slice again, with the marker encoded
+ * in the nonce. The marker is therefore fenced like a claim, a seek erases it, and older raftlog
  * versions preserve it without understanding it. From the highest bit, the nonce has a zero, 24
  * bits of a hash of the offset, 2 bits for the kind, 7 for the attempts and 30 random bits. Any
- * commit changes the offset and so invalidates the note, without another write.
+ * commit changes the offset and so invalidates the marker, without another write.
  *
- * <p>For a note that describes a wait, the last 30 bits are: 1 bit that marks {@link
+ * <p>For a marker that describes a wait, the last 30 bits are: 1 bit that marks {@link
  * Kind#POSTPONED}, 4 for the time unit, the lowest 15 bits of the due time in that unit, and 10
- * random bits. So few random bits suffice because only the slice's owner writes such a note, so
+ * random bits. So few random bits suffice because only the slice's owner writes such a marker, so
  * there is no competing claim.
  *
  * @param attempts the attempts that the record has used, including one that is running
  * @param dueMillis for a wait, the wall-clock time of the next call; otherwise 0
  */
-record AttemptNote(Kind kind, int attempts, long dueMillis) {
-  static final AttemptNote NONE = new AttemptNote(Kind.CLEAN, 0);
+record AttemptMarker(Kind kind, int attempts, long dueMillis) {
+  static final AttemptMarker NONE = new AttemptMarker(Kind.CLEAN, 0);
   static final int MAX_ATTEMPTS = 127;
 
   private static final int DUE_SHIFT = 10;
@@ -41,8 +41,8 @@ record AttemptNote(Kind kind, int attempts, long dueMillis) {
   private static final long MAX_WAIT_UNITS = 256;
 
   /**
-   * What the slice's owner was doing when it wrote the note. The numeric codes are stored in logs,
-   * so they must not change.
+   * What the slice's owner was doing when it wrote the marker. The numeric codes are stored in
+   * logs, so they must not change.
    */
   enum Kind {
     /** The owner had no record to handle, or released the slice cleanly. */
@@ -63,11 +63,11 @@ record AttemptNote(Kind kind, int attempts, long dueMillis) {
     }
   }
 
-  AttemptNote {
+  AttemptMarker {
     attempts = Math.min(attempts, MAX_ATTEMPTS);
   }
 
-  AttemptNote(Kind kind, int attempts) {
+  AttemptMarker(Kind kind, int attempts) {
     this(kind, attempts, 0);
   }
 
@@ -76,15 +76,15 @@ record AttemptNote(Kind kind, int attempts, long dueMillis) {
   }
 
   /**
-   * Returns the note that a new owner stores with its claim, given that this note is the previous
-   * owner's. The result never describes a wait, because a wait leaves only 10 random bits in the
-   * nonce, and competing claims need all 30.
+   * Returns the marker that a new owner stores with its claim, given that this marker is the
+   * previous owner's. The result never describes a wait, because a wait leaves only 10 random bits
+   * in the nonce, and competing claims need all 30.
    */
-  AttemptNote afterClaim(boolean hasBacklog, long nowMillis) {
+  AttemptMarker afterClaim(boolean hasBacklog, long nowMillis) {
     if (kind != Kind.CLEAN && !isWait()) {
       return this;
     }
-    return new AttemptNote(
+    return new AttemptMarker(
         hasBacklog && dueMillis <= nowMillis ? Kind.WORKING : Kind.CLEAN, attempts);
   }
 
@@ -115,31 +115,31 @@ record AttemptNote(Kind kind, int attempts, long dueMillis) {
   }
 
   /**
-   * Decodes the note in a claim's nonce. Returns {@link #NONE} if the nonce contains no note about
-   * this offset.
+   * Decodes the marker in a claim's nonce. Returns {@link #NONE} if the nonce contains no marker
+   * about this offset.
    */
-  static AttemptNote decode(long nonce, long offset, long nowMillis) {
+  static AttemptMarker decode(long nonce, long offset, long nowMillis) {
     int attempts = (int) (nonce >>> ATTEMPTS_SHIFT) & MAX_ATTEMPTS;
     for (Kind kind : Kind.values()) {
       if ((nonce >>> KIND_SHIFT) == ((hashOf(offset) << 2) | kind.code)) {
         return kind.code == 0
             ? decodeWait(nonce, attempts, nowMillis)
-            : new AttemptNote(kind, attempts);
+            : new AttemptMarker(kind, attempts);
       }
     }
     return NONE;
   }
 
   /**
-   * Decodes the note of a wait. A due time that is implausibly far ahead has wrapped around or
+   * Decodes the marker of a wait. A due time that is implausibly far ahead has wrapped around or
    * comes from a wrong clock, and is treated as now. Clock errors therefore cannot stop a slice for
    * much longer than the original wait.
    */
-  private static AttemptNote decodeWait(long nonce, int attempts, long nowMillis) {
+  private static AttemptMarker decodeWait(long nonce, int attempts, long nowMillis) {
     long unitMillis = millisOf((nonce >>> UNIT_SHIFT) & MAX_UNIT);
     long now = Math.floorDiv(nowMillis, unitMillis);
     long ahead = ((nonce >>> DUE_SHIFT) - now) & DUE_MASK;
-    return new AttemptNote(
+    return new AttemptMarker(
         ((nonce >>> POSTPONED_SHIFT) & 1) == 1 ? Kind.POSTPONED : Kind.BACKOFF,
         attempts,
         (ahead <= 2 * MAX_WAIT_UNITS ? now + ahead : now) * unitMillis);

@@ -17,58 +17,58 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The exact bytes of one note a kind. */
-class NoteGoldenTest {
+class GossipGoldenTest {
   private static final String WHEN_CHANGED =
       "The format of notes changed: released nodes do not understand this any more. A new field"
           + " goes to the end, where they ignore it; keep reading a note without it.";
 
   @ParameterizedTest
   @EnumSource
-  void shouldWriteTheGoldenBytes(Note.Kind kind) {
+  void shouldWriteTheGoldenBytes(GossipMessage.Kind kind) {
     GoldenBytes.assertGolden(file(kind), sample(kind).encode(), WHEN_CHANGED);
   }
 
   @ParameterizedTest
   @EnumSource
-  void shouldReadTheGoldenBytes(Note.Kind kind) {
+  void shouldReadTheGoldenBytes(GossipMessage.Kind kind) {
     ByteBuffer golden = ByteBuffer.wrap(GoldenBytes.read(file(kind)));
 
-    assertThat(Note.isNote(golden)).as(WHEN_CHANGED).isTrue();
-    assertThat(Note.decode(golden)).as(WHEN_CHANGED).isEqualTo(sample(kind));
+    assertThat(GossipMessage.isGossip(golden)).as(WHEN_CHANGED).isTrue();
+    assertThat(GossipMessage.decode(golden)).as(WHEN_CHANGED).isEqualTo(sample(kind));
   }
 
   @Test
   void shouldPutLeavingMembersBehindTheFieldsThatEarlierVersionsRead() {
-    Note note = sample(Note.Kind.WANTS_CATALOG, List.of(new NodeId("n3")));
+    GossipMessage note = sample(GossipMessage.Kind.WANTS_CATALOG, List.of(new NodeId("n3")));
     String golden = HexFormat.of().formatHex(GoldenBytes.read(file(note.kind())));
 
     assertThat(HexFormat.of().formatHex(note.encode().array()))
         .isEqualTo(golden + "00000001" + "00026e33");
-    assertThat(Note.decode(note.encode())).isEqualTo(note);
+    assertThat(GossipMessage.decode(note.encode())).isEqualTo(note);
   }
 
-  private static Note sample(Note.Kind kind) {
+  private static GossipMessage sample(GossipMessage.Kind kind) {
     return sample(kind, List.of());
   }
 
-  private static Note sample(Note.Kind kind, List<NodeId> leaving) {
+  private static GossipMessage sample(GossipMessage.Kind kind, List<NodeId> leaving) {
     LogsReport report =
         new LogsReport(
             true,
             5,
             new TreeMap<>(Map.of(SampleCatalog.N1, 300L, SampleCatalog.N2, LogsReport.UNKNOWN)));
-    return new Note(
+    return new GossipMessage(
         kind,
         SampleCatalog.INCARNATION_1,
         SampleCatalog.ORIGIN,
         0x31323334,
         SampleCatalog.roster(Roster.Phase.CATCHING_UP),
         0x4142434445464748L,
-        kind == Note.Kind.ANSWER ? report : LogsReport.EMPTY,
+        kind == GossipMessage.Kind.ANSWER ? report : LogsReport.EMPTY,
         leaving);
   }
 
-  private static String file(Note.Kind kind) {
+  private static String file(GossipMessage.Kind kind) {
     return "note/" + kind.name().toLowerCase(Locale.ROOT);
   }
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Holds received gossip messages until the cluster thread processes them. Any thread may add
  * messages.
  */
-public final class NoteInbox {
+public final class GossipInbox {
   /**
    * The maximum number of queued messages. Further messages are dropped, and their senders repeat
    * them.
@@ -21,26 +21,26 @@ public final class NoteInbox {
   /**
    * A received gossip message.
    *
-   * @param note null if an unknown node has connected without sending one
+   * @param message null if an unknown node has connected without sending one
    * @param isFromPeer whether the message came in a frame from a known peer, rather than through
    *     {@code TransportListener.onStranger}
    */
-  record Arrival(NodeId from, @Nullable Note note, boolean isFromPeer) {}
+  record Arrival(NodeId from, @Nullable GossipMessage message, boolean isFromPeer) {}
 
   private final Runnable wakeUp;
   private final Queue<Arrival> arrivals = new LinkedBlockingQueue<>(CAPACITY);
 
-  NoteInbox(Runnable wakeUp) {
+  GossipInbox(Runnable wakeUp) {
     this.wakeUp = wakeUp;
   }
 
-  public static boolean isNote(Frame frame) {
-    return Note.isNote(frame.header());
+  public static boolean isGossip(Frame frame) {
+    return GossipMessage.isGossip(frame.header());
   }
 
   /** Queues a frame that is a gossip message. Throws if it is malformed. */
   public void addFromPeer(NodeId from, Frame frame) {
-    add(new Arrival(from, Note.decode(frame.header()), true));
+    add(new Arrival(from, GossipMessage.decode(frame.header()), true));
   }
 
   /**
@@ -48,7 +48,9 @@ public final class NoteInbox {
    * malformed gossip message.
    */
   public void addFromStranger(NodeId from, ByteBuffer bytes) {
-    add(new Arrival(from, Note.isNote(bytes) ? Note.decode(bytes) : null, false));
+    add(
+        new Arrival(
+            from, GossipMessage.isGossip(bytes) ? GossipMessage.decode(bytes) : null, false));
   }
 
   private void add(Arrival arrival) {

@@ -21,7 +21,7 @@ import java.util.UUID;
  * @param leaving the members that a call is about to remove. Their versions are not checked when
  *     the catalog is bootstrapped. The field is not encoded if the list is empty
  */
-record Note(
+record GossipMessage(
     Kind kind,
     UUID toIncarnation,
     UUID formation,
@@ -50,7 +50,7 @@ record Note(
     ANSWER
   }
 
-  static boolean isNote(ByteBuffer header) {
+  static boolean isGossip(ByteBuffer header) {
     return header.remaining() >= Integer.BYTES
         && header.get(header.position()) == 0
         && header.duplicate().getInt() == MAGIC;
@@ -74,12 +74,12 @@ record Note(
             }));
   }
 
-  static Note decode(ByteBuffer bytes) {
+  static GossipMessage decode(ByteBuffer bytes) {
     return Fields.decode(
         bytes,
         in -> {
           in.skipNBytes(Integer.BYTES);
-          return new Note(
+          return new GossipMessage(
               Kind.valueOf(in.readUTF()),
               Fields.readUuid(in),
               Fields.readUuid(in),

@@ -2,13 +2,13 @@ package io.raftlog.internal.handles.consume;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlog.internal.handles.consume.AttemptNote.Kind;
+import io.raftlog.internal.handles.consume.AttemptMarker.Kind;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** How a note passes a wait to the next owner. */
-class AttemptNoteTest {
+/** How a marker passes a wait to the next owner. */
+class AttemptMarkerTest {
   private static final long NOW = 1_800_000_000_000L;
 
   @Test
@@ -17,12 +17,12 @@ class AttemptNoteTest {
     long due = 7_031_250_235L & 0x7fff;
     long nonce = (0x9E3779L << 39) | (3L << 30) | (4L << 25) | (due << 10) | 77;
 
-    assertThat(new AttemptNote(Kind.BACKOFF, 3, NOW + 60_000).encode(0, 1024 + 77, NOW))
+    assertThat(new AttemptMarker(Kind.BACKOFF, 3, NOW + 60_000).encode(0, 1024 + 77, NOW))
         .isEqualTo(nonce);
-    assertThat(AttemptNote.decode(nonce, 0, NOW))
-        .isEqualTo(new AttemptNote(Kind.BACKOFF, 3, NOW + 60_160));
-    assertThat(AttemptNote.decode(nonce | (1L << 29), 0, NOW).kind()).isEqualTo(Kind.POSTPONED);
-    assertThat(AttemptNote.decode(nonce, 1, NOW)).isEqualTo(AttemptNote.NONE);
+    assertThat(AttemptMarker.decode(nonce, 0, NOW))
+        .isEqualTo(new AttemptMarker(Kind.BACKOFF, 3, NOW + 60_160));
+    assertThat(AttemptMarker.decode(nonce | (1L << 29), 0, NOW).kind()).isEqualTo(Kind.POSTPONED);
+    assertThat(AttemptMarker.decode(nonce, 1, NOW)).isEqualTo(AttemptMarker.NONE);
   }
 
   @Test
@@ -31,9 +31,9 @@ class AttemptNoteTest {
     for (int i = 0; i < 10_000; i++) {
       long now = NOW + random.nextInt();
       long wait = (long) Math.pow((double) TimeUnit.DAYS.toMillis(1), random.nextDouble());
-      long nonce = new AttemptNote(Kind.BACKOFF, 1, now + wait).encode(i, random.nextLong(), now);
+      long nonce = new AttemptMarker(Kind.BACKOFF, 1, now + wait).encode(i, random.nextLong(), now);
 
-      long due = AttemptNote.decode(nonce, i, now + random.nextLong(wait)).dueMillis();
+      long due = AttemptMarker.decode(nonce, i, now + random.nextLong(wait)).dueMillis();
 
       assertThat(due - now).isBetween(wait, wait + wait / 100 + 16);
     }
@@ -41,20 +41,20 @@ class AttemptNoteTest {
 
   @Test
   void shouldBoundTheWaitWhateverTheNextOwnersClockSays() {
-    long nonce = new AttemptNote(Kind.BACKOFF, 1, NOW + 60_000).encode(0, 1, NOW);
+    long nonce = new AttemptMarker(Kind.BACKOFF, 1, NOW + 60_000).encode(0, 1, NOW);
     Random random = new Random(1);
     for (int i = 0; i < 10_000; i++) {
       long now = NOW + random.nextInt();
 
-      assertThat(AttemptNote.decode(nonce, 0, now).dueMillis() - now).isLessThan(3 * 60_000);
+      assertThat(AttemptMarker.decode(nonce, 0, now).dueMillis() - now).isLessThan(3 * 60_000);
     }
   }
 
   @Test
   void shouldGiveCompetingClaimsAllRandomBits() {
-    AttemptNote wait = new AttemptNote(Kind.BACKOFF, 2, NOW);
+    AttemptMarker wait = new AttemptMarker(Kind.BACKOFF, 2, NOW);
 
-    assertThat(wait.afterClaim(true, NOW - 1)).isEqualTo(new AttemptNote(Kind.CLEAN, 2));
-    assertThat(wait.afterClaim(true, NOW)).isEqualTo(new AttemptNote(Kind.WORKING, 2));
+    assertThat(wait.afterClaim(true, NOW - 1)).isEqualTo(new AttemptMarker(Kind.CLEAN, 2));
+    assertThat(wait.afterClaim(true, NOW)).isEqualTo(new AttemptMarker(Kind.WORKING, 2));
   }
 }
