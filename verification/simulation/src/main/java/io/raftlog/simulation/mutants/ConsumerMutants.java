@@ -48,8 +48,8 @@ public final class ConsumerMutants {
                   "a slice has two deliveries at once",
                   "records of a key overtake each other",
                   WORK,
-                  "slice.isIdle() && !slice.isRetired",
-                  "slice.takesRecords()"),
+                  "deliver(slice, count);\n      return true;",
+                  "deliver(slice, count); deliver(slice, count); return true;"),
               Mutant.of(
                   "a handler is called after its node knows of a seek",
                   "a fenced owner works beside the next one",
