@@ -92,6 +92,7 @@
         <module>raftlog-storage-rocksdb</module>
         <module>raftlog-junit</module>
         <module>raftlog-jdbc</module>
+        <module>raftlog-table</module>
         <module>raftlog-cli</module>
         <module>raftlog-kafka-connect</module>
         <module>raftlog-spring-boot-starter</module>

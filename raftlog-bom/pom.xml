@@ -84,6 +84,11 @@
       </dependency>
       <dependency>
         <groupId>io.raftlog</groupId>
+        <artifactId>raftlog-table</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftlog</groupId>
         <artifactId>raftlog-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>

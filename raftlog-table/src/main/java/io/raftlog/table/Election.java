@@ -1,0 +1,176 @@
+package io.raftlog.table;
+
+import io.raftlog.RaftLogs;
+import io.raftlog.table.internal.Candidacy;
+import io.raftlog.table.internal.Lease;
+import io.raftlog.table.internal.Owner;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * This instance's candidacy to run a task; see {@link Table#elect}. It uses one daemon thread, and
+ * another for the task. Thread-safe; only {@link #close} blocks.
+ */
+public final class Election implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Election.class);
+
+  private final String name;
+  private final String label;
+  private final long leaseNanos;
+  private final LeaderTask task;
+  private final Candidacy candidacy;
+  private final Semaphore wakeUps = new Semaphore(0);
+  private final CountDownLatch finished = new CountDownLatch(1);
+  private volatile @Nullable Thread taskThread;
+
+  Election(RaftLogs logs, String logId, String name, Duration lease, LeaderTask task) {
+    this.name = name;
+    this.label = "node=%s log=%s election=%s".formatted(logs.id(), logId, name);
+    this.leaseNanos = Owner.checkLease(lease).toNanos();
+    this.task = task;
+    Owner self = new Owner(UUID.randomUUID(), logs.id().value(), leaseNanos);
+    this.candidacy =
+        new Candidacy(name, self, () -> logs.commands(logId), System::nanoTime, wakeUps::release);
+  }
+
+  /** {@return the election's name} */
+  public String name() {
+    return name;
+  }
+
+  /** {@return whether this instance has a {@linkplain Term#isValid valid} term} */
+  public boolean isLeader() {
+    Lease lease = candidacy.lease();
+    return lease != null && lease.isValid();
+  }
+
+  /**
+   * Returns who leads, for display. A leader that has crashed is still named until its lease has
+   * expired.
+   *
+   * @return the id of the member or client, or empty if this instance knows no leader
+   */
+  public Optional<String> leader() {
+    return candidacy.leader();
+  }
+
+  /**
+   * Returns why this instance cannot lead or follow the election, such as a lost majority, a full
+   * disk, a missing permission or a failed task.
+   *
+   * @return the reason; empty while all is well, including during an ordinary change of leader
+   */
+  public Optional<String> problem() {
+    return candidacy.problem();
+  }
+
+  /**
+   * Ends this instance's term, interrupts the task, and lets another instance take over when the
+   * task has returned. Waits for that for at most one lease, unless the task itself calls this
+   * method. Call it before you close the member or client; otherwise the other instances must wait
+   * until the lease expires.
+   */
+  @Override
+  public void close() {
+    candidacy.close();
+    try {
+      if (!Thread.currentThread().equals(taskThread)
+          && !finished.await(leaseNanos, TimeUnit.NANOSECONDS)) {
+        LOG.warn(
+            "{} closed without a handover, because the task has not returned or the table is unreachable",
+            label);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  void start(Runnable onFinish) {
+    newThread(
+            "election",
+            () -> {
+              try {
+                drive();
+                onFinish.run();
+              } catch (InterruptedException | RuntimeException | Error e) {
+                // The election stays in Table.elections(), so that health checks report the
+                // failure.
+                candidacy.close();
+                interruptTask();
+                LOG.error("{} has stopped; call elect again, or restart this instance", label, e);
+
+              } finally {
+                finished.countDown();
+              }
+            })
+        .start();
+  }
+
+  private void drive() throws InterruptedException {
+    Lease started = null;
+    Lease interrupted = null;
+    boolean hadProblem = false;
+    for (long delayNanos = candidacy.step();
+        !candidacy.isFinished();
+        delayNanos = candidacy.step()) {
+      Lease lease = candidacy.lease();
+      if (lease != null && !lease.equals(started)) {
+        started = lease;
+        startTask(new Term(lease));
+      }
+      if (lease != null && !lease.isValid() && !lease.equals(interrupted)) {
+        interrupted = lease;
+        interruptTask();
+      }
+      Optional<String> problem = candidacy.problem();
+      if (problem.isPresent() && !hadProblem && !candidacy.isClosed()) {
+        LOG.warn("{} {}", label, problem.get());
+      }
+      hadProblem = problem.isPresent();
+      if (wakeUps.tryAcquire(delayNanos, TimeUnit.NANOSECONDS)) {
+        wakeUps.drainPermits();
+      }
+    }
+  }
+
+  private void startTask(Term term) {
+    Thread thread = newThread("leader", () -> runTask(term));
+    taskThread = thread;
+    thread.start();
+  }
+
+  private void runTask(Term term) {
+    Throwable failure = null;
+    try {
+      if (term.isValid()) {
+        LOG.info("{} leads token={}", label, term.token());
+        task.run(term);
+      }
+    } catch (Throwable e) {
+      if (term.isValid() || !(e instanceof InterruptedException)) {
+        failure = e;
+        LOG.warn("{} the task failed token={}", label, term.token(), e);
+      }
+    } finally {
+      candidacy.taskEnded(failure);
+      LOG.info("{} no longer leads token={}", label, term.token());
+    }
+  }
+
+  private void interruptTask() {
+    Optional.ofNullable(taskThread).ifPresent(Thread::interrupt);
+  }
+
+  private Thread newThread(String role, Runnable work) {
+    Thread thread = new Thread(work, "raftlog-" + role + "-" + name);
+    thread.setDaemon(true);
+    return thread;
+  }
+}

@@ -1,0 +1,307 @@
+package io.raftlog.table.internal;
+
+import io.raftlog.Commands;
+import io.raftlog.Failure;
+import io.raftlog.NodeClosedException;
+import io.raftlog.ReadOptions;
+import io.raftlog.table.internal.Command.Change;
+import io.raftlog.table.internal.Outcome.Status;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One candidate's part in an election. Its driver calls {@link #step}, runs the application's task
+ * for each {@link #lease}, and reports the task's end. Thread-safe; no method blocks.
+ *
+ * <ol>
+ *   <li>The candidate reads the election ten times per lease, and notes when it first
+ *       <i>received</i> each version.
+ *   <li>If the election has no owner, or one version has lasted for the owner's lease, the
+ *       candidate writes itself as the owner with compare-and-set. The new version is the term's
+ *       token.
+ *   <li>The owner repeats that write five times per lease. Its term lasts until 0.9 leases after it
+ *       <i>sent</i> its last successful write. Others receive that version later and wait a whole
+ *       lease, so terms do not overlap while clock rates differ by less than 10%.
+ *   <li>A candidate that is the stored owner but runs no task clears the owner, so that the others
+ *       need not wait.
+ * </ol>
+ */
+public final class Candidacy {
+  private enum Action {
+    READ,
+    CLAIM,
+    RENEW,
+    RELEASE
+  }
+
+  private record Call(Action action, long sentNanos, CompletableFuture<Outcome> response) {}
+
+  /** A version of the election, and when this candidate first received it. */
+  private record Seen(long version, @Nullable Owner owner, long sinceNanos) {}
+
+  private final String name;
+  private final Owner self;
+  private final Supplier<Commands> handles;
+  private final LongSupplier nanoTime;
+  private final Runnable wakeUp;
+
+  /** Bound to one log. It fails if that log is deleted or restored, which reuses versions. */
+  private @Nullable Commands handle;
+
+  private @Nullable Call inFlight;
+  private @Nullable Seen seen;
+
+  /** The lease of the running task. It stays here after it has expired, until the task returns. */
+  private @Nullable Lease lease;
+
+  private long nextCallNanos;
+  private long nextClaimNanos;
+
+  /** Whether a claim was sent, and no later response has shown another owner or none. */
+  private boolean mayBeOwner;
+
+  private boolean isClosed;
+
+  /** Why the last call failed; null if it succeeded. */
+  private @Nullable String callFailure;
+
+  /** Why this candidate's last claim or term failed; null once any candidate leads again. */
+  private @Nullable String termFailure;
+
+  /**
+   * Creates a candidate. Any thread may run {@code wakeUp}, which must schedule a {@link #step}.
+   */
+  public Candidacy(
+      String name, Owner self, Supplier<Commands> handles, LongSupplier nanoTime, Runnable wakeUp) {
+    this.name = Fields.checkKey("the election's name", name);
+    this.self = self;
+    this.handles = handles;
+    this.nanoTime = nanoTime;
+    this.wakeUp = wakeUp;
+    this.nextCallNanos = nanoTime.getAsLong();
+    this.nextClaimNanos = nextCallNanos;
+  }
+
+  /** Handles a response and sends the next call. Returns the nanoseconds until the next step. */
+  public synchronized long step() {
+    Call call = inFlight;
+    if (call != null && (call.response.isDone() || ageOf(call.sentNanos) >= self.leaseNanos())) {
+      inFlight = null;
+      finish(call);
+    }
+    if (inFlight == null && !isFinished()) {
+      Action action = nextAction();
+      boolean isUrgent =
+          (action == Action.CLAIM || action == Action.RELEASE) && callFailure == null;
+      if (isUrgent || ageOf(nextCallNanos) >= 0) {
+        send(action);
+      }
+    }
+    long delay = -ageOf(inFlight == null ? nextCallNanos : inFlight.sentNanos + self.leaseNanos());
+    if (lease != null && lease.isValid()) {
+      delay = Math.min(delay, -ageOf(lease.endNanos()));
+    }
+    return Math.max(1, delay);
+  }
+
+  private Action nextAction() {
+    if (lease != null) {
+      return lease.isValid() ? Action.RENEW : Action.READ;
+    }
+    if (seen == null || callFailure != null) {
+      return Action.READ;
+    }
+    if (self.equals(seen.owner)) {
+      return Action.RELEASE;
+    }
+    return !isClosed && liveOwner() == null && ageOf(nextClaimNanos) >= 0
+        ? Action.CLAIM
+        : Action.READ;
+  }
+
+  /** Returns the stored owner, or null if there is none or its lease has certainly expired. */
+  private @Nullable Owner liveOwner() {
+    return seen != null && seen.owner != null && ageOf(seen.sinceNanos) < seen.owner.leaseNanos()
+        ? seen.owner
+        : null;
+  }
+
+  private void send(Action action) {
+    long sentNanos = nanoTime.getAsLong();
+    nextCallNanos = sentNanos + self.leaseNanos() / 10;
+    mayBeOwner |= action == Action.CLAIM;
+    CompletableFuture<Outcome> response;
+    try {
+      handle = handle == null ? handles.get() : handle;
+      response = action == Action.READ ? read(handle) : write(handle, action);
+    } catch (RuntimeException e) {
+      response = CompletableFuture.failedFuture(e);
+    }
+    inFlight = new Call(action, sentNanos, response);
+    var unused = response.whenComplete((outcome, thrown) -> wakeUp.run());
+  }
+
+  private CompletableFuture<Outcome> read(Commands log) {
+    ReadOptions options =
+        TableCalls.LINEARIZABLE.withTimeout(Duration.ofNanos(self.leaseNanos() / 2));
+    return log.ask(
+            TableMachine.ELECTION, Fields.encode(out -> Fields.writeText(name, out)), options)
+        .thenApply(bytes -> Fields.decode(bytes, Row::read))
+        .thenApply(row -> new Outcome(Status.APPLIED, row.version(), Owner.decode(row.value())));
+  }
+
+  /** Sends a compare-and-set. It needs no request id, because its outcome names the owner. */
+  private CompletableFuture<Outcome> write(Commands log, Action action) {
+    byte[] owner = action == Action.RELEASE ? Row.NO_VALUE : self.encode();
+    long version = Objects.requireNonNull(seen).version;
+    return log.submit(new Change(Command.Kind.SET_OWNER, name, version, owner).encode())
+        .thenApply(answer -> Outcome.decode(answer.value()));
+  }
+
+  private void finish(Call call) {
+    try {
+      if (call.response.isDone()) {
+        onOutcome(call, call.response.join());
+      } else {
+        onFailure(call, Failure.of(new TimeoutException("no response within the lease")));
+      }
+    } catch (RuntimeException e) {
+      onFailure(call, Failure.of(e));
+    }
+  }
+
+  private void onOutcome(Call call, Outcome outcome) {
+    boolean isApplied = outcome.isAppliedOrThrow();
+    callFailure = null;
+    mayBeOwner = self.equals(outcome.owner());
+    if (seen == null || seen.version != outcome.version()) {
+      seen = new Seen(outcome.version(), outcome.owner(), nanoTime.getAsLong());
+      termFailure = mayBeOwner || outcome.owner() == null ? termFailure : null;
+    }
+    if (!mayBeOwner) {
+      endTerm();
+    }
+    if (call.action == Action.RELEASE) {
+      postponeClaim(self.leaseNanos() / 5);
+    } else if (call.action != Action.READ && isApplied) {
+      onOwned(call, outcome.version());
+    } else if (call.action == Action.RENEW && mayBeOwner) {
+      // An earlier renewal, whose response was lost, has changed the version. Others may have seen
+      // that version before this call was sent, so renew again instead of extending the term.
+      nextCallNanos = call.sentNanos;
+    }
+  }
+
+  private void onOwned(Call call, long version) {
+    long endNanos = call.sentNanos + self.leaseNanos() / 10 * 9;
+    nextCallNanos = call.sentNanos + self.leaseNanos() / 5;
+    if (ageOf(endNanos) >= 0) {
+      termFailure = "a write took almost as long as the lease; use a longer lease";
+    } else if (lease != null) {
+      lease.extendTo(endNanos);
+      termFailure = null;
+    } else if (call.action == Action.CLAIM && !isClosed) {
+      lease = new Lease(version, endNanos, nanoTime);
+    }
+  }
+
+  private void onFailure(Call call, Failure failure) {
+    callFailure =
+        "cannot %s the election: %s"
+            .formatted(call.action.name().toLowerCase(Locale.ROOT), failure.cause());
+    if (call.action == Action.CLAIM) {
+      termFailure = callFailure;
+    }
+    if (failure.retry() != Failure.Retry.LATER) {
+      // The next handle may lead to a restored or recreated log, with unrelated versions.
+      endTerm();
+      handle = null;
+      seen = null;
+      mayBeOwner = false;
+    }
+    isClosed |=
+        failure.cause() instanceof NodeClosedException closed
+            && closed.reason() == NodeClosedException.Reason.NODE_CLOSED;
+  }
+
+  /** Gives the other candidates time to claim the election first. */
+  private void postponeClaim(long nanos) {
+    nextClaimNanos = nanoTime.getAsLong() + Math.max(nanos, -ageOf(nextClaimNanos));
+  }
+
+  private void endTerm() {
+    if (lease != null) {
+      lease.end();
+    }
+  }
+
+  private long ageOf(long nanos) {
+    return nanoTime.getAsLong() - nanos;
+  }
+
+  /** Returns the lease for which the task must run, or null. It may already have expired. */
+  public synchronized @Nullable Lease lease() {
+    return lease;
+  }
+
+  /** Ends the term because its task has returned, or has failed with the given exception. */
+  public synchronized void taskEnded(@Nullable Throwable failure) {
+    endTerm();
+    lease = null;
+    termFailure = failure == null ? null : "the task failed: " + failure;
+    postponeClaim(failure == null ? 0 : self.leaseNanos());
+    wakeUp.run();
+  }
+
+  /** Ends the term, and stops claiming. The driver continues until {@link #isFinished}. */
+  public synchronized void close() {
+    isClosed = true;
+    endTerm();
+    wakeUp.run();
+  }
+
+  public synchronized boolean isClosed() {
+    return isClosed;
+  }
+
+  /** Whether the candidate is closed, its task has returned, and it has nothing left to release. */
+  public synchronized boolean isFinished() {
+    return isClosed && lease == null && !mayBeOwner;
+  }
+
+  /** See {@code Election.leader}. */
+  public synchronized Optional<String> leader() {
+    if (lease != null && lease.isValid()) {
+      return Optional.of(self.instance());
+    }
+    return Optional.ofNullable(liveOwner())
+        .filter(owner -> !isClosed && !owner.equals(self))
+        .map(Owner::instance);
+  }
+
+  /** See {@code Election.problem}. */
+  public synchronized Optional<String> problem() {
+    if (isClosed) {
+      return Optional.of("the election, or its member or client, is closed");
+    }
+    if (callFailure != null) {
+      return Optional.of(callFailure);
+    }
+    if (inFlight != null && ageOf(inFlight.sentNanos) >= self.leaseNanos() / 2) {
+      return Optional.of(
+          "the table does not respond; check that this instance reaches a majority of the members, and that they host the table");
+    }
+    if (lease != null && !lease.isValid()) {
+      return Optional.of(
+          "the term has ended, but its task has not returned, so this instance is not a candidate");
+    }
+    return Optional.ofNullable(termFailure);
+  }
+}

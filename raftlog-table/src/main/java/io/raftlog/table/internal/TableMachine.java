@@ -1,0 +1,170 @@
+package io.raftlog.table.internal;
+
+import io.raftlog.LogRecord;
+import io.raftlog.NamedQueries;
+import io.raftlog.StateOptions;
+import io.raftlog.TypedStateMachine;
+import io.raftlog.table.internal.Command.Change;
+import io.raftlog.table.internal.Outcome.Status;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The replicated state of a table. Keys and elections are in separate maps, so no call for a key
+ * can see or change an election. Owned by the state machine's thread.
+ */
+public final class TableMachine extends TypedStateMachine<Command, Outcome>
+    implements NamedQueries {
+  public static final StateOptions OPTIONS =
+      StateOptions.DEFAULT.withSnapshotBytes(4 << 20).withRequestExpiry(Duration.ofMinutes(2));
+
+  static final String GET = "get";
+  static final String LIST = "list";
+  static final String ELECTION = "election";
+  static final String USED_BYTES = "used-bytes";
+  static final String MAX_BYTES = "max-bytes";
+
+  // The next three sizes decide which commands succeed. Changing one would make members of
+  // different versions diverge.
+  private static final long DEFAULT_MAX_BYTES = 32 << 20;
+  private static final int ROW_OVERHEAD_BYTES = 128;
+  private static final int ELECTION_BYTES = 1024;
+
+  private static final int PAGE_ROWS = 1_000;
+  private static final int PAGE_BYTES = 1 << 20;
+
+  private final TreeMap<String, Row> rows = new TreeMap<>();
+  private final TreeMap<String, Row> elections = new TreeMap<>();
+  private long maxBytes = DEFAULT_MAX_BYTES;
+  private long usedBytes;
+
+  public TableMachine() {
+    super(Command.CODEC, Outcome.CODEC);
+  }
+
+  @Override
+  protected Outcome apply(Command command, LogRecord record) {
+    long version = record.offset() + 1;
+    return switch (command.kind()) {
+      case PUT -> changeKey((Change) command, version);
+      case REMOVE -> changeKey((Change) command, 0);
+      case SET_OWNER -> changeOwner((Change) command, version);
+      case SET_LIMIT -> {
+        maxBytes = ((Command.SetLimit) command).maxBytes();
+        yield new Outcome(Status.APPLIED, 0, null);
+      }
+    };
+  }
+
+  /** Gives a key a new value and version. Version 0 removes the key. */
+  private Outcome changeKey(Change change, long version) {
+    Row old = find(rows, change.key());
+    Row next = new Row(change.key(), version, change.value());
+    Status status = admit(change, old, sizeOf(next) - sizeOf(old));
+    if (status != Status.APPLIED) {
+      return new Outcome(status, old.version(), null);
+    }
+    if (version == 0) {
+      rows.remove(next.key());
+    } else {
+      rows.put(next.key(), next);
+    }
+    return new Outcome(status, next.version(), null);
+  }
+
+  /** An election has a fixed size and is never removed, so it keeps working in a full table. */
+  private Outcome changeOwner(Change change, long version) {
+    Row row = find(elections, change.key());
+    Status status = admit(change, row, row.version() == 0 ? ELECTION_BYTES : 0);
+    if (status == Status.APPLIED) {
+      row = new Row(change.key(), version, change.value());
+      elections.put(row.key(), row);
+    }
+    return new Outcome(status, row.version(), Owner.decode(row.value()));
+  }
+
+  /** Decides whether a change is applied. If so, adds its growth to the table's size. */
+  private Status admit(Change change, Row old, long growthBytes) {
+    if (change.expectedVersion() != Command.ANY_VERSION
+        && change.expectedVersion() != old.version()) {
+      return Status.CONFLICT;
+    }
+    if (growthBytes > 0 && usedBytes + growthBytes > maxBytes) {
+      return Status.FULL;
+    }
+    usedBytes += growthBytes;
+    return Status.APPLIED;
+  }
+
+  private static Row find(Map<String, Row> map, String key) {
+    return map.getOrDefault(key, Row.absent(key));
+  }
+
+  private static long sizeOf(Row row) {
+    return row.version() == 0
+        ? 0
+        : ROW_OVERHEAD_BYTES
+            + row.key().getBytes(StandardCharsets.UTF_8).length
+            + row.value().length;
+  }
+
+  @Override
+  public byte[] answer(String name, byte[] arguments) {
+    return switch (name) {
+      case GET -> Fields.encode(find(rows, Fields.decode(arguments, Fields::readText))::write);
+      case ELECTION ->
+          Fields.encode(find(elections, Fields.decode(arguments, Fields::readText))::write);
+      case LIST -> Fields.decode(arguments, in -> list(Fields.readText(in), Fields.readText(in)));
+      case USED_BYTES -> Fields.encode(out -> out.writeLong(usedBytes));
+      case MAX_BYTES -> Fields.encode(out -> out.writeLong(maxBytes));
+      default -> throw new IllegalArgumentException("a table has no query \"%s\"".formatted(name));
+    };
+  }
+
+  private byte[] list(String prefix, String afterKey) {
+    var candidates =
+        afterKey.compareTo(prefix) < 0 ? rows.tailMap(prefix, true) : rows.tailMap(afterKey, false);
+    List<Row> page = new ArrayList<>();
+    long bytes = 0;
+    for (Row row : candidates.values()) {
+      if (!row.key().startsWith(prefix)) {
+        break;
+      }
+      bytes += sizeOf(row);
+      if (page.size() == PAGE_ROWS || bytes > PAGE_BYTES) {
+        return new RowPage(page, true).encode();
+      }
+      page.add(row);
+    }
+    return new RowPage(page, false).encode();
+  }
+
+  @Override
+  public void save(DataOutputStream out) throws IOException {
+    out.writeByte(Fields.FORMAT);
+    out.writeLong(maxBytes);
+    Row.writeAll(rows.values(), out);
+    Row.writeAll(elections.values(), out);
+  }
+
+  @Override
+  public void load(DataInputStream in) throws IOException {
+    Fields.readFormat(in);
+    maxBytes = in.readLong();
+    for (Row row : Row.readAll(in)) {
+      rows.put(row.key(), row);
+      usedBytes += sizeOf(row);
+    }
+    for (Row row : Row.readAll(in)) {
+      elections.put(row.key(), row);
+      usedBytes += ELECTION_BYTES;
+    }
+  }
+}
