@@ -236,8 +236,8 @@ final class RocksDbLog implements LogStorage {
   }
 
   /**
-   * Decodes a key and value of the {@code offsets} column family, which describe one entry. Returns
-   * that entry's index if the entry contains the record at {@code offset}, and otherwise 0.
+   * Decodes a key and value of the "offsets" column family, which describe one entry. Returns that
+   * entry's index if the entry contains the record at {@code offset}, and otherwise 0.
    */
   private long indexIfContains(byte[] key, byte[] value, long offset) {
     if (Layout.logNumberOf(key) != number) {
