@@ -70,6 +70,11 @@
     </dependency>
     <dependency>
       <groupId>io.raftlog</groupId>
+      <artifactId>raftlog-table</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.raftlog</groupId>
       <artifactId>raftlog-jdbc</artifactId>
       <scope>test</scope>
     </dependency>

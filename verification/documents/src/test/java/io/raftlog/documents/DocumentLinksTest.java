@@ -45,6 +45,7 @@ class DocumentLinksTest {
           "raftlog-transport-netty",
           "raftlog-storage-rocksdb",
           "raftlog-jdbc",
+          "raftlog-table",
           "raftlog-kafka-connect",
           "raftlog-spring-boot-starter",
           "verification/simulation");

@@ -1,0 +1,99 @@
+package io.raftlog.table;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlog.RaftLogNode;
+import io.raftlog.junit.TestCluster;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class ElectionTest {
+  private static final Duration LEASE = Duration.ofSeconds(1);
+
+  private final TestCluster cluster = TestCluster.builder().log("shared").start();
+  private final List<Term> terms = new CopyOnWriteArrayList<>();
+
+  @BeforeEach
+  void host() {
+    cluster.onStart(node -> Table.host(node, "shared"));
+  }
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  private void lead(Term term) throws InterruptedException {
+    terms.add(term);
+    new CountDownLatch(1).await();
+  }
+
+  @Test
+  void shouldHandOverAfterACloseWithoutWaitingForTheLease() {
+    RaftLogNode node = cluster.leader();
+    Table table = Table.of(node, "shared");
+    table.get("key").join(); // waits for the state machine
+    Election first = table.elect("job", Duration.ofHours(1), this::lead);
+    cluster.await(() -> terms.size() == 1);
+    try (Election second =
+        Table.of(cluster.addClient(), "shared").elect("job", LEASE, this::lead)) {
+      cluster.await(() -> second.leader().equals(Optional.of(node.id().value())));
+
+      first.close();
+
+      assertThat(terms.get(0).isValid()).isFalse();
+      assertThat(table.elections()).isEmpty();
+      cluster.await(() -> terms.size() > 1);
+      assertThat(terms.get(1).token()).isGreaterThan(terms.get(0).token());
+    }
+  }
+
+  @Test
+  void shouldEndTheTermOfAPartitionedClientAndLeadAgainLater() {
+    var client = cluster.addClient();
+    try (Election election = Table.of(client, "shared").elect("job", LEASE, this::lead)) {
+      cluster.await(() -> !terms.isEmpty());
+
+      cluster.isolate(client);
+      cluster.await(() -> !election.isLeader() && election.problem().isPresent());
+      cluster.heal();
+
+      cluster.await(() -> election.isLeader() && election.problem().isEmpty());
+      assertThat(terms.get(0).isValid()).isFalse();
+    }
+  }
+
+  @Test
+  void shouldReportAFailedTaskAndRunItAgain() {
+    LeaderTask failing =
+        term -> {
+          terms.add(term);
+          throw new IOException("the feed is down");
+        };
+    try (Election election = Table.of(cluster.leader(), "shared").elect("job", LEASE, failing)) {
+      cluster.await(() -> election.problem().orElse("").contains("the feed is down"));
+      cluster.await(() -> terms.size() > 1);
+      assertThat(terms.get(0).isValid()).isFalse();
+    }
+  }
+
+  @Test
+  void shouldStopWhenItsMemberCloses() {
+    RaftLogNode node = cluster.followers().get(0);
+    Table table = Table.of(node, "shared");
+    Election election = table.elect("job", LEASE, this::lead);
+    cluster.await(election::isLeader);
+
+    cluster.stop(node);
+
+    cluster.await(() -> table.elections().isEmpty());
+    assertThat(election.isLeader()).isFalse();
+  }
+}
