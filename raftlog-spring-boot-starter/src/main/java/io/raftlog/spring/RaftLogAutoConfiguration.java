@@ -89,6 +89,7 @@ public final class RaftLogAutoConfiguration {
   @ConditionalOnMissingBean(RaftLogs.class)
   RaftLogNode raftLogNode(
       RaftLogProperties properties,
+      AddedProperties added,
       Environment environment,
       BundleCertificates bundles,
       ObjectProvider<RaftLogNodeCustomizer> customizers) {
@@ -97,6 +98,7 @@ public final class RaftLogAutoConfiguration {
             () ->
                 NodeBuilders.from(
                     properties, environment.getProperty("spring.application.name"), bundles));
+    NodeBuilders.addTableLog(builder, added.table().log(), properties);
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
     return StartFailure.ofProperties(builder::start);
   }

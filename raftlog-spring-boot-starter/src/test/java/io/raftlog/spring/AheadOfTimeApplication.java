@@ -11,7 +11,7 @@ import org.springframework.context.annotation.Import;
 
 /** The application of {@link AheadOfTimeTest}. */
 @Configuration(proxyBeanMethods = false)
-@ImportAutoConfiguration(RaftLogAutoConfiguration.class)
+@ImportAutoConfiguration({RaftLogAutoConfiguration.class, RaftLogTableAutoConfiguration.class})
 @Import(MachineBeansTest.Texts.class)
 public class AheadOfTimeApplication {
   private static final CompletableFuture<String> HEARD = new CompletableFuture<>();

@@ -20,6 +20,7 @@ class PackageStructureTest {
           "internal.tls",
           "internal.properties",
           "internal.node",
+          "internal.elections",
           "internal.payloads",
           "internal.observation",
           "internal.template",

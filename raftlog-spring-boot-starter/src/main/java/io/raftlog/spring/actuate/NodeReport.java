@@ -13,8 +13,11 @@ import io.raftlog.spi.LogObserver;
 import io.raftlog.spring.RaftLogListeners;
 import io.raftlog.spring.internal.InstanceHealth;
 import io.raftlog.spring.internal.OutboxReports;
+import io.raftlog.table.Election;
+import io.raftlog.table.Table;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -35,6 +38,7 @@ final class NodeReport {
   private final InstanceHealth health;
   private final RaftLogListeners listeners;
   private final @Nullable OutboxReports outbox;
+  private final List<Table> tables;
 
   /**
    * The logs that a client's application has opened. A report must not open another log, because
@@ -46,11 +50,13 @@ final class NodeReport {
       RaftLogs node,
       InstanceHealth health,
       RaftLogListeners listeners,
-      @Nullable OutboxReports outbox) {
+      @Nullable OutboxReports outbox,
+      List<Table> tables) {
     this.node = node;
     this.health = health;
     this.listeners = listeners;
     this.outbox = outbox;
+    this.tables = tables;
     if (!(node instanceof RaftLogNode)) {
       // The observer need not be removed, because closing the client removes it.
       var unused = node.observe((log, usage) -> opened(log));
@@ -107,6 +113,24 @@ final class NodeReport {
     if (outbox != null) {
       describeOutbox(outbox, report);
     }
+    if (!tables.isEmpty()) {
+      report.put(
+          "elections",
+          tables.stream()
+              .flatMap(
+                  table -> table.elections().stream().map(each -> describeElection(table, each)))
+              .toList());
+    }
+    return report;
+  }
+
+  private static Map<String, Object> describeElection(Table table, Election election) {
+    Map<String, Object> report = new LinkedHashMap<>();
+    report.put("log", table.logId());
+    report.put("name", election.name());
+    report.put("leading", election.isLeader());
+    election.leader().ifPresent(leader -> report.put("leader", leader));
+    election.problem().ifPresent(problem -> report.put("problem", problem));
     return report;
   }
 

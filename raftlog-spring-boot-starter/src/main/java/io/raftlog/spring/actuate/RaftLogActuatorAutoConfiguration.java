@@ -9,6 +9,7 @@ import io.raftlog.spring.RaftLogJdbcAutoConfiguration;
 import io.raftlog.spring.RaftLogListeners;
 import io.raftlog.spring.internal.InstanceHealth;
 import io.raftlog.spring.internal.OutboxReports;
+import io.raftlog.table.Table;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
@@ -40,8 +41,10 @@ public final class RaftLogActuatorAutoConfiguration {
       RaftLogs node,
       InstanceHealth health,
       RaftLogListeners listeners,
-      ObjectProvider<OutboxReports> outbox) {
-    return new NodeReport(node, health, listeners, outbox.getIfAvailable());
+      ObjectProvider<OutboxReports> outbox,
+      ObjectProvider<Table> tables) {
+    return new NodeReport(
+        node, health, listeners, outbox.getIfAvailable(), tables.stream().toList());
   }
 
   @Configuration(proxyBeanMethods = false)

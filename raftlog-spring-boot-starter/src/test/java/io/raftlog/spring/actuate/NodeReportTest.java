@@ -9,6 +9,7 @@ import io.raftlog.junit.RaftLogCluster;
 import io.raftlog.junit.TestCluster;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -34,7 +35,7 @@ class NodeReportTest {
         .hasMessageContaining("stopped");
 
     Map<String, Object> log =
-        new NodeReport(cluster.leader(), null, null, null).detailsOf(cluster.log());
+        new NodeReport(cluster.leader(), null, null, null, List.of()).detailsOf(cluster.log());
 
     assertThat(log).containsEntry("ready", false);
     assertThat(log.get("stateMachine")).asString().contains("STOPPED", "no such item", "overflow");

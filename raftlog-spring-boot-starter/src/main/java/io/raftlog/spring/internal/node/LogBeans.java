@@ -16,7 +16,7 @@ import org.springframework.core.type.AnnotationMetadata;
 
 /**
  * Registers a {@link RaftLog} bean for each of {@code raftlog.logs}, with the log's id as its
- * qualifier.
+ * qualifier. The table's log gets no bean, because only the table may write to it.
  */
 public final class LogBeans implements ImportBeanDefinitionRegistrar {
   private final Environment environment;
@@ -28,10 +28,14 @@ public final class LogBeans implements ImportBeanDefinitionRegistrar {
   @Override
   public void registerBeanDefinitions(
       AnnotationMetadata metadata, BeanDefinitionRegistry registry) {
+    String tableLog = Binder.get(environment).bind("raftlog.table.log", String.class).orElse("");
     for (String id :
         Binder.get(environment)
             .bind("raftlog.logs", Bindable.setOf(String.class))
             .orElse(Set.of())) {
+      if (id.equals(tableLog.strip())) {
+        continue;
+      }
       RootBeanDefinition definition = new RootBeanDefinition(LogBeans.class);
       definition.setTargetType(RaftLog.class);
       definition.setFactoryMethodName("log");

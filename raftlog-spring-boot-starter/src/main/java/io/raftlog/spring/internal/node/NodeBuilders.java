@@ -74,6 +74,18 @@ public final class NodeBuilders {
     return node.leadsOnlyIfItMust(properties.leadsOnlyIfItMust());
   }
 
+  /**
+   * Declares the table's log, unless the application configures it through {@code raftlog.logs}.
+   */
+  public static void addTableLog(
+      RaftLogNode.Builder node, @Nullable String log, RaftLogProperties properties) {
+    if (log != null && !properties.logs().contains(log)) {
+      LogOptions.Builder options = LogOptions.builder();
+      apply(properties.defaults(), options);
+      node.log(log, options.retention(Retention.NEEDED).build());
+    }
+  }
+
   static String cluster(
       RaftLogProperties properties, @Nullable String applicationName, List<String> missing) {
     return required(

@@ -19,6 +19,7 @@ import org.springframework.util.Assert;
  * @param serve Endpoint on which a member accepts clients.
  * @param jdbc Tables of the outbox and of transactional listeners.
  * @param outbox Settings of the RaftLogOutbox.
+ * @param table Replicated map and leader elections.
  */
 @ConfigurationProperties(prefix = "raftlog")
 public record AddedProperties(
@@ -27,7 +28,8 @@ public record AddedProperties(
     @DefaultValue Client client,
     @DefaultValue Serve serve,
     @DefaultValue Jdbc jdbc,
-    @DefaultValue Outbox outbox) {
+    @DefaultValue Outbox outbox,
+    @DefaultValue Table table) {
   /**
    * Settings of all listeners.
    *
@@ -117,4 +119,18 @@ public record AddedProperties(
    *     instances.
    */
   public record Outbox(@Nullable String name, @DefaultValue("100ms") Duration pollInterval) {}
+
+  /**
+   * Replicated map and leader elections.
+   *
+   * @param log Log that holds only the table. Enables the Table bean, and must be set on all
+   *     members.
+   * @param lease Lease of the election for RaftLogLeaderOnly methods, from 100ms to 1d. A crashed
+   *     leader is replaced after about one lease.
+   */
+  public record Table(@Nullable String log, @DefaultValue("10s") Duration lease) {
+    public Table {
+      log = log == null || log.isBlank() ? null : log.strip();
+    }
+  }
 }

@@ -68,6 +68,15 @@ public final class Conditions {
     }
   }
 
+  public static final class Table extends OfProperties {
+    @Override
+    ConditionOutcome outcome(Binder properties) {
+      return text(properties, "raftlog.table.log").isEmpty()
+          ? ConditionOutcome.noMatch("raftlog.table.log is not set")
+          : ConditionOutcome.match();
+    }
+  }
+
   private static boolean isClient(Binder properties) {
     List<String> servers =
         properties.bind("raftlog.servers", Bindable.listOf(String.class)).orElse(List.of());

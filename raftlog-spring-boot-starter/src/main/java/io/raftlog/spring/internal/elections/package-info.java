@@ -1,0 +1,5 @@
+/** Runs scheduled methods on one instance, and publishes the metrics of elections. Not API. */
+@NullMarked
+package io.raftlog.spring.internal.elections;
+
+import org.jspecify.annotations.NullMarked;
