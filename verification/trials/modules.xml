@@ -21,6 +21,8 @@
     <module>../../raftlog-transport-netty</module>
     <module>../../raftlog-storage-rocksdb</module>
     <module>../../raftlog-jdbc</module>
+    <module>../../raftlog-junit</module>
+    <module>../../raftlog-table</module>
     <module>../../examples/outbox</module>
     <module>../../examples/web</module>
     <module>../../examples/jobs</module>

@@ -92,6 +92,11 @@
     </dependency>
 
     <dependency>
+      <groupId>io.raftlog</groupId>
+      <artifactId>raftlog-table</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
