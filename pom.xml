@@ -459,6 +459,8 @@
       <id>bench</id>
       <modules>
         <module>raftlog-jdbc</module>
+        <module>raftlog-junit</module>
+        <module>raftlog-table</module>
         <module>raftlog-transport-netty</module>
         <module>raftlog-storage-rocksdb</module>
         <module>raftlog-micrometer</module>

@@ -18,6 +18,7 @@ import io.raftlog.benchmarks.scenario.Scenario;
 import io.raftlog.benchmarks.scenario.SlowFollowerScenario;
 import io.raftlog.benchmarks.scenario.StateScenario;
 import io.raftlog.benchmarks.scenario.SustainedScenario;
+import io.raftlog.benchmarks.scenario.TableScenario;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
@@ -66,6 +67,8 @@ enum Workload {
 
   /** A state machine beside plain appends, its snapshot, and its start. */
   STATE,
+  /** A table: puts compared with appends, a snapshot's pause, and takeovers of an election. */
+  TABLE,
   /** Consumers: speed, slices, a handover, and idle groups. */
   CONSUME,
   /** The outbox relay and the transactional consumer, with PostgreSQL. */
@@ -94,6 +97,7 @@ enum Workload {
       case MIXED -> Optional.of(new MixedScenario());
       case SUSTAINED -> Optional.of(new SustainedScenario());
       case STATE -> Optional.of(new StateScenario());
+      case TABLE -> Optional.of(new TableScenario());
       case CONSUME -> Optional.of(new ConsumeScenario());
       case JDBC -> Optional.of(new JdbcScenario());
       case CLIENTS -> Optional.of(new ClientsScenario());

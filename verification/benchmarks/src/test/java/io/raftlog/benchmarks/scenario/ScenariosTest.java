@@ -54,6 +54,16 @@ class ScenariosTest {
   }
 
   @Test
+  void shouldMeasureTablePutsAndTakeovers() throws Exception {
+    List<Observation> observations = new TableScenario(10, 100).run(setting("table"));
+
+    assertThat(observations)
+        .hasSize(6)
+        .flatExtracting(o -> o.figures().values())
+        .allMatch(figure -> figure > 0);
+  }
+
+  @Test
   void shouldMeasureIdleClientsAndTheLossOfTheirMember() throws Exception {
     List<Observation> observations = new ClientsScenario(3).run(setting("clients"));
 
