@@ -362,6 +362,8 @@
       <!-- Runs the simulator. See verification/simulation/README.md. -->
       <id>simulate</id>
       <modules>
+        <module>raftlog-junit</module>
+        <module>raftlog-table</module>
         <module>verification/simulation</module>
       </modules>
       <properties>
@@ -370,7 +372,7 @@
           "-Dseeds=${seeds}" "-Dstart=${start}" "-Dseconds=${seconds}" "-Dseed=${seed}" "-Dtrace=${trace}"
           "-Dthreads=${threads}" "-Delections=${elections}" "-Dforgetting=${forgetting}" "-Dmachines=${machines}"
           "-Doperations=${operations}" "-Dprogress=${progress}" "-Dqueues=${queues}" "-Drestoring=${restoring}"
-          "-Dclients=${clients}"
+          "-Dclients=${clients}" "-Dtables=${tables}"
         </program.flags>
         <seeds/>
         <start/>
@@ -386,6 +388,7 @@
         <queues/>
         <clients/>
         <restoring/>
+        <tables/>
       </properties>
       <dependencies>
         <dependency>
@@ -401,6 +404,8 @@
       <modules>
         <module>raftlog-transport-netty</module>
         <module>raftlog-storage-rocksdb</module>
+        <module>raftlog-junit</module>
+        <module>raftlog-table</module>
         <module>verification/simulation</module>
         <module>verification/jepsen</module>
       </modules>

@@ -42,7 +42,7 @@ public final class MachineTrial implements SeededRun {
     this.world = new World(settings(random), random, new Trace(trace));
   }
 
-  private static Settings settings(SeededRandom random) {
+  static Settings settings(SeededRandom random) {
     Settings drawn = Settings.draw(random);
     int nodes = random.pick(List.of(1, 2, 3, 3, 3, 3, 3, 3, 4, 5, 5));
     return new Settings(

@@ -23,9 +23,10 @@ import org.jspecify.annotations.Nullable;
  * forgetting}, which runs {@link ForgettingTrial}; {@code restoring}, which runs {@link
  * RestoredDiskTrial}; {@code machines}, which runs {@link MachineTrial}; {@code operations}, which
  * runs {@link OperationsTrial}; {@code queues}, which runs {@link QueueTrial}; {@code progress},
- * which runs {@link ProgressTrial}; {@code clients}, which runs {@link ClientTrial}. Without these,
- * many seeds take turns between {@link Simulation} and {@link OperationsTrial}. With {@code
- * elections}, the program only writes the report on elections into docs.
+ * which runs {@link ProgressTrial}; {@code clients}, which runs {@link ClientTrial}; {@code
+ * tables}, which runs {@link TableTrial}. Without these, many seeds take turns between {@link
+ * Simulation} and {@link OperationsTrial}. With {@code elections}, the program only writes the
+ * report on elections into docs.
  */
 public final class SimulateMain {
   private static final int MAX_FAILURES = 10;
@@ -74,6 +75,9 @@ public final class SimulateMain {
     }
     if (System.getProperty("clients") != null) {
       return new ClientTrial(seed, seconds, trace);
+    }
+    if (System.getProperty("tables") != null) {
+      return new TableTrial(seed, seconds, trace);
     }
     if (System.getProperty("queues") != null) {
       return new QueueTrial(seed, seconds, trace);

@@ -16,6 +16,12 @@ public final class EventQueue {
   private final PriorityQueue<Event> events = new PriorityQueue<>(ORDER);
   private long nowNanos;
   private long nextNumber;
+  private Runnable check = () -> {};
+
+  /** Sets a check that runs after every event. */
+  public void afterEachEvent(Runnable action) {
+    check = action;
+  }
 
   /** Virtual time since the start of the run. */
   public long nowNanos() {
@@ -36,6 +42,7 @@ public final class EventQueue {
       events.remove();
       nowNanos = next.timeNanos;
       next.action.run();
+      check.run();
       next = events.peek();
     }
     nowNanos = timeNanos;

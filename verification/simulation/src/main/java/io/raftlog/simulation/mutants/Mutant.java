@@ -57,7 +57,7 @@ public record Mutant(String name, String bug, boolean slow, String run, List<Edi
     return new Mutant(name, bug, slow, "RestoredDiskTrial", edits);
   }
 
-  /** Returns this mutant for {@code MachineTrial}, the only run with state machines. */
+  /** Returns this mutant for {@code MachineTrial}, which injects faults into state machines. */
   Mutant andRunsMachines() {
     return new Mutant(name, bug, slow, "MachineTrial", edits);
   }
@@ -88,6 +88,11 @@ public record Mutant(String name, String bug, boolean slow, String run, List<Edi
   /** Returns this mutant for {@code ClientTrial}, the only run with the client protocol. */
   Mutant andRunsClients() {
     return new Mutant(name, bug, slow, "ClientTrial", edits);
+  }
+
+  /** Returns this mutant for {@code TableTrial}, the only run with raftlog-table. */
+  Mutant andRunsTables() {
+    return new Mutant(name, bug, slow, "TableTrial", edits);
   }
 
   @Override

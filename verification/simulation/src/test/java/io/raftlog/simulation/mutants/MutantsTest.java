@@ -39,7 +39,8 @@ class MutantsTest {
               CompressionMutants.ALL,
               QueueMutants.ALL,
               ProgressMutants.ALL,
-              ClientMutants.ALL)
+              ClientMutants.ALL,
+              TableMutants.ALL)
           .flatMap(List::stream)
           .toList();
 
@@ -196,7 +197,7 @@ class MutantsTest {
 
             A mutant is raftlog's code with one bug, compiled from the present sources in tests only. The simulator must find
             all %d. Those of consensus, producers and storage repeat bugs that other systems have shipped; those of state
-            machines, members, consumers, clients and compression are typical mistakes. [Their source](../../verification/simulation/src/main/java/io/raftlog/simulation/mutants)
+            machines, members, consumers, clients, tables and compression are typical mistakes. [Their source](../../verification/simulation/src/main/java/io/raftlog/simulation/mutants)
             names each bug.
 
             `mvn verify` checks that every mutant fits the sources, and CI runs a share. A run of all writes this page:
