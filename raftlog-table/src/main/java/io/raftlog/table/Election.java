@@ -1,5 +1,7 @@
 package io.raftlog.table;
 
+import io.raftlog.Commands;
+import io.raftlog.NodeClosedException;
 import io.raftlog.RaftLogs;
 import io.raftlog.table.internal.Candidacy;
 import io.raftlog.table.internal.Lease;
@@ -37,7 +39,22 @@ public final class Election implements AutoCloseable {
     this.task = task;
     Owner self = new Owner(UUID.randomUUID(), logs.id().value(), leaseNanos);
     this.candidacy =
-        new Candidacy(name, self, () -> logs.commands(logId), System::nanoTime, wakeUps::release);
+        new Candidacy(
+            name, self, () -> commandsOf(logs, logId), System::nanoTime, wakeUps::release);
+  }
+
+  /**
+   * Gets a handle. A closed member reports only that a deleted log is missing, so check for that.
+   */
+  private static Commands commandsOf(RaftLogs logs, String logId) {
+    try {
+      return logs.commands(logId);
+    } catch (IllegalArgumentException missing) {
+      throw logs.isAlive()
+          ? missing
+          : new NodeClosedException(
+              NodeClosedException.Reason.NODE_CLOSED, "node %s has stopped".formatted(logs.id()));
+    }
   }
 
   /** {@return the election's name} */
@@ -86,6 +103,7 @@ public final class Election implements AutoCloseable {
         LOG.warn(
             "{} closed without a handover, because the task has not returned or the table is unreachable",
             label);
+        finished.countDown(); // later calls must not wait again
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

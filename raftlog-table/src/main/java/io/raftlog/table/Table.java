@@ -5,6 +5,7 @@ import io.raftlog.RaftLogNode;
 import io.raftlog.RaftLogs;
 import io.raftlog.ReadOptions;
 import io.raftlog.Retention;
+import io.raftlog.StateOptions;
 import io.raftlog.table.internal.Command;
 import io.raftlog.table.internal.Fields;
 import io.raftlog.table.internal.Row;
@@ -45,6 +46,9 @@ public final class Table {
   /** The default lease of an election: 10 seconds, which outlasts a failover of the log. */
   public static final Duration DEFAULT_LEASE = Duration.ofSeconds(10);
 
+  /** The default options: a snapshot after 4 MiB of changes, and request ids for two minutes. */
+  public static final StateOptions DEFAULT_OPTIONS = TableMachine.OPTIONS;
+
   private static final Logger LOG = LoggerFactory.getLogger(Table.class);
   private static final Executor AFTER_BACKOFF =
       CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
@@ -69,7 +73,24 @@ public final class Table {
    * @return the table, as {@link #of} returns it
    */
   public static Table host(RaftLogNode node, String logId) {
-    var unused = node.replicatedTyped(logId, TableMachine::new, TableMachine.OPTIONS);
+    return host(node, logId, DEFAULT_OPTIONS);
+  }
+
+  /**
+   * Starts the table's state machine with other options, for example to allow more request ids.
+   *
+   * @param node the member
+   * @param logId a log that holds only this table, preferably with {@link Retention#NEEDED}
+   * @param options derived from {@link #DEFAULT_OPTIONS}, whose request expiry is the minimum
+   * @return the table, as {@link #of} returns it
+   */
+  public static Table host(RaftLogNode node, String logId, StateOptions options) {
+    if (options.requestExpiry().compareTo(DEFAULT_OPTIONS.requestExpiry()) < 0) {
+      throw new IllegalArgumentException(
+          "requestExpiry must be at least 2 minutes to cover the table's retries, but was "
+              + options.requestExpiry());
+    }
+    var unused = node.replicatedTyped(logId, TableMachine::new, options);
     if (node.log(logId).retention().equals(Retention.FOREVER)) {
       LOG.warn(
           "node={} log={} keeps every change of its table forever; give the log Retention.NEEDED",
@@ -221,7 +242,7 @@ public final class Table {
    * @return a result that is always applied, with the key's new entry
    */
   public CompletableFuture<Result> remove(String key) {
-    return remove(newRequestId(), key);
+    return removeOnce(newRequestId(), key);
   }
 
   /**
@@ -232,7 +253,7 @@ public final class Table {
    * @param key 1 to 255 bytes of UTF-8
    * @return a result that is always applied, with the key's new entry
    */
-  public CompletableFuture<Result> remove(String requestId, String key) {
+  public CompletableFuture<Result> removeOnce(String requestId, String key) {
     return change(requestId, Command.remove(key, Command.ANY_VERSION));
   }
 

@@ -85,6 +85,22 @@ class ElectionTest {
   }
 
   @Test
+  void shouldReportADeletedLogAndStillStopWithItsMember() {
+    RaftLogNode node = cluster.leader();
+    node.createLog("temporary").join();
+    Table table = Table.of(node, "temporary");
+    node.deleteLog("temporary").join();
+    cluster.await(() -> node.findLog("temporary").isEmpty());
+    Election election = table.elect("job", LEASE, this::lead);
+    cluster.await(() -> election.problem().orElse("").contains("temporary"));
+    assertThat(table.get("key")).isCompletedExceptionally();
+
+    cluster.stop(node);
+
+    cluster.await(() -> table.elections().isEmpty());
+  }
+
+  @Test
   void shouldStopWhenItsMemberCloses() {
     RaftLogNode node = cluster.followers().get(0);
     Table table = Table.of(node, "shared");

@@ -1,5 +1,6 @@
 package io.raftlog.table.internal;
 
+import io.raftlog.AccessRefusedException;
 import io.raftlog.Commands;
 import io.raftlog.Failure;
 import io.raftlog.NodeClosedException;
@@ -72,8 +73,14 @@ public final class Candidacy {
   /** Why the last call failed; null if it succeeded. */
   private @Nullable String callFailure;
 
-  /** Why this candidate's last claim or term failed; null once any candidate leads again. */
+  /** Why this candidate's last term failed; null once any candidate leads again. */
   private @Nullable String termFailure;
+
+  /**
+   * Why the last claim failed; null after a successful claim, or once the cause is known to be
+   * gone.
+   */
+  private @Nullable Throwable claimFailure;
 
   /**
    * Creates a candidate. Any thread may run {@code wakeUp}, which must schedule a {@link #step}.
@@ -183,7 +190,11 @@ public final class Candidacy {
     mayBeOwner = self.equals(outcome.owner());
     if (seen == null || seen.version != outcome.version()) {
       seen = new Seen(outcome.version(), outcome.owner(), nanoTime.getAsLong());
-      termFailure = mayBeOwner || outcome.owner() == null ? termFailure : null;
+      if (!mayBeOwner && outcome.owner() != null) {
+        termFailure = null;
+        // Another candidate's write shows that the table works, but not that this one may write.
+        claimFailure = claimFailure instanceof AccessRefusedException ? claimFailure : null;
+      }
     }
     if (!mayBeOwner) {
       endTerm();
@@ -200,6 +211,7 @@ public final class Candidacy {
   }
 
   private void onOwned(Call call, long version) {
+    claimFailure = null;
     long endNanos = call.sentNanos + self.leaseNanos() / 10 * 9;
     nextCallNanos = call.sentNanos + self.leaseNanos() / 5;
     if (ageOf(endNanos) >= 0) {
@@ -217,7 +229,7 @@ public final class Candidacy {
         "cannot %s the election: %s"
             .formatted(call.action.name().toLowerCase(Locale.ROOT), failure.cause());
     if (call.action == Action.CLAIM) {
-      termFailure = callFailure;
+      claimFailure = failure.cause();
     }
     if (failure.retry() != Failure.Retry.LATER) {
       // The next handle may lead to a restored or recreated log, with unrelated versions.
@@ -296,12 +308,13 @@ public final class Candidacy {
     }
     if (inFlight != null && ageOf(inFlight.sentNanos) >= self.leaseNanos() / 2) {
       return Optional.of(
-          "the table does not respond; check that this instance reaches a majority of the members, and that they host the table");
+          "the table does not respond; check that this instance reaches a majority of the members, that they host the table, and that no callback of a raftlog future blocks");
     }
     if (lease != null && !lease.isValid()) {
       return Optional.of(
-          "the term has ended, but its task has not returned, so this instance is not a candidate");
+          "the lease could not be renewed in time; this instance becomes a candidate again when its task has returned");
     }
-    return Optional.ofNullable(termFailure);
+    return Optional.ofNullable(
+        claimFailure == null ? termFailure : "cannot claim the election: " + claimFailure);
   }
 }

@@ -104,7 +104,7 @@ public final class TableCalls {
     private final long startNanos = nanoTime.getAsLong();
 
     /** All attempts use this handle, so that no retry reaches a restored or recreated log. */
-    private final Commands log = commands.get();
+    private @Nullable Commands log;
 
     /** The failure of an earlier attempt that may have been applied, or null. */
     private @Nullable Throwable unknownOutcome;
@@ -121,6 +121,7 @@ public final class TableCalls {
 
     private void attempt() {
       try {
+        log = log == null ? commands.get() : log;
         var unused =
             send.apply(log)
                 .whenComplete(
