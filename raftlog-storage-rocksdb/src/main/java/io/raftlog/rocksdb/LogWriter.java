@@ -100,7 +100,7 @@ final class LogWriter {
     }
   }
 
-  private void put(Batch batch, StoredEntry entry) {
+  private void put(Batch batch, StoredEntry entry) throws RocksDBException {
     batch.putEntry(database.entries(), number, entry.index(), entry.bytes());
     if (entry.recordCount() > 0) {
       batch.putExtent(

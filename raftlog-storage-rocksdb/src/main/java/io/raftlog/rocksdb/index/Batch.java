@@ -3,6 +3,7 @@ package io.raftlog.rocksdb.index;
 import io.raftlog.rocksdb.wal.EntryLocation;
 import io.raftlog.rocksdb.wal.WalFile;
 import io.raftlog.rocksdb.wal.WalRecord;
+import io.raftlog.spi.StorageException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,10 +44,14 @@ public final class Batch implements AutoCloseable {
   }
 
   /** The changes for RocksDB. */
-  public WriteBatch batch() throws RocksDBException {
+  public WriteBatch batch() {
     onlyAppends = false;
-    for (KeyValue put : puts) {
-      put.addTo(batch);
+    try {
+      for (KeyValue put : puts) {
+        put.addTo(batch);
+      }
+    } catch (RocksDBException e) {
+      throw new StorageException("cannot add a key to a RocksDB batch: " + e.getMessage(), e);
     }
     puts.clear();
     return batch;
@@ -78,7 +83,8 @@ public final class Batch implements AutoCloseable {
   }
 
   /** Adds an entry: its bytes to the record, and their location to RocksDB's batch. */
-  public void putEntry(Family entries, int logNumber, long index, ByteBuffer bytes) {
+  public void putEntry(Family entries, int logNumber, long index, ByteBuffer bytes)
+      throws RocksDBException {
     byte[] key = Layout.key(logNumber, index);
     int at = record.add(WalRecord.ENTRY, entries.code(), ByteBuffer.wrap(key), bytes);
     ByteBuffer location = ByteBuffer.allocate(EntryLocation.BYTES);
@@ -88,7 +94,8 @@ public final class Batch implements AutoCloseable {
 
   /** Adds the key that maps an entry's first offset to its index and record count. */
   public void putExtent(
-      Family offsets, int logNumber, long firstOffset, long index, int recordCount) {
+      Family offsets, int logNumber, long firstOffset, long index, int recordCount)
+      throws RocksDBException {
     ByteBuffer extent = ByteBuffer.allocate(Layout.EXTENT_BYTES).putLong(index).putInt(recordCount);
     put(offsets, Layout.key(logNumber, firstOffset), extent.flip());
   }
@@ -107,12 +114,12 @@ public final class Batch implements AutoCloseable {
   }
 
   /** Adds a key. The value must not change until it has been written to RocksDB. */
-  public void put(Family family, byte[] key, ByteBuffer value) {
+  public void put(Family family, byte[] key, ByteBuffer value) throws RocksDBException {
     record.add(WalRecord.PUT, family.code(), ByteBuffer.wrap(key), value);
     puts.add(new KeyValue(family, key, exactArray(value)));
   }
 
-  public void put(Family family, byte[] key, byte[] value) {
+  public void put(Family family, byte[] key, byte[] value) throws RocksDBException {
     put(family, key, ByteBuffer.wrap(value));
   }
 

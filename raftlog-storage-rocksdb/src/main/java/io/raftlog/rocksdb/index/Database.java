@@ -252,7 +252,8 @@ public final class Database implements AutoCloseable {
     if (pending.count() > 0) {
       try (WriteBatch batch = new WriteBatch()) {
         pending.addTo(batch, metadata());
-        write(batch, pending.lastRecord());
+        addRecordNumber(batch, pending.lastRecord());
+        write(batch);
       }
       pending = new PendingKeys();
     }
@@ -267,13 +268,25 @@ public final class Database implements AutoCloseable {
    * @throws IOException when RocksDB cannot write its memory to the disk. RocksDB itself would wait
    *     forever when the disk is full
    */
-  public void apply(WriteBatch batch, long number) throws IOException, RocksDBException {
+  public void apply(WriteBatch batch) throws IOException, RocksDBException {
     applyPending();
-    write(batch, number);
+    write(batch);
   }
 
-  private void write(WriteBatch batch, long number) throws IOException, RocksDBException {
+  /** Calls {@link #addRecordNumber}, then {@link #apply(WriteBatch)}. */
+  public void apply(WriteBatch batch, long number) throws IOException, RocksDBException {
+    addRecordNumber(batch, number);
+    apply(batch);
+  }
+
+  /**
+   * Adds the number of a batch's write-ahead log record to the batch; see {@link #appliedRecord}.
+   */
+  public void addRecordNumber(WriteBatch batch, long number) throws RocksDBException {
     batch.put(metadata().handle(), APPLIED, Layout.u64(number));
+  }
+
+  private void write(WriteBatch batch) throws IOException, RocksDBException {
     while (!tryWriteWithoutSlowdown(batch)) {
       checkBackgroundErrors();
       if (rocks.getLongProperty("rocksdb.is-write-stopped") == 0) {
