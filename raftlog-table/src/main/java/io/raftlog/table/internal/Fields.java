@@ -93,7 +93,11 @@ public final class Fields {
   }
 
   static void writeText(String text, DataOutputStream out) throws IOException {
-    byte[] bytes = utf8("a key or prefix", text);
+    writeKey(utf8("a key or prefix", text), out);
+  }
+
+  /** Writes text that has already been checked and encoded. */
+  static void writeKey(byte[] bytes, DataOutputStream out) throws IOException {
     out.writeByte(bytes.length);
     out.write(bytes);
   }

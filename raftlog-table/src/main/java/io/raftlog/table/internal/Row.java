@@ -3,6 +3,7 @@ package io.raftlog.table.internal;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -22,7 +23,7 @@ public record Row(String key, long version, byte[] value) {
   }
 
   void write(DataOutputStream out) throws IOException {
-    Fields.writeText(key, out);
+    Fields.writeKey(key.getBytes(StandardCharsets.UTF_8), out);
     out.writeLong(version);
     Fields.writeValue(value, out);
   }
