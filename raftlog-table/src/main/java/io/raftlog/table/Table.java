@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>{@code
  * Table table = Table.host(node, "shared");
- * boolean isNew = table.putIf("email/" + address, 0, userId).join().isApplied();
+ * boolean isNew = table.putIf("email:" + address, 0, userId).join().isApplied();
  * table.elect("importer", term -> { while (term.isValid()) importNext(term.token()); });
  * }</pre>
  *
