@@ -45,7 +45,10 @@ final class DeadLetterReader {
     return letter;
   }
 
-  /** Like {@link #next}, but also returns {@linkplain StoredDeadLetter#isReplayedCopy copies}. */
+  /**
+   * Like {@link #next}, but also returns the {@linkplain StoredDeadLetter#isReplayedCopy copies
+   * that a replay appended} to the dead-letter log.
+   */
   @Nullable StoredDeadLetter nextIncludingCopies() throws IOException {
     for (LogRecord record = peek(); record != null && record.offset() < to; record = peek()) {
       page.removeFirst();
@@ -90,8 +93,9 @@ final class DeadLetterReader {
   }
 
   /**
-   * Whether {@code following} holds the source headers of the dead letter {@code copy}. The copy
-   * may itself have such headers from an earlier dead-letter log, but those name another source.
+   * Whether {@code following} is the extra record that holds the dead-letter headers of {@code
+   * copy}, a dead letter that was too large to carry them. If {@code copy} still has headers from
+   * an earlier failure, they name a different log or consumer group.
    */
   private static boolean describes(LogRecord following, LogRecord copy) {
     return isOnlyHeaders(following)

@@ -24,17 +24,17 @@ import java.util.Optional;
  */
 final class DeadLetterSearch {
   /**
-   * How much older than its source record a dead letter may appear, because the two logs may have
-   * different leaders, whose clocks assign the timestamps.
+   * How far a dead letter's timestamp may precede the timestamp of its source record. Each log's
+   * leader assigns timestamps from its own clock, and the two logs may have different leaders.
    */
   private static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
 
-  /** The size of the matching dead letters at which the search of one log stops. */
+  /** The search of a log stops when the matching dead letters exceed this total size. */
   private static final long MAX_KEPT_BYTES = 16 << 20;
 
   /**
-   * A record's newest dead letter in one group, with a remark on what has happened to it, which may
-   * be empty.
+   * A record's newest dead letter in one group, with a possibly empty remark on what has since
+   * happened to the dead letter.
    */
   record Found(TraceView.Failed letter, long timestamp, boolean isPending, String remark) {}
 

@@ -212,7 +212,7 @@ final class Replay {
     }
   }
 
-  /** Replays only the dead letter just before {@link #until}; see {@link SingleReplays}. */
+  /** Replays only the dead letter at offset {@code until - 1}; see {@link SingleReplays}. */
   NodeView.Replayed one() throws IOException {
     long offset = until - 1;
     StoredDeadLetter letter = position() > offset ? null : reader(offset, until).next();
@@ -232,7 +232,7 @@ final class Replay {
     }
   }
 
-  /** Discards only the dead letter just before {@link #until}; see {@link SingleReplays}. */
+  /** Discards only the dead letter at offset {@code until - 1}; see {@link SingleReplays}. */
   NodeView.Replayed discardOne() throws IOException {
     long offset = until - 1;
     if (position() > offset || reader(offset, until).next() == null) {
@@ -296,10 +296,11 @@ final class Replay {
   }
 
   /**
-   * Chooses the end of a new window, so that a {@linkplain StoredDeadLetter#isReplayedCopy copy}
-   * can only be the window's last record. Older versions replay such copies, and may finish the
-   * same window. Omitting a copy from the middle would therefore give the following records
-   * different sequence numbers in the two versions.
+   * Chooses the end offset of a new window. The window ends early, just after the first {@linkplain
+   * StoredDeadLetter#isReplayedCopy copy that another replay appended} to the dead-letter log. This
+   * version omits such copies, but older versions replay them, and may finish the same window.
+   * Omitting a copy from the middle would therefore give the following records different sequence
+   * numbers in the two versions.
    */
   private long windowEnd(long from) throws IOException {
     long to = Math.min(until, from + WINDOW);

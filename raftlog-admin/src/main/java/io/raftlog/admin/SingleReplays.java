@@ -14,8 +14,9 @@ import java.util.stream.Collectors;
 
 /**
  * Tracks the dead-letter records that are replayed or discarded individually, before the group's
- * replay bookmark (the stored progress of bulk replays) has reached them. Each such record is
- * marked by a subscription of the dead-letter log. Owned by a request's thread.
+ * replay bookmark (the stored progress of bulk replays) has reached them. For each such record, the
+ * dead-letter log gets a subscription, called a mark, whose name contains the offset. Owned by a
+ * request's thread.
  *
  * <p>A bulk {@link Replay} processes one range of offsets at a time, called a window. All attempts
  * at a window must agree on which records to leave out, so replaying the record at offset N takes

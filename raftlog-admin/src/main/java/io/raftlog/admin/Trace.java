@@ -34,8 +34,8 @@ final class Trace {
   }
 
   /**
-   * Traces the request's key in the newest records between {@code from} and the request's {@code
-   * before}.
+   * Traces the newest records with the requested key, between the offset {@code from} and the
+   * request parameter {@code before}, which defaults to {@code end}.
    */
   TraceView run(long from, long end) throws IOException {
     long to = Math.min(end, request.number("before", 0, Long.MAX_VALUE).orElse(end));
@@ -76,8 +76,9 @@ final class Trace {
   }
 
   /**
-   * Returns the offset of a replayed copy's original. The header alone does not identify a copy,
-   * because a handler may forward it.
+   * Returns the offset of the original record if {@code record} is a copy that was replayed to one
+   * consumer group, and otherwise null. The replay-offset header alone does not identify a copy,
+   * because a handler may forward the header to other records.
    */
   private static @Nullable Long originalOffset(LogRecord record) {
     return DeadLetter.isReplayForOtherGroup(record, "")

@@ -13,10 +13,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Ends a handler call shortly before the consumer's handler timeout would. raftlog counts every
- * such timeout as a failed attempt, so a wait for a connection, a lock or a commit would otherwise
- * send good records to the dead-letter log. The transaction runs on another thread, because JDBC
- * calls cannot be interrupted.
+ * Ends a handler call shortly before the consumer's handler timeout expires, so that a slow
+ * database can be told apart from a slow handler. raftlog counts every expired handler timeout as a
+ * failed delivery attempt. A long wait for a connection, a lock or a commit would therefore send
+ * good records to the dead-letter log. The transaction runs on another thread, because JDBC calls
+ * cannot be interrupted.
  */
 final class HandlerTimeout {
   private static final int MAX_WAITING_CALLS = 16;

@@ -48,8 +48,9 @@ final class OutboxMonitor {
   private long lastMark = OutboxTable.NO_MARK;
 
   /**
-   * The last time at which the outbox's mark (the stored log offset up to which rows were relayed
-   * and deleted) had advanced, or at which no other instance was expected to be relaying.
+   * The time from which a stall of the relay is measured. It is reset when the outbox's mark (the
+   * stored log offset up to which rows were relayed and deleted) changes, when a count fails, and
+   * while no other instance is expected to relay.
    */
   private long progressNanos = System.nanoTime();
 

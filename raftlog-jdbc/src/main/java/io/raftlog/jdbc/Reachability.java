@@ -83,7 +83,7 @@ final class Reachability {
     return request;
   }
 
-  /** One use of a connection, from the request until it is returned. */
+  /** One use of a connection, from the request to the pool until the connection is returned. */
   final class Request implements AutoCloseable {
     private final Thread thread = Thread.currentThread();
     private final long startNanos = clockNanos.getAsLong();

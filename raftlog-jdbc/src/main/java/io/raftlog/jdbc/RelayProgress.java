@@ -46,8 +46,8 @@ final class RelayProgress {
   }
 
   /**
-   * Records the result of a step: a failure, or an empty string for success. Returns whether that
-   * differs from the last step's result.
+   * Records the result of a {@link Relay#step}: a description of its failure, or an empty string
+   * for success. Returns whether the result differs from the previous step's.
    */
   synchronized boolean finish(String newFailure) {
     boolean hasChanged = !failure.equals(newFailure);

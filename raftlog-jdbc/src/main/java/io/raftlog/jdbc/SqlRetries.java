@@ -104,8 +104,8 @@ public final class SqlRetries {
   }
 
   /**
-   * Remembers that the batch's record has had an idle timeout, and returns whether it had one
-   * before.
+   * Remembers that the batch's record has had an idle timeout, and returns whether the same record
+   * has had an idle timeout before.
    */
   private boolean recordIdleTimeout(Batch batch) {
     long offset = batch.get(0).offset();

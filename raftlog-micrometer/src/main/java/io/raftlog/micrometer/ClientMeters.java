@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 final class ClientMeters {
   /**
    * The minimum time between refreshes. Each log triggers a refresh every second, but these gauges
-   * belong to the node, so one refresh is enough.
+   * belong to the node, so they need not be refreshed once per log.
    */
   private static final long REFRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 

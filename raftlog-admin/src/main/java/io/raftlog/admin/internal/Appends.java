@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records to append in order, but not atomically. All get the same key and headers. Without a
- * producer id, the node uses its own id.
+ * producer id, the node uses a producer id that all such requests share.
  */
 public record Appends(
     @Nullable String producer,

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One page of the dead-letter records that wait for a replay.
  *
- * @param pending in the order of the dead-letter log
+ * @param pending the page's dead letters, in offset order
  */
 public record ReplayPlan(NodeView.Replayed counts, List<Pending> pending) {
   /**

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param more whether a limit stopped the backward scan early; a further request can continue below
  *     {@code fromOffset}
  * @param notes what could not be checked
- * @param records in the order of the log
+ * @param records the records with the key, in offset order
  */
 public record TraceView(
     String log,
@@ -86,8 +86,8 @@ public record TraceView(
   }
 
   /**
-   * Changes {@code REPLAYED_OR_DISCARDED} to {@code REPLAYED} wherever the copy is among the
-   * matches.
+   * Changes {@code REPLAYED_OR_DISCARDED} to {@code REPLAYED} for each record whose replayed copy
+   * is also among the matches.
    */
   public static List<Match> linkCopies(List<Match> matches) {
     record Origin(long offset, String group) {}

@@ -16,7 +16,8 @@ import org.springframework.core.type.AnnotationMetadata;
 
 /**
  * Registers a {@link RaftLog} bean for each of {@code raftlog.logs}, with the log's id as its
- * qualifier. The table's log gets no bean, because only the table may write to it.
+ * qualifier. The log that stores the replicated table ({@code raftlog.table.log}) gets no bean,
+ * because only the table may write to it.
  */
 public final class LogBeans implements ImportBeanDefinitionRegistrar {
   private final Environment environment;

@@ -13,8 +13,8 @@ import org.springframework.context.SmartLifecycle;
 
 /**
  * Serves clients while the application context runs. Spring starts this bean when all singletons
- * exist, which is after the state machines have started, and stops it before closing them.
- * Thread-safe.
+ * exist, which is after the state machines have started, and stops it before it closes the state
+ * machines. Thread-safe.
  */
 public final class ServedClients implements ClientEndpoint, SmartLifecycle {
   private final RaftLogNode node;

@@ -24,8 +24,9 @@ import org.springframework.util.Assert;
  * Supplies the current keys of an SSL bundle. Not thread-safe.
  *
  * <p>For a bundle that is defined by properties, this class detects changes by comparing the files'
- * contents, as {@code Certificates.ofPem} does. Spring's file watcher is off by default, and misses
- * a replaced directory. Spring still parses the files, because it supports more key formats.
+ * contents, as {@code Certificates.ofPem} does. Spring's file watcher is not enough, because it is
+ * off by default and misses a replaced directory. Spring still parses the files, because it
+ * supports more key formats.
  */
 final class BundleKeys implements Supplier<TlsKeys> {
   /** The start of a certificate that is not commented out. */
