@@ -55,9 +55,9 @@ public final class ExportSubscription {
   }
 
   /**
-   * Returns the offset at which the export resumes: the subscription's committed offset if that is
-   * later and its nonce certifies that nothing in between needs exporting, and otherwise the
-   * external offset.
+   * Returns the offset at which the export resumes, which is normally the external offset. If the
+   * subscription is further ahead, and its nonce certifies that nothing in between needs exporting,
+   * returns the subscription's committed offset instead.
    */
   public long resumeOffset(long externalOffset) {
     Subscribed known = log.subscribed(id);

@@ -159,9 +159,9 @@ final class SubscriptionHandle implements Subscription, RecordSource {
   }
 
   /**
-   * Finishes a successful claim, and returns this handle. If the subscription is new and starts at
-   * the earliest record, first commits the log's current start offset, because a trim may have
-   * advanced it during the claim.
+   * Finishes a successful claim, and returns this handle. A new subscription that starts at the
+   * earliest record first commits the log's current start offset, because the log may have been
+   * trimmed during the claim.
    */
   private CompletableFuture<Subscription> begin(boolean isNew, RecordSource start) {
     log.positions().claimed(id, this);
@@ -350,9 +350,8 @@ final class SubscriptionHandle implements Subscription, RecordSource {
   }
 
   private void send(CommitBatch batch) {
-    // The outcome is not handled on this caller's thread, even if the commit is rejected
-    // immediately:
-    // that would also send and complete the commits of other callers.
+    // Handle the outcome on the callback thread, even if the commit is rejected immediately.
+    // Otherwise this caller's thread would also send and complete the commits of other callers.
     CompletableFuture<ControlOutcome> sent;
     try {
       sent =

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the records that a client has accepted from its application and that have no outcome yet,
- * so that {@code close} can flush them and report the rest. Records are counted at the API, so it
- * does not matter in which queue they wait. Thread-safe.
+ * so that {@code close} can wait for them and report how many it could not flush. Records are
+ * counted at the API, so it does not matter in which queue they wait. Thread-safe.
  */
 public final class UnflushedRecords {
   private final AtomicLong pending = new AtomicLong();

@@ -8,8 +8,8 @@ final class UnsentAppends {
   private UnsentAppends() {}
 
   /**
-   * The failure for appends that were never sent because another one has failed: they are
-   * definitely not in the log.
+   * Returns the exception for appends that were never sent because an earlier append failed with
+   * {@code thrown}. The exception states that they are definitely not in the log.
    */
   static RaftLogException reasonForOthers(Throwable thrown) {
     return thrown instanceof RaftLogException known

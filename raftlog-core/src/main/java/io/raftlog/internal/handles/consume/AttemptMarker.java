@@ -76,9 +76,9 @@ record AttemptMarker(Kind kind, int attempts, long dueMillis) {
   }
 
   /**
-   * Returns the marker that a new owner stores with its claim, given that this marker is the
-   * previous owner's. The result never describes a wait, because a wait leaves only 10 random bits
-   * in the nonce, and competing claims need all 30.
+   * Converts this marker, which the previous owner stored, to the marker that a new owner stores
+   * with its claim. The result never describes a wait, because a wait leaves only 10 random bits in
+   * the nonce, and competing claims need all 30.
    */
   AttemptMarker afterClaim(boolean hasBacklog, long nowMillis) {
     if (kind != Kind.CLEAN && !isWait()) {

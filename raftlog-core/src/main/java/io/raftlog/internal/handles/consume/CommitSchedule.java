@@ -32,9 +32,10 @@ final class CommitSchedule {
   }
 
   /**
-   * Returns true once a second, to start a sweep: a commit of all slices, including slices that
-   * have handled no record, but whose offsets have advanced past the records of other slices. All
-   * consumers of a process sweep at the same time, so that their commits can share an entry.
+   * Returns true once a second, to start a <i>sweep</i>, which commits all slices. Even a slice
+   * that has handled nothing needs this commit, because its offset advances past the records of
+   * other slices. All consumers of a process sweep at the same time, so that their commits can
+   * share an entry.
    *
    * @param handled the number of records handled so far. If it is unchanged since the last sweep,
    *     the consumer is idle and may commit without waiting for its commit interval
@@ -79,10 +80,15 @@ final class CommitSchedule {
   }
 
   /**
-   * Whether a slice must commit more often than usual. There are two cases. The slice has a failing
-   * record, which an operator can skip only when it is at the committed offset. Or the slice was
-   * just claimed and may be redelivering the previous owner's uncommitted records, among which
-   * {@link Attempts} can detect a crashing record only near the committed offset.
+   * Whether a slice must commit more often than usual. There are two cases:
+   *
+   * <ul>
+   *   <li>The slice has a failing record. An operator can skip the record only once the committed
+   *       offset has reached it.
+   *   <li>The slice was just claimed, and may be redelivering a record that crashed the previous
+   *       owner. {@link Attempts} can identify such a record only if it is near the committed
+   *       offset.
+   * </ul>
    */
   private boolean isUrgent(Slice slice, long now) {
     return (slice.isCommitDue

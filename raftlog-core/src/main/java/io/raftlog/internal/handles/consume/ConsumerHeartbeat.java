@@ -18,20 +18,26 @@ import java.util.stream.LongStream;
 
 /**
  * The message in which a node reports its consumers to another node, and in which a leader sends
- * assignments. Each heartbeat replaces the previous one. It may end with a protobuf extension, to
- * which all new fields belong; see {@link ConsumerDetails}.
+ * assignments. Each heartbeat replaces the previous one.
+ *
+ * <p>The encoding ends with four optional sections. Trailing sections that hold only default values
+ * are omitted.
+ *
+ * <ol>
+ *   <li>Each consumer's instance and connection epoch, which are needed for the consumers of
+ *       clients.
+ *   <li>Whether each consumer is {@linkplain Fitness healthy enough} to own slices.
+ *   <li>The {@code isLast} flag.
+ *   <li>A protobuf extension, to which all new fields belong; see {@link ConsumerDetails}.
+ * </ol>
  *
  * @param session an id that changes each time the sender starts
  * @param stampNanos the sender's monotonic clock, which orders the heartbeats of a session
  * @param echo identifies the last heartbeat that the sender got from the receiver; leases count
  *     from its timestamp
- * @param consumers the consumers of the sender and of its clients. If any belongs to a client, the
- *     encoding appends each consumer's instance and connection epoch after the assignments. If any
- *     is unfit, it appends those fields and then whether each consumer is {@linkplain Fitness
- *     healthy enough} to own slices
+ * @param consumers the consumers of the sender and of its clients
  * @param assignments the assignments for the receiver's consumers on the logs that the sender leads
- * @param isLast whether the sender is closing, so that it accepts no further lease. It is encoded
- *     after those flags, and only if it is true or the extension follows
+ * @param isLast whether the sender is closing, so that it accepts no further lease
  */
 record ConsumerHeartbeat(
     long session,

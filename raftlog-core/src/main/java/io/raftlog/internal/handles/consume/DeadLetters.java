@@ -95,8 +95,8 @@ public final class DeadLetters {
   }
 
   /**
-   * Whether a name belongs to the producer or the retention hold that a consumer group uses in its
-   * dead-letter log, and the predicate accepts the group's source log and name.
+   * Tests the source log and the consumer group that appear in the name of a dead-letter producer
+   * or retention hold. Returns false for any other name.
    */
   public static boolean isOf(String name, BiPredicate<String, String> source) {
     Matcher parts = HOLD.matcher(name);

@@ -169,7 +169,7 @@ final class Delivery {
     }
   }
 
-  /** Abandons a handler call unless it has already returned, and returns whether it did. */
+  /** Abandons a running handler call. Returns false if the call has already finished. */
   // The comparison is by identity, to check that the same handler call is still running.
   @SuppressWarnings("ReferenceEquality")
   boolean tryAbandon(Running slow, boolean interrupts) {

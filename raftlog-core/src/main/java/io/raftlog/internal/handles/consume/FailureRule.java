@@ -31,7 +31,7 @@ final class FailureRule {
 
   /** What happens to the records of the call. */
   enum Next {
-    /** They are redelivered one at a time. No attempt is used. */
+    /** The records are redelivered one at a time. No attempt is used. */
     DELIVER_SINGLY,
     /**
      * The failure counts as an attempt. A backoff follows, or the dead-letter log after the last

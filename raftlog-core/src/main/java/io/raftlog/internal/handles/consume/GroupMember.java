@@ -7,9 +7,10 @@ import java.util.BitSet;
  *
  * @param id a random number that identifies the consumer across nodes and restarts
  * @param slices the slice count that the consumer is configured with
- * @param isWilling whether it wants slices
- * @param held the slices that are assigned to it, or that it has not released yet
- * @param isFit see {@link Fitness}; true for a version that does not report it
+ * @param isWilling whether the consumer wants slices
+ * @param held the slices that are assigned to the consumer, or that it has not released yet
+ * @param isFit whether the consumer is {@linkplain Fitness healthy enough} to own slices; true if
+ *     its raftlog version does not report fitness
  */
 record GroupMember(
     long id,

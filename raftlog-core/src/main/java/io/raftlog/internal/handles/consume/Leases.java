@@ -109,8 +109,8 @@ final class Leases {
   }
 
   /**
-   * Returns the times that bound this leader's leases, or null unless this node leads the log and
-   * has caught up, so that it knows the committed offsets.
+   * Returns the time limits for the leases that this leader grants. Returns null if this node is
+   * not the leader, or has not caught up and so may not know the committed offsets.
    */
   private static @Nullable Tenure tenureOf(LogPort log) {
     LogStatus status = log.status();
@@ -220,10 +220,10 @@ final class Leases {
   }
 
   /**
-   * Whether this leader knows a node's consumers as of its election, because the node has sent a
-   * heartbeat since then. A node that closed just before the election, such as the previous leader,
-   * also counts, because it has reported its final state. A node that closed earlier does not
-   * count, because it may have restarted and received a lease since.
+   * Whether a node has reported its consumers since this leader was elected. A node that closed
+   * just before the election, such as the previous leader, also counts, because it has reported its
+   * final state. A node that closed earlier does not count, because it may have restarted and
+   * received a lease since.
    */
   private boolean hasAnswered(NodeId node, Tenure tenure) {
     return node.equals(ports.self())

@@ -76,8 +76,8 @@ final class Peers {
   }
 
   /**
-   * Stores a peer's heartbeat, and returns whether the assignments in it may be used. They may
-   * unless the heartbeat arrived out of order, or does not echo a heartbeat that this node has sent
+   * Stores a peer's heartbeat, and returns whether the assignments in it may be used. Returns false
+   * if the heartbeat arrived out of order, or does not echo a heartbeat that this node has sent
    * since it started.
    */
   boolean receive(NodeId from, ConsumerHeartbeat heartbeat, long nowNanos) {
@@ -138,7 +138,10 @@ final class Peers {
         && last.heartbeat.echo().stampNanos() - sinceNanos >= 0;
   }
 
-  /** Whether a peer has announced its close since a time, and has not been heard again. */
+  /**
+   * Whether a peer announced its close at or after {@code sinceNanos}, and has sent no heartbeat
+   * since.
+   */
   boolean hasClosedSince(NodeId peer, long sinceNanos) {
     Heard last = heard.get(peer);
     return last != null && last.heartbeat.isLast() && last.nanos - sinceNanos >= 0;

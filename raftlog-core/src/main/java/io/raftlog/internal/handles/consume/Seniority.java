@@ -7,8 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a group's slices from bouncing from one short-lived instance to the next. For a while after
- * a consumer has left, only consumers that joined before it receive slices. Used only by the
- * timer's thread on the leader.
+ * a consumer has left, slices go preferably to <i>established</i> consumers, which joined no later
+ * than the departed consumer or have been running for a long time. Used only by the timer's thread
+ * on the leader.
  */
 final class Seniority {
 

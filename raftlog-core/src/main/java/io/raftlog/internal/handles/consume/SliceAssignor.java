@@ -75,7 +75,7 @@ final class SliceAssignor {
    * Returns the slices of each consumer.
    *
    * @param live the consumers whose leases have not ended, in a stable order
-   * @param isStored whether the log has the subscription with a number of slices
+   * @param isStored tests whether a slice count is the count that the log stores for this group
    * @param knowsAll false while a consumer that this node has not heard from may have a lease
    */
   Shares assign(List<GroupMember> live, IntPredicate isStored, boolean knowsAll, long nowNanos) {

@@ -1,6 +1,9 @@
 package io.raftlog.internal.handles.consume;
 
-/** What slices need from their consumer. Called by its serial tasks, unless stated otherwise. */
+/**
+ * The operations that slices need from their {@link GroupConsumer}. Called by the consumer's serial
+ * tasks, unless stated otherwise.
+ */
 interface SliceOwner {
   /** Whether a call of the handler may start. Any thread may call this. */
   boolean mayHandle(long nowNanos);

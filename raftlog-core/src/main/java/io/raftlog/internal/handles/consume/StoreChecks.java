@@ -32,9 +32,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds back a consumer's slices until its {@link ExternalStore}, such as a database, has passed a
- * check that it is the right store and has lost no commits. The store id is the UUID that
- * identifies the store. Used only by the serial tasks of its {@link GroupConsumer}.
+ * Holds back a consumer's slices until its {@link ExternalStore}, such as a database, has been
+ * checked. The check verifies that the consumer uses the right store, and that the store has lost
+ * no commits. The store id is the UUID that identifies the store. Used only by the serial tasks of
+ * its {@link GroupConsumer}.
  *
  * <ol>
  *   <li>After a claim, and then periodically, call the store's check on a handler thread.

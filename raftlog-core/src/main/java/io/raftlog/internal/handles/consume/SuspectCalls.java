@@ -21,8 +21,8 @@ final class SuspectCalls {
   private final Map<Object, Long> running = new HashMap<>();
 
   /**
-   * The slice whose record is being handled with no other handler call running, or is waiting for
-   * the other calls to end. Null if there is none.
+   * The slice whose record must run alone, or null. The record is either being handled, or waiting
+   * for the other handler calls to end.
    */
   private volatile @Nullable Turn exclusive;
 
@@ -53,7 +53,7 @@ final class SuspectCalls {
 
   /**
    * Whether an ordinary delivery must start no further handler call, because a record that is
-   * suspected of a crash is running alone or is waiting to.
+   * suspected of a crash is running alone, or is waiting for its turn.
    */
   boolean mustYield(long nowNanos) {
     Turn turn = exclusive;

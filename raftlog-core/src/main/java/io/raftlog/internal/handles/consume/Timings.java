@@ -20,7 +20,7 @@ import java.time.Duration;
  *   <li>After 5 s, which exceeds the default lease, a crashed owner has been replaced. The waits
  *       for other slices, for a last write and for a lagging replica end then.
  *   <li>After {@linkplain #SLOW_NANOS 10 s}, all those waits are over, so whatever has not advanced
- *       is reported and makes the instance {@linkplain Fitness unfit}, so that its slices are
+ *       is reported as stalled. The instance becomes {@linkplain Fitness unfit}, and its slices are
  *       reassigned.
  *   <li>The instance stays unfit for {@linkplain #PROBATION_NANOS 30 s}, three times as long as
  *       such a stall, so a faulty instance has no slices most of the time.
@@ -76,9 +76,10 @@ public final class Timings {
   static final long PARALLEL_SCAN_NANOS = 2 * TICK_NANOS;
 
   /**
-   * The time after which a handler counts as slow, measured over the records of one read or over
-   * the first records that are delivered one at a time because they are suspected of having crashed
-   * the previous owner. A slow handler gets smaller reads, and gets suspect records in batches.
+   * The time after which a handler counts as slow. A handler that needs this long for the records
+   * of one read gets smaller reads. After a crash, records are at first delivered one at a time to
+   * find the cause; if those deliveries take this long in total, {@link Attempts} may switch to
+   * small batches.
    */
   static final long PROMPT_NANOS = SECONDS.toNanos(1);
 
@@ -96,7 +97,10 @@ public final class Timings {
    */
   static final long EXCLUSIVE_TURN_NANOS = SECONDS.toNanos(5);
 
-  /** How long an idle consumer waits for its slice count before it reports the wait. */
+  /**
+   * How long a consumer may be idle because its group still has a different slice count, before its
+   * status reports the wait.
+   */
   static final long COUNT_CHANGE_WAIT_NANOS = SECONDS.toNanos(5);
 
   /** How long a replica may lag before the consumers that it serves are unfit. */

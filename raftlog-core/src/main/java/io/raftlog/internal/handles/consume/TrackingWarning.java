@@ -7,9 +7,10 @@ import io.raftlog.internal.replica.tables.Subscribed;
 import io.raftlog.internal.support.ConsumerProblem;
 
 /**
- * Warns of a consumer that is too old to advance its group's confirmed offsets. Feature levels keep
- * such members out, but not such clients. The old client cannot report this itself, so the members
- * add the warning to its status. Any thread may call the methods.
+ * Warns about a consumer whose raftlog version is too old to record how far its database has
+ * committed (the <i>confirmed offset</i>). A log's feature level excludes members of such a
+ * version, but not clients. An old client cannot report the problem itself, so the members add the
+ * warning to its status. Any thread may call the methods.
  */
 final class TrackingWarning {
   private static final ConsumerProblem WARNING =
@@ -18,7 +19,11 @@ final class TrackingWarning {
 
   private TrackingWarning() {}
 
-  /** Whether a consumer's heartbeats must show that it is not of an older version. */
+  /**
+   * Whether a consumer's heartbeats must state that its version supports confirmed offsets, which
+   * suppresses the warning. The flag is needed only if the consumer has an external store, or the
+   * log tracks a store for its group.
+   */
   static boolean knowsTracking(ConsumeCall call) {
     return call.options().store().isPresent()
         || isTracked(call.log(), call.group(), call.options().slices());

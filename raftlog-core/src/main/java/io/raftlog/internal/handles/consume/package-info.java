@@ -16,8 +16,9 @@
  *       the leader.
  * </ol>
  *
- * <p>Safety rests on the claim alone. Leases and assignments live in memory, and only keep the
- * instances from working on one slice concurrently. {@code Timings} has all fixed durations.
+ * <p>Safety depends only on the fencing that claims provide. Leases and assignments live in memory,
+ * and only keep the instances from working on one slice concurrently. {@code Timings} has all fixed
+ * durations.
  */
 @NullMarked
 package io.raftlog.internal.handles.consume;

@@ -6,7 +6,7 @@ import io.raftlog.internal.support.TaskTimer;
 public interface DeliveryThreads {
   /**
    * Runs a task that may block or take long, on a thread of its own. After the node was closed
-   * there are no threads any more, and it runs immediately, on the calling thread.
+   * there are no threads any more, and the task runs immediately, on the calling thread.
    *
    * @param task never throws
    */

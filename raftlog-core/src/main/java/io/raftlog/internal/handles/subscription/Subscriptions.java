@@ -6,8 +6,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks live subscriptions so that they can be ended together: all of a node's subscriptions when
- * it closes, or a child set earlier. Thread-safe.
+ * Tracks live subscriptions so that they can be ended together. The root set holds all of a node's
+ * subscriptions, and is closed with the node. A child set holds some of them, and can be closed
+ * earlier. Thread-safe.
  */
 public final class Subscriptions {
   private final DeliveryThreads threads;

@@ -18,7 +18,9 @@ final class Handover {
      * other logs.
      */
     FAILURE(1),
-    /** Another member has fewer clients. After the timeout the client stays where it is. */
+    /**
+     * Another member has fewer clients. After the timeout the client stays with its current member.
+     */
     REBALANCE(1);
 
     final long timeoutNanos;

@@ -40,8 +40,9 @@ final class QuotaWatch {
   private static final int MAX_MATCHES = 10_000;
 
   /**
-   * One measurement is skipped for every this many producer ids in the log. Each measurement copies
-   * the producer table, so a log with a large table is measured less often.
+   * The maximum number of producer ids that are copied per call of {@link #measure}, on average.
+   * Each measurement copies the whole producer table, so a log with a larger table skips some
+   * measurements.
    */
   private static final int MAX_COPIED_IDS = 20_000;
 

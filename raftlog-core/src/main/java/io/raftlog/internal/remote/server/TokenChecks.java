@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  * clients.
  *
  * <p>Connections that wait with the same token share one check, and a closed connection is not
- * checked. New connections are served newest first: under overload, the oldest would time out
- * during its check, and so would every connection after it. New connections alternate with the
- * periodic rechecks of open connections, so that a reconnect storm cannot postpone a revocation
- * indefinitely.
+ * checked. New connections are served newest first. With FIFO order under overload, the oldest
+ * connection would time out during its check, and so would every connection after it. New
+ * connections alternate with the periodic rechecks of open connections, so that a reconnect storm
+ * cannot postpone a revocation indefinitely.
  */
 final class TokenChecks {
   /** The maximum number of concurrent checks, as documented in {@link ClientAccess}. */

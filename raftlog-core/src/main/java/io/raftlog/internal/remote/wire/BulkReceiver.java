@@ -21,7 +21,8 @@ public final class BulkReceiver {
   private int plainLength;
 
   /**
-   * Adds a part. Both lengths of a frame are checked before memory is allocated for it.
+   * Adds a part. A frame's compressed and uncompressed lengths are checked before memory is
+   * allocated for it.
    *
    * @param maxBytes the limit for a frame, before and after decompression
    * @param admits tests the first part of a frame; if it returns false, the frame is dropped

@@ -20,7 +20,7 @@ final class SendWindow {
 
   /**
    * The time to send one byte at 25 MB/s. On a high-latency link, the window may grow to the bytes
-   * sent at this rate in one base round trip.
+   * sent at this rate in one round trip, measured without queuing delay.
    */
   private static final long NANOS_PER_BYTE = 40;
 
