@@ -48,8 +48,8 @@ final class TableFlushes {
   /**
    * Whether to flush now. To be called about once a second.
    *
-   * @param applied the last record in RocksDB's memory
-   * @param persisted the last record in its tables
+   * @param applied the number of the last write-ahead log record that was applied to RocksDB
+   * @param persisted the number of the last record that RocksDB has flushed
    */
   boolean isDue(long applied, long persisted, long nowNanos) {
     if (applied != seenRecord) {

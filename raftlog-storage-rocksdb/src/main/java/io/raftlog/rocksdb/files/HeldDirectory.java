@@ -29,14 +29,15 @@ import org.slf4j.LoggerFactory;
  * </ol>
  *
  * <p>On Linux {@link #path} leads through an open descriptor ({@code /proc/self/fd}, see proc(5)).
- * It never reaches another directory, and in a deleted directory no file can be created through it.
- * Java does not expose a descriptor's number. So {@link #open} creates a subdirectory, opens it and
- * deletes it. Among all descriptors of the process, it identifies the subdirectory's descriptor by
- * the subdirectory's inode, which no other open file can have. The parent of the subdirectory is
- * the data directory.
+ * Such a path never reaches another directory, and cannot be used to create files once the
+ * directory is deleted. Java does not expose a descriptor's number. So {@link #open} creates a
+ * subdirectory, opens it and deletes it. Among all descriptors of the process, it identifies the
+ * subdirectory's descriptor by the subdirectory's inode, which no other open file can have. The
+ * parent of the subdirectory is the data directory.
  *
- * <p>A path through a descriptor is also plain ASCII, which helps because RocksDB's Java binding
- * cannot pass on characters beyond U+FFFF, because JNI has an encoding of its own for them.
+ * <p>A path through a descriptor is also plain ASCII. This avoids a limitation of RocksDB's Java
+ * binding, which cannot open a path with characters beyond U+FFFF, because JNI encodes them in
+ * modified UTF-8.
  *
  * <p>On other systems, and in a process that may not read its descriptors, {@link #path} returns
  * the directory's ordinary path. Immutable.

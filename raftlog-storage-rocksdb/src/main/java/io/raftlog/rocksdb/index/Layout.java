@@ -29,11 +29,12 @@ import java.util.TreeSet;
  * default        log number u32, RUN_STARTS u8                indexes u64; absent until the first move
  * }</pre>
  *
- * <p>Only entries with records are in {@code offsets}. A log's last index is the one in its last
- * key in {@code entries}, or the first index less one without such a key. A trim does not move a
- * TERM_START key, so the key for the first entry's term may have an index below the first index. An
- * entry is in the same file as the entry before it or in a later one, unless its index is listed
- * under RUN_STARTS, which marks where moving entries to a newer file has broken that order.
+ * <p>Only entries with records are in {@code offsets}. A log's last index is taken from its last
+ * key in {@code entries}. If the log has no such key, the last index is the first index minus one.
+ * A trim does not move a TERM_START key, so the key for the first entry's term may have an index
+ * below the first index. File numbers normally never decrease from one entry to the next.
+ * RUN_STARTS lists the indexes at which they may decrease, because the preceding entries were moved
+ * to a newer file.
  */
 public final class Layout {
   /** The version of this layout. */

@@ -18,9 +18,10 @@ import java.util.zip.CRC32C;
  *
  * <p>The layout, big-endian: a {@link WalHeader}; from byte {@value #FIRST_RECORD} on records, each
  * beginning at a multiple of {@value #ALIGNMENT}: number u64, payload length u32, CRC32C u32 of the
- * payload, CRC32C u32 of the header, 0 u32, payload. The header's checksum also covers incarnation,
- * file number and position, which are not written. So bytes that were written elsewhere, or into
- * the file when it had another number, are never mistaken for a record.
+ * payload, CRC32C u32 of the header, 0 u32, payload. A record's header checksum also covers the
+ * storage's incarnation, the file number and the record's position, although the record does not
+ * store them. So bytes that were written elsewhere, or into the file when it had another number,
+ * are never mistaken for a record.
  *
  * <p>After a small record, the file is extended with zeros to preallocate space. The next syncs are
  * then cheap, because they write only data and no file metadata. Nothing is preallocated after a

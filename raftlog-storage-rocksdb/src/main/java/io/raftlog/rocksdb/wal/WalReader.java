@@ -59,9 +59,9 @@ final class WalReader {
 
   /**
    * Searches from position {@code from} for the header of any record with a number above {@code
-   * number}. Such a header proves that the preceding record was synced. A header is accepted only
-   * if the records with the numbers in between would fit into the skipped bytes, because the search
-   * may pass many old bytes, in which a checksum may match by chance.
+   * number}. Such a header proves that the preceding record was synced. The search may cover many
+   * stale bytes, in which a checksum can match by chance. A header is therefore accepted only if
+   * its number is plausible: all missing records must fit into the skipped bytes.
    *
    * @return the position of the header, or -1 when there is none
    */

@@ -18,11 +18,11 @@ import org.slf4j.LoggerFactory;
  * startup. Owned by the thread that opens the storage, or by the writer thread.
  *
  * <p>The log ends where no intact record has the next number. This is a normal end, and not
- * corruption, when
+ * corruption, if all of the following hold:
  *
  * <ul>
  *   <li>no later file exists whose header names a higher first record;
- *   <li>the {@link DurableMark} does not say that the missing record was synced;
+ *   <li>neither the {@link DurableMark} nor RocksDB shows that the missing record was synced;
  *   <li>no header of a record with a higher number follows. Such a record is written only when the
  *       missing one has been synced. The remains of a torn record cannot be mistaken for such a
  *       header, even if they contain a copy of one, because a header's checksum covers its

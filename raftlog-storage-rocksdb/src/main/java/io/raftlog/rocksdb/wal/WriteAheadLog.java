@@ -19,7 +19,7 @@ import org.rocksdb.RocksDBException;
  *   <li>There is one writer, which syncs every record before it writes the next. So only the last
  *       record can be torn, and a record proves that the one before it was synced.
  *   <li>A file's header has the number of the file's first record, and is synced before that record
- *       is written. So the next file shows where a file ends.
+ *       is written. So the next file's header shows which record must be the last of a file.
  * </ul>
  *
  * <p>A file system's block is written again when the next record begins in it. This is safe as long

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
  * The address of a node, as written by the application: {@code host:port} or {@code [ipv6]:port}.
  *
  * @param host a name or an IP literal, without brackets
- * @param port 1 to 65535
+ * @param port 1 to 65535, or 0 to listen for clients on any free port
  */
 public record Address(String host, int port) {
   private static final int MAX_PORT = 65_535;
