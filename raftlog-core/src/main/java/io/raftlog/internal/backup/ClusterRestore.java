@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * Restores a cluster's backup into the storage of one node. Owned by one thread.
  *
  * <ol>
- *   <li>Check that the storage has nothing but an earlier restore of this backup.
+ *   <li>Check that the storage is empty, or contains only an earlier restore of this backup.
  *   <li>Replace the node's copy of the catalog (the cluster's list of logs and members) with a
  *       marker, which prevents the node from starting.
  *   <li>Import each missing log. A log created at runtime is stored under its storage id.
@@ -63,7 +63,10 @@ public final class ClusterRestore {
     this.catalog = CatalogState.restored(created);
   }
 
-  /** See {@link ClusterBackup#restore}. The storage is open, and the archive is verified. */
+  /**
+   * See {@link ClusterBackup#restore}. The caller must have opened the storage and verified the
+   * archive.
+   */
   public static void into(NodeStorage storage, ClusterArchive archive) throws IOException {
     try {
       new ClusterRestore(storage, archive).run();

@@ -116,7 +116,7 @@ public final class LogExport {
         logId, "it has stopped on this node; close the node, and use exportStopped", null);
   }
 
-  /** See {@link LogBackup#exportStopped}. The storage is open. */
+  /** See {@link LogBackup#exportStopped}. The caller must have opened the storage. */
   public static LogBackup ofStopped(NodeStorage storage, String logId, Path file)
       throws IOException {
     try {

@@ -20,15 +20,18 @@ import org.jspecify.annotations.Nullable;
  * Lists the logs of a cluster's backup.
  *
  * <p>Format version 1, in {@link Fields}: "RAFTLOGM", u8 version, the cluster id, the logs, the
- * omissions, and the SHA-256 of all preceding bytes. Each log is stored as its name, its file's
- * checksum as text, u8 whether it was created at runtime, u8 whether options follow, and the
- * options as a {@link LogTemplate}.
+ * omissions (descriptions of data that the backup lacks), and the SHA-256 of all preceding bytes.
+ * Each log is stored as its name, its file's checksum as text, u8 whether it was created at
+ * runtime, u8 whether options follow, and the options as a {@link LogTemplate}.
  */
 record Manifest(String clusterId, List<Log> logs, List<String> omissions) {
   private static final long MAGIC = 0x524146544C4F474DL;
   private static final int VERSION = 1;
 
-  /** One log. A log created at runtime always has options. */
+  /**
+   * One log in the backup. {@code created} is true for a log that was created at runtime, whose
+   * {@code options} are never null.
+   */
   record Log(String name, String checksum, boolean created, @Nullable LogTemplate options) {
     private void write(DataOutputStream out) throws IOException {
       out.writeUTF(name);

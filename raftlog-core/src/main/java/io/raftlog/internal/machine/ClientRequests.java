@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  * authenticated principal may fill through this member. Any thread may submit; the apply thread
  * calls {@link #applied}.
  *
- * <p>Clients together may fill 75% of the table. One principal's share is half of what all other
- * ids leave unused of that 75%. Some capacity therefore remains even if a principal fills its share
- * on several members.
+ * <p>Clients together may fill 75% of the table. One principal may use half of what remains of that
+ * 75% after subtracting the request ids of all other callers. Some capacity therefore remains even
+ * if a principal fills its share on several members.
  *
  * <p>If a principal's share is full, its request is rejected before the append. That check cannot
  * be exact, because the sizes of pending results are not known yet. Each request therefore also

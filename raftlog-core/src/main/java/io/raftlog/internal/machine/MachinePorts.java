@@ -30,6 +30,6 @@ public interface MachinePorts {
   /** Blocks the background thread until a future has completed or failed. */
   void awaitDone(CompletableFuture<?> future);
 
-  /** Blocks the background thread for a time. */
+  /** Blocks the background thread for the given time. */
   void sleep(long nanos);
 }

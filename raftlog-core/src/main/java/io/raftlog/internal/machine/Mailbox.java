@@ -32,8 +32,8 @@ final class Mailbox {
   private final MachineLog log;
 
   /**
-   * Guards the maps. A call is removed from them when it completes, so the limit on calls bounds
-   * them.
+   * Guards the maps. Completed calls are removed, so no map holds more than {@code maxWaitingReads}
+   * calls.
    */
   private final ReentrantLock lock = new ReentrantLock();
 

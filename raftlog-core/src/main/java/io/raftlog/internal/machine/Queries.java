@@ -67,7 +67,7 @@ final class Queries<S> {
    * Runs the new queries, and the waiting ones if the state has changed. Returns the nanoseconds
    * until the next deadline.
    *
-   * @param state null while it is being restored
+   * @param state the state to query, or null while the state is not ready
    */
   long work(@Nullable S state, long nextOffset, long nowNanos) {
     long offset = state == null ? NOT_READY : nextOffset;
@@ -87,7 +87,10 @@ final class Queries<S> {
     return deadlineNanos - nowNanos;
   }
 
-  /** Runs a query if it can, or times it out. Returns whether it is finished. */
+  /**
+   * Runs a query if the state has reached the query's offset, and times the query out if it is
+   * still unfinished at its deadline. Returns whether the query is finished.
+   */
   private boolean settle(Query<S, ?> query, @Nullable S state, long nowNanos) {
     if (query.future().isDone()
         || (state != null

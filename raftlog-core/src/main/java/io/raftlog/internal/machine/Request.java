@@ -22,7 +22,7 @@ record Request(RequestId id, long expiryNanos, int maxRequests, long maxBytes) {
   private static final int FIXED_BYTES = 8 + 4 + 8;
   private static final int MAX_ID_BYTES = 255;
 
-  /** Checks an id, and encodes it with its command. */
+  /** Validates a request id, and encodes the command as a record with the id in its headers. */
   static RecordBodies encode(RequestId id, byte[] command, StateOptions options) {
     byte[] utf8 = id.text().getBytes(StandardCharsets.UTF_8);
     if (utf8.length == 0
@@ -42,7 +42,7 @@ record Request(RequestId id, long expiryNanos, int maxRequests, long maxBytes) {
     return RecordBodies.ofMessages(List.of(message));
   }
 
-  /** The request of a command, or null if it has none. */
+  /** Decodes a command's request headers. Returns null if the command has no request id. */
   static @Nullable Request of(LogRecord command) {
     List<Header> headers = command.headers();
     boolean isScoped =

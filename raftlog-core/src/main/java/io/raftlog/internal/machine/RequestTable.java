@@ -24,8 +24,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores request ids and their results, as part of the replicated state. Threads use it in the same
- * way as {@link MachineState}, except that any thread may call {@link #knows} and {@link #usage}.
+ * Stores request ids and their results as part of the replicated state, so that a retried command
+ * is applied only once. The apply thread changes the table, the snapshot thread saves and loads it,
+ * and any thread may call {@link #knows} and {@link #usage}.
  *
  * <p>Initially, requests expire in insertion order, so a request with a long expiry delays the
  * expiry of later requests. Earlier raftlog versions know only that rule, and all nodes must make

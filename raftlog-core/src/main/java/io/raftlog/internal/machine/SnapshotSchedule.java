@@ -111,7 +111,9 @@ final class SnapshotSchedule {
     quietNanos = log.ports.nowNanos();
   }
 
-  /** Makes a new snapshot due, unless one has been committed after {@code offset}. */
+  /**
+   * Marks the snapshots at or before {@code offset} as outdated, so that a newer one is written.
+   */
   void replaceUpTo(long offset) {
     outdatedOffset = offset;
   }

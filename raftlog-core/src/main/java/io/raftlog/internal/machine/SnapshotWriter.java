@@ -138,7 +138,7 @@ final class SnapshotWriter {
     }
   }
 
-  /** Records the problems that the writers of all nodes report. */
+  /** Remembers a failed or hung save that any node has reported in the log. */
   void onSignal(Signal signal) {
     if (signal.kind() == Signal.Kind.SAVE_FAILED) {
       problem = new Problem(signal.number(), signal.text(), true);

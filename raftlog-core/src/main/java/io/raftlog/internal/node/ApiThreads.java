@@ -38,7 +38,7 @@ final class ApiThreads {
   private final NodeId id;
   private final PooledDeliveries deliveries;
 
-  /** Null when the application has supplied its own executor. */
+  /** The built-in callback queue, or null if the application has supplied its own executor. */
   private final @Nullable CallbackQueue ownCallbacks;
 
   ApiThreads(NodeId id, @Nullable Executor given) {

@@ -10,8 +10,8 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Watches a node's state machines with one timer task, and times out the calls of any state machine
- * that is stuck. Also holds the heap budget that they share for request ids. Any thread may call
- * it.
+ * that is stuck. Also holds the heap budget that the state machines share for request ids. Any
+ * thread may call it.
  */
 final class MachineWatch {
   final RequestHeap requests = new RequestHeap(Runtime.getRuntime().maxMemory());

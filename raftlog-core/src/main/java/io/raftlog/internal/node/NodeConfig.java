@@ -10,13 +10,14 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts and options of a node, already checked.
+ * The validated configuration of a node.
  *
  * @param members every member's address, this node's included
- * @param transport not started yet
- * @param storage not opened yet
- * @param logs each log's options, by name
- * @param callbacks completes users' futures; null for a thread of the node's own
+ * @param transport the transport, which must not have been started
+ * @param storage the storage, which must not have been opened
+ * @param logs the options of each statically configured log, by name
+ * @param callbacks the executor that completes the application's futures, or null to use the node's
+ *     own callback thread
  */
 public record NodeConfig(
     NodeId id,

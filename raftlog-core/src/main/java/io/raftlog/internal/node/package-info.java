@@ -1,7 +1,7 @@
 /**
- * One node: {@code Node} starts and closes it, {@code LocalLogs} has one replica for each log,
- * {@code NodeLoop} runs the replicas, and {@code FrameRouter} hands them what the transport
- * receives.
+ * Runs a node or a client. {@code Node} starts and closes a node, {@code LocalLogs} holds one
+ * replica for each log, {@code NodeLoop} runs the replicas, and {@code FrameRouter} passes received
+ * frames to the replicas. {@code Client} starts and closes a client.
  */
 @NullMarked
 package io.raftlog.internal.node;

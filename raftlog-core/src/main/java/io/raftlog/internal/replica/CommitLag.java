@@ -23,10 +23,11 @@ final class CommitLag {
   /**
    * Updates the measurement. Must be called in every iteration of the event loop.
    *
-   * @param hasLeader whether there is a leader; without one it is not known what is committed
+   * @param hasLeader whether a leader is known; without a leader, the replica never counts as
+   *     caught up, because the cluster's commit index is unknown
    * @param leaderCommitIndex the leader's commit index, as last received
    * @param appliedIndex the last entry that this replica has applied
-   * @return whether it has caught up
+   * @return whether this replica has caught up with the leader
    */
   boolean measure(boolean hasLeader, long leaderCommitIndex, long appliedIndex, long nowNanos) {
     if (!hasLeader) {

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * thread.
  *
  * <p>A <i>full</i> disk has only its reserve left, and causes the application's records to be
- * rejected. A state machine's internal records may use the reserve until the disk is
- * <i>exhausted</i>, because its log can be trimmed only after a snapshot.
+ * rejected. A state machine's internal records, such as snapshots, may use the reserve until the
+ * disk is <i>exhausted</i>, because the log cannot be trimmed without a new snapshot.
  *
  * <p>Sets of members are bit masks, as in {@link DiskReport}.
  */
@@ -52,7 +52,7 @@ final class DiskGuard {
   private int self;
   private int voters;
 
-  /** Each member's last report about itself. */
+  /** The last disk report from each member, in the order of {@link #members}. */
   private DiskReport[] reports = {};
 
   private volatile Optional<DiskSpace> space = Optional.empty();
@@ -252,8 +252,8 @@ final class DiskGuard {
 
   /**
    * Whether this leader needs any member in {@code mask} to commit a record: either the leader
-   * itself is in the mask, or the mask contains a voter and the other reachable voters are no
-   * majority.
+   * itself is in the mask, or the mask contains a voter and the other reachable voters do not form
+   * a majority.
    */
   private boolean isAnyNeeded(int mask, int reachable) {
     return (mask & (1 << self)) != 0 || ((mask & voters) != 0 && !isMajority(reachable & ~mask));

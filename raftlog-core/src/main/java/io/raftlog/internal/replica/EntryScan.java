@@ -12,8 +12,8 @@ import java.util.concurrent.Executor;
  * another member still has an intact copy. An entry that cannot be repaired is logged, and does not
  * stop the replica. Owned by the loop thread; the storage is read on a background thread.
  *
- * <p>A pass takes the same time for a log of any size. So a node reads its disk once in that time,
- * however many logs it has.
+ * <p>A pass takes the same time for a log of any size. A node therefore reads all its data once per
+ * pass, a week by default, however many logs it has.
  */
 final class EntryScan {
   /**

@@ -43,7 +43,7 @@ final class Inbox implements Executor {
    */
   private static final int MESSAGE_BYTES = 256;
 
-  /** A task, and the bytes of the message that it holds. */
+  /** A task, and the size of its message, which counts against {@link #MAX_BYTES}. */
   private record Queued(Runnable task, long bytes) {}
 
   private final Runnable wakeUp;
@@ -61,7 +61,10 @@ final class Inbox implements Executor {
     this.wakeUp = wakeUp;
   }
 
-  /** Runs the tasks of one round. Tasks beyond its limits wake the loop again. Loop thread only. */
+  /**
+   * Runs the tasks of one round. If tasks remain when the round reaches its limits, wakes the loop
+   * for another round. Loop thread only.
+   */
   void runRound() {
     int tasksLeft = MAX_TASKS_OF_A_ROUND;
     long bytesLeft = ReplicaConfig.MAX_ROUND_BYTES;

@@ -22,9 +22,9 @@ public final class TenureBoard {
   }
 
   /**
-   * Returns the tenure, or null unless this replica leads and a majority has confirmed that. From
-   * the first call on, the tenure stays current even while the log is idle and its replica is
-   * suspended.
+   * Returns the tenure, or null unless this replica leads and a majority has confirmed its
+   * leadership. From the first call on, the tenure stays current even while the log is idle and its
+   * replica is suspended.
    */
   public @Nullable Tenure watch() {
     if (!isWatched) {

@@ -32,7 +32,7 @@ public final class Observers {
   private final List<Observation> observations = new CopyOnWriteArrayList<>();
   private boolean isClosed;
 
-  /** Runs only while there are observers. */
+  /** The thread that refreshes the observers once a second; null while there are no observers. */
   private @Nullable RoundThread refresher;
 
   public Observers(NodeId node) {
@@ -40,7 +40,7 @@ public final class Observers {
     this.failures = new ObserverFailures(node, RateLimit.forWarnings());
   }
 
-  /** Adds a log that was opened. */
+  /** Connects a newly opened log to all current and future observers. */
   public void opened(RaftLog log, EventSource events) {
     locked(
         () -> {

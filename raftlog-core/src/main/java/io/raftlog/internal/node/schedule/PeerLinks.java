@@ -123,9 +123,9 @@ final class PeerLinks {
   }
 
   /**
-   * Detects silent peers, and sends the heartbeats. A peer is declared silent before a full
-   * election timeout has passed, because that wakes the sleeping replicas, which must be awake when
-   * their own election timeouts expire.
+   * Detects silent peers, and sends the heartbeats. Declaring a peer silent wakes the replicas that
+   * rely on its heartbeats. This happens in less than an election timeout, so that those replicas
+   * are awake in time to start an election.
    */
   void beat(boolean mayLead, long nowNanos) {
     // A pause of this process must not count as an outage of its peers.

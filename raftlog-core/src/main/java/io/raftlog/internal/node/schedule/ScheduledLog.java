@@ -18,10 +18,11 @@ import org.jspecify.annotations.Nullable;
  * heartbeats, and relies on the heartbeats between nodes instead. Used only by the event loop,
  * except for {@link #receive}.
  *
- * <p>A replica that has been idle for a while has a <i>token</i>: a hash of its log, term and last
- * index. Node-level heartbeats carry a leader's token to its peers, and a follower's token to its
- * leader. A replica sleeps as long as it receives its own token back from those nodes. Anything
- * that changes or stops a replica withdraws its token, which wakes the replicas on the other nodes.
+ * <p>A replica that has been idle for a while has a <i>token</i>: a hash of its log's id, its term
+ * and its commit index. Node-level heartbeats carry a leader's token to its peers, and a follower's
+ * token to its leader. A replica sleeps as long as it receives its own token back from those nodes.
+ * Anything that changes or stops a replica withdraws its token, which wakes the replicas on the
+ * other nodes.
  */
 public final class ScheduledLog {
   /**

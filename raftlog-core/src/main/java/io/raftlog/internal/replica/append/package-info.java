@@ -6,8 +6,8 @@
  *       {@code AppendBatch}.
  *   <li>{@code AppendDispatcher} sends the batch to the leader, by a {@code LocalRoute} or a {@code
  *       RemoteRoute}; {@code PendingAppends} holds all appends without an outcome.
- *   <li>At the leader {@code Admission} checks each producer's sequences and makes the entry; what
- *       other nodes sent comes through {@code ForwardedAppends}.
+ *   <li>On the leader, {@code Admission} checks each producer's sequence numbers and builds the
+ *       entry. Batches from other nodes arrive through {@code ForwardedAppends}.
  *   <li>{@code PendingAppends} finds the outcome when this node applies the entry. {@code
  *       AppendFailures} creates the exceptions for appends that fail.
  * </ol>

@@ -7,8 +7,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
 /**
- * Reads stored entries for a background job, off the loop and one read at a time. Owned by the loop
- * thread.
+ * Reads stored entries for a maintenance job, such as a corruption scan. The reads run one at a
+ * time on a background thread, so that they do not block the event loop. Owned by the loop thread.
  */
 public final class BackgroundRead {
   private final ReplicaParts parts;
@@ -31,7 +31,8 @@ public final class BackgroundRead {
    * Begins a read, unless one is in progress. The job calls this in each iteration of the event
    * loop until it gets the entries.
    *
-   * @param unreadable called on the loop instead, if the first entry cannot be read or repaired
+   * @param unreadable called on the event loop instead of {@code onLoop} if the first entry cannot
+   *     be read or repaired
    */
   public void tryRead(
       long fromIndex, Consumer<List<LogEntry>> onLoop, Consumer<Throwable> unreadable) {

@@ -67,8 +67,8 @@ public final class EntryTail {
   }
 
   /**
-   * Counts a period in which this idle replica was suspended as log time. It was not a pause of the
-   * process, because the node kept running.
+   * Advances the log time by a period in which this idle replica was suspended. Otherwise {@link
+   * #setNow} would mistake that period for a pause of the whole process, and would not count it.
    */
   public void slept(long nanos) {
     nowNanos += nanos;
@@ -161,7 +161,7 @@ public final class EntryTail {
     return seal(EntryKind.TRIM, entry, index, term);
   }
 
-  /** Creates an entry with a single control run that the leader itself issues. */
+  /** Creates an entry with a single control operation that the leader itself issues. */
   public LogEntry single(ControlRun run, long index, long term) {
     EntryDraft draft = new EntryDraft(0);
     draft.append(run);

@@ -1,11 +1,11 @@
 /**
- * One log's entries and the tables that result from them, in memory and on the disk.
+ * Keeps one log's entries, and the tables that are derived from them, in memory and on disk.
  *
  * <ul>
- *   <li>Entries: {@code LogEntry}; {@code EntryTail} with {@code TailCache} has the newest in
- *       memory.
- *   <li>Disk: {@code Journal} writes, {@code Recovery} reads at a start, which begins with the last
- *       {@code Checkpoint}.
+ *   <li>Memory: {@code LogEntry} is a parsed entry. {@code EntryTail} keeps the newest entries in a
+ *       {@code TailCache}.
+ *   <li>Disk: {@code Journal} writes to the storage. At startup, {@code Recovery} reads the last
+ *       {@code Checkpoint} and the entries after it.
  *   <li>Committed entries: {@code LogApplier} applies them to the {@code ReplicatedTables} of
  *       producers and subscriptions, and notifies a {@code CommitListener}.
  * </ul>

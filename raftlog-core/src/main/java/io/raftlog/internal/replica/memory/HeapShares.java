@@ -5,8 +5,8 @@ import java.util.Collection;
 
 /**
  * Divides the memory for appends, caches and readers among the logs of a node. One log with default
- * options may use all of it; several logs share it. If a log's option exceeds its default, the
- * excess is added to the shared total.
+ * options may use the whole budget; several logs share the budget. If a log's option exceeds its
+ * default, the excess is added to the shared total.
  */
 public final class HeapShares {
   /**
@@ -53,7 +53,7 @@ public final class HeapShares {
   private volatile long inFlightBytesOfOne;
 
   /**
-   * The shares of a node.
+   * Divides the memory among a node's statically configured logs.
    *
    * @param heapBytes the JVM's maximum heap size
    */

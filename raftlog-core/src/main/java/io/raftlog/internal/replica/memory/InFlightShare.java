@@ -8,8 +8,8 @@ import java.util.concurrent.locks.ReentrantLock;
  * log can keep it from appending, and borrows the rest from a pool that all logs share. Any thread
  * may call this class.
  *
- * <p>It borrows and gives back in pieces of {@link #PIECE_BYTES}, so that appends of different logs
- * do not contend for a counter.
+ * <p>A log borrows and returns capacity in chunks of {@link #PIECE_BYTES}, so that appends of
+ * different logs do not contend for the pool's counter.
  */
 public final class InFlightShare {
   /** The unit in which a log borrows from the pool: 1 MiB, about the size of a batch under load. */
@@ -23,7 +23,7 @@ public final class InFlightShare {
   private volatile long borrowedBytes;
 
   /**
-   * A log's share.
+   * Creates one log's share of the node's in-flight limit.
    *
    * @param ownBytes bytes that only this log may use
    * @param lendableBytes the free bytes in the shared pool; one counter for all logs

@@ -64,7 +64,7 @@ public final class MemoryBudget {
     return Math.min(cacheBytes, max) + Math.min(inFlightBytes, max / NODES) * NODES;
   }
 
-  /** A budget without limits: only those of each log apply. */
+  /** Creates a budget without node-wide limits. Each log's own limits still apply. */
   public static MemoryBudget unlimited() {
     return new MemoryBudget(1, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
   }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the memory that a node uses for its readers: results on their way to the caller, and
- * records that subscribers have not finished with. Any thread, under a lock.
+ * records that subscribers have not finished with. Thread-safe.
  *
  * <p>A record is normally a view of its entry's bytes, and so keeps the whole entry in memory.
  * Results made of such views may use half of the budget. Beyond that, readers get <i>short</i>
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>The common pool is for all readers.
  *   <li>When the common pool is full, the reserve serves small results and <i>prompt</i>
  *       subscribers, which handled their last records quickly. Subscribers that block or are slow
- *       with large records therefore cannot starve them.
+ *       with large records therefore cannot starve these readers.
  *   <li>Small results also have a pool of their own, because prompt subscribers can stall and fill
  *       the reserve with large records.
  *   <li>Callers of {@code read} fall back to a separate pool outside the budget, so that no
@@ -168,7 +168,10 @@ public final class ReadBudget {
     }
   }
 
-  /** The maximum bytes of a short result. Its first record may exceed that. */
+  /**
+   * The maximum bytes of a short result. The result always includes its first record, even if that
+   * record is larger.
+   */
   public long copyBytes(ReadLease lease) {
     lock.lock();
     try {

@@ -3,8 +3,8 @@ package io.raftlog.internal.replica.port;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Times one append. Owned by the thread that has the append: first the caller's, then the loop,
- * then the callback thread.
+ * Measures the phases of one append's latency, for observers. Owned by the thread that is
+ * processing the append: first the caller's thread, then the event loop, then the callback thread.
  */
 public final class AppendStopwatch {
   private final Probe probe;

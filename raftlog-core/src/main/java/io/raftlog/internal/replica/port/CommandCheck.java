@@ -9,7 +9,7 @@ public interface CommandCheck {
   /**
    * Checks one command.
    *
-   * @param payload a copy, which the check may change
+   * @param payload a copy of the command's payload, which the check may change
    * @throws IllegalArgumentException if the state machine cannot decode the command
    */
   void check(byte[] payload);

@@ -11,6 +11,9 @@ import java.util.List;
  */
 @FunctionalInterface
 public interface MessageSender {
-  /** Sends the message or drops it. The body's buffers are shared and must not change any more. */
+  /**
+   * Sends the message, with no guarantee of delivery. The body's buffers are shared and must not
+   * change any more.
+   */
   void send(NodeId to, RaftMessage message, List<ByteBuffer> body);
 }

@@ -12,14 +12,14 @@ public interface Probe extends LogObserver {
   boolean shouldTime();
 
   /**
-   * Reports an {@link io.raftlog.spi.AppendTiming}. Does not throw even if there is no memory for
-   * it.
+   * Reports an {@link io.raftlog.spi.AppendTiming}. Does not throw, even if that object cannot be
+   * allocated.
    */
   void timed(long waitingNanos, long diskNanos, long networkNanos, long callbackNanos);
 
   /** The monotonic clock. */
   long nowNanos();
 
-  /** A running total of the time in which the replica had a write in progress. Loop thread. */
+  /** A running total of the time in which the replica had a write in progress. Loop thread only. */
   long writingNanos();
 }

@@ -43,10 +43,7 @@ public record ReplicaPorts(
     Supplier<Map<NodeId, PeerConnection>> connections,
     MemoryBudget memory,
     ReadPauses readPauses) {
-  /**
-   * Ports of a replica that shares its memory with no other, on a transport that does not report
-   * the state of its connections.
-   */
+  /** Creates ports without a node-wide memory budget, read throttling or connection status. */
   public ReplicaPorts(
       BiConsumer<NodeId, Frame> send,
       LogStorage storage,

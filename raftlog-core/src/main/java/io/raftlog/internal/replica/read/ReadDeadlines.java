@@ -25,7 +25,10 @@ final class ReadDeadlines {
     reads.remove(read);
   }
 
-  /** Records that further reads have ended. */
+  /**
+   * Counts reads that have ended before their deadlines, and sweeps the queue if enough have
+   * accumulated.
+   */
   void ended(int count) {
     over += count;
     if (over >= MIN_SWEPT && over > reads.size() / 2) {

@@ -43,8 +43,8 @@ record TimeSearch(LongFunction<LogEntry> entries) {
   }
 
   /**
-   * Finds the first record between two offsets whose timestamp is not before a time, by binary
-   * search. Returns the second offset if there is none.
+   * Finds the first record between {@code from} and {@code end} whose timestamp is at least {@code
+   * epochMillis}, by binary search. Returns {@code end} if there is none.
    */
   private long firstBetween(long from, long end, long epochMillis) {
     long low = from;

@@ -15,7 +15,10 @@ final class UseOrder {
 
   private final List<@Nullable ProducerState> slots = new ArrayList<>();
 
-  /** All slots before this one are holes. */
+  /**
+   * The slot at which the search for the least recently used producer begins. All earlier slots are
+   * empty.
+   */
   private int first;
 
   /**

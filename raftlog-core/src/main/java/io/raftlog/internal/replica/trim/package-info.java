@@ -2,12 +2,12 @@
  * Trimming, retention and checkpoints. {@code Trimming} is the entry point.
  *
  * <ul>
- *   <li>Where the log begins: {@code TrimProposer} runs on the leader, and trims according to the
- *       retention policy or to the requests from {@code TrimCalls}.
- *   <li>The disk: {@code Checkpoints} deletes entries; {@code LogMeasurement} finds their sizes and
- *       ages.
- *   <li>Followers that need trimmed entries: {@code CheckpointSender} and {@code
- *       CheckpointReceiver}.
+ *   <li>{@code TrimProposer} runs on the leader, and trims according to the retention policy or to
+ *       the requests from {@code TrimCalls}.
+ *   <li>{@code Checkpoints} writes checkpoints, and deletes the trimmed entries from the disk.
+ *       {@code LogMeasurement} indexes the sizes and ages of old entries.
+ *   <li>{@code CheckpointSender} and {@code CheckpointReceiver} transfer a checkpoint to a follower
+ *       that needs entries which the leader has already deleted.
  * </ul>
  */
 @NullMarked
