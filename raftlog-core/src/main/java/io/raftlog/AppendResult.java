@@ -1,8 +1,8 @@
 package io.raftlog;
 
 /**
- * The result of a successful append. The record, or the first record of a list, is in the log,
- * durable on a majority, and visible to reads on this node.
+ * The result of a successful append. The appended records are in the log, durable on a majority,
+ * and visible to reads on this node.
  *
  * @param offset the first record's offset. The other records of a list follow it without a gap,
  *     unless they are duplicates of records that were appended one by one. {@link #OFFSET_UNKNOWN}

@@ -13,9 +13,10 @@ import java.util.UUID;
  * let the handler of {@link RaftLog#consumeBatches} implement it.
  *
  * <p>A slice's <em>confirmed offset</em> is the offset after the last record for which the handler
- * returned normally. Dead letters, skipped records and consumers without a store do not move it. A
- * {@linkplain RaftLog#seek seek} lowers all confirmed offsets to at most its target. The log stores
- * them only for the groups that {@link StoreTracking} selects.
+ * returned normally. It does not advance when a record is skipped, is sent to the dead-letter log,
+ * or is handled by a consumer without a store. A {@linkplain RaftLog#seek seek} lowers all
+ * confirmed offsets to at most its target. The log stores them only for the groups that {@link
+ * StoreTracking} selects.
  */
 @FunctionalInterface
 public interface ExternalStore {
@@ -27,8 +28,9 @@ public interface ExternalStore {
    *
    * @param expected the store id and the confirmed offsets that the log had recorded before this
    *     call began
-   * @return a random id that is kept in the store. The first id is stored with the group, and a
-   *     consumer whose store returns another id blocks
+   * @return the store id, a random id that is kept in the store and identifies it. The log records
+   *     the first id that is returned for the group, and a consumer whose store returns a different
+   *     id blocks
    * @throws RetryLaterException to block all slices of this consumer until a later check passes
    * @throws Exception if the store cannot be checked. In that case only newly claimed slices wait,
    *     and after ten seconds they move to another instance if there is one

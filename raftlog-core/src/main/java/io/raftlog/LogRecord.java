@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
  *     1970. Does not decrease along the log while the nodes' clocks differ by less than 10 seconds.
  *     If a leader's clock was further ahead than that, timestamps jump back to the correct time
  *     under the next leader
- * @param producerId the id of the producer that appended the record; for a result of {@link
- *     Subscription#commit(long, List)}, the subscription's name
- * @param sequence the record's sequence number; {@link #NO_SEQUENCE} for a result appended with a
- *     commit
+ * @param producerId the id of the producer that appended the record; for a record appended by
+ *     {@link Subscription#commit(long, List)}, the subscription's name
+ * @param sequence the record's sequence number; {@link #NO_SEQUENCE} for a record appended together
+ *     with an offset commit
  * @param key read-only, from position 0 to its limit; null when the record has no key
  * @param headers in the order in which they were added; unmodifiable
  * @param payload read-only, from position 0 to its limit. It shares memory with raftlog's cache, so

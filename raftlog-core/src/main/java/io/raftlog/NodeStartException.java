@@ -25,7 +25,7 @@ public final class NodeStartException extends RaftLogException {
     /** The data directory belongs to another cluster. */
     WRONG_CLUSTER,
     /**
-     * The data directory is a copy, or a copy was restored over it, and is rejected for safety. Two
+     * The data directory is a copy, or was overwritten with a copy. It is rejected for safety. Two
      * nodes with one identity, or a node whose storage has lost votes or entries that it had
      * acknowledged, would endanger the log.
      */

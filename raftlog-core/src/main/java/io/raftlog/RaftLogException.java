@@ -29,8 +29,8 @@ public abstract sealed class RaftLogException extends RuntimeException
   /** Whether the record of a failed append is in the log. */
   public enum Fate {
     /**
-     * The record is definitely not in the log, and this call will never append it. Always so for
-     * reads.
+     * The record is definitely not in the log, and this call will never append it. A failed read
+     * always reports this value.
      */
     NOT_APPENDED,
     /**

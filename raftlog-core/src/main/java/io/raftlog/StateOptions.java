@@ -5,8 +5,8 @@ import java.util.Objects;
 
 /**
  * Options of a state machine. Immutable; start from {@link #DEFAULT}. Nodes may use different
- * options: each request carries the limits of the node that accepted it, so all nodes reach the
- * same decision.
+ * options: a command with a request id is stored with the limits of the node that accepted it, so
+ * all nodes apply the same limits to that command.
  *
  * @param snapshotBytes how many bytes of commands trigger a snapshot. If the last snapshot was
  *     larger than this value, the snapshot's size is used as the threshold instead. Each command

@@ -1,9 +1,9 @@
 package io.raftlog;
 
 /**
- * The command was applied, but this node cannot decode its response, for example because another
- * release stored the response for the request id. The state machine keeps running. Do not submit
- * the command with a new request id, or it is applied twice.
+ * The command was applied, but this node cannot decode its response, for example because the
+ * request is a retry and another release of the application encoded the stored response. The state
+ * machine keeps running. Do not submit the command with a new request id, or it is applied twice.
  */
 public final class UnreadableAnswerException extends IllegalStateException {
   private static final long serialVersionUID = 1;

@@ -34,14 +34,14 @@ import java.util.function.Supplier;
  * <p>The check cannot find:
  *
  * <ul>
- *   <li>a fault that the given commands do not show. The order of a {@code HashMap} often survives
- *       {@code load}, unless the map was larger once;
+ *   <li>a fault that the given commands do not show. For example, a {@code HashMap} often has the
+ *       same iteration order after {@code load}, unless the original map has grown and then shrunk;
  *   <li>a dependency on something that is constant within one JVM: the order of {@code Set.of} and
  *       {@code Map.of}, hash codes of enums and classes, a locale or zone kept in a static field,
  *       the default charset, configuration, files, and the versions of the JDK and of libraries;
  *   <li>logic that tests for a specific date in the default time zone, unless the commands'
  *       timestamps are near that date;
- *   <li>a wall clock that is only compared with a deadline, or rounded to more than {@link
+ *   <li>a wall clock that is only compared with a deadline, or rounded to a unit longer than {@link
  *       #clockGap};
  *   <li>a query that changes the state.
  * </ul>

@@ -11,10 +11,10 @@ import java.util.List;
  * and one frame may be sent to several members concurrently. Raftlog is not notified when a frame
  * was sent or dropped. A transport that holds a frame keeps its entries in memory.
  *
- * <p>A received frame must have the same header bytes, and the same bytes in its body's buffers
- * together. The body may be split into buffers differently. One heap buffer is best, since several
- * are copied into one. The received buffers may be retained by raftlog's cache and by the
- * application.
+ * <p>A received frame must have the same header bytes and body bytes as the frame that was sent,
+ * but the body may be split into buffers differently. A single heap buffer is best, because raftlog
+ * otherwise copies the body into one buffer. The received buffers may be retained by raftlog's
+ * cache and by the application.
  *
  * <p>Header, body or both may be empty; such a frame is sent like any other. A body may have
  * thousands of buffers, some of them empty, which is more than one gathering write accepts. Most

@@ -4,9 +4,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown when a storage operation fails: the disk failed, or stored bytes are corrupted. The log's
- * replica on this node stops, unless only reading an entry has failed; the other nodes continue.
- * {@link #isCorruption} selects what the application is told: that the stored data cannot be
- * trusted, or that it cannot be read.
+ * replica on this node stops, and the other nodes continue. If a read finds a corrupted entry,
+ * however, the replica normally keeps running and tries to {@linkplain LogStorage#repair repair}
+ * the entry. {@link #isCorruption} selects what the application is told: that the stored data
+ * cannot be trusted, or that it cannot be read.
  */
 public final class StorageException extends RuntimeException {
   private static final long serialVersionUID = 1;

@@ -12,9 +12,9 @@ import java.nio.ByteBuffer;
  * @param index the entry's index, from 1
  * @param term the term of the leader that created the entry; never decreases along the log
  * @param firstOffset the offset of the entry's first record; for an entry without records, the
- *     offset of the next record. 0 for the first entry, then the previous entry's offset plus its
- *     record count. So several entries may have the same offset, and after a truncation new entries
- *     may reuse offsets
+ *     offset of the next record. It is 0 for the first entry. For each later entry, it is the
+ *     previous entry's first offset plus that entry's record count. So several entries may have the
+ *     same offset, and after a truncation new entries may reuse offsets
  * @param recordCount how many records the entry holds; 0 for a control entry, and for an entry that
  *     only registers producers or commits the offsets of subscriptions
  * @param bytes the whole entry, header included, at most 16 MiB

@@ -126,12 +126,14 @@ public interface Transport extends AutoCloseable {
 
   /**
    * Replaces the members. The transport connects to new members and to changed addresses, closes
-   * the connections of nodes that are no longer listed, and keeps all others. The listening address
-   * stays. An address that cannot be parsed is reported as that member's problem in {@link
-   * #connections}. Called by one thread at a time, after {@link #start}. Never blocks and never
-   * throws; may take effect a little later. A wrapper around a transport should delegate this call.
+   * the connections of nodes that are no longer listed, and keeps all other connections. The
+   * listening address does not change. An address that cannot be parsed is reported as that
+   * member's problem in {@link #connections}. Called by one thread at a time, after {@link #start}.
+   * Never blocks and never throws; may take effect a little later. A wrapper around a transport
+   * should delegate this call.
    *
-   * @param addresses as in {@link TransportContext#addresses}, this node included, but up to 128
+   * @param addresses the addresses of up to 128 nodes, including this node, in the format of {@link
+   *     TransportContext#addresses}
    * @return whether the transport supports changing its members; false by default, in which case no
    *     node can be added
    */

@@ -15,9 +15,9 @@ import java.util.UUID;
  *     vote. A transport may use the incarnation to distinguish two running processes with the same
  *     node id
  * @param addresses the addresses of the 1 to 31 members, this node included, as the application
- *     wrote them. Any text, different for each member; other nodes may have other addresses for the
- *     same member. The transport defines the format, and resolves a host name again at each
- *     connection attempt
+ *     wrote them. An address may be any text, and no two members share an address. Other nodes may
+ *     use a different address for the same member. The transport defines the format, and resolves a
+ *     host name again at each connection attempt
  */
 public record TransportContext(
     String clusterId, NodeId self, UUID incarnation, Map<NodeId, String> addresses) {

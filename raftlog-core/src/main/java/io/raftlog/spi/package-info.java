@@ -20,26 +20,28 @@
  * that thread is in {@link io.raftlog.spi.Transport#send} or {@link
  * io.raftlog.spi.LogStorage#write}, all logs of the node are blocked, heartbeats included. A few
  * other threads call {@link io.raftlog.spi.LogStorage#read} and {@link
- * io.raftlog.spi.LogStorage#indexOf}. All other methods, and the reads during startup, are called
- * on the application's threads that start and close the node. Those threads may be interrupted; the
- * node's own threads are never interrupted.
+ * io.raftlog.spi.LogStorage#indexOf}. Logs that are created or deleted at runtime are opened and
+ * deleted on another thread of the node. The calls that start and close a node, including the reads
+ * during startup, run on the application's threads. The application's threads may be interrupted;
+ * the node's own threads are never interrupted.
  *
  * <p><b>Order.</b> A starting node opens its storage, then one log after the other. It reads each
  * log's stored state and the entries after its checkpoint. Then it starts the transport, and only
- * after that it sends and writes. A closing node hands over leadership, stops sending and writing,
- * closes the transport, and then closes the storage, which may still be read until then. When a
- * start fails, the node closes what it has opened. It does not close a storage or transport that
- * refused to open. Nor does it close one that it has not tried to open, because that object may
- * belong to another node.
+ * afterwards begins to send frames and write entries. A closing node hands over leadership, stops
+ * sending and writing, closes the transport, and then closes the storage, which may still be read
+ * until then. When a start fails, the node closes what it has opened. It does not close a storage
+ * or transport that refused to open. Nor does it close one that it has not tried to open, because
+ * that object may belong to another node.
  *
  * <p><b>Exceptions.</b> During a start, any exception of a called method fails the start, even one
  * that the method does not declare. The application gets it unchanged, except that a {@link
- * io.raftlog.spi.StorageException} of the stored state or of a read becomes a {@link
+ * io.raftlog.spi.StorageException} from {@code storedState} or {@code read} becomes a {@link
  * io.raftlog.NodeStartException}. An exception of {@code close} is logged, and closing continues.
  * After the start, an exception of {@code send}, {@code write}, {@code read} or {@code indexOf}
  * stops the log's replica until the node is started again: the replica neither votes, acknowledges
- * nor leads, and its appends and reads fail. The node's other logs continue. Raftlog never retries
- * a failed call.
+ * nor leads, and its appends and reads fail. The node's other logs continue. Raftlog does not retry
+ * a failed call. A read that finds a corrupted entry is treated differently; see {@link
+ * io.raftlog.spi.LogStorage#read}.
  */
 @NullMarked
 package io.raftlog.spi;

@@ -33,10 +33,10 @@ import org.slf4j.LoggerFactory;
  * soon}.
  *
  * <p>A renewal is rejected if it cannot be read, is not currently valid, or has a key that does not
- * match the certificate. It is also rejected if, unlike the current certificate, it does not name
- * the node's host or a host that a client has dialed, or is not trusted by the configured CAs for
- * both server and client authentication. The rejection is logged and shown in {@link #status}; the
- * current keys stay in use, and the renewal is retried.
+ * match the certificate. Two more checks apply, each only if the current certificate passes it. The
+ * renewed certificate must name the node's host and the hosts that clients have dialed, and the
+ * configured CAs must trust it for both server and client authentication. A rejection is logged and
+ * shown in {@link #status}; the current keys stay in use, and the renewal is retried.
  */
 public final class Certificates {
   /**

@@ -18,7 +18,7 @@ import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads keys from three PEM files. One thread at a time.
+ * Reads keys from three PEM files. Not thread-safe.
  *
  * <p>Changes are detected by comparing the files' contents, because a copy may preserve the
  * modification time, and Kubernetes swaps a symbolic link.
