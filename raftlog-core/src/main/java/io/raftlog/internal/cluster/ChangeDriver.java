@@ -153,8 +153,8 @@ final class ChangeDriver {
   }
 
   /**
-   * Finds a log created at runtime that is closed here, because a statically configured log has the
-   * same name.
+   * Returns the name of a log that was created at runtime, but that this node cannot open because a
+   * statically configured log has the same name.
    */
   private Optional<String> hidden(DesiredState local) {
     return node.builderLogs().keySet().stream()

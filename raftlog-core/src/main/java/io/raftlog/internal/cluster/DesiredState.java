@@ -20,7 +20,8 @@ record DesiredState(
    * Whether this node may help to bootstrap a log. If the node has received a roster (the agreed
    * member list), then the cluster already exists, and its logs may be bootstrapped. A node with a
    * wiped disk must not bootstrap them a second time. It therefore waits until the roster lists the
-   * id of its new storage (its incarnation), which needs a majority of the catalog's old voters.
+   * id of its new storage (its incarnation). That roster update can be committed only by a majority
+   * of the catalog's old voters.
    *
    * @param isListening whether this node, if it has no roster, is still waiting for an existing
    *     cluster to send one

@@ -16,8 +16,9 @@ public record Send(Envelope envelope, Entries entries, boolean behindEntries) {
    *
    * @param fromIndex the first entry
    * @param toIndex the last entry; below fromIndex for none
-   * @param maxBytes the maximum bytes of entries to attach, beginning with fromIndex, but at least
-   *     one entry; 0 to attach all, whose size the core has checked
+   * @param maxBytes the maximum bytes of entries to attach; the first entry is attached even if it
+   *     is larger. 0 means that the whole range is attached, because its size has already been
+   *     checked
    */
   public record Entries(long fromIndex, long toIndex, int maxBytes) {
     private static final Entries NONE = new Entries(1, 0, 0);

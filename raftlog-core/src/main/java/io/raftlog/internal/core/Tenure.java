@@ -1,8 +1,9 @@
 package io.raftlog.internal.core;
 
 /**
- * The times of one leader's term that keep consumer leases safe across leader changes. All are on
- * the leader's monotonic clock. No commit, vote or read depends on them.
+ * Records when a leader was elected and last confirmed, so that the consumer leases of successive
+ * leaders do not overlap. A lease is the time for which a consumer may handle its records without a
+ * renewal. All times are on the leader's monotonic clock. No commit, vote or read depends on them.
  *
  * <p>A leader starts or renews a lease only up to {@code graceNanos} after a majority last
  * confirmed its leadership. The next leader is elected after that confirmation. A new leader can

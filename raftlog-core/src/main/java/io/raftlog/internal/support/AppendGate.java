@@ -71,7 +71,7 @@ public final class AppendGate {
   private final ReentrantLock lock = new ReentrantLock();
   private final ArrayDeque<Waiting> queue = new ArrayDeque<>(0);
 
-  /** The numbers of the barriers that are still in place. */
+  /** The sequence numbers of the barriers whose futures have not completed yet. */
   private final TreeSet<Long> barriers = new TreeSet<>();
 
   private long nextBarrier;
@@ -165,7 +165,10 @@ public final class AppendGate {
     return null;
   }
 
-  /** Fails the waiting calls with an error that the log would report for each of them. */
+  /**
+   * Fails all waiting calls. Use this when the log would reject each call with {@code cause}
+   * anyway, for example because a client's token was rejected.
+   */
   public void failWaiting(Throwable cause) {
     update(
         after -> {

@@ -25,7 +25,10 @@ public interface Callbacks extends Executor {
    */
   void executeAll(List<Runnable> tasks);
 
-  /** Returns whether the application's executor has started no waiting task for seconds. */
+  /**
+   * Returns whether tasks have been waiting for several seconds without the application's executor
+   * starting any of them.
+   */
   default boolean isStalled() {
     return false;
   }

@@ -9,7 +9,8 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * Why a slice or a consumer is not advancing, and what an operator can do.
+ * Describes why a consumer or one of its slices (the group's equivalent of partitions) is not
+ * advancing, and what an operator can do.
  *
  * <p>Heartbeats and {@link io.raftlog.ConsumerStatus} carry only the text and the offset, so the
  * start of the text determines the {@link ProblemKind}. Only this class writes and reads those
@@ -84,12 +85,12 @@ public record ConsumerProblem(String text, OptionalLong offset, boolean isBlocki
     return kindOf(text, offset);
   }
 
-  /** A blocking problem that no record causes. */
+  /** Creates a blocking problem that names no record to skip. */
   public static ConsumerProblem of(String text) {
     return new ConsumerProblem(text, OptionalLong.empty(), true);
   }
 
-  /** A record that blocks its slice. */
+  /** Creates the problem for a record that blocks its slice, and that an operator may skip. */
   public static ConsumerProblem at(long offset, String text) {
     return new ConsumerProblem(text, OptionalLong.of(offset), true);
   }

@@ -50,7 +50,7 @@ public final class CatalogCommands {
         });
   }
 
-  /** Adds the logs that a restore has stored on each node. */
+  /** Encodes the command that adds the logs from a restored backup to the catalog. */
   public static byte[] restore(CatalogState restored) {
     return of(Kind.RESTORE, restored.with(Roster.configured(Map.of()))::write);
   }
@@ -64,8 +64,8 @@ public final class CatalogCommands {
   }
 
   /**
-   * Ends the current phase of a membership change, unless the roster has changed since {@code
-   * seen}.
+   * Encodes the command that ends the current phase of a membership change. The command has no
+   * effect if the member list has changed since {@code seen}.
    */
   public static byte[] advance(Roster seen) {
     return of(Kind.ADVANCE, out -> out.writeLong(seen.revision()));
@@ -75,7 +75,7 @@ public final class CatalogCommands {
     return of(Kind.CANCEL, out -> {});
   }
 
-  /** Gives a member another address. */
+  /** Encodes the command that changes a member's address. */
   public static byte[] move(NodeId id, String address) {
     return of(
         Kind.MOVE,

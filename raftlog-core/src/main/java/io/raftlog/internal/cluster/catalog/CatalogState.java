@@ -13,7 +13,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The contents of the catalog. Immutable.
+ * The contents of the {@link Catalog}: the cluster's member list (its roster), and the logs created
+ * at runtime. Immutable.
  *
  * @param revision a number that increases with each change. The roster's own revision may be
  *     higher, if the node learned the roster by gossip

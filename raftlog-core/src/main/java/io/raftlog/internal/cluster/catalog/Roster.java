@@ -24,8 +24,8 @@ import java.util.function.Predicate;
  *     node's configuration
  * @param planVersion see {@link MemberPlan#version}
  * @param members the current members, sorted by id
- * @param former the most recent members that were removed or changed their address, as they were
- *     before, oldest first
+ * @param former the previous entries of the members that were most recently removed or changed
+ *     their address, oldest first
  */
 public record Roster(
     UUID origin,

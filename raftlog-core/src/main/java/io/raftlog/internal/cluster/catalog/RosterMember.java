@@ -14,13 +14,15 @@ import java.util.UUID;
  * @param incarnation the random id of the node's storage, as last reported by the node, or {@link
  *     #UNKNOWN}
  * @param role its role before the change that is in progress
- * @param target its role after that change; equal to the role if there is none
+ * @param target its role after that change; equal to {@code role} if no change is in progress
  */
 public record RosterMember(
     NodeId id, String address, UUID incarnation, MemberRole role, MemberRole target) {
   public static final UUID UNKNOWN = new UUID(0, 0);
 
-  /** Whether the node has ever run as a member. */
+  /**
+   * Whether the node has reported its incarnation, which it does when it first runs as a member.
+   */
   public boolean isIdentified() {
     return !incarnation.equals(UNKNOWN);
   }

@@ -19,9 +19,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores a node's copy of the catalog, so that a starting node knows its logs and peers before any
- * replica runs. The copy is stored as the checkpoint of a log without entries: a u32 CRC32C of the
- * remaining bytes, followed by the {@link Copy}. Only one thread at a time may use this class.
+ * Stores a node's copy of the {@link Catalog} (the cluster's logs and members), so that a starting
+ * node knows its logs and peers before any replica runs. The copy is stored as the checkpoint of a
+ * log without entries: a u32 CRC32C of the remaining bytes, followed by the {@link Copy}. Only one
+ * thread at a time may use this class.
  */
 public final class StoredCatalog {
   public static final String STORAGE_ID = ReplicaConfig.RESERVED_PREFIX + "node";
@@ -29,7 +30,7 @@ public final class StoredCatalog {
   /**
    * The stored contents: the catalog's state, and what this node has to remember with it.
    *
-   * @param deleted the storage ids of deleted logs whose data may still be there
+   * @param deleted the storage ids of deleted logs whose data may still be on disk
    * @param isRemoved whether this node was removed from the cluster
    */
   public record Copy(CatalogState state, List<String> deleted, boolean isRemoved) {}

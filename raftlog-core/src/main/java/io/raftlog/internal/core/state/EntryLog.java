@@ -18,8 +18,8 @@ public final class EntryLog {
   private TermHistory terms;
 
   /**
-   * The memberships in the log, newest first. The older ones are needed if the entry with the
-   * newest is truncated.
+   * The memberships in the log, newest first. An older membership takes effect again if the newest
+   * membership's entry is truncated.
    */
   private final ArrayDeque<MembershipAt> memberships = new ArrayDeque<>();
 

@@ -16,12 +16,14 @@ import java.util.List;
 public record MemberPlan(
     long version, List<NodeId> voters, List<NodeId> learners, boolean isSettled) {
   /**
-   * The plan version of the membership with which the catalog is bootstrapped. The <i>catalog</i>
-   * is the internal log that stores the cluster's logs and members, and supplies all later plans.
+   * The plan version that tells all nodes to create the <i>catalog</i>, the internal log that
+   * stores the cluster's logs and members. When a statically configured log commits a membership
+   * with this version, each node creates the catalog with that membership's voters. All later plans
+   * come from the catalog.
    */
   public static final long FOUNDING = 1;
 
-  /** The version of the catalog's first plan, whose voters are the nodes that bootstrapped it. */
+  /** The version of the catalog's first plan, which lists the catalog's initial voters. */
   public static final long FIRST_AGREED = 2;
 
   /** Sorts the lists. */

@@ -5,7 +5,10 @@ package io.raftlog.internal.format.entry;
  * changed or reused.
  */
 public enum EntryKind {
-  /** Records of producers. */
+  /**
+   * Producers' records, and operations such as registrations and offset commits ({@link
+   * ControlRun}).
+   */
   RECORDS(1),
   /**
    * A no-op without a body. A new leader begins with such an entry, because committing it also

@@ -31,7 +31,10 @@ public record Membership(
    */
   private static final int HAS_PLAN = 0x4000;
 
-  /** A membership of a cluster without a plan. */
+  /**
+   * Creates a membership with plan version 0, for a cluster that has only its statically configured
+   * members.
+   */
   public Membership(List<Member> voters, List<Member> outgoing, LogSettings settings) {
     this(voters, outgoing, settings, 0);
   }

@@ -32,7 +32,7 @@ public record AppendRequest(
     boolean isPlanned,
     List<Extent> entries)
     implements RaftMessage {
-  /** A request in a cluster without a catalog. */
+  /** Creates a request with {@code isPlanned} set to false. */
   public AppendRequest(
       long term,
       long requestId,

@@ -4,7 +4,8 @@ package io.raftlog.internal.format.message;
  * Forwards appends to the leader from the node on which they were called. The encoded appends
  * travel in the frame's body, as an entry whose header is still empty.
  *
- * @param term the term of the leader that should append them; no other leader may
+ * @param term the term of the leader that the appends are meant for; a leader of any other term
+ *     rejects them
  * @param session identifies the sender's process; increases each time the sender restarts
  * @param forwardId grows with every request of the session; a leader acts on each at most once, in
  *     order

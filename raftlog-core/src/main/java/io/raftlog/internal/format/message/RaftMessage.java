@@ -38,11 +38,6 @@ public sealed interface RaftMessage
     REPAIR_RESPONSE
   }
 
-  /**
-   * The kind of message.
-   *
-   * @return the kind
-   */
   Kind kind();
 
   /**

@@ -36,7 +36,7 @@ public record NodeHeartbeat(
     OptionalLong stampNanos,
     OptionalLong echoNanos,
     Set<Long> tokens) {
-  /** The maximum number of tokens in one heartbeat, which is 2 MiB. */
+  /** The maximum number of tokens in one heartbeat. This many tokens occupy 2 MiB. */
   public static final int MAX_TOKENS = 1 << 18;
 
   private static final byte MARK = 0;

@@ -1,6 +1,7 @@
 /**
  * Converts frame headers to messages and back. Start with {@link
- * io.raftlog.internal.format.wire.WireCodec}. The only package that uses protobuf.
+ * io.raftlog.internal.format.wire.WireCodec}. Apart from the client protocol, only this package
+ * uses protobuf.
  */
 @NullMarked
 package io.raftlog.internal.format.wire;

@@ -29,12 +29,15 @@ public final class CallbackQueue implements Callbacks {
   /** How long a callback may block while others wait. */
   static final long MAX_BLOCK_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** The shorter limit while the node is closing, since the close waits for callbacks. */
+  /**
+   * Replaces {@link #MAX_BLOCK_NANOS} while the node is closing, because closing waits for
+   * callbacks.
+   */
   private static final long CLOSING_MAX_BLOCK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
-   * The shorter limit that applies while another callback is already blocked, because the callbacks
-   * probably all wait for the same outcome.
+   * Replaces {@link #MAX_BLOCK_NANOS} while another callback is already blocked, because the
+   * callbacks probably all wait for the same outcome.
    */
   private static final long NEXT_MAX_BLOCK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -86,8 +89,8 @@ public final class CallbackQueue implements Callbacks {
     final List<Runnable> tasks;
 
     /**
-     * The number of tasks that have been started, plus one once all have finished, or {@link
-     * #TAKEN_OVER}.
+     * The number of tasks that have been started. Becomes {@code tasks.size() + 1} when all tasks
+     * have finished, and {@link #TAKEN_OVER} when another thread has taken over.
      */
     private final AtomicInteger begun = new AtomicInteger();
 
@@ -196,9 +199,9 @@ public final class CallbackQueue implements Callbacks {
 
   /**
    * Lets another thread run the rest of a batch if the current callback's thread is blocked, for
-   * example in {@code join()}. A callback that computes or waits for a socket is not overtaken,
-   * because it will finish without the other callbacks, which may rely on running one at a time.
-   * While the node is closing, such a callback is overtaken too, because every future must
+   * example in {@code join()}. A callback that computes or waits for a socket is not overtaken: it
+   * does not need the other callbacks in order to finish, and they may rely on running one at a
+   * time. While the node is closing, such a callback is overtaken too, because every future must
    * complete.
    */
   private void takeOver(Batch batch, int begun) {
