@@ -9,17 +9,17 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Measures the contenders and the machine, and writes a report with plots. Progress is printed to
- * standard error. Results are written as lines of JSON to standard output and to a file. The exit
- * code is 0 if everything was measured and no record was lost, 1 if not, and 2 if the arguments are
- * invalid.
+ * Benchmarks raftlog and comparable systems (the contenders), measures the host's limits, and
+ * writes a report with plots. Progress is printed to standard error. Results are written as lines
+ * of JSON to standard output and to a file. The exit code is 0 if everything was measured and no
+ * record was lost, 1 if not, and 2 if the arguments are invalid.
  */
 public final class BenchMain {
   private static final String RESULTS = "results.jsonl";
 
   private BenchMain() {}
 
-  /** Runs the program; {@link Options} has the arguments. */
+  /** Runs the program; {@link Options} describes the arguments. */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     System.setProperty("java.awt.headless", "true");
     Path module = Path.of(System.getProperty("module", ".")).toAbsolutePath();

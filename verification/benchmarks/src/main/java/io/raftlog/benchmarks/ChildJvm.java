@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  */
 record ChildJvm(Path module) {
 
-  /** Memory of a JVM that runs only one replica. */
+  /** The memory flags of a JVM that runs only one replica. */
   private static final List<String> SMALL_MEMORY =
       List.of("-Xms512m", "-Xmx512m", "-XX:+AlwaysPreTouch");
 
@@ -41,8 +41,8 @@ record ChildJvm(Path module) {
   private static final String VERSION = "raftlog.version";
 
   /**
-   * How often progress is read from the output. Rarely, so that it does not disturb the
-   * measurement.
+   * The interval at which the child's output is polled for progress. It is long, so that polling
+   * does not disturb the measurement.
    */
   private static final Duration LOOK_INTERVAL = Duration.ofSeconds(5);
 
@@ -53,7 +53,7 @@ record ChildJvm(Path module) {
    * Runs {@link WorkerMain} and waits until it has ended.
    *
    * @param kind the contender whose class path is used; empty for this process' class path
-   * @param flags its memory flags
+   * @param flags the JVM's memory flags
    * @param arguments the worker's arguments
    * @param output the file for the process' output
    * @param limit the time after which the process is killed
@@ -101,7 +101,7 @@ record ChildJvm(Path module) {
   }
 
   /**
-   * Starts a JVM with little memory. Its standard input and output belong to the caller.
+   * Starts a JVM with a small heap. Its standard input and output belong to the caller.
    *
    * @param kind the contender whose class path is used
    * @param main the class to run

@@ -20,16 +20,16 @@ import org.jspecify.annotations.Nullable;
  * The options of the command line, with their defaults.
  *
  * @param workloads {@code --workloads}: the workloads to measure; default: {@code peers}, or all
- *     others if an option is given that only they take
+ *     other workloads if an option is given that {@code peers} does not support
  * @param contenders {@code --contenders}: the contenders, in the order in which they run; default:
- *     all, with {@code peers} eight of them
+ *     all, or a selection of eight for {@code peers}
  * @param payloadBytes {@code --payload}: payload sizes in bytes; default: 100, 1024, 16384
  * @param inFlight {@code --inflight}: numbers of appends in flight; default: 1, 64, 1024, 4096
  * @param loads {@code --loads}: how appends are kept in flight; default: all
  * @param flags {@code --flags}: the flags of the JVMs that append; default: both
  * @param rounds {@code --rounds}: how many times everything is run; default: 3
  * @param warmUp {@code --warmup}: seconds of load before each measurement; default: 40, which two
- *     slow cores need to compile the hot code, with {@code peers} 12
+ *     slow cores need to compile the hot code, or 12 for {@code peers}
  * @param duration {@code --seconds}: seconds of each measurement; default: 10
  * @param kills {@code --kills}: how many times a leader is killed; default: 20
  * @param records {@code --records}: numbers of records in the log for restarts; the first is also
@@ -38,9 +38,9 @@ import org.jspecify.annotations.Nullable;
  * @param perSecond {@code --rate}: appends per second of the load with a fixed rate; default: 20000
  * @param parts {@code --parts}: the parts of {@code pipeline}; default: all
  * @param backlog {@code --backlog}: records in the backlog of {@code pipeline}; default: 1200000
- * @param text {@code --text}: a file whose lines make the records of text; default: made-up lines
+ * @param text {@code --text}: a file whose lines supply the text records; default: generated lines
  * @param limits {@code --limits}: whether to measure the machine's limits, {@code yes} or {@code
- *     no}; default: yes, with {@code peers} no
+ *     no}; default: yes, or no for {@code peers}
  * @param data {@code --data}: the directory for the replicas' data, which must be on a real disk;
  *     default: {@code target/benchmarks/data}
  * @param report {@code --report}: the folder for the pages and their plots; default: {@code
@@ -74,7 +74,7 @@ record Options(
     boolean adds,
     List<String> arguments) {
 
-  /** The options that the workload {@code peers} does not take. */
+  /** The options that the workload {@code peers} does not support. */
   private static final List<String> OF_OTHER_WORKLOADS =
       List.of(
           "--payload",
@@ -125,7 +125,10 @@ record Options(
     require(!warmUp.isNegative(), "--warmup must not be negative, is " + warmUp.toSeconds());
   }
 
-  /** The command line for a report. It names the file of text without its folder. */
+  /**
+   * Returns the command line to show in a report, with the {@code --text} path reduced to its file
+   * name.
+   */
   String command() {
     List<String> words = new ArrayList<>(arguments);
     int option = words.lastIndexOf("--text");
@@ -239,7 +242,7 @@ record Options(
     };
   }
 
-  /** The values of the command line that were not taken yet, by option. */
+  /** The command-line values that have not been parsed yet, by option. */
   private record Given(Map<String, String> values) {
     <T> T take(String option, T byDefault, BiFunction<String, String, T> read) {
       String value = values.remove(option);

@@ -26,8 +26,8 @@ import java.util.stream.Collectors;
 
 /**
  * Runs all requested measurements, round by round. Each round measures the machine's limits first,
- * and then every combination of settings with one contender after another. So changes of the
- * machine's speed affect all contenders alike. Used by one thread.
+ * and then every combination of settings with one contender after another. Drift in the machine's
+ * speed therefore affects all contenders alike. Used by one thread.
  */
 final class Rounds {
   /** Time limit for everything except the load: starting, filling, closing and reading back. */
@@ -251,13 +251,17 @@ final class Rounds {
     }
   }
 
-  /** About three times what the longest run of {@code peers} takes, so that a hang costs little. */
+  /**
+   * Returns the timeout of a {@code peers} run. It is about three times the longest normal run, so
+   * that a hang wastes little time.
+   */
   private Duration limitOfPeer() {
     return options.warmUp().plus(options.duration()).multipliedBy(15).plusMinutes(2);
   }
 
   /**
-   * The time after which any other run is killed. No workload has more than two sustained loads.
+   * Returns the timeout of all workloads except {@code peers}. It allows for two sustained loads,
+   * which no workload exceeds.
    */
   static Duration limit(Options options) {
     return options

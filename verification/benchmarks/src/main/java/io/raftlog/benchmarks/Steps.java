@@ -12,9 +12,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Lists the loads of the workloads {@code peers} and {@code append}. Used by one thread. */
+/**
+ * Plans the warm-up and measurement steps of the workloads {@code peers} and {@code append}. Used
+ * by one thread.
+ */
 final class Steps {
-  /** More than twice as slow as raftlog with 1 KiB. To save time, they run no other size. */
+  /**
+   * The contenders that are less than half as fast as raftlog with 1 KiB records. To save time,
+   * they skip the other record sizes.
+   */
   private static final Set<ContenderKind> FAR_BEHIND =
       Set.of(ContenderKind.JRAFT, ContenderKind.RATIS, ContenderKind.DLEDGER);
 
@@ -32,8 +38,8 @@ final class Steps {
   }
 
   /**
-   * The loads of {@code peers}. Those that all contenders run come first, so that each has had the
-   * same loads before a cell.
+   * Returns the steps of {@code peers}. The steps common to all contenders come first, so that
+   * every contender is equally warm when a step is measured.
    */
   static List<Step> ofPeers(Options options, ContenderKind kind, int round) throws IOException {
     Steps plan = new Steps(options);
@@ -52,7 +58,7 @@ final class Steps {
     warmUp(Route.LEADER, MANY_IN_FLIGHT, half);
     measure(kibibyte, Route.LEADER, 1, half);
     measure(kibibyte, Route.LEADER, MANY_IN_FLIGHT, settling());
-    // Compression is new code for the compiler.
+    // Warm up for longer, because the JIT has not compiled the compression code yet.
     measure(AccessLog.payloads(options.text()), Route.LEADER, MANY_IN_FLIGHT, half.dividedBy(2));
     if (!FAR_BEHIND.contains(kind)) {
       measure(new Payloads(100), Route.LEADER, MANY_IN_FLIGHT, settling());
@@ -60,7 +66,10 @@ final class Steps {
     }
   }
 
-  /** A route and its base. Their order changes with each round, so that a drift hits both. */
+  /**
+   * Adds measurements of a route and of its baseline route. Their order alternates between rounds,
+   * so that drift in the host's speed affects both equally.
+   */
   private void addPair(Route route, int inFlight, Duration warmUp, int round) {
     warmUp(route, inFlight, warmUp);
     for (Route next :
@@ -81,7 +90,10 @@ final class Steps {
     steps.add(new Step(payloads, route, Load.PERMIT, inFlight, warmUp, options.duration()));
   }
 
-  /** The loads of {@code append} with one size. They share the warm-up, and are measured then. */
+  /**
+   * Returns the steps of {@code append} for one payload size. All loads first run for an equal part
+   * of the warm-up, and are then measured in turn.
+   */
   static List<Step> ofAppend(Options options, Payloads payloads, Duration warmUp) {
     int count = options.loads().stream().mapToInt(load -> inFlight(options, load).size()).sum();
     List<Step> steps = new ArrayList<>();

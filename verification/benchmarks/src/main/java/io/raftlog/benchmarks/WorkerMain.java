@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Performs one run in its own JVM, so that no other contender has influenced the heap or the
+ * Performs one run in its own JVM, so that no other contender has influenced the heap or the JIT
  * compiler. Started by {@link BenchMain}. Appends the results as lines of JSON to a file.
  */
 public final class WorkerMain {
@@ -33,8 +33,8 @@ public final class WorkerMain {
   private WorkerMain() {}
 
   /**
-   * Runs with the arguments {@code WHAT RESULTS DIRECTORY ROUND}, and further ones from {@link
-   * Rounds}.
+   * Runs with the arguments {@code WHAT RESULTS DIRECTORY ROUND}, followed by the workload's own
+   * arguments, which {@link Rounds} supplies.
    */
   public static void main(String[] arguments) {
     int code = 0;
@@ -62,7 +62,7 @@ public final class WorkerMain {
     System.exit(code);
   }
 
-  /** Measures all loads on one cluster, to save the time of further starts. */
+  /** Measures all steps on one cluster, to avoid the cost of restarting it. */
   private static List<String> peers(String[] arguments, int round, Path directory)
       throws Exception {
     ContenderKind kind = ContenderKind.of(arguments[4]);
@@ -92,7 +92,10 @@ public final class WorkerMain {
     return Options.parse(List.of(arguments).subList(6, arguments.length), directory, directory);
   }
 
-  /** Measures each payload size on a new cluster. The code is compiled during the first. */
+  /**
+   * Measures each payload size on a new cluster. Only the first size gets the full warm-up, because
+   * the JIT has compiled the code by the time the others run.
+   */
   private static List<String> append(String[] arguments, int round, Path directory)
       throws Exception {
     Options options = options(arguments, directory);

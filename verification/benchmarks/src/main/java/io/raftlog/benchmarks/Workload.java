@@ -26,30 +26,34 @@ import java.util.stream.Collectors;
 
 /** The workloads, in the order in which they run. */
 enum Workload {
-  /** The comparison with peers: a few loads of appends, in one JVM for each contender. */
+  /**
+   * Compares raftlog with similar systems on a few append loads. Each contender runs in its own
+   * JVM.
+   */
   PEERS,
   /** Appends in a closed loop, with all contenders, sizes, loads and flags. */
   APPEND,
   /**
-   * The leader's process is killed. For contenders whose replicas can run in separate processes.
+   * The failover time after the leader's process is killed, for contenders whose replicas can run
+   * in separate processes.
    */
   FAILOVER,
 
-  /** Start, memory and idle processor time of three processes, for raftlog and Kafka. */
+  /** The startup time, memory and idle CPU time of three processes, for raftlog and Kafka. */
   FOOTPRINT,
-  /** From a producer to a consumer group, with three server processes, for raftlog and Kafka. */
+  /**
+   * Throughput and latency from a producer to a consumer group, with three server processes, for
+   * raftlog and Kafka.
+   */
   PIPELINE,
 
-  /**
-   * Reading back, and following the end of the log. This and all further workloads are for raftlog
-   * only.
-   */
+  /** Reading a whole log, and tailing it. This workload and all later ones run only for raftlog. */
   READ,
   /** A node with many records is restarted. */
   RESTART,
   /** Sixteen logs, idle and under load. */
   IDLE,
-  /** A thousand idle logs; one load on 1, 16 and 256 logs. */
+  /** A thousand idle logs, and the same load spread over 1, 16 and 256 logs. */
   MANY_LOGS,
   /** The storage of one follower is slow. */
   SLOW_FOLLOWER,
@@ -57,30 +61,37 @@ enum Workload {
   CATCH_UP,
   /** A node is added under load. */
   ADD_NODE,
-  /** Appends while readers read. */
+  /** Appends with concurrent readers. */
   MIXED,
   /** Load that lasts for minutes. */
   SUSTAINED,
 
-  /** A log that keeps 1 GiB, beside one that keeps everything; a follower with an empty disk. */
+  /**
+   * A log that retains 1 GiB compared with an unbounded log, and the catch-up of a follower with a
+   * wiped disk.
+   */
   RETENTION,
 
-  /** A state machine beside plain appends, its snapshot, and its start. */
+  /**
+   * State machine commands compared with plain appends, and the time for a snapshot and a restart.
+   */
   STATE,
   /** A table: puts compared with appends, a snapshot's pause, and takeovers of an election. */
   TABLE,
-  /** Consumers: speed, slices, a handover, and idle groups. */
+  /**
+   * Consumer groups: throughput, scaling with slices, handover time, and the cost of idle groups.
+   */
   CONSUME,
   /** The outbox relay and the transactional consumer, with PostgreSQL. */
   JDBC,
-  /** Clients whose member is killed, and a thousand idle ones. */
+  /** Client failover when the serving member is killed, and the cost of a thousand idle clients. */
   CLIENTS,
   /** Appends with and without metrics. */
   METRICS,
   /** Random records and text, with and without compression. */
   COMPRESSION,
 
-  /** The innermost loops, without nodes. */
+  /** JMH microbenchmarks of the innermost loops. */
   KERNELS;
 
   /** The scenario to run, if the workload is for raftlog only. */

@@ -20,7 +20,7 @@ public final class JepsenMain {
 
   /** Runs the program. All options are system properties, see {@link Options}. */
   public static void main(String[] arguments) {
-    // Maven passes an option that was not given as empty.
+    // Maven passes an unset option as an empty string. Remove it, so that the default applies.
     System.getProperties().values().removeIf(""::equals);
     System.setProperty("java.awt.headless", "true");
     int code;

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** Compiles one of the simulator's mutants for the nodes. */
+/** Compiles one of the simulator's mutants, a deliberate bug in raftlog, for the nodes to run. */
 final class Mutation {
   private static final String INTERNAL = "raftlog-core/src/main/java/io/raftlog/internal";
 

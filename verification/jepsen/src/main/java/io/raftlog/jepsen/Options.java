@@ -16,21 +16,22 @@ import java.util.stream.Collectors;
  * The options of a run, from system properties.
  *
  * @param nodes number of nodes, 1 to 7
- * @param clients number of further containers, each with a {@code RaftLogClient}, 0 to 9
+ * @param clients number of additional containers, each with a {@code RaftLogClient}, 0 to 9
  * @param seconds how long the nemesis injects faults
  * @param nemesis the faults, by their names or their groups' names
  * @param workloads the kinds of clients
  * @param seed the seed of all random choices
  * @param rate approximate number of appends per second, for each workload that appends
- * @param retentionKib how much the log keeps beyond what subscriptions need; 0 to keep everything
+ * @param retentionKib the log's size-based retention, in KiB; 0 to keep everything
  * @param members whether each round of faults also adds, removes or replaces a node
  * @param base the base image of the containers; empty to build one from this machine's JDK
- * @param subnet the first three numbers of the addresses in the private network
+ * @param subnet the first three octets of the IP addresses in the private network
  * @param mutant the name of one of the simulator's mutants to run; empty for none
  * @param sources the root of raftlog's sources, for mutants
- * @param disk the directory for the nodes' file systems. By default it is in memory if enough is
- *     free: the disk of a busy machine may sync so slowly that no leader keeps its role
- * @param folder the folder of the run, which is created
+ * @param disk the directory for the nodes' file systems. By default it is in memory if enough
+ *     memory is free, because the disk of a busy machine may sync so slowly that no leader keeps
+ *     its role
+ * @param folder the folder to create for the run's output
  */
 record Options(
     int nodes,
@@ -53,7 +54,10 @@ record Options(
 
   private static final Path MEMORY = Path.of("/dev/shm");
 
-  /** More than all nodes write in a run of an hour. Memory is only used for what is written. */
+  /**
+   * The free space that /dev/shm needs to hold the nodes' disks. This is more than all nodes write
+   * in a one-hour run. Only the bytes written actually occupy memory.
+   */
   private static final long MIN_MEMORY_BYTES = 10L << 30;
 
   static Options given() {
@@ -112,7 +116,10 @@ record Options(
     }
   }
 
-  /** The faults to inject. Without a retention, disks are emptied only if that is asked by name. */
+  /**
+   * Returns the faults to inject. The value {@code all} includes disk wipes only if a retention is
+   * set, and client faults only if there are client containers.
+   */
   List<Fault> faults() {
     boolean wipes = retentionKib > 0 || !nemesis.equals("all");
     return Fault.named(nemesis).stream()

@@ -31,7 +31,7 @@ public final class Lines {
   private final String name;
   private final ByteBuffer bytes;
 
-  /** The start of each line, and after them the end of the file. */
+  /** The byte position at which each line starts, followed by the length of the file. */
   private final int[] starts;
 
   private final boolean hasNulBytes;
@@ -59,7 +59,7 @@ public final class Lines {
     this.hasNulBytes = nul;
   }
 
-  /** Returns lines like those of a web server's access log, the same ones every time. */
+  /** Generates a deterministic sample that resembles a web server's access log. */
   public static Lines sample() {
     SplittableRandom random = new SplittableRandom(SAMPLE_SEED);
     StringBuilder log = new StringBuilder();
@@ -89,7 +89,7 @@ public final class Lines {
   }
 
   /**
-   * Returns the lines of a file, which must not change from now on.
+   * Memory-maps a file and returns its lines. The file must not change afterwards.
    *
    * @throws TrialException if the file cannot be published; the message says why
    */
@@ -155,7 +155,7 @@ public final class Lines {
     return hasNulBytes;
   }
 
-  /** Returns a copy of a line. After the last line, the numbering continues with the first one. */
+  /** Returns a copy of a line. Line numbers start at 0, and wrap around after the last line. */
   public byte[] line(long number) {
     int i = (int) (number % count());
     byte[] line = new byte[end(i) - starts[i]];

@@ -4,11 +4,14 @@ import io.raftlog.harness.TrialException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the options of a trial. */
+/** Reads the options of an end-to-end test from system properties. */
 public final class Options {
   private Options() {}
 
-  /** Returns a system property, or null if it is absent or empty, as Maven passes an unset one. */
+  /**
+   * Returns a system property, or null if it is absent or empty. Maven passes an unset property as
+   * an empty string.
+   */
   public static @Nullable String given(String name) {
     String value = System.getProperty(name, "");
     return value.isEmpty() ? null : value;

@@ -5,7 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 
-/** A console that keeps what a trial prints. */
+/** Captures the console output of an end-to-end test, for assertions. */
 public final class CapturedConsole {
   private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 

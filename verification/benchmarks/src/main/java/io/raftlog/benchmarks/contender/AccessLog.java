@@ -11,7 +11,10 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The lines of a web server's log: those of a file, or made-up ones. */
+/**
+ * Supplies compressible payloads from a web server's access log, which is either read from a file
+ * or generated.
+ */
 public final class AccessLog {
   private static final int LINES = 10_000;
   private static final int LINES_OF_A_RECORD = 5;
@@ -23,7 +26,10 @@ public final class AccessLog {
 
   private AccessLog() {}
 
-  /** Payloads of five lines of a file each; without a file, always of the same made-up lines. */
+  /**
+   * Returns payloads of five lines each. If {@code file} is null, the lines are generated from a
+   * fixed seed.
+   */
   public static Payloads payloads(@Nullable Path file) throws IOException {
     return Payloads.ofLines(
         file == null ? madeUp() : Files.readAllLines(file, StandardCharsets.ISO_8859_1),

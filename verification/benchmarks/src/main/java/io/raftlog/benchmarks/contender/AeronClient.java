@@ -21,11 +21,14 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of the Aeron cluster. One thread sends the appends and handles the answers, because an
+ * A client of the Aeron cluster. One thread sends the appends and handles the responses, because an
  * Aeron client belongs to one thread. Other threads pass appends to it through a queue.
  */
 final class AeronClient implements EgressListener, AutoCloseable {
-  /** The time limit for an answer. Messages that a leader had when it failed are never answered. */
+  /**
+   * The response timeout. It is needed because messages in flight when a leader fails never get a
+   * response.
+   */
   private static final long ANSWER_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(20);
 
   private static final long KEEP_ALIVE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -85,7 +88,7 @@ final class AeronClient implements EgressListener, AutoCloseable {
     for (Pending next = handedOver.peek(); next != null; next = handedOver.peek()) {
       message.wrap(next.payload);
       if (connected.offer(message, 0, message.capacity()) < 0) {
-        // Back pressure, or no leader: try again after handling answers.
+        // Back pressure, or no leader: try again after handling responses.
         return count;
       }
       handedOver.remove();
@@ -146,7 +149,7 @@ final class AeronClient implements EgressListener, AutoCloseable {
     }
   }
 
-  /** An append that has no answer yet. */
+  /** An append that awaits its response. */
   private static final class Pending {
     private final byte[] payload;
     private final long startNanos = System.nanoTime();

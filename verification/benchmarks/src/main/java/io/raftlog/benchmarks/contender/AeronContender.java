@@ -21,8 +21,8 @@ import org.agrona.concurrent.NoOpLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Aeron Cluster over UDP. Its archives sync recordings before they acknowledge them. Appends must
- * go through a client here; the leader's service answers with the record's number.
+ * Aeron Cluster over UDP. Its archives sync recordings before they acknowledge them. Aeron accepts
+ * appends only through a client, and the leader's service responds with the record's number.
  */
 final class AeronContender implements Contender {
   /** The Aeron level that syncs data without metadata. */
@@ -31,7 +31,10 @@ final class AeronContender implements Contender {
   /** The default of 1408 suits Ethernet. On loopback, larger packets are cheaper. */
   private static final int MTU_BYTES = 8 << 10;
 
-  /** The defaults of 128 KiB limit the log's stream to the followers. */
+  /**
+   * The size of the flow-control window and the socket buffers. The default of 128 KiB would limit
+   * replication throughput.
+   */
   private static final int WINDOW_BYTES = 2 << 20;
 
   private static final int LOG_TERM_BYTES = 64 << 20;
@@ -137,7 +140,7 @@ final class AeronContender implements Contender {
         .socketRcvbufLength(WINDOW_BYTES);
   }
 
-  /** Returns the archive's endpoint, which is the last one of a member. */
+  /** Returns the archive's channel. Its endpoint is the last in a member's comma-separated list. */
   private static String archiveEndpoint(String member) {
     return "aeron:udp?endpoint=" + member.substring(member.lastIndexOf(',') + 1);
   }

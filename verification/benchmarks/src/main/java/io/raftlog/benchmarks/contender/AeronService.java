@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The replicated service of {@link AeronContender}: stores only the numbers of the records, and
- * answers each record with its number. Owned by its container's thread.
+ * responds to each record with its number. Owned by its container's thread.
  */
 final class AeronService implements ClusteredService {
   private final int replica;

@@ -6,7 +6,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** The target of a load: a log to which it appends. */
+/** A log to which a load generator appends. */
 public interface AppendTarget {
   /**
    * Waits until there is a leader. Later appends go to it. The appending thread calls this before
@@ -17,8 +17,8 @@ public interface AppendTarget {
   void awaitLeader() throws Exception;
 
   /**
-   * Appends a record through the leader. A {@link Contender} takes calls from any thread. May block
-   * while the contender does not accept more appends.
+   * Appends a record through the leader. A {@link Contender} accepts calls from any thread. May
+   * block while the contender does not accept more appends.
    *
    * @param payload belongs to the contender from now on; the caller does not change it
    * @return completes when the record is acknowledged: for a durable contender, when a majority has
@@ -26,7 +26,10 @@ public interface AppendTarget {
    */
   CompletableFuture<?> append(byte[] payload);
 
-  /** A target whose calls find a new leader by themselves. */
+  /**
+   * Wraps an append function that finds a new leader by itself, so {@link #awaitLeader} does
+   * nothing.
+   */
   static AppendTarget of(Function<byte[], CompletableFuture<?>> call) {
     return new AppendTarget() {
       @Override
@@ -39,7 +42,10 @@ public interface AppendTarget {
     };
   }
 
-  /** A target for one thread, which appends to each of some targets of {@link #of} in turn. */
+  /**
+   * Returns a target that distributes appends round-robin over targets created with {@link #of}.
+   * Not thread-safe.
+   */
   static AppendTarget inTurn(List<AppendTarget> targets) {
     Queue<AppendTarget> turns = new ArrayDeque<>(targets);
     return of(

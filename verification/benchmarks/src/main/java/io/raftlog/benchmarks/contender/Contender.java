@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A replicated log that is measured: raftlog or a comparable one. All have three replicas in this
+ * A system under test: raftlog or a comparable replicated log. Each runs three replicas in this
  * JVM, which communicate over loopback, and each replica has its own directory. An instance is
  * started once and closed once.
  */
@@ -29,7 +29,10 @@ public interface Contender extends AppendTarget, AutoCloseable {
    */
   void start(Path directory) throws Exception;
 
-  /** Starts only one replica; other processes have the others. The seat has two ports for each. */
+  /**
+   * Starts only the replica that {@code seat} describes, while other processes run the rest. The
+   * seat must list two ports per replica.
+   */
   default void startOne(Seat seat) throws Exception {
     throw new UnsupportedOperationException(description().name() + " runs in one JVM only");
   }
@@ -39,7 +42,7 @@ public interface Contender extends AppendTarget, AutoCloseable {
    *
    * @param route where the appends go
    * @param isText whether the payloads are text, for which a user would turn compression on
-   * @throws Exception if the contender fails, or does not have the route
+   * @throws Exception if the contender fails, or does not support the route
    */
   default AppendTarget target(Route route, boolean isText) throws Exception {
     if (route != Route.LEADER) {

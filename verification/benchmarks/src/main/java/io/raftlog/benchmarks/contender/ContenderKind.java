@@ -9,9 +9,9 @@ import java.util.stream.Collectors;
 public enum ContenderKind {
   /** raftlog. */
   RAFTLOG,
-  /** raftlog through a client that the leader serves. */
+  /** raftlog, used through a client that is connected to the leader. */
   RAFTLOG_CLIENT,
-  /** raftlog through a client that a follower serves. */
+  /** raftlog, used through a client that is connected to a follower. */
   RAFTLOG_CLIENT_FOLLOWER,
   /** jgroups-raft. */
   JGROUPS,
@@ -21,15 +21,15 @@ public enum ContenderKind {
   RATIS,
   /** Aeron Cluster. */
   AERON,
-  /** DLedger, which is not durable. */
+  /** DLedger, which acknowledges before it syncs. */
   DLEDGER,
-  /** Kafka as it comes, which is not durable. */
+  /** Kafka with its default flush and batch settings. It acknowledges before it syncs. */
   KAFKA,
   /** Kafka with a flush for each write. */
   KAFKA_FLUSH,
-  /** Kafka with large batches and no lingering, not durable. */
+  /** Kafka with large batches and {@code linger.ms=0}. It acknowledges before it syncs. */
   KAFKA_TUNED,
-  /** The same with a flush for each write. */
+  /** Like {@link #KAFKA_TUNED}, with a flush for each write. */
   KAFKA_TUNED_FLUSH;
 
   /** Creates a contender, which is not started. */
@@ -50,7 +50,10 @@ public enum ContenderKind {
     };
   }
 
-  /** Starts one replica in its own process; empty for contenders without such a starter. */
+  /**
+   * Returns the factory that starts a single replica for the failover workload, or empty if this
+   * contender does not support that workload.
+   */
   public Optional<Replica.Starter> replica() {
     return switch (this) {
       case RAFTLOG -> Optional.of((seat, applied) -> RaftLogReplica.start(seat));

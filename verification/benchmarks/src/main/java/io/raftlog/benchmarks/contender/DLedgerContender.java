@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class DLedgerContender implements Contender {
   private static final String GROUP = "benchmarks";
 
-  /** More than the load ever has in flight. */
+  /** DLedger's limit on pending appends, set higher than any load keeps in flight. */
   private static final int MAX_WAITING = 65_536;
 
   private final AppliedNumbers applied = new AppliedNumbers();

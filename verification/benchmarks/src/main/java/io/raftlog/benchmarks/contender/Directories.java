@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 
-/** Deletes the data of replicas, so that the next ones start with an empty directory. */
+/** Deletes the data of replicas, so that the next run starts with an empty directory. */
 public final class Directories {
   private Directories() {}
 

@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One channel of jgroups-raft over TCP, with its own log in plain files, which is synced before a
  * record is acknowledged. The protocol stack is that of JGroups' {@code tcp.xml} with the protocols
- * of {@code raft.xml}. When a process is killed, its TCP connections break at once and FD_SOCK2
- * notices it. The rest of a failover is the verification of the suspicion, and the vote.
+ * of {@code raft.xml}. When a process is killed, its TCP connections break immediately and FD_SOCK2
+ * notices it. The rest of the failover time is spent in VERIFY_SUSPECT2 and in the election.
  */
 final class JGroupsReplica implements Replica {
   /**

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.utils.Time;
 
 /**
- * One Kafka server, both broker and KRaft controller. It is reached by reflection, so that only a
+ * One Kafka server, both broker and KRaft controller. It is accessed by reflection, so that only a
  * run of the benchmarks downloads the server and Scala.
  */
 final class KafkaBroker {
@@ -23,7 +23,10 @@ final class KafkaBroker {
 
   private final Object server;
 
-  /** Formats the directory. The seat has the brokers' ports, and then the controllers'. */
+  /**
+   * Formats the storage directory and creates the server. The seat lists the brokers' ports first,
+   * and then the controllers' ports.
+   */
   KafkaBroker(Seat seat, Map<String, String> settings)
       throws IOException, ReflectiveOperationException {
     Properties properties = properties(seat);
@@ -61,7 +64,7 @@ final class KafkaBroker {
         IntStream.range(0, Contender.REPLICAS)
             .mapToObj(i -> i + "@" + address(seat, Contender.REPLICAS + i))
             .collect(Collectors.joining(",")));
-    // All brokers stop together, so none could take over.
+    // Skip the controlled shutdown: all brokers stop together, so none could take over leadership.
     properties.setProperty("controlled.shutdown.enable", "false");
     return properties;
   }
@@ -70,7 +73,10 @@ final class KafkaBroker {
     return FreePorts.HOST + ":" + seat.ports().get(port);
   }
 
-  /** Completes when a majority of the controllers runs, and has registered this broker. */
+  /**
+   * Starts the server. The future completes when a majority of the controllers is running and has
+   * registered this broker.
+   */
   CompletableFuture<?> start() {
     return call("startup");
   }

@@ -27,8 +27,8 @@ import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Three Kafka brokers and one idempotent producer. The topic has one partition, as a log has one
- * order. Text and the topic of many partitions have producers of their own.
+ * Three Kafka brokers and an idempotent producer. The topic has one partition, to match the total
+ * order of a raftlog log. Text payloads and the multi-partition topic each use a separate producer.
  */
 final class KafkaContender implements Contender {
   private static final String TOPIC = "log";
@@ -36,8 +36,9 @@ final class KafkaContender implements Contender {
   private static final String MANY = "logs";
 
   /**
-   * Kafka's default. The producer reserves a whole batch for each partition with waiting records,
-   * so tuned batches for many partitions would not fit into its memory.
+   * Kafka's default batch size, used for the multi-partition topic. The producer allocates a whole
+   * batch for each partition with pending records, so the tuned batch size would exceed its buffer
+   * memory.
    */
   private static final String SMALL_BATCH_BYTES = "16384";
 
@@ -110,7 +111,7 @@ final class KafkaContender implements Contender {
   @Override
   public void awaitLeader() throws Exception {
     if (plain != null) {
-      return; // its producer finds a new leader by itself
+      return; // the producer finds a new leader by itself
     }
     plain = toNewTopic(TOPIC, 1, Map.of());
   }
@@ -146,7 +147,10 @@ final class KafkaContender implements Contender {
         : AppendTarget.inTurn(partitions.stream().map(p -> to(producer, p)).toList());
   }
 
-  /** Asks the leader of each partition. That fails until the brokers have heard of a new topic. */
+  /**
+   * Whether the leader of every partition responds to an offset query. The query fails until the
+   * brokers have learned of a new topic.
+   */
   private static boolean haveLeaders(Admin admin, List<TopicPartition> partitions) {
     return admin
         .listOffsets(
@@ -195,7 +199,10 @@ final class KafkaContender implements Contender {
     return Objects.requireNonNull(plain, "not started").append(payload);
   }
 
-  /** Reads the broker's segment files, since a consumer reads from the leader. */
+  /**
+   * Reads the broker's segment files directly, because a consumer would always read from the
+   * leader.
+   */
   @Override
   public SeenNumbers seenBy(int replica, List<Payloads> payloads) {
     SeenNumbers seen = new SeenNumbers();

@@ -8,29 +8,34 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Makes and verifies payloads. A payload is the record's number in 8 bytes, followed by bytes that
- * the number determines: incompressible ones of one size, or lines of text. Immutable.
+ * Generates and verifies payloads. A payload is the record's 8-byte number, followed by content
+ * derived from that number: either incompressible bytes of a fixed size, or lines of text.
+ * Immutable.
  */
 public final class Payloads {
   private static final int POOL_BYTES = 1 << 20;
   private static final long SEED = 42;
 
   /**
-   * The least distance in the pool between the payloads of consecutive records. A distance is odd,
-   * so that many records pass before the bytes repeat, and no payload overlaps the one before.
+   * The minimum distance in the pool between the payloads of consecutive records. The actual
+   * distance is odd, so that start positions repeat only after many records. It is also at least
+   * the payload size, so that consecutive payloads do not overlap.
    */
   private static final long STRIDE = 7_919;
 
   private final int payloadBytes;
   private final byte[] pool;
 
-  /** Where each payload of text begins in the pool, and where the last ends; else empty. */
+  /**
+   * The start of each text payload in the pool, followed by the end of the last payload. Empty for
+   * random payloads.
+   */
   private final int[] starts;
 
   /**
-   * Prepares payloads.
+   * Prepares random payloads.
    *
-   * @param payloadBytes the size of each, from 8 bytes to 1 MiB
+   * @param payloadBytes the size of each payload, from 8 bytes to 1 MiB
    */
   public Payloads(int payloadBytes) {
     if (payloadBytes < Long.BYTES || payloadBytes > POOL_BYTES) {
@@ -49,7 +54,10 @@ public final class Payloads {
     this.starts = starts;
   }
 
-  /** Prepares payloads of consecutive lines. After the last lines come the first again. */
+  /**
+   * Prepares text payloads of {@code linesEach} consecutive lines. They wrap around at the end of
+   * the list.
+   */
   public static Payloads ofLines(List<String> lines, int linesEach) {
     if (lines.size() < linesEach) {
       throw new IllegalArgumentException(
@@ -66,7 +74,7 @@ public final class Payloads {
     return new Payloads(pool.toByteArray(), starts);
   }
 
-  /** The size of each payload, in bytes; of text, the mean. */
+  /** Returns the payload size in bytes. For text, this is the mean size. */
   public int payloadBytes() {
     return payloadBytes;
   }
@@ -84,7 +92,9 @@ public final class Payloads {
     return payload;
   }
 
-  /** Returns the number of the record with this payload, or -1 if the payload was not made here. */
+  /**
+   * Returns the number of the record with this payload, or -1 if this generator did not produce it.
+   */
   public long verify(byte[] payload) {
     if (payload.length < Long.BYTES) {
       return -1;
@@ -102,7 +112,10 @@ public final class Payloads {
     return same ? number : -1;
   }
 
-  /** Returns the number of the record with this payload, or -1 if none of the makers made it. */
+  /**
+   * Returns the number of the record with this payload, or -1 if none of the generators produced
+   * it.
+   */
   static long verify(List<Payloads> makers, byte[] payload) {
     for (Payloads maker : makers) {
       long number = maker.verify(payload);

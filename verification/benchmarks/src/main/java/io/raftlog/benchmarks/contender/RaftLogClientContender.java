@@ -11,9 +11,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes of {@link RaftLogContender}, reached through a {@link RaftLogClient}. The client dials
- * one member, so that chance does not decide whether the leader serves it. Used by one thread,
- * except for {@link #append}.
+ * The nodes of {@link RaftLogContender}, reached through a {@link RaftLogClient}. The client is
+ * given the address of only one member, so that the benchmark controls whether the leader or a
+ * follower serves it. Used by one thread, except for {@link #append}.
  */
 final class RaftLogClientContender implements Contender {
   private final RaftLogContender members = new RaftLogContender();

@@ -51,7 +51,7 @@ public final class RaftLogNodes {
     return node.serveClients(NettyClients.listen(address), access).address();
   }
 
-  /** Starts a client of these addresses, which have commas between them. */
+  /** Starts a client for a comma-separated list of member addresses. */
   public static RaftLogClient connect(String addresses) {
     return RaftLogClient.builder()
         .cluster(CLUSTER)

@@ -16,12 +16,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** One raftlog node, which appends through its own producer handle. */
+/** One raftlog node, which appends through its own {@code Producer}. */
 final class RaftLogReplica implements Replica {
   static final String LOG = "bench";
   private static final int READ_RECORDS = 1_000;
 
-  /** Shorter timeouts: a third of the defaults. */
+  /** Options for faster failover, with timeouts of about a third of the defaults. */
   private static final LogOptions TUNED =
       LogOptions.builder()
           .electionTimeout(Duration.ofMillis(150))
@@ -72,7 +72,10 @@ final class RaftLogReplica implements Replica {
         : register().thenCompose(handle -> handle.append(payload));
   }
 
-  /** Requests the producer handle. Repeats the request if the last one has failed. */
+  /**
+   * Registers the producer on the first call. Later calls return the same future, or retry if it
+   * has failed.
+   */
   CompletableFuture<Producer> register() {
     CompletableFuture<Producer> asked = registration;
     if (asked == null || asked.isCompletedExceptionally()) {

@@ -45,8 +45,8 @@ final class RatisContender implements Contender {
       RaftGroupId.valueOf(UUID.fromString("00000000-0000-4000-8000-000000000001"));
 
   /**
-   * Limits for waiting writes. The defaults are the load's largest number in flight and 64 MiB, so
-   * both could refuse appends.
+   * Raises Ratis's limits on pending writes. With the defaults of 4,096 writes and 64 MiB, Ratis
+   * could reject appends under the largest load.
    */
   private static final int MAX_WAITING_WRITES = 65_536;
 
@@ -59,8 +59,8 @@ final class RatisContender implements Contender {
   private static final SizeInBytes PREALLOCATED = SizeInBytes.valueOf("0");
 
   /**
-   * Longer than the defaults of 150 and 300 ms, with which leaders are lost on two cores while the
-   * code is being compiled.
+   * The minimum election timeout. With the default range of 150 to 300 ms, Ratis loses its leader
+   * on two cores during JIT compilation.
    */
   private static final TimeDuration TIMEOUT_MIN = TimeDuration.valueOf(500, TimeUnit.MILLISECONDS);
 

@@ -8,7 +8,8 @@ public interface Replica extends AutoCloseable {
   /** Starts replicas of one contender. */
   interface Starter {
     /**
-     * Starts a replica with the data that it has on disk. Blocks, but not until there is a leader.
+     * Starts a replica with the data that it has on disk. Blocks until the replica is running, but
+     * does not wait for a leader.
      *
      * @param seat the replica's place in the cluster
      * @param applied records the applied entries, if this replica's log is not read back
@@ -26,7 +27,7 @@ public interface Replica extends AutoCloseable {
 
   /**
    * Whether this replica accepts appends now. The default is {@link #leads}, for contenders whose
-   * followers refuse appends.
+   * followers reject appends.
    */
   default boolean takesAppends() {
     return leads();

@@ -2,13 +2,13 @@ package io.raftlog.benchmarks.contender;
 
 /** Where the appends of a load go. */
 public enum Route {
-  /** To the leader of the one log. */
+  /** All appends go to the leader of a single log. */
   LEADER("at the leader"),
-  /** To the one log, through a producer on each node in turn. */
+  /** Appends go to a single log, round-robin through a producer on each node. */
   ALL_NODES("at all nodes"),
-  /** As {@link #LEADER}, measured in turns with {@link #MANY_LOGS}. */
+  /** Like {@link #LEADER}, but measured next to {@link #MANY_LOGS} as its baseline. */
   ONE_LOG("1 log"),
-  /** To {@link #LOGS} further logs in turn, each at its leader. */
+  /** Appends go round-robin to the leaders of {@link #LOGS} additional logs. */
   MANY_LOGS(Route.LOGS + " logs");
 
   /** The number of logs, or partitions, of {@link #MANY_LOGS}. */
@@ -24,7 +24,7 @@ public enum Route {
     return title;
   }
 
-  /** The route with which this one is compared; itself if it spreads nothing. */
+  /** Returns the baseline with which this route is compared. A baseline route returns itself. */
   public Route base() {
     return switch (this) {
       case LEADER, ALL_NODES -> LEADER;

@@ -10,7 +10,10 @@ import java.util.Arrays;
 public final class SeenNumbers {
   private static final int INITIAL_WORDS = 1 << 10;
 
-  /** Numbers from this on count as foreign. A billion records need 128 MiB. */
+  /**
+   * Record numbers at or above this limit count as foreign, meaning that the load did not append
+   * them. The limit caps the bit set at 128 MiB.
+   */
   private static final long MAX_NUMBER = 1L << 30;
 
   private long[] words = new long[INITIAL_WORDS];
@@ -51,7 +54,7 @@ public final class SeenNumbers {
     count = noted;
   }
 
-  /** The number of different records. */
+  /** The number of distinct records. */
   public long count() {
     return count;
   }
@@ -62,7 +65,7 @@ public final class SeenNumbers {
     return word < words.length && (words[word] & (1L << (number & 63))) != 0;
   }
 
-  /** The number of repeated records. */
+  /** The number of duplicate records. */
   public long duplicates() {
     return duplicates;
   }

@@ -1,5 +1,5 @@
 /**
- * The contenders, which are the replicated logs that are measured: start with {@link
+ * Adapters for the systems under test, which are called contenders. Start with {@link
  * io.raftlog.benchmarks.contender.Contender}.
  */
 @NullMarked

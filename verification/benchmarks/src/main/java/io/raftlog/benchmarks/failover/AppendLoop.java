@@ -11,7 +11,7 @@ import java.util.concurrent.TimeoutException;
  * it is stopped. Has its own thread.
  */
 final class AppendLoop {
-  /** The pause after a failed append, or while the replica accepts none. */
+  /** The backoff after a failed append, or while the replica accepts none. */
   private static final long PAUSE_MILLIS = 10;
 
   /** How long to wait for the outcome of an append. A later acknowledgement still counts. */

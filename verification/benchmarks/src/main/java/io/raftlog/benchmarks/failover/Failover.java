@@ -30,8 +30,7 @@ public final class Failover {
   private static final long CATCH_UP_SECONDS = 20;
 
   /**
-   * A leader is killed after a random time between this and the sum of this and {@link
-   * #MORE_LIFE_MILLIS}.
+   * The minimum wait before each kill. A random time of up to {@link #MORE_LIFE_MILLIS} is added.
    */
   private static final int LEAST_LIFE_MILLIS = 1_000;
 

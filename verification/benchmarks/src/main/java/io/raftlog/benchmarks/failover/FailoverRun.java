@@ -36,7 +36,7 @@ public record FailoverRun(
     millis = List.copyOf(millis);
   }
 
-  /** The number of records that a replica did not have exactly once and unchanged. */
+  /** Returns the total number of lost, duplicated and unexpected records. */
   public long unsound() {
     return lost + duplicates + foreign;
   }

@@ -15,7 +15,8 @@ final class FirstAfter {
   private final long nanos;
 
   /**
-   * Takes a time of {@link System#nanoTime}. On Linux, all processes of a machine share this clock.
+   * Creates a waiter for appends called after {@code nanos}, a {@link System#nanoTime} value. On
+   * Linux, all processes of a host share this clock.
    */
   FirstAfter(long nanos) {
     this.nanos = nanos;

@@ -22,7 +22,7 @@ import java.util.List;
  * The process ends when standard input does, that is, when its parent process has ended.
  */
 public final class ReplicaMain {
-  /** The beginning of lines for {@link ReplicaProcess}. */
+  /** The prefix of the output lines that {@link ReplicaProcess} parses. */
   static final String MARK = "@";
 
   static final String READY = "ready";

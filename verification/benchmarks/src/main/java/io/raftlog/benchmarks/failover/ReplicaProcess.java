@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  * the process' output.
  */
 final class ReplicaProcess {
-  /** The time limit for a start or an answer. It is longer than any contender needs. */
+  /** The time limit for a start or a response. It is longer than any contender needs. */
   private static final long ANSWER_SECONDS = 120;
 
   private final int replica;
@@ -60,12 +60,12 @@ final class ReplicaProcess {
     return new State(Boolean.parseBoolean(answer.get(1)), Long.parseLong(answer.get(2)));
   }
 
-  /** Tells the process to start appending. Does not wait for an answer. */
+  /** Tells the process to start appending. Does not wait for a response. */
   void startLoad() throws IOException {
     tell(ReplicaMain.START);
   }
 
-  /** Tells the process to stop appending. Does not wait for an answer. */
+  /** Tells the process to stop appending. Does not wait for a response. */
   void stopLoad() throws IOException {
     tell(ReplicaMain.STOP);
   }

@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaProcesses implements AutoCloseable {
   private static final int PAYLOAD_BYTES = 1_024;
 
-  /** Each process numbers its records from another multiple of this, so that all numbers differ. */
+  /**
+   * The size of the range of record numbers that each process gets, so that numbers are unique
+   * across processes.
+   */
   private static final long NUMBERS_PER_PROCESS = 1 << 22;
 
   /** How long to wait after the load was stopped, so that acknowledgements in flight arrive. */

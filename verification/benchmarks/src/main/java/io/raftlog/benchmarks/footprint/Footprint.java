@@ -17,8 +17,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Starts three processes with a replica each. The first one also appends, so memory, threads and
- * idle processor time are the mean of the other two. Needs Linux.
+ * Measures the resource use of a replica, by running three replicas in separate processes. The
+ * first process also generates the load, so memory, threads and idle CPU time are averaged over the
+ * other two. Requires Linux.
  */
 public final class Footprint {
   /** The contenders that implement {@link Contender#startOne}, with their default settings. */
@@ -65,7 +66,7 @@ public final class Footprint {
     figures.put("start to first append, s", (System.nanoTime() - began) / 1e9);
     double started = ask(others, Request.BESIDE_HEAP_MIB);
     ask(client, Request.LOAD);
-    ask(client, Request.ORDINARY_LOAD); // a warm-up, because small batches run other code
+    ask(client, Request.ORDINARY_LOAD); // warms up the code paths for small batches
     double cpu = ask(all, Request.CPU_NANOS);
     began = System.nanoTime();
     ask(client, Request.ORDINARY_LOAD);
@@ -87,7 +88,10 @@ public final class Footprint {
     return figures;
   }
 
-  /** Asks processes at the same time, and returns the mean of their answers. */
+  /**
+   * Sends a request to all the given processes concurrently, and returns the mean of their
+   * responses.
+   */
   private static double ask(List<Process> processes, Request request) throws IOException {
     for (Process process : processes) {
       process.outputWriter().append(request + "\n").flush();

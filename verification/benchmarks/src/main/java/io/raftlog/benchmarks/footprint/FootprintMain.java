@@ -18,11 +18,11 @@ import java.util.Arrays;
 import java.util.stream.Stream;
 
 /**
- * Runs one replica, and answers each line of its input with one number. It ends with its input.
- * Arguments: {@code CONTENDER DIRECTORY REPLICA PORT...}.
+ * Runs one replica, and responds to each line of standard input with one number. It exits when
+ * standard input closes. Arguments: {@code CONTENDER DIRECTORY REPLICA PORT...}.
  */
 public final class FootprintMain {
-  /** Begins each answer, since a contender may print too. */
+  /** The prefix of each response line, which distinguishes it from the contender's own output. */
   static final String MARK = "answer ";
 
   /** What the parent process can ask for. */

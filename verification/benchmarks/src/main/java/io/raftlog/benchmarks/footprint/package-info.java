@@ -1,4 +1,4 @@
-/** Measures what a replica costs as a process of its own. */
+/** Measures the memory, threads and CPU time of a replica that runs in its own process. */
 @NullMarked
 package io.raftlog.benchmarks.footprint;
 

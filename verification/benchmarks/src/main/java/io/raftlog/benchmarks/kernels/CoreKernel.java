@@ -31,10 +31,10 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * Measures the core of a leader with two followers, for one entry from its proposal to its commit:
- * propose, take the effects, report the write as durable, handle the answers of both followers,
- * take the effects. There is one entry at a time, and nothing is encoded, written or sent. Used by
- * one thread. Not final, because JMH generates a subclass.
+ * Measures the Raft core of a leader with two followers, for one entry from its proposal to its
+ * commit: propose, take the effects, report the write as durable, handle the responses of both
+ * followers, take the effects. There is one entry at a time, and nothing is encoded, written or
+ * sent. Used by one thread. Not final, because JMH generates a subclass.
  */
 @State(Scope.Thread)
 public class CoreKernel {
@@ -121,8 +121,8 @@ public class CoreKernel {
   }
 
   /**
-   * Carries out the core's effects at once: reports writes as durable, and lets the followers
-   * answer.
+   * Executes the core's effects immediately: reports writes as durable, and simulates the
+   * followers' responses.
    */
   private void carryOut() {
     Effects effects = core.takeEffects(nowNanos);

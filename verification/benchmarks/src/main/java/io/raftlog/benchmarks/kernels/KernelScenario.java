@@ -20,8 +20,8 @@ import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
 /**
- * Runs the kernels without nodes, each in a JVM that JMH starts. The options for warm-up and
- * duration do not apply; a run is always short. More rounds give more forks.
+ * Runs the JMH microbenchmarks, called kernels, each in a forked JVM. The warm-up and duration
+ * options do not apply, so a run is always short. Use more rounds to get more forks.
  */
 public final class KernelScenario implements Scenario {
   private static final int FORKS = 1;

@@ -13,11 +13,15 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * Measures the producer table: checks the next run of a producer, and applies it. The table is full
- * of remembered records, so each new run makes it forget old ones. Producers take turns in an order
- * that differs from their order in memory. They are looked up by IDs that are equal to the table's
- * but other objects, as with IDs from a decoded entry. The checksums are computed before, in an
- * array that all runs share. Used by one thread. Not final, because JMH generates a subclass.
+ * Measures the producer table, by checking and applying a producer's next run of consecutive
+ * records.
+ *
+ * <p>The table's deduplication history is full, so each new run evicts old records. Producers take
+ * turns in an order that differs from their order in memory. The lookup IDs are equal but not
+ * identical to the table's IDs, like the IDs of a decoded entry. The checksums are precomputed, in
+ * an array that all runs share.
+ *
+ * <p>Used by one thread. Not final, because JMH generates a subclass.
  */
 @State(Scope.Thread)
 public class ProducerKernel {

@@ -11,8 +11,8 @@ import java.nio.channels.SocketChannel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A loopback connection whose other end answers each request. The other end has its own thread,
- * which blocks in the kernel while it waits. This end is used by one thread.
+ * A loopback connection to a server thread that responds to each request. The server thread blocks
+ * in the kernel while it waits. The client end is used by one thread.
  */
 final class Echo implements AutoCloseable {
   static final int ANSWER_BYTES = 100;
@@ -21,7 +21,7 @@ final class Echo implements AutoCloseable {
   private final SocketChannel server;
   private final ByteBuffer answer = ByteBuffer.allocateDirect(ANSWER_BYTES);
 
-  /** The exception that ended the other end; null if it has not failed. */
+  /** The exception that stopped the server thread; null if it has not failed. */
   private volatile @Nullable Exception failure;
 
   private Echo(SocketChannel client, SocketChannel server) {
@@ -33,7 +33,8 @@ final class Echo implements AutoCloseable {
    * Creates a connection.
    *
    * @param requestBytes the length of each request
-   * @param work the operation that the other end runs before each answer, and closes at the end
+   * @param work the operation that the server thread runs before each response, and closes at the
+   *     end
    */
   static Echo connect(int requestBytes, Stopwatch.Operation work) throws IOException {
     try (ServerSocketChannel listener = ServerSocketChannel.open()) {
@@ -67,7 +68,7 @@ final class Echo implements AutoCloseable {
     }
   }
 
-  /** The channel of this end, to wait for answers with a selector. */
+  /** Returns the client's channel, so that a selector can wait for responses. */
   SocketChannel client() {
     return client;
   }
@@ -77,8 +78,8 @@ final class Echo implements AutoCloseable {
   }
 
   /**
-   * Reads bytes of the next answer. Waits for them if the channel is in blocking mode. Returns
-   * whether the answer is complete.
+   * Reads bytes of the next response. Waits for them if the channel is in blocking mode. Returns
+   * whether the response is complete.
    */
   boolean receive() throws IOException {
     if (client.read(answer) < 0) {

@@ -1,7 +1,7 @@
 package io.raftlog.benchmarks.limits;
 
 /**
- * A measured limit of the machine, without any replicated log.
+ * The raw performance of the host's disk or network, measured without a replicated log.
  *
  * @param name the kind of limit
  * @param round the number of the round, from 1
@@ -10,7 +10,7 @@ package io.raftlog.benchmarks.limits;
  *     file or database
  * @param perSecond operations per second, all writers together
  * @param p50Micros median time of one operation, in microseconds
- * @param p99Micros the time that 99% did not exceed
+ * @param p99Micros the 99th percentile of that time
  */
 public record Limit(
     Name name,

@@ -9,9 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Measures the minimum cost of a replicated write. One thread sends the bytes to two others, which
- * sync them and answer. It syncs them too, and waits for the faster answer. There is no log, no
- * election and no queue, and only one thread for each replica.
+ * Measures the minimum cost of a replicated write. One thread sends the bytes to two other threads,
+ * which sync them and respond. The sender syncs them too, and waits for the first response. There
+ * is no log, no election and no queue, and only one thread for each replica.
  */
 final class QuorumWrite implements Stopwatch.Operation {
   private final Stopwatch.Operation disk;
@@ -20,7 +20,7 @@ final class QuorumWrite implements Stopwatch.Operation {
   private final ByteBuffer message;
   private long sent;
 
-  /** A connection to another replica, and the number of writes that it has answered. */
+  /** A connection to another replica, and the number of writes that it has acknowledged. */
   private static final class Follower {
     private final Echo echo;
     private long answered;

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Sends bytes over loopback and waits for the answer. Both sides block in the kernel while they
+ * Sends bytes over loopback and waits for the response. Both sides block in the kernel while they
  * wait.
  */
 final class RoundTrip implements Stopwatch.Operation {

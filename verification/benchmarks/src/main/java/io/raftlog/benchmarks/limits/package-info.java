@@ -1,4 +1,7 @@
-/** Measures the limits of the machine: start with {@link io.raftlog.benchmarks.limits.Limits}. */
+/**
+ * Measures the raw disk and network performance of the host: start with {@link
+ * io.raftlog.benchmarks.limits.Limits}.
+ */
 @NullMarked
 package io.raftlog.benchmarks.limits;
 

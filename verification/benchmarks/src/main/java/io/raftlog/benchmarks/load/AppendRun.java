@@ -17,21 +17,21 @@ import org.HdrHistogram.Recorder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A load in a closed loop: its thread appends, with a limited number of appends in flight. The load
- * does not pause between warm-up and measurement. The methods are for one thread, which waits while
- * the load's own thread appends.
+ * A closed-loop load generator, which keeps a limited number of appends in flight. It appends on
+ * background threads, and does not pause between warm-up and measurement. Call its methods from one
+ * thread.
  *
- * <p>The next append waits until there is space in the window. So a stall delays only a few
- * appends, and shows only in the highest percentiles. Appends that were not sent during a stall do
- * not count as late.
+ * <p>Each append waits for a free slot, so the latencies are subject to coordinated omission. A
+ * stall delays only the appends in flight, and shows only in the highest percentiles. Appends that
+ * were not sent during a stall do not count as late.
  */
 public final class AppendRun implements AutoCloseable {
-  /** Latencies have three significant digits. Longer ones than two minutes count as two minutes. */
+  /** The highest latency that the histogram records. Longer latencies are capped at this value. */
   private static final long HIGHEST_NANOS = TimeUnit.MINUTES.toNanos(2);
 
   private static final int DIGITS = 3;
 
-  /** The pause after a failed append, before the load waits for a leader again. */
+  /** The backoff after a failed append, before the load waits for a leader again. */
   private static final long FAILURE_PAUSE_MILLIS = 10;
 
   /** The time limit for the first acknowledgement, after the warm-up. */
@@ -67,7 +67,10 @@ public final class AppendRun implements AutoCloseable {
     this(target, payloads, inFlight, Load.PERMIT, 0);
   }
 
-  /** Prepares a load that continues the numbers of earlier ones. */
+  /**
+   * Prepares a load whose record numbers start at {@code firstNumber}, so that it can follow
+   * earlier loads on the same log.
+   */
   AppendRun(AppendTarget target, Payloads payloads, int inFlight, Load load, long firstNumber) {
     this.load = load;
     this.nextNumber = new AtomicLong(firstNumber);
@@ -142,7 +145,7 @@ public final class AppendRun implements AutoCloseable {
    */
   public Totals stop() throws InterruptedException {
     stopped = true;
-    // The thread may be waiting for an outcome, to have space for the next append.
+    // A load thread may be blocked until an append in flight completes, so limit the wait.
     long deadline = System.nanoTime() + DRAIN_LIMIT.toNanos();
     for (Thread thread : threads) {
       TimeUnit.NANOSECONDS.timedJoin(thread, deadline - System.nanoTime());

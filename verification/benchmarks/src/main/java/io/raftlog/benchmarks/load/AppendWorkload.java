@@ -18,15 +18,16 @@ import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends as fast as a contender accepts it, with a fixed number of appends in flight. Then checks
- * that the replicas have all acknowledged records.
+ * Appends as fast as a contender allows, with a fixed number of appends in flight. Then checks that
+ * the replicas have all acknowledged records.
  *
  * @param kind the contender
  * @param round the number of the round, from 1
  * @param flags the flags of this JVM
  * @param steps the loads, which run one after the other on one cluster
  * @param readsAll whether the logs of all replicas are read back, which takes about as long as the
- *     loads; otherwise each round reads that of another replica. State machines are always checked
+ *     loads; otherwise each round reads the log of a different replica. State machines are always
+ *     checked
  */
 public record AppendWorkload(
     ContenderKind kind, int round, Flags flags, List<Step> steps, boolean readsAll) {

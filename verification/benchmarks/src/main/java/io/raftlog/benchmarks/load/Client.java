@@ -1,8 +1,10 @@
 package io.raftlog.benchmarks.load;
 
-/** How the load of a measurement appends, and in which JVM. */
+/**
+ * The client side of a measurement: how it keeps appends in flight, and which JVM flags it uses.
+ */
 public record Client(Load load, Flags flags) {
-  /** What an application does without tuning. */
+  /** The configuration of a typical application without tuning. */
   public static final Client NATURAL = new Client(Load.PERMIT, Flags.DEFAULT);
 
   public String title() {

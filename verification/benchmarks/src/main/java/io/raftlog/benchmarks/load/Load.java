@@ -6,7 +6,7 @@ public enum Load {
   PERMIT("one permit an append"),
   /** One thread takes all free permits at once. */
   BULK("permits drained in bulk"),
-  /** Each append in flight has a thread that waits for it. */
+  /** Each append in flight has its own thread, which blocks until the append completes. */
   THREADS("threads that wait");
 
   private final String title;

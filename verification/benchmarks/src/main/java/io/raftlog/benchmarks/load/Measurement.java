@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param contender the contender's label
  * @param round the number of the round, from 1
- * @param payloadBytes size of each payload; of text, the mean
+ * @param payloadBytes size of each payload; for text, the mean size
  * @param text whether the payloads are text, and not random bytes
  * @param inFlight the largest number of appends in flight
  * @param route where the appends went
@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param appendsPerSecond acknowledged appends per second
  * @param megabytesPerSecond acknowledged payload, in 10^6 bytes per second
  * @param p50Micros median latency from call to acknowledgement, in microseconds
- * @param p99Micros the latency that 99% did not exceed
- * @param p999Micros the latency that 99.9% did not exceed
+ * @param p99Micros the 99th percentile of the latency
+ * @param p999Micros the 99.9th percentile of the latency
  * @param maxMicros the longest latency
  * @param cpuMicrosPerAppend processor time for each acknowledged append
  * @param allocatedBytesPerAppend bytes allocated on the Java heap for each acknowledged append
@@ -65,13 +65,13 @@ public record Measurement(
     long duplicates,
     long foreign) {
 
-  /** Older files of results do not name the route and the client. */
+  /** Supplies defaults for the route and the client, which older result files lack. */
   public Measurement {
     route = Objects.requireNonNullElse(route, Route.LEADER);
     client = Objects.requireNonNullElse(client, new Client(Load.BULK, Flags.TUNED));
   }
 
-  /** The number of records that a replica did not have exactly once and unchanged. */
+  /** Returns the total number of lost, duplicated and unexpected records. */
   public long unsound() {
     return lost + duplicates + foreign;
   }

@@ -14,17 +14,18 @@ import org.HdrHistogram.Recorder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A load with a fixed rate, which does not depend on the outcomes of earlier appends. Each append
- * is due at a certain time, and its latency counts from that time even if it was sent later. So a
- * stall counts for all appends that were due during it. Used by one thread, which also appends.
+ * An open-loop load generator with a fixed rate, which does not depend on the outcomes of earlier
+ * appends. Each append is due at a certain time, and its latency counts from that time even if it
+ * was sent later. A stall therefore counts for all appends that were due during it. Used by one
+ * thread, which also appends.
  *
- * <p>A thread cannot sleep for the short time between two appends. So the load wakes up every
+ * <p>A thread cannot sleep for the short time between two appends, so the load wakes up every
  * millisecond and sends all appends that are due. This adds up to a millisecond to each latency. An
- * append that is refused because of back pressure is sent again a millisecond later, before all
+ * append that is rejected because of back pressure is retried a millisecond later, before all
  * others.
  */
 public final class PacedRun {
-  /** The precision of latencies is that of {@link AppendRun}. */
+  /** The highest latency that the histogram records, as in {@link AppendRun}. */
   private static final long HIGHEST_NANOS = TimeUnit.MINUTES.toNanos(2);
 
   private static final int DIGITS = 3;
@@ -79,7 +80,7 @@ public final class PacedRun {
 
   /**
    * Appends for some time, and waits until each append has an outcome. Blocks. Each call numbers
-   * its records from 0, and its first append is due at once.
+   * its records from 0, and its first append is due immediately.
    *
    * @param duration the time in which appends are due
    * @param eachSecond called about once a second; returns whether to continue, and must return
@@ -120,7 +121,7 @@ public final class PacedRun {
   }
 
   /**
-   * Sends the appends that are due, up to the first that is refused. Returns the total number sent
+   * Sends the appends that are due, up to the first that is rejected. Returns the total number sent
    * so far.
    */
   private long sendDue(long startNanos, long now, long sent, long due) {
@@ -136,8 +137,8 @@ public final class PacedRun {
   }
 
   /**
-   * The time from the first append until this one is due. Computes whole seconds separately, to
-   * avoid an overflow.
+   * Returns when the append with this number is due, relative to the first append. Whole seconds
+   * are computed separately, to avoid an overflow.
    */
   private long dueNanos(long number) {
     return number / perSecond * NANOS_PER_SECOND
@@ -158,7 +159,10 @@ public final class PacedRun {
     return true;
   }
 
-  /** Whether an append was refused because of back pressure. The target reports that at once. */
+  /**
+   * Whether an append was rejected because of back pressure, which the target reports with an
+   * already failed future.
+   */
   private static boolean isRefused(CompletableFuture<?> outcome) {
     if (!outcome.isCompletedExceptionally()) {
       return false;
@@ -203,8 +207,7 @@ public final class PacedRun {
    * @param acknowledged number of acknowledged appends
    * @param failed number of appends that failed, or could not be sent within a minute after the
    *     last one was due
-   * @param refused how many times an append was refused because of back pressure, and then sent
-   *     again
+   * @param refused how many times an append was rejected because of back pressure, and then retried
    * @param nanos time from the start of the window to the last outcome; for combined windows,
    *     without the time between them
    * @param longestPauseNanos the longest time without an acknowledgement

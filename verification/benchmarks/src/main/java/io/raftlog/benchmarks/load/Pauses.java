@@ -21,7 +21,7 @@ public final class Pauses {
 
   /** Must be called when an append was acknowledged. */
   public void acknowledged() {
-    // Two threads may update the field in another order than they read the clock.
+    // Keep the maximum, because a thread with an older timestamp may update the field last.
     long now = System.nanoTime();
     longestNanos.accumulate(now - lastNanos.getAndAccumulate(now, Math::max));
   }

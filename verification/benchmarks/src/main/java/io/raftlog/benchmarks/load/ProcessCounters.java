@@ -114,8 +114,8 @@ public record ProcessCounters(
   }
 
   /**
-   * The processor time of this process, less that of the JIT compiler's threads where Linux reports
-   * it.
+   * Returns the CPU time of this process. On Linux, the time of the JIT compiler's threads is
+   * excluded.
    */
   public static long cpuNanosWithoutCompiler() {
     long nanos = SYSTEM.getProcessCpuTime();

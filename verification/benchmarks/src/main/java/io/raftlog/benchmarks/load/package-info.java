@@ -1,5 +1,5 @@
 /**
- * The loads, and the measurement of their latencies and costs: start with {@link
+ * Load generators that measure latency and resource use: start with {@link
  * io.raftlog.benchmarks.load.AppendRun}.
  */
 @NullMarked

@@ -31,7 +31,7 @@ final class Arrivals {
     passed.add(Math.max(0, advance));
   }
 
-  /** The number of records that the group has passed. Redeliveries do not count. */
+  /** Returns how many records the group has handled or skipped. Redeliveries do not count. */
   long count() {
     return passed.sum();
   }

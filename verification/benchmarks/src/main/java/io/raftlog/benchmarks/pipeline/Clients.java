@@ -9,7 +9,8 @@ import java.util.function.Consumer;
 /** The producers and consumer groups of one system. A topic is a log in raftlog. */
 interface Clients {
   /**
-   * The number of partitions of a topic, and of slices of a group with at most that many consumers.
+   * The number of partitions of a Kafka topic. A raftlog group uses as many slices, or one per
+   * consumer if it has more consumers.
    */
   int PARTITIONS = 16;
 

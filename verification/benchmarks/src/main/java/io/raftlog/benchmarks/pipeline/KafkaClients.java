@@ -151,7 +151,10 @@ final class KafkaClients implements Clients {
       }
     }
 
-    /** All consumers resume together, so that no pending fetch counts towards the measured time. */
+    /**
+     * Seeks to the beginning. The consumers pause first and resume together, so that no pending
+     * fetch counts towards the measured time.
+     */
     private void rewind() {
       mustRewind = false;
       consumer.pause(consumer.assignment());

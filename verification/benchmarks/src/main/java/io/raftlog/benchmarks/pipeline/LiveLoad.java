@@ -27,7 +27,7 @@ final class LiveLoad {
     producer = clients.producer(TOPIC);
   }
 
-  /** The handler of the group. Any thread. */
+  /** Handles one record for the consumer group. May be called by any thread. */
   void handle(ByteBuffer payload) {
     long number = Arrivals.numberOf(payload);
     stopwatch.accept(number);

@@ -26,7 +26,7 @@ public final class Pipeline {
   public static final List<ContenderKind> KINDS =
       List.of(ContenderKind.RAFTLOG, ContenderKind.KAFKA_FLUSH, ContenderKind.KAFKA);
 
-  /** The start of the name of a figure that was measured with a producer that does not linger. */
+  /** The name prefix of the figures that are measured with {@code linger.ms=0}. */
   public static final String NO_LINGER = "`linger.ms=0`, ";
 
   /** The figure that counts the warm-ups that reached their time limit. */
@@ -48,8 +48,8 @@ public final class Pipeline {
     /** A backlog with one consumer and with eight. */
     BACKLOG,
     /**
-     * For raftlog only: a quarter of the backlog, also with 32 consumers, and 2.5 times the
-     * backlog.
+     * For raftlog only: a quarter-size backlog with 8 and 32 consumers, and a backlog of 2.5 times
+     * the size with 8 consumers.
      */
     SCALING
   }
@@ -113,7 +113,7 @@ public final class Pipeline {
         put("live, 1,024 appends in flight, 8 consumers: records/s", load.saturate(plan.duration));
       }
       if (plan.parts.contains(Part.LATENCY)) {
-        // Small batches run other code than the saturated load.
+        // Warm up again, because small batches use different code paths than the saturated load.
         load.pace(load.producer, plan.warmUp.dividedBy(2));
         latency("", load, load.producer);
         Optional<Clients.Sender> immediate = clients.producerWithoutLinger(LiveLoad.TOPIC);
@@ -162,7 +162,7 @@ public final class Pipeline {
       try (Clients.Group group =
           clients.group(topic, consumers, payload -> arrivals.add(Arrivals.numberOf(payload)))) {
         if (measuresHeap) {
-          // A pass of its own, because the full collections would distort the rate.
+          // Measure the heap in a separate pass, because the full GCs would distort the rate.
           rewind(group);
           arrivals.await(records / 3);
           put(name + "heap MiB", servers.total(ServerMain.Request.HEAP_BYTES) / (double) (1 << 20));

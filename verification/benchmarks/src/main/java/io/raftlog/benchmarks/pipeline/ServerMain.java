@@ -12,8 +12,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A member or broker. It answers one request per line of its standard input, and exits when that
- * input ends.
+ * Runs a raftlog member or a Kafka broker. It responds to one request per line of its standard
+ * input, and exits when that input ends.
  */
 public final class ServerMain {
   static final String MARK = "answer ";

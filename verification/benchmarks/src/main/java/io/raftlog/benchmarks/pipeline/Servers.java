@@ -32,7 +32,7 @@ final class Servers implements AutoCloseable {
               .start());
       addresses.add(FreePorts.HOST + ":" + ports.get(i));
     }
-    var unused = total(ServerMain.Request.CPU_NANOS); // a server answers once it is ready
+    var unused = total(ServerMain.Request.CPU_NANOS); // a server responds once it is ready
     return kind == ContenderKind.RAFTLOG
         ? new RaftLogClients(addresses)
         : new KafkaClients(addresses, topics);

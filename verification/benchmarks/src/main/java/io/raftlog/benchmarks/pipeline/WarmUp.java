@@ -17,7 +17,10 @@ final class WarmUp {
 
   private WarmUp() {}
 
-  /** Returns false if the time limit came before three consecutive rates were within 10%. */
+  /**
+   * Repeats the pass until three consecutive rates are within 10% of each other. Returns false if
+   * the time limit is reached first.
+   */
   static boolean untilSteady(Duration limit, Pass pass) throws InterruptedException {
     List<Double> rates = new ArrayList<>();
     long startNanos = System.nanoTime();

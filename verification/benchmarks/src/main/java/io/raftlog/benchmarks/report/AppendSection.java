@@ -15,7 +15,10 @@ import java.util.stream.Collectors;
 
 /** Writes the comparison of the contenders' appends. Used once, by one thread. */
 final class AppendSection {
-  /** The same load on a route that spreads it, and on the base of that route. */
+  /**
+   * The results of one load on its baseline route, and when it is spread over several nodes or
+   * logs.
+   */
   private record Pair(Cell base, Cell spread) {}
 
   private final List<Measurement> measurements;
@@ -189,7 +192,8 @@ final class AppendSection {
   private void method() {
     lines.add("");
     lines.addAll(Method.heading("## Method", "method"));
-    // Only the workload "peers" has text.
+    // Text payloads identify the workload "peers", because no other workload measured here uses
+    // them.
     if (measurements.stream().anyMatch(Measurement::text)) {
       lines.addAll(Method.text("peers"));
     }
@@ -198,7 +202,9 @@ final class AppendSection {
             .formatted(byContender(Measurement::failed), byContender(Measurement::unsound)));
   }
 
-  /** Names each contender that has any of these, with their number. */
+  /**
+   * Formats the total of {@code count} for each contender, omitting contenders whose total is zero.
+   */
   private String byContender(ToLongFunction<Measurement> count) {
     Map<String, Long> sums = new TreeMap<>();
     ofRuns().forEach(run -> sums.merge(run.contender(), count.applyAsLong(run), Long::sum));
@@ -210,7 +216,10 @@ final class AppendSection {
             .collect(Collectors.joining(", "));
   }
 
-  /** One measurement of each cluster. All measurements of a cluster repeat its totals. */
+  /**
+   * Returns one measurement per cluster. Every measurement of a cluster carries the same totals, so
+   * summing them all would overcount.
+   */
   private List<Measurement> ofRuns() {
     return List.copyOf(
         measurements.stream()

@@ -25,7 +25,7 @@ final class Bars {
   private static final int THICKNESS = 14;
   private static final int FONT_SIZE = 13;
 
-  /** Twice as many pixels are stored, so that the text stays sharp. */
+  /** Renders the image at twice its nominal resolution, so that the text stays sharp. */
   private static final int ZOOM = 2;
 
   private static final int OURS = 0xd6604d;
@@ -66,7 +66,7 @@ final class Bars {
     ImageIO.write(image, "png", file.toFile());
   }
 
-  /** Draws a bar whose texts stand on the line y = 0. */
+  /** Draws one bar, with the baseline of its labels at y = 0. */
   private static void draw(Graphics2D canvas, Bar bar, double scale) {
     Spread spread = bar.spread();
     int top = 2 - THICKNESS;

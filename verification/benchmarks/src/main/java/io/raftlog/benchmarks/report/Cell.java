@@ -16,7 +16,7 @@ import java.util.Map;
  * @param measurements the measurements of every contender in every round, at least one
  */
 record Cell(String load, Route route, List<Measurement> measurements) {
-  /** The contender with which ratios compare the others. */
+  /** The baseline contender for all ratios. */
   static final String OURS = "raftlog";
 
   /** Whether a contender is raftlog, on a member or through a client. */
@@ -46,7 +46,7 @@ record Cell(String load, Route route, List<Measurement> measurements) {
     return route == Route.LEADER ? load : load + ", " + route.title();
   }
 
-  /** The figures by which contenders are compared here, the main one first. */
+  /** Returns the metrics by which this cell compares the contenders, the main metric first. */
   List<Figure> figures() {
     return measurements.get(0).inFlight() == 1
         ? List.of(Figure.P50, Figure.P99)
@@ -73,12 +73,15 @@ record Cell(String load, Route route, List<Measurement> measurements) {
     return Spread.of(of(contender).stream().map(figure::of).toList()).orElseThrow();
   }
 
-  /** How many times as fast as raftlog a contender is, by their medians. Both were measured. */
+  /**
+   * Returns a contender's speedup over raftlog, based on their medians. Both must have been
+   * measured in this cell.
+   */
   double lead(String contender, Figure figure) {
     return figure.lead(spread(contender, figure).median(), spread(OURS, figure).median());
   }
 
-  /** How many times as fast each measurement is as the base of the same round. */
+  /** Returns the speedup of each measurement over the baseline measurement of the same round. */
   static List<Double> leads(List<Measurement> measured, List<Measurement> bases, Figure figure) {
     List<Double> leads = new ArrayList<>();
     for (Measurement one : measured) {

@@ -57,7 +57,7 @@ final class FailoverSection {
     return ofName.stream().flatMap(run -> run.millis().stream()).sorted().toList();
   }
 
-  /** The smallest value that is not exceeded by the given percentage of the values. */
+  /** Returns a percentile of the sorted values, using the nearest-rank method. */
   static double percentile(List<Double> sorted, double percent) {
     int rank = (int) Math.ceil(percent / PERCENT * sorted.size());
     return sorted.get(Math.max(rank, 1) - 1);

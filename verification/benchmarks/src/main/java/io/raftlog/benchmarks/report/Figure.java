@@ -2,7 +2,7 @@ package io.raftlog.benchmarks.report;
 
 import io.raftlog.benchmarks.load.Measurement;
 
-/** A figure by which measurements are compared. */
+/** A metric by which measurements are compared. */
 enum Figure {
   RATE("appends/s"),
   P50("p50 ms"),
@@ -18,7 +18,10 @@ enum Figure {
     return title;
   }
 
-  /** The value of a measurement. Without an acknowledged append, a latency is the whole time. */
+  /**
+   * Extracts this metric from a measurement. If no append was acknowledged, the latency is the
+   * duration of the whole measurement.
+   */
   double of(Measurement m) {
     if (this == RATE) {
       return m.appendsPerSecond();
@@ -29,7 +32,10 @@ enum Figure {
     return (this == P50 ? m.p50Micros() : m.p99Micros()) / 1e3;
   }
 
-  /** How many times as fast a value is as a base. */
+  /**
+   * Returns the speedup of {@code value} over {@code base}. A result above 1 means faster, for both
+   * rates and latencies.
+   */
   double lead(double value, double base) {
     return this == RATE ? value / base : base / value;
   }

@@ -37,7 +37,7 @@ public record Machine(
     List<String> runs,
     int rounds) {
 
-  /** Older files of results do not name the runs. */
+  /** Defaults to an empty list of runs, which older result files lack. */
   public Machine {
     runs = List.copyOf(Objects.requireNonNullElse(runs, List.of()));
   }

@@ -59,7 +59,11 @@ record PipelineSection(List<Observation> observations) {
     return name.equals(Pipeline.WRONG) || name.equals(Pipeline.UNSTEADY);
   }
 
-  /** Above 1 if the contender is better than raftlog, whose producer never lingers. */
+  /**
+   * Returns the factor by which the contender beats raftlog; below 1, raftlog is better. A {@code
+   * linger.ms=0} figure is compared with raftlog's ordinary figure, because raftlog's producer
+   * never lingers.
+   */
   private Optional<Double> advantage(String contender, String name) {
     return spread(RAFTLOG, name.replace(Pipeline.NO_LINGER, ""))
         .flatMap(own -> spread(contender, name).map(peer -> peer.median() / own.median()))

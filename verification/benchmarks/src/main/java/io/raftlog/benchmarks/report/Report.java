@@ -20,9 +20,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Writes the report of a run: {@code benchmarks.md} with PNG files of bars for the appends of all
- * contenders, and {@code workloads.md} for the other workloads. A page without results is not
- * written. The pages show the main figures; the file of results has all.
+ * Writes the report of a run: {@code benchmarks.md} with bar charts for the appends of all
+ * contenders, {@code pipeline.md} for the pipeline workload, and {@code workloads.md} for the other
+ * workloads. A page without results is not written. The pages show the main figures; the results
+ * file contains all of them.
  */
 public final class Report {
   /** The workloads of {@code benchmarks.md}. */
@@ -177,7 +178,8 @@ public final class Report {
     Map<String, List<Limit>> groups = new LinkedHashMap<>();
     for (Limit limit : results.limits()) {
       String key = limit.name() + "/" + limit.writers() + "/" + limit.batchBytes();
-      // One small write shows the least latency, and several large ones the most throughput.
+      // Show only the extremes: one writer with small batches has the lowest latency, and several
+      // writers with large batches have the highest throughput.
       if (limit.writers() == 1
           ? limit.batchBytes() <= SMALL_BYTES
           : limit.batchBytes() == largest) {

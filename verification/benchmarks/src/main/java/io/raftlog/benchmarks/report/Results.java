@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param limits the limits of the machine
  * @param measurements the runs of the append workload
  * @param failovers the runs in which leaders were killed
- * @param observations figures of workloads that only raftlog runs
+ * @param observations the named figures of all other workloads
  * @param failures the runs without a result
  */
 public record Results(
@@ -55,32 +55,32 @@ public record Results(
    */
   public record Failure(String workload, String contender, int round, String cell, String cause) {}
 
-  /** Converts a machine to a line. */
+  /** Serializes a host description as one line of JSON. */
   public static String line(Machine machine) {
     return line("machine", machine);
   }
 
-  /** Converts a limit to a line. */
+  /** Serializes a limit as one line of JSON. */
   public static String line(Limit limit) {
     return line("limit", limit);
   }
 
-  /** Converts a run of the append workload to a line. */
+  /** Serializes an append measurement as one line of JSON. */
   public static String line(Measurement measurement) {
     return line("append", measurement);
   }
 
-  /** Converts a run in which leaders were killed to a line. */
+  /** Serializes a failover run as one line of JSON. */
   public static String line(FailoverRun run) {
     return line("failover", run);
   }
 
-  /** Converts an observation to a line. */
+  /** Serializes an observation as one line of JSON. */
   public static String line(Observation observation) {
     return line("observation", observation);
   }
 
-  /** Converts a failure to a line. */
+  /** Serializes a failure as one line of JSON. */
   public static String line(Failure failure) {
     return line("failure", failure);
   }
@@ -107,10 +107,7 @@ public record Results(
         file, lines, StandardCharsets.UTF_8, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
   }
 
-  /**
-   * The number of records, in all runs, that a replica did not have or return exactly once and
-   * unchanged.
-   */
+  /** Returns the total number of lost, duplicated and incorrect records in all runs. */
   public long unsound() {
     return measurements.stream().mapToLong(Measurement::unsound).sum()
         + failovers.stream().mapToLong(FailoverRun::unsound).sum()

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** Writes the sections about workloads that give figures by name. */
+/** Writes the report sections for workloads whose results are {@link Observation}s. */
 final class ScenarioSection {
   /** Titles by the workload's label, in the order of the report. */
   private static final Map<String, String> TITLES = titles();
@@ -47,7 +47,7 @@ final class ScenarioSection {
     return titles;
   }
 
-  /** Returns the lines about a replica as a process; none if that was not measured. */
+  /** Returns the section for the footprint workload; empty if that workload did not run. */
   List<String> footprint() {
     return section("## One replica as a process", "footprint");
   }
@@ -67,7 +67,10 @@ final class ScenarioSection {
     return lines;
   }
 
-  /** Each row joins the first table that has columns for half of its figures, or begins one. */
+  /**
+   * Returns the section for one workload. Each row goes into the first table that already has
+   * columns for at least half of its figures, or else starts a new table.
+   */
   private List<String> section(String title, String workload) {
     Map<String, List<Observation>> rows = new LinkedHashMap<>();
     observations.stream()

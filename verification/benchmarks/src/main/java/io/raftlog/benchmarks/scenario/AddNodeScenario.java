@@ -15,16 +15,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
 /**
- * Adds a fourth node under load. The node first catches up as a learner, and then gets the vote, so
- * that each step has figures of its own. A fourth replica takes a share of this machine even when
- * it has caught up; the row of four voters shows that share.
+ * Measures appends while a fourth node is added. The node first catches up as a learner and then
+ * becomes a voter, so that each step is measured separately. A fourth replica competes for this
+ * host's resources even after it has caught up; the row for four voters shows that cost.
  */
 public final class AddNodeScenario implements Scenario {
   private static final String NEW_NODE = "n" + Contender.REPLICAS;
   private static final int PAYLOAD_BYTES = 1_024;
   private static final int IN_FLIGHT = 256;
 
-  /** The load fills the disk while a change lasts, so a change that hangs must end the run. */
+  /**
+   * The timeout of a membership change. Without it, the load would fill the disk if a change hung.
+   */
   private static final long LIMIT_SECONDS = 120;
 
   @Override

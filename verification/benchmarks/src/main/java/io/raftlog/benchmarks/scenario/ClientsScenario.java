@@ -24,8 +24,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Measures clients of three members, which are processes of their own: what idle clients cost the
- * member that serves them, and how long appends pause when that member is killed.
+ * Measures clients of three members that run in separate processes. It reports what idle clients
+ * cost the member that serves them, and how long appends stall when that member is killed.
  */
 public final class ClientsScenario implements Scenario {
   private static final int IDLE_CLIENTS = 1_000;
@@ -36,7 +36,10 @@ public final class ClientsScenario implements Scenario {
   private static final int PAYLOAD_BYTES = 1_024;
   private static final int APPENDS_BEFORE_A_KILL = 200;
 
-  /** A client picks its first member at random, so this many tries find a given one. */
+  /**
+   * The maximum number of attempts to connect to a specific member. Retries are needed because a
+   * client picks its first member at random.
+   */
   private static final int MAX_DIALS = 100;
 
   private static final double PERCENT = 100;
@@ -103,7 +106,10 @@ public final class ClientsScenario implements Scenario {
       return process;
     }
 
-    /** A record before the idle time and one after it show that all subscriptions work. */
+    /**
+     * Measures the leader while it serves {@code count} idle subscribers. One record before the
+     * idle period and one after it verify that all subscriptions work.
+     */
     Observation idle(int count) throws InterruptedException {
       String member = member(true);
       List<RaftLogClient> clients = new ArrayList<>();
@@ -207,7 +213,7 @@ public final class ClientsScenario implements Scenario {
       }
     }
 
-    /** Starts a client that knows all members, and is served by this one. */
+    /** Starts a client that knows all members, and is currently connected to {@code member}. */
     private RaftLogClient clientOf(String member) throws InterruptedException {
       for (int i = 0; i < MAX_DIALS; i++) {
         RaftLogClient client = connectToAny();

@@ -24,10 +24,15 @@ import java.util.stream.LongStream;
 public final class CompressionScenario implements Scenario {
   private static final List<Compression> MODES = List.of(Compression.OFF, Compression.ON);
 
-  /** Short turns, since the speed of a disk changes within seconds. */
+  /**
+   * How long each variant runs before the next takes its turn. Turns are short because a disk's
+   * speed varies within seconds.
+   */
   private static final Duration TURN = Duration.ofMillis(250);
 
-  /** Each turn begins after this part of its duration. */
+  /**
+   * Before each turn is measured, the load settles for the turn's duration divided by this number.
+   */
   private static final int SETTLING_PARTS = 5;
 
   private record Kind(String content, Payloads payloads, Compression mode) {
@@ -42,7 +47,7 @@ public final class CompressionScenario implements Scenario {
     this(List.of(1_024, 1));
   }
 
-  /** Measures appends with each of these numbers in flight. */
+  /** Creates a scenario that runs once for each number of appends in flight in {@code loads}. */
   CompressionScenario(List<Integer> loads) {
     this.loads = loads;
   }
@@ -64,7 +69,11 @@ public final class CompressionScenario implements Scenario {
     return observations;
   }
 
-  /** Each mode has a cluster. The first turns warm up, and every other one runs backwards. */
+  /**
+   * Measures appends, alternating between the variants, with one cluster per compression mode. The
+   * first turns are the warm-up. Every second turn reverses the order of the variants, so that
+   * drift cancels out.
+   */
   private static List<Observation> append(Setting setting, List<Kind> kinds, int inFlight)
       throws IOException, InterruptedException {
     Turns turns = new Turns();
@@ -114,7 +123,7 @@ public final class CompressionScenario implements Scenario {
         directory, 1, List.of(), LogOptions.builder().compression(mode).build());
   }
 
-  /** Fills a log, and reads it on a follower after a restart of all nodes, and then again. */
+  /** Fills a log, restarts all nodes, and then reads the log twice on a follower. */
   private static Observation read(Setting setting, Kind kind)
       throws IOException, InterruptedException {
     int records = setting.records().get(0);
@@ -136,7 +145,7 @@ public final class CompressionScenario implements Scenario {
     return setting.observed(kind.title(), figures);
   }
 
-  /** Returns the bytes of one node's entries for each byte of payload. */
+  /** Fills the log, and returns the bytes that one node stored per byte of payload. */
   private static double fill(LocalCluster cluster, Payloads payloads, int records)
       throws InterruptedException {
     LongAdder stored = new LongAdder();

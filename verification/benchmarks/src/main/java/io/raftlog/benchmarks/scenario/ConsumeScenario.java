@@ -22,7 +22,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Measures consumers: their speed, what slices gain, a handover, and idle groups. */
+/**
+ * Measures consumer groups: throughput, scaling with slices, handover time, and the cost of idle
+ * groups.
+ */
 public final class ConsumeScenario implements Scenario {
   private static final int PAYLOAD_BYTES = 100;
   private static final int TURNS = 10;
@@ -51,7 +54,10 @@ public final class ConsumeScenario implements Scenario {
     return observations;
   }
 
-  /** The first half of the turns is the warm-up. */
+  /**
+   * Compares {@code subscribe} with {@code consume}, using a handler that does nothing. The two
+   * alternate, and the first half of the passes is the warm-up.
+   */
   private static List<Observation> emptyHandler(Setting setting, RaftLog log, long records) {
     long subscribeNanos = 0;
     long consumeNanos = 0;
@@ -112,7 +118,10 @@ public final class ConsumeScenario implements Scenario {
         figures);
   }
 
-  /** Closes the node of the active consumer, again and again. */
+  /**
+   * Repeatedly closes the node of the active consumer, and measures how long another consumer needs
+   * to take over.
+   */
   private static Observation handover(Setting setting, LocalCluster cluster)
       throws InterruptedException {
     List<ConsumerFeed> feeds =

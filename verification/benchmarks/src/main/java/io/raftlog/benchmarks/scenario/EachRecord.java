@@ -6,12 +6,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
 
-/** A subscriber that requests all records at once. Called by one thread at a time. */
+/** A subscriber with unbounded demand. Called by one thread at a time. */
 abstract class EachRecord implements Flow.Subscriber<LogRecord> {
   private final CompletableFuture<?> failed;
   private volatile Flow.@Nullable Subscription subscription;
 
-  /** Takes the future that a failure of the subscription completes exceptionally. */
+  /** Creates a subscriber that completes {@code failed} exceptionally if the subscription fails. */
   EachRecord(CompletableFuture<?> failed) {
     this.failed = failed;
   }

@@ -16,12 +16,11 @@ public final class IdleScenario implements Scenario {
   private static final int PAYLOAD_BYTES = 1_024;
   private static final int IN_FLIGHT = 1_024;
 
-  /** The idle measurement takes this many times the duration, because its figures are small. */
+  /** Multiplies the duration of the idle measurement, because the CPU time to measure is small. */
   private static final int IDLE_DURATIONS = 3;
 
   /**
-   * The idle measurement has this many times the warm-up, because code that rarely runs is compiled
-   * late.
+   * Multiplies the warm-up of the idle measurement, because the JIT compiles rarely used code late.
    */
   private static final int IDLE_WARM_UPS = 4;
 

@@ -55,7 +55,7 @@ final class LocalCluster implements AutoCloseable {
     this(directory, logCount, storages, LogOptions.DEFAULT);
   }
 
-  /** Starts the cluster with other options. */
+  /** Starts the cluster with the given options for all logs. */
   LocalCluster(
       Path directory, int logCount, List<UnaryOperator<NodeStorage>> storages, LogOptions options) {
     this.options = options;
@@ -94,7 +94,10 @@ final class LocalCluster implements AutoCloseable {
     }
   }
 
-  /** A place for a fourth node, which is not a member. All three nodes must be open. */
+  /**
+   * Returns the ports and the directory for a fourth node, which is not yet a member. All three
+   * nodes must be open, so that their ports are not picked again.
+   */
   Seat spareSeat() {
     List<Integer> all = new ArrayList<>(ports);
     all.addAll(FreePorts.find(1));
@@ -118,7 +121,7 @@ final class LocalCluster implements AutoCloseable {
     return log(node, LOG);
   }
 
-  /** Returns the leader's node of a log. Blocks until there is a leader. */
+  /** Returns the index of the node that leads a log. Blocks until there is a leader. */
   int awaitLeader(String log) throws InterruptedException {
     return Waiting.forValue(
         "a leader",
@@ -131,7 +134,10 @@ final class LocalCluster implements AutoCloseable {
                 .findFirst());
   }
 
-  /** Returns a node that neither leads the first log nor has the last {@link #producer}. */
+  /**
+   * Returns a node that neither leads the first log nor hosts the most recently created {@link
+   * #producer}.
+   */
   int awaitFollower() throws InterruptedException {
     int next = (awaitLeader(LOG) + 1) % nodes.length;
     return next == producerNode ? (next + 1) % nodes.length : next;

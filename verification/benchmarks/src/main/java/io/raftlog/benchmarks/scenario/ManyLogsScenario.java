@@ -22,7 +22,7 @@ public final class ManyLogsScenario implements Scenario {
 
   private static final int BUSY_LOGS = 256;
 
-  /** A sleeping replica runs once in this time. */
+  /** The duration of the idle measurement. An idle replica wakes up once in this period. */
   private static final Duration IDLE = Duration.ofMinutes(1);
 
   private static final double PERCENT = 100;
@@ -77,8 +77,8 @@ public final class ManyLogsScenario implements Scenario {
   }
 
   /**
-   * One thread appends to the logs in turn, so the load itself costs the same for any number of
-   * logs.
+   * Measures one load spread over {@code logs} logs. A single thread appends round-robin, so
+   * generating the load costs the same for any number of logs.
    */
   private static AppendRun.Window turn(LocalCluster cluster, int logs, Duration duration)
       throws Exception {
@@ -99,7 +99,10 @@ public final class ManyLogsScenario implements Scenario {
     }
   }
 
-  /** The first half of the turns is the warm-up, which takes twice the usual time. */
+  /**
+   * Alternates between loads on 1, 16 and 256 logs. The first half of the turns is the warm-up,
+   * which lasts twice the configured time.
+   */
   private static Turns underLoad(Setting setting) throws Exception {
     Turns turns = new Turns();
     List<Integer> counts = List.of(1, 16, BUSY_LOGS);

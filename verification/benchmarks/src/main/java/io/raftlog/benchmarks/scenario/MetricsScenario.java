@@ -16,19 +16,20 @@ import java.util.Locale;
 import java.util.stream.IntStream;
 
 /**
- * Measures what metrics cost. One load runs throughout, and the nodes are bound to a Prometheus
- * registry in turns. Each block of turns is without, with, with, without, so a drift cancels out.
+ * Measures the throughput cost of metrics. One load runs throughout, while the nodes are repeatedly
+ * bound to a Prometheus registry and unbound. Each block measures four intervals, with metrics off,
+ * on, on and off, so that drift in the host's speed cancels out.
  */
 public final class MetricsScenario implements Scenario {
   private static final Duration TURN = Duration.ofMillis(100);
 
-  /** Lets the appends in flight end after a switch. */
+  /** The wait after metrics are switched on or off, which lets the appends in flight complete. */
   private static final Duration SETTLING = Duration.ofMillis(25);
 
   private static final LogOptions OPTIONS =
       LogOptions.builder().retention(Retention.ofBytes(256L << 20)).build();
 
-  /** Appends per second. */
+  /** The appends per second in one block, without and with metrics. */
   private record Block(double without, double with) {}
 
   @Override
@@ -70,7 +71,10 @@ public final class MetricsScenario implements Scenario {
     return FigureMap.perSecond(load.acknowledged() - before, System.nanoTime() - startNanos);
   }
 
-  /** The ratio of the means, with the standard error of a ratio estimator. */
+  /**
+   * Computes the cost of metrics from the ratio of the mean rates, with the standard error of that
+   * ratio.
+   */
   private static FigureMap compare(List<Block> blocks) {
     int count = blocks.size();
     double without = blocks.stream().mapToDouble(Block::without).sum() / count;

@@ -18,8 +18,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 
 /**
- * Measures appends alone, beside one reader, and beside a reader on each node, in turns. Readers go
- * on where they have stopped, so they read what the operating system has not cached.
+ * Measures appends while alternating between no readers, one reader, and a reader on each node.
+ * Each reader resumes where it stopped, so it reads data that is not in the page cache.
  */
 public final class MixedScenario implements Scenario {
   private static final int IN_FLIGHT = 1_024;

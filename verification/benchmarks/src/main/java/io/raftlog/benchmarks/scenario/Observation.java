@@ -5,15 +5,15 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Figures from one round of a workload that only raftlog runs.
+ * The named figures from one round of a workload.
  *
  * @param workload the workload's label
  * @param round the number of the round, from 1
- * @param what the name in the report of what was measured
+ * @param what the label of the measured case in the report
  * @param figures the figures by name with unit, in the order of the report
  */
 public record Observation(String workload, int round, String what, Map<String, Double> figures) {
-  /** The name of the figure that must be 0. */
+  /** The name of the figure that counts incorrect records, which must be 0. */
   static final String WRONG = "wrong";
 
   /** Makes the map unmodifiable. */
@@ -21,7 +21,7 @@ public record Observation(String workload, int round, String what, Map<String, D
     figures = Collections.unmodifiableMap(new LinkedHashMap<>(figures));
   }
 
-  /** The number of records that were read with another payload than was appended there. */
+  /** Returns the number of records that failed the workload's correctness check. */
   public long wrong() {
     return figures.getOrDefault(WRONG, 0.0).longValue();
   }

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  * is full. Used by one thread.
  */
 public final class Progress {
-  /** The beginning of lines that the parent process prints too. */
+  /** The prefix of the lines that the parent process relays to its own output. */
   public static final String MARK = "progress: ";
 
   private static final Duration MINUTE = Duration.ofMinutes(1);

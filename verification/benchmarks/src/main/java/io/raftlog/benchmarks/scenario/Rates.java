@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Compares the throughput of the first minute with that of the last one. The number of acknowledged
- * appends must be noted about once a second. Used by one thread.
+ * Compares the throughput of the first minute with that of the last one. Call {@link #note} about
+ * once a second. Used by one thread.
  */
 final class Rates {
   private static final Duration MINUTE = Duration.ofMinutes(1);
@@ -20,34 +20,35 @@ final class Rates {
   }
 
   /**
-   * The length of the first and the last part: a minute, or half of the time if that is shorter.
+   * Returns the length of the two compared periods: a minute, or half of the run if that is
+   * shorter.
    */
   static Duration part(Duration whole) {
     Duration half = whole.dividedBy(2);
     return half.compareTo(MINUTE) < 0 ? half : MINUTE;
   }
 
-  /** The name of such a part in a report, after "first" or "last". */
+  /** Formats the length of the compared periods, to follow "first" or "last" in a report. */
   static String partName(Duration whole) {
     Duration part = part(whole);
     return part.equals(MINUTE) ? "minute" : part.toSeconds() + " s";
   }
 
   /**
-   * Notes the number of appends acknowledged so far. Must also be called at the start and at the
-   * end of the compared time.
+   * Records a sample of the number of appends acknowledged so far. Must also be called at the start
+   * and at the end of the run.
    */
   void note(long nanos, long acknowledged) {
     moments.add(new Moment(nanos, acknowledged));
   }
 
-  /** The time from the first note to the last. */
+  /** The time from the first sample to the last. */
   Duration elapsed() {
     return Duration.ofNanos(last().nanos - first().nanos);
   }
 
   /**
-   * The acknowledged appends per second in the first part, up to the first note at or after its
+   * The acknowledged appends per second in the first period, up to the first sample at or after its
    * end.
    */
   double firstPerSecond() {
@@ -57,7 +58,7 @@ final class Rates {
   }
 
   /**
-   * The acknowledged appends per second in the last part, from the last note at or before its
+   * The acknowledged appends per second in the last period, from the last sample at or before its
    * start.
    */
   double lastPerSecond() {

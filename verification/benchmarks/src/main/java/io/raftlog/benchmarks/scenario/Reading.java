@@ -19,7 +19,7 @@ final class Reading {
    * The results of reading the log once.
    *
    * @param records the number of records
-   * @param wrong the number of records with another payload than was appended there
+   * @param wrong the number of records whose payload differs from what was appended at their offset
    * @param nanos the duration
    */
   record Pass(long records, long wrong, long nanos) {}
@@ -39,7 +39,7 @@ final class Reading {
     return new Pass(offset, wrong, System.nanoTime() - startNanos);
   }
 
-  /** Counts the records with another payload than was appended there. */
+  /** Counts the records whose payload differs from what was appended at their offset. */
   static long wrong(ReadResult result, Payloads payloads) {
     return result.records().stream()
         .filter(record -> payloads.verify(record.payloadBytes()) != record.offset())

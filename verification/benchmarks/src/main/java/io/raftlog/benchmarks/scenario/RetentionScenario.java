@@ -18,8 +18,9 @@ import java.util.concurrent.CompletableFuture;
 import org.HdrHistogram.Histogram;
 
 /**
- * Loads a log with a retention in turns with unbounded logs. Then empties a follower's disk under
- * load, with small tables and with the largest ones. Used once, by one thread.
+ * Measures the cost of retention, by alternating a load between a size-limited log and unbounded
+ * logs. It then wipes a follower's disk under load and measures the catch-up, first with small
+ * producer and subscription tables, and then with full tables. Used once, by one thread.
  */
 public final class RetentionScenario implements Scenario {
   private static final int PAYLOAD_BYTES = 1_024;
@@ -33,7 +34,10 @@ public final class RetentionScenario implements Scenario {
   private final int subscriptions;
   private final List<Observation> observations = new ArrayList<>();
 
-  /** Keeps 1 GiB, with the most producers and subscriptions that a log may have. */
+  /**
+   * Creates the scenario with 1 GiB of retention, and the maximum numbers of producers and
+   * subscriptions.
+   */
   public RetentionScenario() {
     this(1L << 30, 150_000, 1_000);
   }
@@ -44,7 +48,7 @@ public final class RetentionScenario implements Scenario {
     this.subscriptions = subscriptions;
   }
 
-  /** The sum of the turns of one kind of log. */
+  /** Accumulates the measurement intervals of one kind of log. */
   private static final class Turns {
     final Histogram latencies = new Histogram(3);
     long appends;
@@ -71,7 +75,10 @@ public final class RetentionScenario implements Scenario {
       }
     }
 
-    /** Files that are deleted meanwhile count as empty. */
+    /**
+     * Returns the total size of a file or directory. Files that are deleted concurrently count as
+     * empty.
+     */
     private static long size(File file) {
       File[] children = file.listFiles();
       return children == null
@@ -101,7 +108,8 @@ public final class RetentionScenario implements Scenario {
       emptyUntrimmedFollower(setting);
       emptyFollower(cluster, setting, "one producer");
       fillTables(cluster.log(cluster.awaitLeader(LocalCluster.LOG)));
-      // In one JVM, the first collection of all new tables takes longer than an election timeout.
+      // Collect garbage before measuring. With all nodes in one JVM, the first GC after filling the
+      // tables takes longer than an election timeout.
       System.gc();
 
       emptyFollower(cluster, setting, producers + " producers");
@@ -109,7 +117,10 @@ public final class RetentionScenario implements Scenario {
     return observations;
   }
 
-  /** The unbounded turns are shorter, and each has a new log, so that they do not fill the disk. */
+  /**
+   * Alternates between the log with retention and an unbounded log. Each unbounded turn is shorter
+   * and uses a new log, so that it does not fill the disk.
+   */
   private void compare(LocalCluster cluster, Setting setting) throws Exception {
     Turns kept = new Turns();
     Turns unbounded = new Turns();
@@ -132,7 +143,10 @@ public final class RetentionScenario implements Scenario {
                 .put("heap after MiB", heapAfter / MIB)));
   }
 
-  /** For comparison: the same bytes to fetch, without a snapshot or a trim. */
+  /**
+   * Measures the baseline: a wiped follower fetches the same amount of data from an untrimmed log,
+   * which needs no snapshot.
+   */
   private void emptyUntrimmedFollower(Setting setting) throws Exception {
     Path scratch = setting.directory().resolve("unbounded");
     try (LocalCluster cluster = new LocalCluster(scratch, 1);

@@ -29,7 +29,7 @@ public interface Scenario {
    * @param sustained time of each sustained load
    * @param perSecond appends per second of the load with a fixed rate
    * @param kills how many times a process is killed, for each measurement
-   * @param text a file whose lines make the records of text; null for made-up lines
+   * @param text a file whose lines supply the text records; null for generated lines
    */
   record Setting(
       String workload,

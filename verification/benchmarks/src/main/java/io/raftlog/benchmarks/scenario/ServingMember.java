@@ -14,13 +14,17 @@ import io.raftlog.rocksdb.RocksDbStorage;
 import java.io.IOException;
 
 /**
- * A member's process in the {@link ClientsScenario}. It prints only when its standard input asks,
- * so that the harness adds nothing to its processor time. It ends with that input.
+ * A member's process in the {@link ClientsScenario}. It prints only in response to commands on
+ * standard input, so that status reporting does not add to its CPU time. It exits when standard
+ * input closes.
  */
 public final class ServingMember {
   private ServingMember() {}
 
-  /** Takes the node id, the directory, and {@code id=host:port} for each member. */
+  /**
+   * Runs the member. The arguments are its id, the directory, and {@code id=host:port} for each
+   * member.
+   */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     NodeMain main = NodeMain.begin(arguments);
     try (RaftLogNode node =
@@ -38,7 +42,10 @@ public final class ServingMember {
     }
   }
 
-  /** The words are a number, a command, and its argument. */
+  /**
+   * Executes one input line, which consists of a sequence number, a command and an optional
+   * argument.
+   */
   private static void execute(RaftLogNode node, String[] words) throws InterruptedException {
     switch (words[1]) {
       case "serve" -> {

@@ -27,7 +27,7 @@ public final class SlowFollowerScenario implements Scenario {
       storages.add(
           storage -> {
             FaultyStorage faulty = new FaultyStorage(storage);
-            faulty.delay(Duration.ZERO); // writes take the same way in both measurements
+            faulty.delay(Duration.ZERO); // both measurements use the same write path
             slow.add(faulty);
             return faulty;
           });

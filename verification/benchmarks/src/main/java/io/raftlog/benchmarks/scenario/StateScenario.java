@@ -24,8 +24,8 @@ import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 
 /**
- * Submits commands to a map in turns with plain appends. Then measures the snapshot and the start
- * of a large map. Used once, by one thread.
+ * Compares commands to a replicated map with plain appends, alternating between the two. Then
+ * measures a restart and a snapshot of a large map. Used once, by one thread.
  */
 public final class StateScenario implements Scenario {
   private static final int COMMAND_BYTES = 100;
@@ -72,7 +72,7 @@ public final class StateScenario implements Scenario {
     }
   }
 
-  /** The sum of the turns of one kind of call. */
+  /** Accumulates the measurement intervals of one kind of call. */
   private static final class Turns {
     private final Histogram latencies = new Histogram(3);
     private long nanos;
@@ -143,7 +143,7 @@ public final class StateScenario implements Scenario {
 
     int follower = cluster.awaitFollower();
     cluster.close(follower);
-    System.gc(); // a new process has no garbage of the old state
+    System.gc(); // a real restart would not inherit the old state's garbage
     long start = System.nanoTime();
     cluster.open(follower);
     Replicated<MapState> restarted = machine(cluster, follower, keys);
@@ -157,7 +157,7 @@ public final class StateScenario implements Scenario {
                 .put("state MB", size * COMMAND_BYTES / 1e6)
                 .put("records replayed", restarted.status().nextOffset() - snapshot)));
 
-    System.gc(); // or the next collection, which moves the new state, would count as a pause
+    System.gc(); // otherwise the next GC, which copies the new state, would count as a pause
     try (AppendRun load =
         load(AppendTarget.of(machines.get((follower + 1) % Contender.REPLICAS)::submit), 1)) {
       load.warmUp(setting.duration().dividedBy(2));

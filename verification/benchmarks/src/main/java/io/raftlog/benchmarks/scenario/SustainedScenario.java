@@ -30,8 +30,8 @@ public final class SustainedScenario implements Scenario {
   private static final Duration LOOK_INTERVAL = Duration.ofSeconds(1);
 
   /**
-   * The smallest free disk space: 15 GiB. Compactions need space for new files before they delete
-   * old ones, and other programs need some too.
+   * The load stops when less than this much disk space is free. Compactions need space for new
+   * files before they delete old files, and other programs need space too.
    */
   private static final long LEAST_FREE_BYTES = 15L << 30;
 
@@ -130,7 +130,7 @@ public final class SustainedScenario implements Scenario {
   }
 
   /**
-   * Notes the number of acknowledged appends every second, until the time is over or the disk is
+   * Samples the number of acknowledged appends every second, until the time is over or the disk is
    * nearly full.
    */
   private static void note(AppendRun load, Rates rates, Duration duration, Progress progress)

@@ -15,7 +15,8 @@ import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 
 /**
- * Measures a table: puts in turns with appends, a snapshot's pause, and takeovers of an election.
+ * Measures a table: the latency of puts compared with appends, the pause that a snapshot causes,
+ * and the takeover time of an election.
  */
 public final class TableScenario implements Scenario {
   private static final String SMALL_LOG = LocalCluster.LOG;

@@ -39,7 +39,10 @@ public final class TableTakeovers {
     this.count = Math.min(setting.kills(), MAX_TAKEOVERS);
   }
 
-  /** Runs the owner that is killed: a client of the one member that the arguments name. */
+  /**
+   * Runs the election owner that {@link #afterKill} kills. It is a client of the member named in
+   * the arguments.
+   */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     String address = NodeMain.begin(arguments).members().get(0).split("=", 2)[1];
     try (RaftLogClient client = RaftLogNodes.connect(address)) {

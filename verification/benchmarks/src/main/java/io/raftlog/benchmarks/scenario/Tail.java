@@ -14,8 +14,7 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
 /**
- * A subscription that follows the end of the log, and measures how many records it receives and how
- * late.
+ * A subscription that follows the end of the log, and measures its throughput and delivery latency.
  */
 final class Tail extends EachRecord {
   private static final long HIGHEST_NANOS = TimeUnit.MINUTES.toNanos(2);

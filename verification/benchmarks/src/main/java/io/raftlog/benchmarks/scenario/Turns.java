@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 
-/** Sums up loads that take turns, so that a drift of the machine affects all alike. */
+/**
+ * Aggregates the measurements of loads that alternate, so that drift in the host's speed affects
+ * all loads equally.
+ */
 final class Turns {
   static final int COUNT = 4;
 
@@ -17,7 +20,7 @@ final class Turns {
     windows.computeIfAbsent(what, unused -> new ArrayList<>()).add(window);
   }
 
-  /** The figures of each load, with its rate as a share of the first load's. */
+  /** The figures of each load, with its rate as a percentage of the first load's rate. */
   Map<String, FigureMap> figures() {
     Map<String, FigureMap> figures = new LinkedHashMap<>();
     double first = perSecond(windows.values().iterator().next(), AppendRun.Window::acknowledged);
@@ -34,7 +37,7 @@ final class Turns {
     return figures;
   }
 
-  /** The processor time of the whole process for each append of a load. */
+  /** Returns the whole process's CPU time per append of the named load, in microseconds. */
   double cpuMicrosEach(String what) {
     List<AppendRun.Window> all = windows.getOrDefault(what, List.of());
     return perSecond(all, window -> window.used().cpuNanos())

@@ -29,13 +29,15 @@ class AppendLoopTest {
 
     loop.start();
 
-    // Not taken at first, then taken; 40 is refused, and its number is not used again.
+    // The loop waits until the replica leads. Record 40 is rejected, and its number is not reused.
     assertThat(acknowledged.poll(10, TimeUnit.SECONDS)).isEqualTo(41);
     assertThat(acknowledged.poll(10, TimeUnit.SECONDS)).isEqualTo(42);
     loop.stop();
   }
 
-  /** Takes appends from the second question on, and refuses the first. */
+  /**
+   * A replica that reports itself as leader from the second check on, and rejects its first append.
+   */
   private static final class Refusing implements Replica {
     private final AtomicInteger questions = new AtomicInteger();
     private final AtomicInteger appends = new AtomicInteger();

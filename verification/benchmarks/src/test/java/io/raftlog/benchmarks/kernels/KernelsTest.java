@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
-/** That the kernels do what is measured. */
+/** Checks that each microbenchmark performs the work that it claims to measure. */
 class KernelsTest {
   @TempDir private Path directory;
 
@@ -71,7 +71,8 @@ class KernelsTest {
 
   @Test
   void shouldMeasureEveryKernel() throws Exception {
-    // Other builds on this machine may be at the same test, and what it measures does not matter.
+    // Ignore JMH's global lock: another build on this host may be running the same test, and the
+    // timings do not matter here.
     System.setProperty("jmh.ignoreLock", "true");
     KernelScenario scenario = new KernelScenario(0, TimeValue.milliseconds(5), VerboseMode.SILENT);
 

@@ -56,7 +56,7 @@ class AppendRunTest {
     assertThat(totals.firstFailure()).hasMessageContaining("as the test wants it");
   }
 
-  /** Acknowledges on a thread of its own. */
+  /** A contender that acknowledges appends on a background thread. */
   private static final class FakeContender implements Contender {
     private final ExecutorService thread = Executors.newSingleThreadExecutor();
     private final SeenNumbers seen = new SeenNumbers();

@@ -53,7 +53,8 @@ class PacedRunTest {
     assertThat(window.failed()).isZero();
     assertThat(window.refused()).isPositive();
     assertThat(window.latencies().getTotalCount()).isEqualTo(APPENDS);
-    // One a millisecond was due, and late: the first by all of the stall, the last by nothing.
+    // One append was due in each millisecond of the stall, so their latencies fall from 300 ms to
+    // about zero.
     assertThat(window.latencies().getMaxValue() / NANOS_PER_MILLI).isGreaterThan(290);
     assertThat(window.latencies().getValueAtPercentile(60) / NANOS_PER_MILLI).isGreaterThan(40);
     assertThat(window.longestPauseNanos() / NANOS_PER_MILLI).isGreaterThan(290);

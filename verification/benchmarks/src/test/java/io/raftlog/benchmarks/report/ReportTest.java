@@ -115,7 +115,10 @@ class ReportTest {
         .contains("- raftlog, random 1 KiB × 1,024: 256 logs ÷ 1 log = **0.30 (0.20–0.40)**");
   }
 
-  /** Returns the page of a run that had only appends, which must leave the other page alone. */
+  /**
+   * Writes a report with only append measurements, and returns its page. Asserts that no other page
+   * is written.
+   */
   private String pageOf(Measurement... runs) throws IOException {
     Results results = new Results(null, List.of(), List.of(runs), List.of(), List.of(), List.of());
     Path page = folder.resolve("benchmarks.md");

@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The scenarios with next to no load: that they end, and name what the report shows. */
+/**
+ * Smoke tests that run the scenarios with minimal load, and check that they finish and produce the
+ * figures that the report shows.
+ */
 @Tag("long")
 class ScenariosTest {
   private static final List<Integer> RECORDS = List.of(3_000);
@@ -99,7 +102,7 @@ class ScenariosTest {
     Map<String, Double> paced = observations.get(0).figures();
     assertThat(paced.get("failed")).isZero();
     assertThat(paced.get("seconds")).isGreaterThan(1.9);
-    // As many as were due: no more, and of both parts.
+    // Both halves of the run must be counted: 500 appends/s for two seconds.
     assertThat(paced.get("appends/s") * paced.get("seconds")).isCloseTo(1_000, offset(0.01));
     assertThat(paced.get("longest pause ms")).isPositive();
     assertThat(paced.get("max ms")).isGreaterThanOrEqualTo(paced.get("p50 ms"));

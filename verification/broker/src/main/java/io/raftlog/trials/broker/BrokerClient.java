@@ -34,7 +34,10 @@ final class BrokerClient {
   final AtomicLong unanswered = new AtomicLong();
   private final Collection<ChildProcess> nodes;
 
-  /** Takes a live view of the nodes. */
+  /**
+   * Creates a client. The collection is not copied, so the client sees nodes that are started
+   * later.
+   */
   BrokerClient(Collection<ChildProcess> nodes) {
     this.nodes = nodes;
   }
@@ -55,7 +58,7 @@ final class BrokerClient {
         .build();
   }
 
-  /** Repeats a call until a node answers it. */
+  /** Retries a call until a node responds. */
   <B extends Message.Builder> B call(String method, MessageOrBuilder request, B response)
       throws InterruptedException {
     return Json.parse(
@@ -79,7 +82,10 @@ final class BrokerClient {
     call("CreateTopic", Topic.newBuilder().setTopic(name), Topic.newBuilder());
   }
 
-  /** Passes on a node's server-sent events, until the reader returns false or the stream ends. */
+  /**
+   * Passes a node's server-sent events to {@code reader}, until the reader returns false or the
+   * stream ends.
+   */
   void follow(String url, String topic, long offset, Predicate<Batch> reader)
       throws InterruptedException {
     URI uri = URI.create(url + "/v1/Follow?topic=" + topic + "&offset=" + offset);

@@ -13,15 +13,15 @@ import java.util.Map;
 
 /** The broker example as a child process. */
 public final class BrokerProcess {
-  /** A file in the trial's directory, with one {@code id=URL} a line. */
+  /** The name of a file in the test's directory, with one {@code id=URL} per line. */
   static final String URLS = "urls";
 
-  /** The id in that file of the trial's receiver of pushes. */
+  /** The id under which the {@link #URLS} file lists the test's endpoint for push deliveries. */
   static final String RECEIVER = "receiver";
 
   private BrokerProcess() {}
 
-  /** Takes the node's id, the trial's directory and the members. */
+  /** Runs the broker. The arguments are the node's id, the test's directory and the members. */
   public static void main(String[] arguments) {
     ServiceProcess.run(() -> start(List.of(arguments)));
   }

@@ -56,7 +56,10 @@ public final class BrokerTrial {
     receiver.start();
   }
 
-  /** Passes the batches that are pushed to a path to a handler, and acknowledges them. */
+  /**
+   * Registers an HTTP endpoint at {@code path} that passes each pushed batch to the handler, and
+   * then acknowledges it.
+   */
   static void receivePushes(HttpServer receiver, String path, Consumer<List<Message>> handler) {
     receiver.createContext(
         path,
@@ -92,7 +95,10 @@ public final class BrokerTrial {
     }
   }
 
-  /** Chooses the HTTP ports first, because every node tells the page all URLs. */
+  /**
+   * Starts the nodes. The HTTP ports are chosen in advance, because each node gives the web page
+   * the URLs of all nodes.
+   */
   private void open() throws IOException, InterruptedException {
     Map<String, String> addresses;
     do {
@@ -140,7 +146,10 @@ public final class BrokerTrial {
     console.say("-Dmode=serve keeps the nodes and their page running");
   }
 
-  /** Replaces a topic while two nodes are down. They find it when they are back. */
+  /**
+   * Deletes and recreates a topic while two nodes are down. Those nodes learn of the new topic when
+   * they restart.
+   */
   private void useNewTopic() throws InterruptedException {
     String topic = "spare";
     client.call("DeleteTopic", TopicName.newBuilder().setTopic(topic), Empty.newBuilder());

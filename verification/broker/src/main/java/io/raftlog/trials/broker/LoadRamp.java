@@ -23,9 +23,9 @@ import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
 /**
- * Publishes at a rate that rises and falls in stages, and checks thresholds. Requests leave on
- * schedule whatever the answers do, and latency counts from the scheduled time. Owned by the
- * trial's main thread.
+ * Publishes at a rate that rises and falls in stages, and checks thresholds. Requests are sent on
+ * schedule without waiting for responses, and latency is measured from the scheduled time, which
+ * avoids coordinated omission. Owned by the test's main thread.
  */
 final class LoadRamp {
   private static final String TOPIC = "load";
@@ -33,7 +33,10 @@ final class LoadRamp {
   private static final int MAX_IN_FLIGHT = 500;
   private static final int DRAIN_SECONDS = 30;
 
-  /** Changes the rate evenly, from the last stage's rate to this one. */
+  /**
+   * A period in which the request rate changes linearly from the previous stage's rate to {@code
+   * rate}.
+   */
   record Stage(int seconds, int rate) {
     static Stage parse(String text) {
       String[] parts = text.strip().split("s:", -1);
@@ -43,14 +46,14 @@ final class LoadRamp {
           parts[1].equals("0") ? 0 : Options.number("a stage's rate", parts[1], 100_000));
     }
 
-    /** How many requests are due in the first milliseconds of this stage. */
+    /** How many requests are due in the first {@code millis} milliseconds of this stage. */
     long due(int fromRate, long millis) {
       double time = millis / 1e3;
       return Math.round(fromRate * time + (rate - fromRate) * time * time / (2 * seconds));
     }
   }
 
-  /** A figure must stay below a bound. */
+  /** An upper bound for one metric: a latency percentile or the failure rate. */
   record Threshold(String figure, double bound) {
     static Threshold parse(String text) {
       Matcher parts =
@@ -110,7 +113,7 @@ final class LoadRamp {
     judge(console);
   }
 
-  /** A request without room counts as failed. */
+  /** Sends one request. If too many requests are in flight, it is skipped and counts as failed. */
   private void publish(BrokerClient client, long dueNanos) {
     if (!room.tryAcquire()) {
       return;

@@ -11,7 +11,7 @@ import java.util.Set;
 
 /** Records what one subscriber or group has received, and checks it. Thread-safe. */
 final class Receiver {
-  /** What the broker promises a kind of subscriber. */
+  /** The delivery guarantee that the broker gives to a kind of subscriber. */
   enum Promise {
     ONCE_IN_ORDER,
     AT_LEAST_ONCE_IN_ORDER,
@@ -37,7 +37,10 @@ final class Receiver {
     return offsets.size();
   }
 
-  /** Compares the deliveries with the confirmed texts by offset. Returns a line for the report. */
+  /**
+   * Compares the deliveries with the acknowledged messages, given as texts by offset. Returns a
+   * line for the report.
+   */
   synchronized String check(Map<Long, String> confirmed) {
     Set<Long> seen = new HashSet<>();
     for (Message message : deliveries) {

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
 
-/** Follows two messages through the broker, with a line for each step. */
+/** Follows two messages through the broker, and prints a line for each step. */
 record Tour(ProcessCluster cluster, Console console, HttpServer receiver) {
   private static final String TOPIC = "news";
   private static final String READER = "reader";

@@ -38,8 +38,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Publishers and subscribers of one topic, each on a thread and on random nodes. Owned by the
- * trial's main thread.
+ * Runs publishers and subscribers of one topic. Each has its own thread, and calls random nodes.
+ * Owned by the test's main thread.
  */
 final class Traffic {
   static final String TOPIC = "orders";
@@ -182,7 +182,7 @@ final class Traffic {
     }
   }
 
-  /** Queues the texts of a WebSocket, and an empty one at its end. */
+  /** Queues the text messages of a WebSocket. An empty string marks the end of the connection. */
   private static final class Frames implements WebSocket.Listener {
     private final BlockingQueue<String> texts = new LinkedBlockingQueue<>();
     private final StringBuilder text = new StringBuilder();
@@ -213,7 +213,10 @@ final class Traffic {
     }
   }
 
-  /** Waits until every subscriber has this many messages more than are confirmed now. */
+  /**
+   * Waits until every subscriber has received {@code messages} more messages than have been
+   * acknowledged to the publishers so far.
+   */
   void awaitMore(int messages) throws InterruptedException {
     int wanted = confirmed.size() + messages;
     await(

@@ -1,4 +1,7 @@
-/** Runs the broker example in processes: under load, killed, and in a browser. */
+/**
+ * End-to-end tests that run the broker example in separate processes. They apply load, kill nodes,
+ * and drive the web page in a browser.
+ */
 @NullMarked
 package io.raftlog.trials.broker;
 

@@ -10,7 +10,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The trial's checks can fail. */
+/** Tests the broker test's own delivery checks and load schedule. */
 @Tag("long")
 class ChecksTest {
   private static String check(Promise promise, long... offsets) {

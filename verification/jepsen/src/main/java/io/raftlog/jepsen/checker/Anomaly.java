@@ -2,39 +2,45 @@ package io.raftlog.jepsen.checker;
 
 import java.util.Locale;
 
-/** The anomalies that a run can have. The names are Jepsen's where it has one. */
+/**
+ * The anomalies that the checkers detect. Jepsen's name is used wherever Jepsen defines the same
+ * anomaly.
+ */
 public enum Anomaly {
   /** An acknowledged record is not in the log. */
   LOST_WRITE,
-  /** A producer's sequence is in the log twice. */
+  /** The same producer id and sequence number appear twice in the log. */
   DUPLICATE,
-  /** Different records at one offset: on two nodes, or in the log and in an answer. */
+  /** Two nodes, or the log and a response, disagree about the record at an offset. */
   INCONSISTENT_OFFSETS,
-  /** Aborted read: a record was read although all of its appends were definitely refused. */
+  /** Aborted read: a record was read although all of its appends were definitely rejected. */
   G1A,
-  /** A record was read that no client sent, or with other bytes than were sent. */
+  /** A read returned a record that no client sent, or whose bytes differ from what was sent. */
   UNSENT,
   /** At the end, a node lacks a record that others have, or could not be read completely. */
   UNSEEN,
-  /** A read skipped offsets, or came back empty below the end. */
+  /**
+   * A read skipped offsets, or returned no records although its offset was below the end offset.
+   */
   POLL_SKIP,
-  /** In a session, a read saw less of the log than one that had returned before it began. */
+  /** A read saw less of the log than an earlier, completed read in the same process. */
   NONMONOTONIC_POLL,
-  /** A producer's records are not in the order of their sequences. */
+  /** A producer's records are not in sequence number order. */
   NONMONOTONIC_SEND,
   /** A linearizable read missed a record, or the order of the log contradicts real time. */
   STALE_READ,
-  /** After its append was acknowledged, a session did not see the record. */
+  /** A read missed a record whose append the same process had already acknowledged. */
   READ_YOUR_WRITES,
   /**
-   * A producer was told that it is unknown, or to repeat records that are proven to be in the log.
+   * The log lost a producer's state: it reported the producer as unknown, or expected a sequence
+   * number that it had already stored.
    */
   FORGOTTEN_PRODUCER,
-  /** A durable subscription resumed before its committed position. */
+  /** A durable subscription resumed before its committed offset. */
   LOST_COMMIT,
-  /** A durable subscription resumed at a position that was never committed. */
+  /** A durable subscription resumed at an offset that was never committed. */
   PHANTOM_COMMIT,
-  /** A consumer moved the position after another consumer had become the owner. */
+  /** A consumer advanced the committed offset after another consumer had become the owner. */
   ZOMBIE_COMMIT,
   /** A record was delivered to no consumer of a subscription. */
   UNDELIVERED,
@@ -44,27 +50,36 @@ public enum Anomaly {
   EARLY_TRIM,
   /** Nodes end with different start offsets, or a read returned a record after its trim. */
   INCONSISTENT_START,
-  /** A node whose disk was emptied did not get its vote back. */
+  /** A node whose disk was wiped did not get its vote back. */
   NOT_READMITTED,
-  /** A change of members did not complete, or a removed node did not learn of it. */
+  /** A membership change did not complete, or a removed node did not learn of its removal. */
   NOT_CHANGED,
-  /** A created log is not on a node in the end, or two calls for one name got different logs. */
+  /**
+   * A log created at runtime is missing from a node at the end, or two {@code createLog} calls for
+   * the same name returned different logs.
+   */
   LOST_LOG,
   /** A deleted log was found again, or a node has a log that no call can have created. */
   UNDELETED_LOG,
   /** A created log has no leader on a node, long after all faults were healed. */
   LEADERLESS_LOG,
-  /** A command's answer is not the model's, or a request id got two different answers. */
+  /**
+   * A command's result differs from the reference model's, or one request id got two different
+   * results.
+   */
   WRONG_ANSWER,
-  /** A query saw a state that the model never has, or a node does not end in the model's state. */
+  /**
+   * A query returned a state that the reference model never reaches, or a node's final state
+   * differs from the model's.
+   */
   WRONG_STATE,
   /** The order of commands and queries contradicts real time. */
   STALE_STATE,
-  /** An answer that the contract does not allow. */
+  /** An operation failed with an exception that the API contract does not allow. */
   UNEXPECTED_ERROR,
   /**
-   * The members of a majority could all reach each other, and no append was acknowledged for too
-   * long.
+   * The cluster made no progress for too long, although a majority of the members could reach each
+   * other.
    */
   UNAVAILABLE,
   /** A process, a node or its state machine stopped by itself, or a node failed to start. */

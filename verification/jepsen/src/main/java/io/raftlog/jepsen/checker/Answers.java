@@ -10,9 +10,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Checks that operations failed only with exceptions that the contract allows, and that no producer
- * had to repeat records that were proven to be in the log. {@link Trims} checks each answer that a
- * record was trimmed.
+ * Checks that operations failed only with exceptions that the API contract allows, and that no
+ * producer was asked to resend records that were known to be in the log. {@link Trims} checks the
+ * responses that report a trimmed offset.
  */
 final class Answers {
   /**
@@ -54,7 +54,7 @@ final class Answers {
           Event.TRIMMED,
           "NoAnswer");
 
-  /** The further errors of an append through a registered producer. */
+  /** The additional errors with which an append through a registered producer may fail. */
   private static final Set<String> REGISTERED_ERRORS =
       Set.of("ProducerFencedException", NodeMain.NO_SUCH_PRODUCER);
 

@@ -19,19 +19,19 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Availability {
   /**
-   * The longest time without an acknowledged append: 20 s. This is enough for more than ten
+   * The maximum allowed time without an acknowledged append: 20 s. This is enough for more than ten
    * elections in a row; nearly always, one or two elections find a leader.
    */
   static final long BOUND_MICROS = TimeUnit.SECONDS.toMicros(20);
 
   /**
-   * The time of one fault, from its begin until it was healed.
+   * The period from the injection of one fault until it was healed.
    *
    * @param fault the fault's name
-   * @param value details, such as the nodes
+   * @param value details, such as the affected nodes
    * @param fromMicros when the fault began
    * @param toMicros when the fault was healed
-   * @param majority the share of the time in which a majority could reach each other, 0 to 1
+   * @param majority the fraction of the time in which a majority could reach each other, 0 to 1
    * @param acknowledged number of appends that were acknowledged in that time
    * @param longestGapMicros the longest time without an acknowledged append while a majority could
    *     reach each other
@@ -67,7 +67,7 @@ public final class Availability {
   }
 
   /**
-   * Finds the times in which progress is required: a majority could reach each other, and clients
+   * Finds the periods in which progress is required: a majority could reach each other, and clients
    * were running.
    */
   private void findRequired(RecordedRun run) {
@@ -170,7 +170,7 @@ public final class Availability {
     }
   }
 
-  /** The times of all faults, in the order in which they were healed. */
+  /** Returns one window for each fault, in the order in which the faults were healed. */
   public List<Window> windows() {
     return List.copyOf(windows);
   }
@@ -186,7 +186,7 @@ public final class Availability {
   }
 
   /**
-   * The share of seconds with an acknowledged append, 0 to 1, among the full seconds in which
+   * The fraction of seconds with an acknowledged append, 0 to 1, among the full seconds in which
    * progress was required.
    */
   public double share() {

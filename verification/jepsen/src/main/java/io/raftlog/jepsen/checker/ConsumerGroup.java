@@ -38,7 +38,10 @@ final class ConsumerGroup {
     }
   }
 
-  /** Returns 0 for a duplicate whose offset is no longer known. */
+  /**
+   * Returns the offset after the append's last record, or 0 for a duplicate whose offset is no
+   * longer known.
+   */
   private static long endOffset(Operation append) {
     long offset = Objects.requireNonNull(append.completed()).number("offset");
     return offset < 0 ? 0 : offset + append.invoked().number("count");

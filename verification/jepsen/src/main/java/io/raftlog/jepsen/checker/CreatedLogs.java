@@ -10,22 +10,29 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks which created logs exist: in the answers of {@code createLog}, and on all nodes at the
- * end. Calls name a log as {@code NAME#LIFE}, and nodes as {@code NAME@FORMATION}, its id.
+ * Checks that logs created at runtime exist until they are deleted, and no longer. It examines the
+ * results of {@code createLog}, and the logs that each node lists at the end.
+ *
+ * <p>Log names are reused. The history therefore identifies a log as {@code NAME#LIFE} in calls,
+ * where LIFE counts the client's logs. Nodes report the log's id, {@code NAME@FORMATION}, where
+ * FORMATION is the random id that the log received at bootstrap.
  */
 final class CreatedLogs {
   private final RecordedRun run;
   private final Findings findings;
 
-  /** The id of each log whose deletion was not called, by {@code NAME#LIFE}. */
+  /** The ids of the logs that no client has tried to delete, by {@code NAME#LIFE}. */
   private final Map<String, String> existing = new LinkedHashMap<>();
 
-  /** The ids of the logs whose deletion was called, by {@code NAME#LIFE}. */
+  /** The ids of the logs that a client has tried to delete, by {@code NAME#LIFE}. */
   private final Map<String, String> deleting = new HashMap<>();
 
   private final Set<String> deletedIds = new HashSet<>();
 
-  /** Names that may exist at the end, because a call has failed and may take effect at any time. */
+  /**
+   * Names of logs that may or may not exist at the end, because a failed {@code createLog} call can
+   * still take effect.
+   */
   private final Set<String> uncertainNames = new HashSet<>();
 
   CreatedLogs(RecordedRun run, Findings findings) {

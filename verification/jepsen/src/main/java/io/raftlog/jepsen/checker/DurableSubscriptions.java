@@ -13,8 +13,9 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * Checks durable subscriptions: the positions at which they resumed, that only the owner moved
- * them, and that every record was delivered. {@link Reads} checks the delivered records.
+ * Checks that each durable subscription resumed at its committed offset, that only its current
+ * owner advanced that offset, and that every record was delivered. {@link Reads} checks the
+ * contents of the delivered records.
  */
 final class DurableSubscriptions {
   /**
@@ -101,8 +102,9 @@ final class DurableSubscriptions {
   }
 
   /**
-   * Checks that each claim returned the highest position that was committed before it, or a later
-   * one, and that it was really committed.
+   * Checks the offset at which each claim resumed the subscription. The offset must be at least as
+   * high as every commit acknowledged before the claim. Unless it is 0, some consumer must have
+   * tried to commit it.
    */
   private void positions(Calls calls) {
     Highest committed = new Highest();
@@ -126,7 +128,10 @@ final class DurableSubscriptions {
     }
   }
 
-  /** Checks that no consumer moved the position after a later claim of another had succeeded. */
+  /**
+   * Checks that no consumer advanced the committed offset after a newer owner had claimed the
+   * subscription.
+   */
   private void owners(Calls calls) {
     Highest invoked = new Highest();
     for (Operation claim : byCompletion(calls.claims)) {

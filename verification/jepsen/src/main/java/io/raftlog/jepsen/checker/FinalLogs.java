@@ -80,8 +80,9 @@ final class FinalLogs {
   }
 
   /**
-   * Checks that acknowledged records are in the log. Only the first record's offset is known:
-   * earlier calls may have split a list, so that its records are not next to each other.
+   * Checks that acknowledged records are in the log. Only the offset of an append's first record is
+   * compared. Earlier attempts may have stored part of the batch, so its records need not be
+   * adjacent.
    */
   private void acknowledged(Map<RecordKey, Integer> offsets) {
     for (Append append : run.history().appends()) {

@@ -39,7 +39,7 @@ public final class Findings {
     }
   }
 
-  /** The number of anomalies of each kind that was found. */
+  /** Returns how many anomalies of each kind were found. */
   public Map<Anomaly, Integer> counts() {
     return Collections.unmodifiableMap(counts);
   }

@@ -12,17 +12,21 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Checks the state machine against a model, which applies each answered request once, in the order
- * of the offsets. Clients repeat a request until it is answered, so these are all commands.
+ * Checks the replicated state machine against a reference model, which applies each successful
+ * request once, in offset order. Clients retry every request until it succeeds, so the model sees
+ * all commands in the log.
  */
 final class MachineModel {
   private final RecordedRun run;
   private final Findings findings;
 
-  /** The model's state after each number of commands. */
+  /** Element n is the model's state after n commands. */
   private final List<String> states = new ArrayList<>();
 
-  /** When the request of each command was first called, in the model's order. */
+  /**
+   * The time at which each command was first submitted, in the order in which the model applied the
+   * commands.
+   */
   private final List<Long> calledMicros = new ArrayList<>();
 
   MachineModel(RecordedRun run, Findings findings) {
@@ -43,7 +47,10 @@ final class MachineModel {
     }
   }
 
-  /** Returns false at the first wrong answer, because all later ones depend on it. */
+  /**
+   * Applies the commands to the model and compares the results. Returns false at the first
+   * mismatch, because all later results would differ too.
+   */
   private boolean replay(List<Operation> submits) {
     Map<String, Long> firstCalls = new HashMap<>();
     submits.forEach(call -> firstCalls.putIfAbsent(call.argument(), call.invoked().micros()));
@@ -77,8 +84,9 @@ final class MachineModel {
   }
 
   /**
-   * A command and a linearizable query follow all that any node had answered before their call. A
-   * local query follows the commands that its process had answered.
+   * Checks real-time order. A command or a linearizable query must see every command that any node
+   * had reflected in a response before the call began. A local query must only see the commands
+   * that its own process had acknowledged.
    */
   private void checkRealTime(List<Operation> submits, List<Operation> queries) {
     Highest seen = new Highest();
@@ -109,7 +117,7 @@ final class MachineModel {
     }
   }
 
-  /** The successful ones among some operations, in an order. */
+  /** Returns only the successful operations, in the given order. */
   private static List<Operation> sorted(List<Operation> operations, Comparator<Operation> order) {
     return operations.stream().filter(Operation::ok).sorted(order).toList();
   }
@@ -118,7 +126,9 @@ final class MachineModel {
     return query.invoked().process().startsWith(Event.FINAL);
   }
 
-  /** The number of commands that the machine had applied. */
+  /**
+   * Returns how many commands the state machine had applied, according to the operation's result.
+   */
   private static int count(Operation operation) {
     return Integer.parseInt(operation.result().split(":", 2)[0]);
   }

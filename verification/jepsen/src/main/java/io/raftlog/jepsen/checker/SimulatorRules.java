@@ -11,8 +11,8 @@ import java.util.Map;
 /** Runs the simulator's checkers on a recorded run. */
 final class SimulatorRules {
   /**
-   * The anomalies that only the simulator's checkers find. The checkers of this package find and
-   * count the others.
+   * Maps the simulator's rule names to the anomalies that only its checkers detect. The checkers in
+   * this package detect and count all other anomalies.
    */
   private static final Map<String, Anomaly> ANOMALIES =
       Map.of(

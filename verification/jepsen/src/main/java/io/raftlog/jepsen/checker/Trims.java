@@ -11,15 +11,15 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Checks where the log began: in each answer that a record was trimmed, and on all nodes at the
- * end.
+ * Checks that the log was trimmed correctly. It examines the start offset in each {@code
+ * OffsetTrimmedException}, and the start offset of each node at the end.
  */
 final class Trims {
   private final RecordedRun run;
   private final Findings findings;
   private final boolean hasRetention;
 
-  /** The positions for which commit was called, by the name of the subscription. */
+  /** The offsets that consumers tried to commit over time, by subscription name. */
   private final Map<String, Highest> positions = new TreeMap<>();
 
   private final Highest starts = new Highest();
@@ -62,7 +62,11 @@ final class Trims {
     }
   }
 
-  /** A delivery passes only if another consumer of its subscription has committed the record. */
+  /**
+   * Checks an operation that failed because its offset was trimmed. Every subscription must have
+   * tried to commit up to the reported start offset. A delivery may therefore fail in this way only
+   * if another consumer of its subscription has committed the record.
+   */
   private void checkTrimmed(Operation operation) {
     long start = answer(operation).number("detail");
     long micros = answer(operation).micros();
@@ -83,7 +87,11 @@ final class Trims {
     startsOfSession(operation.invoked()).add(micros, start);
   }
 
-  /** A local read knows the trims that its session has reported; a linearizable read knows all. */
+  /**
+   * Checks that a successful read did not begin at an offset already reported as trimmed. A local
+   * read must respect the trims that its own process has reported, and a linearizable read must
+   * respect all reported trims.
+   */
   private void checkRetained(Operation read) {
     Event call = read.invoked();
     Highest known = call.text("linearizable").equals("true") ? starts : startsOfSession(call);

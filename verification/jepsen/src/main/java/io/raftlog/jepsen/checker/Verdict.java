@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The verdict on a run.
+ * The result of checking a recorded run.
  *
  * @param findings the anomalies
  * @param brokenRules messages of the simulator's checkers about broken rules
@@ -21,7 +21,8 @@ public record Verdict(Findings findings, List<String> brokenRules, Availability 
     run.createdLogs()
         .forEach(
             (id, log) -> {
-              // A log that was not read is reported as lost, leaderless, unseen or unresolved.
+              // Skip a log that has no final read. Other checks report it as lost, leaderless,
+              // unseen or unresolved.
               if (!log.finalLogs().isEmpty()) {
                 String prefix = "log " + id + ": ";
                 checkLog(log, findings.prefixed(prefix)).forEach(rule -> broken.add(prefix + rule));

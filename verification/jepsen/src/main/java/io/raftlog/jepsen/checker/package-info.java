@@ -1,6 +1,7 @@
 /**
- * Checks a recorded run: start with {@link io.raftlog.jepsen.checker.Verdict}. The rules are the
- * simulator's. This package also counts the anomalies, under the names that Jepsen has for them.
+ * Checks a recorded run for anomalies. Start reading at {@link io.raftlog.jepsen.checker.Verdict}.
+ * The checkers apply the same rules as the simulator, and also count the anomalies under their
+ * Jepsen names.
  */
 @NullMarked
 package io.raftlog.jepsen.checker;

@@ -4,10 +4,10 @@ import io.raftlog.jepsen.history.Event;
 import java.util.List;
 
 /**
- * A node's answer to a request.
+ * A node's response to a request of the harness.
  *
  * @param kind whether the request succeeded
- * @param fields the fields after the kind in the answer's line
+ * @param fields the fields after the kind in the response line
  */
 public record Answer(Kind kind, List<String> fields) {
   /** The outcomes of a request. */
@@ -20,7 +20,7 @@ public record Answer(Kind kind, List<String> fields) {
     INFO
   }
 
-  /** Stands for a missing answer: the connection broke, or the answer took too long. */
+  /** Represents a missing response: the connection broke, or the request timed out. */
   public static final Answer NONE = new Answer(Kind.INFO, List.of("NoAnswer", "-1"));
 
   static Answer parse(String[] line) {

@@ -12,11 +12,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Base class of clients. Each client has its own thread, which makes a step at random times and
- * handles answers in between.
+ * Base class of the workload clients. Each client has its own thread, which calls {@link #step} at
+ * random intervals and handles responses in between.
  */
 abstract class Client {
-  /** The longest time to wait for an answer. It is longer than the nodes' append timeout. */
+  /**
+   * The response timeout, after which the connection is closed. It is longer than the nodes' append
+   * timeout.
+   */
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(12);
 
   /** How long a client waits before it connects again to a node that it could not reach. */
@@ -31,8 +34,8 @@ abstract class Client {
   private final Map<String, Long> avoidUntil = new HashMap<>();
 
   /**
-   * Answers to handle, added by the connections' threads. Bounded by the number of requests without
-   * an answer.
+   * Response handlers that the connections' threads have queued for this client's thread. The
+   * number of requests in flight bounds the queue.
    */
   private final LinkedBlockingQueue<Runnable> mailbox = new LinkedBlockingQueue<>();
 
@@ -60,7 +63,7 @@ abstract class Client {
     this.thread.setDaemon(true);
   }
 
-  /** Makes the next calls, if any. */
+  /** Sends the client's next requests, if any. */
   abstract void step();
 
   /** Whether all operations are complete, so that the client may stop. */
@@ -88,7 +91,7 @@ abstract class Client {
     thread.interrupt();
   }
 
-  /** Ends the thread. Open requests complete without an answer. */
+  /** Stops the thread and waits for it. Requests in flight complete with {@link Answer#NONE}. */
   void end() throws InterruptedException {
     interrupt();
     thread.join();
@@ -124,7 +127,7 @@ abstract class Client {
     return answer -> mailbox.add(() -> handler.accept(answer));
   }
 
-  /** Picks a node that has a process, or returns null if none has. */
+  /** Picks a random node whose process is running or paused. Returns null if all nodes are down. */
   final @Nullable String anyNode() {
     List<String> running = servers.running();
     return running.isEmpty() ? null : running.get(random.nextInt(running.size()));

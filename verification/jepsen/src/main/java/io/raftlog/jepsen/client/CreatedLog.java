@@ -5,10 +5,11 @@ import java.net.InetSocketAddress;
 import java.util.List;
 
 /**
- * Directs the requests of clients to one created log.
+ * Directs the requests of clients to one log that was created at runtime.
  *
  * @param servers the nodes
- * @param id {@code NAME@FORMATION}; a later log of the same name has another formation id
+ * @param id the log's name and formation id, as {@code NAME@FORMATION}; a later log of the same
+ *     name has another formation id
  */
 record CreatedLog(Servers servers, String id) implements Servers {
   @Override

@@ -59,13 +59,14 @@ public final class FinalReads {
   }
 
   /**
-   * Records which created logs a node has, when all of them have a leader or the time is up. Then
-   * reads each that has one.
+   * Waits until all of a node's runtime-created logs have a leader, or until the timeout, and
+   * writes their ids to the history. Then reads each log that has a leader.
    *
-   * @return whether all was read in time
+   * @return whether all reads completed in time
    */
   public boolean readCreatedLogs(String node, long seconds) throws InterruptedException {
-    // A deletion completes when the node has applied all earlier changes, also if it finds no log.
+    // Use the deletion of a nonexistent log as a barrier: it completes only after the node has
+    // applied all earlier creations and deletions.
     if (!await(node, "delete none", Answer::ok, seconds).ok()) {
       return false;
     }
@@ -89,9 +90,9 @@ public final class FinalReads {
   }
 
   /**
-   * Reads the state of a node's machine.
+   * Queries a node's state machine linearizably, and writes the result to the history.
    *
-   * @return whether the node answered in time
+   * @return whether the node responded in time
    */
   public boolean readMachine(String node, long seconds) throws InterruptedException {
     String process = Event.FINAL + node;
@@ -101,7 +102,10 @@ public final class FinalReads {
     return answer.ok();
   }
 
-  /** Repeats a request until its answer is as wanted or the time is up. Returns the last answer. */
+  /**
+   * Retries a request until the response matches {@code wanted} or the timeout expires. Returns the
+   * last response.
+   */
   private Answer await(String node, String request, Predicate<Answer> wanted, long seconds)
       throws InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 final class GroupClient extends Client {
   private final BitSet handled = new BitSet();
 
-  /** The processes with an unanswered request. */
+  /** The processes to which a poll is in flight. */
   private final Set<String> polled = new HashSet<>();
 
   GroupClient(SplittableRandom random, HistoryWriter history, Servers servers, double stepMillis) {

@@ -9,15 +9,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates one log after another. Each call goes through a random node, and is repeated until it
- * succeeds. Owned by the client's thread.
+ * A workload client that creates, uses and deletes one log after another. Each call goes through a
+ * random node, and is retried until it succeeds. Owned by the client's thread.
  *
  * <ol>
- *   <li>It creates a log, often through two nodes at once.
- *   <li>Two producers and a reader use the log for some seconds, and complete their operations.
- *   <li>Some logs stay until the end of the run. Each of the others is read completely and deleted.
- *   <li>The next log has the name of the deleted one. If a call of the deletion has failed, it has
- *       a new name, because that call may still take effect.
+ *   <li>It creates a log, often through two nodes concurrently.
+ *   <li>Two producers and a reader use the log for a few seconds, and complete their operations.
+ *   <li>The log either stays until the end of the run, or is read completely and deleted.
+ *   <li>The next log reuses the name of the deleted log. If a deletion attempt failed, the next log
+ *       gets a new name instead, because that attempt may still take effect.
  * </ol>
  */
 final class LogCreator extends Client {
@@ -44,7 +44,9 @@ final class LogCreator extends Client {
   private int nameNumber;
   private boolean needsNewName;
 
-  /** Counts this client's logs. All calls for one log have the same number. */
+  /**
+   * The serial number of the current log. It distinguishes logs of the same name in the history.
+   */
   private int life;
 
   private String id = "";
@@ -154,7 +156,10 @@ final class LogCreator extends Client {
     }
   }
 
-  /** Reads the next records. The checkers take them as the final log. */
+  /**
+   * Reads the next batch of the log that is about to be deleted. The checkers treat these reads as
+   * the log's final contents.
+   */
   private void read() {
     @Nullable NodeConnection connection = connectToAny();
     if (connection == null) {

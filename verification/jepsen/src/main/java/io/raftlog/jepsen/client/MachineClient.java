@@ -9,9 +9,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Submits commands to the state machine, and queries it, through random nodes. It repeats each
- * request id until it has an answer, so that the checker knows all commands. It also repeats ids
- * that have one. Owned by the client's thread.
+ * Submits commands to the state machine, and queries it, through random nodes. It retries each
+ * request until it succeeds, so that the checker knows every command in the log. It also resubmits
+ * some successful requests, to test deduplication by request id. Owned by the client's thread.
  */
 final class MachineClient extends Client {
   private record Request(String id, long firstNanos) {}
@@ -21,7 +21,10 @@ final class MachineClient extends Client {
   private static final double SENDS_TWICE = 0.1;
   private static final double REPEATS_LATER = 0.2;
 
-  /** Long enough for restarts and snapshots, and much shorter than the expiry of request ids. */
+  /**
+   * The delay before a request is deliberately resubmitted. It is long enough for restarts and
+   * snapshots to happen, and much shorter than the expiry of request ids.
+   */
   private static final long LATER_NANOS = TimeUnit.SECONDS.toNanos(15);
 
   private final Deque<Request> unanswered = new ArrayDeque<>();

@@ -23,8 +23,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to a node's control port. Thread-safe. Every request gets exactly one answer; it is
- * {@link Answer#NONE} if the connection breaks first.
+ * A connection to a node's control port. Thread-safe. Every request gets exactly one response,
+ * which is {@link Answer#NONE} if the connection breaks first.
  */
 public final class NodeConnection implements Closeable {
   private record Request(long sentNanos, Consumer<Answer> handler) {}
@@ -64,7 +64,7 @@ public final class NodeConnection implements Closeable {
    *
    * @param address the node's control port
    * @return the connection
-   * @throws IOException if no node answers at the address
+   * @throws IOException if no node responds at the address
    */
   public static NodeConnection open(InetSocketAddress address) throws IOException {
     return open(address, "");
@@ -97,7 +97,7 @@ public final class NodeConnection implements Closeable {
    * Sends a request.
    *
    * @param request the request without its number
-   * @param handler receives the answer, on a thread of this connection or of a caller
+   * @param handler receives the response, on a thread of this connection or of a caller
    */
   public void send(String request, Consumer<Answer> handler) {
     lock.lock();
@@ -117,7 +117,7 @@ public final class NodeConnection implements Closeable {
     handler.accept(Answer.NONE);
   }
 
-  /** Sends a request and waits for the answer. Returns {@link Answer#NONE} after the timeout. */
+  /** Sends a request and waits for the response. Returns {@link Answer#NONE} after the timeout. */
   public Answer ask(String request, long timeoutMillis) throws InterruptedException {
     CompletableFuture<Answer> answer = new CompletableFuture<>();
     send(request, answer::complete);
@@ -130,7 +130,7 @@ public final class NodeConnection implements Closeable {
     }
   }
 
-  /** Closes the connection if a request has had no answer for longer than a limit. */
+  /** Closes the connection if any request has been in flight for longer than {@code maxNanos}. */
   void closeIfStuck(long maxNanos) {
     lock.lock();
     try {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Makes payloads whose bytes all follow from the record's key, so that every byte of a read can be
+ * Generates payloads deterministically from the record's key, so that every byte of a read can be
  * checked.
  */
 final class Payloads {

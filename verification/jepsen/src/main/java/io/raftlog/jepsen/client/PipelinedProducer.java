@@ -5,9 +5,9 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends many appends without waiting for answers, and changes the node now and then. After a
- * failure it resends from the first sequence that is not proven to be in the log, sometimes before
- * it has the outcomes of its other calls.
+ * Pipelines appends without waiting for responses, and occasionally switches to another node. After
+ * a failure it resends from the first sequence number that is not known to be in the log, sometimes
+ * while earlier appends are still in flight.
  */
 final class PipelinedProducer extends ProducerClient {
   private static final double CHANGES_NODE = 0.05;

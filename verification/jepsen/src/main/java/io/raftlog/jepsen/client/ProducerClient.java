@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * Appends the records of one producer until all are in the log. After any failure it repeats the
- * call with the same sequence, like the simulator's producers. The subclass decides in which order
- * and how often sequences are called.
+ * Appends the records of one producer until all are in the log. After any failure it retries with
+ * the same sequence number, like the simulator's producers. The subclass decides in which order and
+ * how often each sequence number is sent.
  */
 abstract class ProducerClient extends Client {
   /** One call of append. */
@@ -23,15 +23,15 @@ abstract class ProducerClient extends Client {
 
   private final Set<Attempt> outstanding = new HashSet<>();
 
-  /** For each sequence, the number of calls that may have appended it, or still may. */
+  /** For each sequence number, how many attempts may have appended it or may still do so. */
   private final Map<Long, Integer> possible = new HashMap<>();
 
   private final Map<Long, Integer> versions = new HashMap<>();
 
-  /** All records with lower sequences are proven to be in the log. */
+  /** The first sequence number that is not yet known to be in the log. */
   private long proven;
 
-  /** The end of the called sequences, exclusive. */
+  /** The highest sequence number sent so far, plus one. */
   private long called;
 
   ProducerClient(
@@ -43,7 +43,7 @@ abstract class ProducerClient extends Client {
     super(name, random, history, servers, stepMillis);
   }
 
-  /** Called when a call has failed. */
+  /** Called when an append has failed. {@code definitely} is true if it certainly had no effect. */
   abstract void onFailure(boolean definitely);
 
   final long proven() {
@@ -60,9 +60,9 @@ abstract class ProducerClient extends Client {
   }
 
   /**
-   * Draws the number of records for a call that begins at a sequence. All of them have the same
-   * version. If all calls with the sequence were refused for good, it may get a new version, and
-   * with it another payload.
+   * Chooses a random batch size for an append that starts at {@code sequence}. All records of a
+   * batch have the same payload version. If every earlier attempt with this sequence number was
+   * definitely rejected, the sequence number may get a new version, and thus a different payload.
    */
   final int drawList(long sequence, double probability) {
     Integer calls = possible.get(sequence);

@@ -5,7 +5,7 @@ import io.raftlog.jepsen.history.HistoryWriter;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** Reads on random nodes, from random offsets, with both consistencies. */
+/** Performs local and linearizable reads on random nodes, from random offsets. */
 final class ReaderClient extends Client {
   private static final int MAX_OUTSTANDING = 8;
   private static final int MAX_RECORDS = 20;
@@ -56,8 +56,8 @@ final class ReaderClient extends Client {
   }
 
   /**
-   * Draws an offset: at the end, slightly beyond it, shortly before it, or anywhere from shortly
-   * before the start on.
+   * Picks a random offset: the end offset, slightly beyond it, slightly before it, or anywhere in
+   * the log. The last case includes a few offsets that are already trimmed.
    */
   private long offset() {
     double drawn = random.nextDouble();
@@ -83,8 +83,8 @@ final class ReaderClient extends Client {
   }
 
   /**
-   * Writes the result of a read to the history. Returns the end of the log from the answer, or 0 if
-   * the answer has none.
+   * Writes the result of a read to the history. Returns the log's end offset from the response, or
+   * 0 if the response does not include it.
    */
   static long record(HistoryWriter history, String process, long op, long offset, Answer answer) {
     if (answer.ok()) {

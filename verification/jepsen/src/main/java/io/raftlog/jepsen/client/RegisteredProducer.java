@@ -7,12 +7,12 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends through a registered {@code Producer}. After a failure, and now and then without one, it
- * registers its id again on any node, and resumes after the last sequence. It does not wait for the
- * appends of the earlier registration, which must be fenced.
+ * Appends through a registered {@code Producer}. After a failure, and occasionally at random, it
+ * registers its id again on a random node, and resumes after the last sequence. It does not wait
+ * for the appends of the earlier registration, which must be fenced.
  *
- * <p>Each registration has payloads of its own version. So a record belongs to exactly one call,
- * and the checkers notice every record whose call was refused.
+ * <p>Each registration uses its own payload version. A record therefore belongs to exactly one
+ * call, and the checkers notice any stored record whose append was rejected.
  */
 final class RegisteredProducer extends Client {
   private static final int MAX_OUTSTANDING = 32;
@@ -37,7 +37,10 @@ final class RegisteredProducer extends Client {
     super(name, random, history, servers, stepMillis);
   }
 
-  /** Without a registration, an earlier producer could still append while the nodes are read. */
+  /**
+   * Requires a successful registration. Otherwise an earlier producer would not be fenced, and
+   * could still append during the final reads.
+   */
   @Override
   boolean isDone() {
     return current != null && outstanding == 0;

@@ -1,10 +1,10 @@
 package io.raftlog.jepsen.client;
 
-/** Makes requests of the control protocol. */
+/** Formats requests of the control protocol. */
 final class Requests {
   private Requests() {}
 
-  /** Begins a request for a created log. */
+  /** Returns the prefix that directs a request to a log created at runtime. */
   static String on(String logId) {
     return "on " + logId + " ";
   }

@@ -6,7 +6,7 @@ import java.util.List;
 
 /** Gives clients the running nodes and their addresses. Thread-safe. */
 public interface Servers {
-  /** The nodes that have a process, running or paused. */
+  /** Returns the nodes whose process is running or paused. */
   List<String> running();
 
   /** The address of a node's control port. */

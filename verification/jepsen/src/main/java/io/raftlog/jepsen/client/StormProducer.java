@@ -7,8 +7,9 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends every record twice and out of order. Each round calls the next few sequences two times,
- * shuffled, each call through a random node. Most calls are refused or duplicates.
+ * Sends every record twice and out of order. Each round appends the next few sequence numbers
+ * twice, in random order, and each time through a random node. Most appends are rejected or
+ * deduplicated.
  */
 final class StormProducer extends ProducerClient {
   private static final double SENDS_A_LIST = 0.2;
@@ -55,7 +56,10 @@ final class StormProducer extends ProducerClient {
     }
   }
 
-  /** Does nothing, as the next round starts with the first unproven sequence anyway. */
+  /**
+   * Does nothing, because each round starts at the first sequence number not known to be in the
+   * log.
+   */
   @Override
   void onFailure(boolean definitely) {}
 }

@@ -8,17 +8,20 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of several consumers that share a durable subscription. It claims the subscription on any
- * node, takes delivered records, and commits some positions. Now and then it simulates a crash: it
- * forgets its state, and claims again. A consumer that was fenced waits longer before it claims
- * again.
+ * One of several consumers that compete for a durable subscription. It claims the subscription on a
+ * random node, fetches the delivered records, and commits some offsets. Occasionally it simulates a
+ * crash by discarding its state and claiming the subscription again. A fenced consumer waits longer
+ * before its next claim.
  */
 final class SubscriberClient extends Client {
   private static final int MAX_RECORDS = 100;
   private static final double COMMITS = 0.3;
   private static final double CRASHES = 0.005;
 
-  /** The probabilities of a claim in a step: after a crash, and after the consumer was fenced. */
+  /**
+   * The probability per step of claiming the subscription. A fenced consumer uses {@link
+   * #TAKES_OVER} instead.
+   */
   private static final double CLAIMS = 0.1;
 
   private static final double TAKES_OVER = 0.01;
@@ -36,7 +39,7 @@ final class SubscriberClient extends Client {
     /** The offset of the next record. */
     long next;
 
-    /** The highest position for which commit was called, and the highest that was acknowledged. */
+    /** The highest offset whose commit is in flight or acknowledged. */
     long called;
 
     long committed;
@@ -133,7 +136,7 @@ final class SubscriberClient extends Client {
               outstanding--;
               own.waits = false;
               if (!answer.ok()) {
-                // The subscription has ended, or the answer is missing and its records are unknown.
+                // Either the subscription has ended, or a response was lost along with its records.
                 failed(op, Event.DELIVER, answer);
                 lose(own, isFenced(answer));
                 return;
@@ -164,7 +167,7 @@ final class SubscriberClient extends Client {
                 own.committed = Math.max(own.committed, position);
               } else {
                 failed(op, Event.COMMIT, answer);
-                own.called = own.committed; // commit it again, alone or with later records
+                own.called = own.committed; // retry the commit after the next delivery
                 if (isFenced(answer)) {
                   lose(own, true);
                 }

@@ -55,7 +55,7 @@ public enum Workload {
     }
   },
 
-  /** Readers with both consistencies. */
+  /** Readers that mix local and linearizable reads. */
   READ {
     @Override
     List<Client> clients(Setting setting) {
@@ -112,7 +112,7 @@ public enum Workload {
     }
   },
 
-  /** Clients of a replicated state machine, which repeat their request ids. */
+  /** Clients of a replicated state machine, which resubmit commands with the same request id. */
   MACHINE {
     @Override
     List<Client> clients(Setting setting) {
@@ -161,7 +161,7 @@ public enum Workload {
   /**
    * The settings that all clients share.
    *
-   * @param random the generator from which each client gets its own
+   * @param random the generator from which each client splits its own generator
    * @param history receives the operations of the clients
    * @param servers the members and the processes with a {@code RaftLogClient}
    * @param members only the members
@@ -217,7 +217,7 @@ public enum Workload {
     }
 
     /**
-     * Stops new work, and waits until all operations are complete. Consumers come last, so that
+     * Stops new work, and waits until all operations are complete. Consumers stop last, so that
      * they know the end of the log. Ends all clients after that, or when the time is up.
      *
      * @param onProduced runs when only the consumers are left

@@ -9,8 +9,8 @@ import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.utility.DockerImageName;
 
 /**
- * The capabilities of this machine. Each is empty if it is available, or else contains the reason
- * why it is not.
+ * The fault-injection features that the host supports. Each component is an empty string if the
+ * feature is available, and otherwise the reason why it is unavailable.
  *
  * @param rules packet filter rules in a container
  * @param netem traffic shaping by the kernel in a container

@@ -83,8 +83,8 @@ final class ClassPath {
   }
 
   /**
-   * Links large files, and copies small ones, because they may be compiled again while containers
-   * run.
+   * Hard-links a large file. Copies a small file, because a rebuild may overwrite it while the
+   * containers run.
    */
   private static void link(Path file, Path to) throws IOException {
     if (Files.size(file) > MAX_COPIED_BYTES) {

@@ -27,9 +27,10 @@ import org.testcontainers.containers.Network;
 
 /**
  * The nodes of a run, and the operations that inject faults into them. Owned by the nemesis'
- * thread, except for the methods of {@link Servers}, which clients call. The listener learns of a
- * change before it if the change makes things worse, and after it if it makes them better. So no
- * check expects progress when the cluster cannot make any.
+ * thread, except for the methods of {@link Servers}, which clients call.
+ *
+ * <p>The topology listener is notified before a fault is injected, and after it is healed. The
+ * checkers therefore never expect progress when the cluster cannot make any.
  */
 public final class Cluster implements Servers, Closeable {
   private static final long START_SECONDS = 120;
@@ -45,13 +46,16 @@ public final class Cluster implements Servers, Closeable {
   private final Set<String> paused = new TreeSet<>();
   private final Set<String> full = new TreeSet<>();
 
-  /** Nodes whose disks were emptied, until they are seen to vote. They count for no majority. */
+  /**
+   * Nodes whose disks were wiped, and that have not yet been seen to vote again. They do not count
+   * toward a majority.
+   */
   private final Set<String> learners = new TreeSet<>();
 
   private final Set<Topology.Direction> cut = new TreeSet<>();
   private final Map<String, LinkShape> shapes = new TreeMap<>();
 
-  /** What has stopped by itself on which node, until {@link #takeStops}. */
+  /** Descriptions of the unexpected stops detected since the last call to {@link #takeStops}. */
   private final Set<String> stops = new TreeSet<>();
 
   private final Consumer<Topology> listener;
@@ -70,9 +74,9 @@ public final class Cluster implements Servers, Closeable {
    * Starts a cluster and waits until it has a leader.
    *
    * @param size number of nodes
-   * @param clients number of further containers, each with a {@code RaftLogClient}
-   * @param base see {@link Image#make}
-   * @param subnet the first three numbers of the addresses in the private network
+   * @param clients number of additional containers, each with a {@code RaftLogClient}
+   * @param base the base image; see {@link Image#make}
+   * @param subnet the first three octets of the IP addresses in the private network
    * @param mutated directories of classes that replace the original ones; may be empty
    * @param disk the directory for the files that contain the nodes' file systems
    * @param folder the folder of the run, which receives the nodes' logs
@@ -196,7 +200,10 @@ public final class Cluster implements Servers, Closeable {
     return List.copyOf(clients);
   }
 
-  /** The running members, for calls that a client does not have. */
+  /**
+   * Returns a view of only the running members, for operations that {@code RaftLogClient} does not
+   * offer.
+   */
   public Servers members() {
     return new Servers() {
       @Override
@@ -219,7 +226,7 @@ public final class Cluster implements Servers, Closeable {
         .filter(nodes()::contains);
   }
 
-  /** Waits until the clients are ready. Returns those that are not in time. */
+  /** Waits until the clients are ready. Returns the clients for which the wait timed out. */
   public List<String> awaitClients() throws InterruptedException {
     List<String> unserved = new ArrayList<>();
     for (String name : clients) {
@@ -259,7 +266,9 @@ public final class Cluster implements Servers, Closeable {
     listener.accept(topology());
   }
 
-  /** The node that reports to be the leader, in the highest term; empty if none does. */
+  /**
+   * Returns the node that reports itself as leader with the highest term, or empty if no node does.
+   */
   public Optional<String> leader() throws InterruptedException {
     long highest = -1;
     Optional<String> leader = Optional.empty();
@@ -287,14 +296,12 @@ public final class Cluster implements Servers, Closeable {
     }
   }
 
-  /**
-   * Sends a request to the nodes in turn until it succeeds. Returns false if it does not in time.
-   */
+  /** Sends a request to the nodes in turn until it succeeds. Returns false on timeout. */
   public boolean askAny(String request) throws InterruptedException {
     return awaitAnswer(nodes(), request, any -> true);
   }
 
-  /** Sends a request to a node, and does not wait for the answer. */
+  /** Sends a request to a node, and does not wait for the response. */
   public void send(String name, String request) throws InterruptedException {
     node(name).answerTo(request, 1);
   }
@@ -320,7 +327,7 @@ public final class Cluster implements Servers, Closeable {
     tell();
   }
 
-  /** Stops a node regularly, as an operator does. */
+  /** Shuts a node down gracefully, as an operator would. */
   public void stop(String name) {
     down(List.of(name));
     node(name).stop();
@@ -329,7 +336,7 @@ public final class Cluster implements Servers, Closeable {
   }
 
   /**
-   * Simulates a power failure of the running nodes among these, at the same time. Unsynced writes
+   * Simulates a simultaneous power failure on the given nodes, if they are running. Unsynced writes
    * are lost. The disks fail before the processes are killed; otherwise the kernel would complete a
    * sync that a killed process had begun.
    */
@@ -351,10 +358,10 @@ public final class Cluster implements Servers, Closeable {
   }
 
   /**
-   * Starts the nodes that have no process. Skips nodes with a full disk: they would refuse to
-   * start, and are started when the disk has free space again.
+   * Starts the given nodes, unless they are already running. Skips nodes with a full disk: they
+   * would refuse to start, and are started when the disk has free space again.
    *
-   * @return the nodes that did not answer in time
+   * @return the nodes that did not respond in time
    */
   public List<String> start(Collection<String> given) throws InterruptedException {
     List<String> names =
@@ -375,7 +382,7 @@ public final class Cluster implements Servers, Closeable {
     return failed;
   }
 
-  /** Pauses those of the nodes that are up. */
+  /** Pauses the given nodes, if they are up. */
   public void pause(Collection<String> given) {
     List<String> names = given.stream().filter(up::contains).toList();
     askForStops(names);
@@ -385,7 +392,7 @@ public final class Cluster implements Servers, Closeable {
     names.parallelStream().forEach(name -> node(name).pause());
   }
 
-  /** Resumes those of the nodes that are paused. */
+  /** Resumes the given nodes, if they are paused. */
   public void resume(Collection<String> given) {
     List<String> names = given.stream().filter(paused::contains).toList();
     names.parallelStream().forEach(name -> node(name).resume());
@@ -418,7 +425,10 @@ public final class Cluster implements Servers, Closeable {
     }
   }
 
-  /** Sets the delays and faults of what nodes send. Nodes that are not in the map get none. */
+  /**
+   * Sets the delay and the faults of each node's outgoing traffic. The traffic of nodes that are
+   * not in the map returns to normal.
+   */
   public void shape(Map<String, LinkShape> byNode) {
     shapes.clear();
     shapes.putAll(byNode);
@@ -459,7 +469,10 @@ public final class Cluster implements Servers, Closeable {
     }
   }
 
-  /** Kills a node and empties its disk, unless no majority of voters would be left. */
+  /**
+   * Kills a node and wipes its disk. Does nothing and returns false if the remaining voters would
+   * not be a majority.
+   */
   public boolean tryWipe(String name) {
     if (voterSets.stream().anyMatch(set -> set.size() - learners.size() - 1 <= set.size() / 2)) {
       return false;
@@ -470,7 +483,10 @@ public final class Cluster implements Servers, Closeable {
     return true;
   }
 
-  /** Waits until the nodes with emptied disks vote again. Returns those that do not in time. */
+  /**
+   * Waits until the nodes with wiped disks can vote again. Returns the nodes for which the wait
+   * timed out.
+   */
   public List<String> awaitReadmission() throws InterruptedException {
     for (String name : List.copyOf(learners)) {
       if (awaitAnswer(List.of(name), "status", status -> status.fields().get(3).equals("true"))) {
@@ -482,7 +498,8 @@ public final class Cluster implements Servers, Closeable {
   }
 
   /**
-   * Expects these voters from now on. Starts the new ones, and returns those that did not start.
+   * Prepares a membership change to the voters in {@code next}, by starting the joining nodes with
+   * empty disks. Returns the nodes that failed to start.
    */
   public List<String> beginChange(Set<String> next) throws InterruptedException {
     List<String> joining = next.stream().filter(name -> !nodes().contains(name)).toList();
@@ -492,8 +509,9 @@ public final class Cluster implements Servers, Closeable {
   }
 
   /**
-   * Kills the removed nodes once they know of their removal. Returns those that do not learn it in
-   * time. A node whose disk was emptied meanwhile need not learn it.
+   * Finishes a membership change by killing the removed nodes once they know of their removal.
+   * Returns the nodes that did not learn of it in time. A node whose disk was wiped during the
+   * change is exempt.
    */
   public List<String> endChange() throws InterruptedException {
     List<String> removed = new ArrayList<>(nodes());
@@ -519,12 +537,15 @@ public final class Cluster implements Servers, Closeable {
     }
   }
 
-  /** The nodes that should have a process, but whose process has ended. */
+  /** Returns the nodes whose process has exited unexpectedly. */
   public List<String> dead() {
     return running.stream().filter(name -> !node(name).isAlive()).toList();
   }
 
-  /** Describes each node that has stopped by itself while its process ran, since the last call. */
+  /**
+   * Returns and clears the descriptions of nodes that stopped unexpectedly while their process kept
+   * running.
+   */
   public List<String> takeStops() {
     askForStops(nodes());
     askForStops(clients);
@@ -534,8 +555,9 @@ public final class Cluster implements Servers, Closeable {
   }
 
   /**
-   * Also called before each fault that would hide a stop. A node may stop while its disk is full,
-   * and when it is being removed.
+   * Queries the health of the given nodes, and records any unexpected stop. This also runs before
+   * each fault that would hide a stop. It skips nodes that are allowed to stop, because their disk
+   * is full or they are being removed.
    */
   private void askForStops(Collection<String> names) {
     Set<String> staying = voterSets.get(voterSets.size() - 1);

@@ -30,7 +30,7 @@ import org.testcontainers.utility.DockerImageName;
  */
 final class Node {
   /**
-   * Number of attempts to pause a container. The engine fails after a short time if a process is
+   * Number of attempts to pause a container. Docker gives up after a short time if a process is
    * waiting for its disk.
    */
   private static final int MAX_FREEZES = 20;
@@ -38,8 +38,8 @@ final class Node {
   private static final long FREEZE_PAUSE_MILLIS = 250;
 
   /**
-   * Disables the wait of Testcontainers. After each start, {@link #awaitAnswer} asks the node
-   * itself.
+   * Disables Testcontainers' startup check. Instead, {@link #awaitAnswer} polls the node after each
+   * start.
    */
   static final WaitStrategy NO_WAIT =
       new AbstractWaitStrategy() {
@@ -196,12 +196,14 @@ final class Node {
     Files.writeString(clock, (seconds < 0 ? "" : "+") + seconds + "\n");
   }
 
-  /** Sends a request to the node. Returns empty if the node does not answer or refuses. */
+  /**
+   * Sends a request to the node. Returns empty if the node does not respond, or the request fails.
+   */
   Optional<Answer> ask(String request) throws InterruptedException {
     return answerTo(request).filter(Answer::ok);
   }
 
-  /** Sends a request to the node. Returns empty if the node does not answer. */
+  /** Sends a request to the node. Returns empty if the node does not respond. */
   Optional<Answer> answerTo(String request) throws InterruptedException {
     return answerTo(request, ASK_MILLIS);
   }
@@ -215,10 +217,7 @@ final class Node {
     }
   }
 
-  /**
-   * Waits until the node answers. Returns false if it does not in time, or if its process has
-   * ended.
-   */
+  /** Waits until the node responds. Returns false on timeout, or if its process has exited. */
   boolean awaitAnswer(long seconds) throws InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
     while (System.nanoTime() - deadline < 0) {

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 import org.testcontainers.containers.Container;
 
 /**
- * Applies cuts, delays and faults to the links of one node. Not thread-safe: only one thread at a
- * time may use an instance.
+ * Applies partitions, delays and packet faults to the links of one node. Not thread-safe: only one
+ * thread at a time may use an instance.
  */
 final class NodeLinks {
   private final Node node;
@@ -18,11 +18,15 @@ final class NodeLinks {
   private final boolean hasNetem;
 
   /**
-   * The packet rules and the shape that were applied last. A container has neither after a start.
+   * The packet filter script that was applied last. Empty after a container start, which clears all
+   * rules.
    */
   private String rules = "";
 
-  /** Null if a proxy did not answer, so that the next shape is applied in any case. */
+  /**
+   * The shape that was applied last. Null if a proxy did not respond, which forces the next shape
+   * to be applied.
+   */
   private @Nullable LinkShape shape = LinkShape.NONE;
 
   NodeLinks(Node node, Capabilities capabilities) {
@@ -31,15 +35,18 @@ final class NodeLinks {
     this.hasNetem = capabilities.netem().isEmpty();
   }
 
-  /** Must be called before the container is started again, as it loses its rules and shape. */
+  /**
+   * Resets the cached rules and shape. Must be called before the container restarts, because a
+   * restart clears both.
+   */
   void areFresh() {
     rules = "";
     shape = LinkShape.NONE;
   }
 
   /**
-   * Applies the rules and the shape if they have changed. Does nothing if the container has no
-   * process.
+   * Applies the rules and the shape if they have changed. Does nothing if the container is not
+   * running.
    */
   void apply(Map<String, String> addresses, Set<Topology.Direction> cut, LinkShape wanted) {
     String script =
@@ -75,8 +82,9 @@ final class NodeLinks {
   }
 
   /**
-   * Returns false if the node does not answer. Throws if it refuses: the history would show a fault
-   * that was never injected.
+   * Sends the shape to the node's proxies. Returns false if the node does not respond. Throws if
+   * the node rejects the request, because the history would otherwise show a fault that was never
+   * injected.
    */
   private boolean tellProxies(Map<String, String> addresses, LinkShape wanted) {
     boolean answered = true;

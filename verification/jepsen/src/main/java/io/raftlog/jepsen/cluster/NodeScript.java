@@ -5,7 +5,10 @@ import io.raftlog.jepsen.node.NodeMain;
 import java.util.Collection;
 import java.util.Map;
 
-/** Makes the shell script that a container runs. It replaces itself by the node's process. */
+/**
+ * Generates the shell script that a container runs. The script uses {@code exec}, so the JVM
+ * replaces the shell.
+ */
 final class NodeScript {
   /** The directory in which {@link ClassPath} puts RocksDB's native library. */
   private static final String LIBRARIES = "/app/native";
@@ -52,7 +55,7 @@ final class NodeScript {
     StringBuilder script = new StringBuilder();
     if (shiftsClock) {
       script.append("export FAKETIME_TIMESTAMP_FILE=/clocks/").append(name);
-      // Without FAKETIME_FORCE_MONOTONIC_FIX=0, timed waits return at once, and the JVM spins.
+      // Without FAKETIME_FORCE_MONOTONIC_FIX=0, timed waits return immediately, and the JVM spins.
       script.append(" FAKETIME_CACHE_DURATION=1 DONT_FAKE_MONOTONIC=1");
       script.append(" FAKETIME_FORCE_MONOTONIC_FIX=0");
       script.append(" LD_PRELOAD=").append(Capabilities.FAKETIME).append("; ");

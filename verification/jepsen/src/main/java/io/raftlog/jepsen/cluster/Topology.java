@@ -12,7 +12,7 @@ import java.util.function.Predicate;
  * @param nodes all nodes
  * @param up the nodes that run and are not impaired
  * @param cut the directions in which no packet arrives
- * @param voterSets the voters; while they change, the old ones and the new ones
+ * @param voterSets the voters; during a membership change, both the old set and the new set
  */
 public record Topology(
     List<String> nodes, Set<String> up, Set<Direction> cut, List<Set<String>> voterSets) {
@@ -47,7 +47,9 @@ public record Topology(
     this(nodes, up, cut, List.of(Set.copyOf(nodes)));
   }
 
-  /** Whether some nodes that all reach each other are a majority of each set of voters. */
+  /**
+   * Whether a group of healthy, mutually reachable nodes contains a majority of every voter set.
+   */
   public boolean majorityCanTalk() {
     for (int chosen = 0; chosen < 1 << nodes.size(); chosen++) {
       if (isQuorum(chosen) && canTalk(chosen)) {

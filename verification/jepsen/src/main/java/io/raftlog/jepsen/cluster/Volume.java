@@ -13,14 +13,14 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class Volume {
   /**
-   * More than a node writes in a run of an hour. The file is sparse, so it uses only the space that
-   * is written.
+   * The size of the file system, which is more than a node writes in a one-hour run. The file is
+   * sparse, so it uses only the space that is written.
    */
   private static final String SIZE = "3G";
 
   /**
-   * Space that is filled by writing. One allocation of all free space would fail, because the
-   * file's metadata needs some of it.
+   * The bytes that {@link #fill} leaves for {@code dd} to write. A single {@code fallocate} of all
+   * free space would fail, because the file's metadata needs space too.
    */
   private static final long FILLED_BY_WRITING = 8 << 20;
 
@@ -121,7 +121,7 @@ final class Volume {
   }
 
   /**
-   * Simulates a power failure: shuts the file system down at once. Unsynced writes are lost,
+   * Simulates a power failure: shuts the file system down immediately. Unsynced writes are lost,
    * including those of the file system's journal.
    */
   void cutPower() {
@@ -138,9 +138,9 @@ final class Volume {
   }
 
   /**
-   * Unmounts the file system, and waits until it is released. A foreign container that starts at
-   * this moment may hold a copy of the mount a little longer. Until it is gone, mounting again
-   * would return the same file system, which is shut down.
+   * Unmounts the file system, and waits until it is released. An unrelated container that starts at
+   * this moment may hold a copy of the mount a little longer. Until that copy is gone, mounting
+   * again would return the same file system, which is shut down.
    */
   private void unmount() {
     Shell.must("umount", directory.toString());

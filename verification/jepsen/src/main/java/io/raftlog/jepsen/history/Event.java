@@ -37,7 +37,7 @@ public record Event(long micros, String process, Type type, String f, long op, J
   /** Appends records. */
   public static final String APPEND = "append";
 
-  /** Registers a producer, and fences the earlier one. */
+  /** Registers a producer, and fences the previous producer with the same id. */
   public static final String REGISTER = "register";
 
   /** Prefix of the names of the containers with a {@code RaftLogClient}, and of their sessions. */
@@ -49,16 +49,16 @@ public record Event(long micros, String process, Type type, String f, long op, J
   /** Becomes the owner of a durable subscription. */
   public static final String CLAIM = "claim";
 
-  /** Takes the records that a durable subscription has delivered. */
+  /** Fetches the records that a durable subscription has delivered. */
   public static final String DELIVER = "deliver";
 
-  /** Takes the records that one instance of the consumer group is handling. */
+  /** Fetches the records that one instance of the consumer group is handling. */
   public static final String CONSUME = "consume";
 
-  /** Commits a position of a durable subscription. */
+  /** Commits an offset of a durable subscription. */
   public static final String COMMIT = "commit";
 
-  /** Creates a log, or finds it. */
+  /** Creates a log, or returns the existing log of that name. */
   public static final String CREATE = "create";
 
   /** Deletes a created log. */
@@ -70,16 +70,18 @@ public record Event(long micros, String process, Type type, String f, long op, J
   /** Reads the state of the state machine. */
   public static final String QUERY = "query";
 
-  /** The argument of a query that must see all answered commands. */
+  /** The argument of a query that must see all acknowledged commands. */
   public static final String LINEARIZABLE = "linearizable";
 
-  /** Has the created logs of one node at the end. */
+  /** Lists the runtime-created logs that one node stores at the end of the run. */
   public static final String LOGS = "logs";
 
-  /** Has the number of snapshots that one node's state machine loaded in the whole run. */
+  /** Reports the number of snapshots that one node's state machine loaded in the whole run. */
   public static final String LOADS = "loads";
 
-  /** A node or its state machine has stopped by itself, while the process runs on. */
+  /**
+   * A node or its state machine has stopped unexpectedly, although its process is still running.
+   */
   public static final String STOPPED = "stopped";
 
   /** The nemesis begins to inject a fault. */
@@ -88,7 +90,9 @@ public record Event(long micros, String process, Type type, String f, long op, J
   /** The nemesis has healed a fault. */
   public static final String HEAL = "heal";
 
-  /** The nemesis has injected a fault; has its details. */
+  /**
+   * The nemesis has injected a fault. The event carries the details, such as the affected nodes.
+   */
   public static final String STRUCK = "struck";
 
   /** The state of the cluster has changed: nodes that are up, and links that are cut. */
@@ -112,25 +116,25 @@ public record Event(long micros, String process, Type type, String f, long op, J
   /** A node could not be read completely at the end. */
   public static final String NOT_READ = "not-read";
 
-  /** A node whose disk was emptied did not vote long after the faults were healed. */
+  /** A node whose disk was wiped still could not vote long after the faults were healed. */
   public static final String NOT_READMITTED = "not-readmitted";
 
   /** A {@code RaftLogClient} was not ready long after the faults were healed. */
   public static final String NOT_SERVED = "not-served";
 
-  /** A change of members was requested. */
+  /** A membership change was requested. */
   public static final String CHANGE = "change";
 
-  /** A change of members is done. */
+  /** A membership change has completed. */
   public static final String CHANGED = "changed";
 
-  /** A change of members did not end as it must. */
+  /** A membership change timed out, or a removed node did not learn of its removal. */
   public static final String NOT_CHANGED = "not-changed";
 
-  /** The log gets a retention. */
+  /** Size-based retention is enabled for the log. */
   public static final String RETENTION = "retention";
 
-  /** Has the number of snapshots that one node installed in the whole run. */
+  /** Reports the number of snapshots that one node installed in the whole run. */
   public static final String SNAPSHOTS = "snapshots";
 
   /** The error of a read before the start offset. */

@@ -31,7 +31,7 @@ public final class HistoryReader {
   private final Map<Long, RecordKey> archive = new HashMap<>();
 
   /**
-   * One instance of each key. Many reads return the same record, and the history of a long run must
+   * Interns the record keys. Many reads return the same record, and the history of a long run must
    * fit into memory.
    */
   private final Map<String, RecordKey> keys = new HashMap<>();
@@ -167,7 +167,10 @@ public final class HistoryReader {
     log.addAll(records);
   }
 
-  /** The trimmed records. One that was never delivered gets a key that no client sent. */
+  /**
+   * Reconstructs the trimmed part of the log from the delivered records. An offset that was never
+   * delivered gets a key that no client sent, so that the checkers report it.
+   */
   private List<RecordKey> archivedBefore(long startOffset) {
     List<RecordKey> log = new ArrayList<>();
     for (long offset = 0; offset < startOffset; offset++) {

@@ -26,7 +26,10 @@ public final class HistoryWriter implements Closeable {
   private final AtomicLong acknowledgedEnd = new AtomicLong();
   private final AtomicLong lastOp;
 
-  /** The id of the created log whose operations this writer records; else empty. */
+  /**
+   * The id of the runtime-created log whose operations this writer records, or empty for the main
+   * log.
+   */
   private final String log;
 
   /**
@@ -52,7 +55,8 @@ public final class HistoryWriter implements Closeable {
   }
 
   /**
-   * Returns a writer into the same file for a created log. It has its own counts. Do not close it.
+   * Returns a writer that tags its events with the id of a runtime-created log. It keeps its own
+   * counts, but shares this writer's file, so do not close it.
    */
   public HistoryWriter ofLog(String id) {
     return new HistoryWriter(this, id);
@@ -63,7 +67,9 @@ public final class HistoryWriter implements Closeable {
     return TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - startNanos);
   }
 
-  /** The number of events with an operation's name and a type so far. */
+  /**
+   * Returns how many events of the given type have been written for the operation named {@code f}.
+   */
   public long count(String f, Event.Type type) {
     LongAdder counter = counters.get(f + type);
     return counter == null ? 0 : counter.sum();
@@ -78,10 +84,10 @@ public final class HistoryWriter implements Closeable {
    * Records that a client calls append.
    *
    * @param process the client's name
-   * @param session the session: one process of a node
+   * @param session identifies the node process that receives the call
    * @param first the key of the first record
    * @param count the number of records; their sequences are consecutive
-   * @param proven all records with sequences below this are proven to be in the log
+   * @param proven the first sequence number that is not yet known to be in the log
    * @return the number of the operation
    */
   public long append(String process, String session, RecordKey first, int count, long proven) {
@@ -134,12 +140,12 @@ public final class HistoryWriter implements Closeable {
   }
 
   /**
-   * Records that a read has returned, or that a client has taken records of a subscription.
+   * Records that a read has returned, or that a client has fetched records from a subscription.
    *
    * @param f {@link Event#READ} or {@link Event#DELIVER}
    * @param offset the requested offset
    * @param records the returned records
-   * @param end the end of the log from the answer
+   * @param end the log's end offset, from the response
    */
   public void wasRead(
       String process, long op, String f, long offset, List<OffsetKey> records, long end) {
@@ -184,7 +190,7 @@ public final class HistoryWriter implements Closeable {
     return ofClaim(process, Event.DELIVER, claim, offset);
   }
 
-  /** Records that a client commits a position of a subscription that it has claimed. */
+  /** Records that a client commits an offset of a subscription that it has claimed. */
   public long commit(String process, long claim, long offset) {
     return ofClaim(process, Event.COMMIT, claim, offset);
   }
@@ -210,7 +216,10 @@ public final class HistoryWriter implements Closeable {
     write(process, Event.Type.OK, Event.CONSUME, op, details);
   }
 
-  /** Records that a client creates or deletes a log, or calls the state machine. */
+  /**
+   * Records the start of a call with a single argument, such as creating a log, registering a
+   * producer or submitting a command. Returns the number of the operation.
+   */
   public long call(String process, String f, String session, String argument) {
     JsonObject details = new JsonObject();
     details.addProperty("session", session);
@@ -219,9 +228,10 @@ public final class HistoryWriter implements Closeable {
   }
 
   /**
-   * Records that such a call has succeeded.
+   * Records the success of an operation that was started with {@link #call}.
    *
-   * @param offset that of a command; for a query that of the newest snapshot; else -1
+   * @param offset the offset of a command, the offset of the newest snapshot for a query, or else
+   *     -1
    */
   public void answered(String process, long op, String f, String result, long offset) {
     JsonObject details = new JsonObject();
@@ -230,7 +240,10 @@ public final class HistoryWriter implements Closeable {
     write(process, Event.Type.OK, f, op, details);
   }
 
-  /** Records the ids of a node's created logs at the end: those with a leader, and the others. */
+  /**
+   * Records the ids of a node's runtime-created logs at the end of the run, split by whether they
+   * have a leader.
+   */
   public void logs(String node, List<String> led, List<String> leaderless) {
     JsonObject details = new JsonObject();
     details.addProperty("node", node);

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * A client's call and its completion.
  *
  * @param invoked the call
- * @param completed the completion; null if the run ended before
+ * @param completed the completion; null if the run ended first
  */
 public record Operation(Event invoked, @Nullable Event completed) {
   /** The operation's name. */
@@ -24,7 +24,7 @@ public record Operation(Event invoked, @Nullable Event completed) {
     return invoked.text("argument");
   }
 
-  /** The result of such a call; empty if there is none. */
+  /** The result that {@link HistoryWriter#answered} has recorded; empty if there is none. */
   public String result() {
     return completed == null ? "" : completed.text("result");
   }

@@ -12,10 +12,10 @@ import java.util.Map;
  * @param nemesis the events of the nemesis, and the states of the cluster
  * @param history the operations as the simulator's checkers need them
  * @param finalLogs the log of each node, as read at the end, by the node's name. Records before the
- *     node's start offset are those that subscriptions delivered
+ *     node's start offset are reconstructed from the subscriptions' deliveries
  * @param finalStarts the start offset of each node at the end
- * @param createdLogs the appends and reads of each created log, by its id. The other components do
- *     not have them
+ * @param createdLogs the appends and reads of each created log, by its id. The other components
+ *     exclude these operations
  */
 public record RecordedRun(
     List<Operation> operations,
@@ -24,7 +24,7 @@ public record RecordedRun(
     Map<String, List<RecordKey>> finalLogs,
     Map<String, Long> finalStarts,
     Map<String, RecordedRun> createdLogs) {
-  /** The operations with a name, in the order of the calls. */
+  /** The operations named {@code f}, in the order of the calls. */
   public List<Operation> operations(String f) {
     return operations.stream().filter(operation -> operation.f().equals(f)).toList();
   }
@@ -39,7 +39,10 @@ public record RecordedRun(
     return nemesis.stream().anyMatch(event -> event.f().equals(Event.RETENTION));
   }
 
-  /** The sum of a number that each node has, such as {@link Event#SNAPSHOTS}. */
+  /**
+   * Sums the values of the events named {@code f}, which report a count per node, such as {@link
+   * Event#SNAPSHOTS}.
+   */
   public long total(String f) {
     return nemesis.stream()
         .filter(event -> event.f().equals(f))

@@ -4,7 +4,7 @@
  * io.raftlog.jepsen.history.HistoryReader} converts them for the checkers.
  *
  * <p>The lines are in the order of the events: a call is written before its request is sent, and a
- * completion after the answer has arrived. Every line has {@code t} (microseconds since the start
+ * completion after the response has arrived. Every line has {@code t} (microseconds since the start
  * of the run), {@code process}, {@code type} and {@code f} (the operation's name). Types are {@code
  * invoke}, {@code ok}, {@code fail} (definitely without effect) and {@code info} (outcome unknown,
  * or an event that is not a client's). Calls and completions also have {@code op}, the number of

@@ -15,9 +15,9 @@ public enum Fault {
   KILL_ONE(Group.KILL, (c, r) -> Strikes.kill(c, Target.ONE.draw(c, r))),
   /** The leader's process is killed. */
   KILL_LEADER(Group.KILL, (c, r) -> Strikes.kill(c, Target.LEADER.draw(c, r))),
-  /** A majority of the processes is killed at once. */
+  /** A majority of the processes is killed simultaneously. */
   KILL_MAJORITY(Group.KILL, (c, r) -> Strikes.kill(c, Target.MAJORITY.draw(c, r))),
-  /** All processes are killed at once. */
+  /** All processes are killed simultaneously. */
   KILL_ALL(Group.KILL, (c, r) -> Strikes.kill(c, Target.ALL.draw(c, r))),
 
   /** A process is paused. */
@@ -74,9 +74,9 @@ public enum Fault {
   POWER_ONE(Group.POWER, (c, r) -> Strikes.cutPower(c, Target.ONE.draw(c, r))),
   /** The leader loses power. */
   POWER_LEADER(Group.POWER, (c, r) -> Strikes.cutPower(c, Target.LEADER.draw(c, r))),
-  /** A majority loses power at once. */
+  /** A majority loses power simultaneously. */
   POWER_MAJORITY(Group.POWER, (c, r) -> Strikes.cutPower(c, Target.MAJORITY.draw(c, r))),
-  /** All nodes lose power at once. */
+  /** All nodes lose power simultaneously. */
   POWER_ALL(Group.POWER, (c, r) -> Strikes.cutPower(c, Target.ALL.draw(c, r))),
 
   /** Wall clocks jump by up to two hours, and back. */
@@ -84,18 +84,18 @@ public enum Fault {
   /** All wall clocks jump. */
   CLOCK_JUMP_ALL(Group.CLOCK, (c, r) -> Strikes.shiftClocks(c, r, Target.ALL.draw(c, r))),
 
-  /** The nodes are restarted regularly, one after another, as an operator does. */
+  /** The nodes are restarted gracefully, one after another, as an operator does. */
   ROLLING_RESTART(Group.RESTART, (c, r) -> Strikes.rollingRestart(c, Target.ALL.draw(c, r))),
 
   /** A client's process is killed. */
   CLIENT_KILL(Group.CLIENT, (c, r) -> Strikes.kill(c, Target.CLIENT.draw(c, r))),
   /** A client's process is paused. */
   CLIENT_PAUSE(Group.CLIENT, (c, r) -> Strikes.pause(c, Target.CLIENT.draw(c, r))),
-  /** Each client is cut off from the member that serves it. */
+  /** Each client is partitioned from the member that serves it. */
   CLIENT_PARTITION_MEMBER(Group.CLIENT, (c, r) -> Strikes.cutFromServingMembers(c)),
-  /** A client is cut off from all members. */
+  /** A client is partitioned from all members. */
   CLIENT_PARTITION_ALL(Group.CLIENT, (c, r) -> Strikes.isolate(c, Target.CLIENT.draw(c, r), true)),
-  /** The calls of all clients arrive, but no reply does. */
+  /** The requests of all clients reach the members, but every response is dropped. */
   CLIENT_PARTITION_REPLIES(Group.CLIENT, (c, r) -> Strikes.isolate(c, c.clients(), false));
 
   /** Groups of faults that exclude each other. */
@@ -134,7 +134,7 @@ public enum Fault {
     return arm.strike(cluster, random);
   }
 
-  /** Whether this fault empties a disk. */
+  /** Whether this fault wipes a disk. */
   public boolean isWipe() {
     return group == Group.WIPE;
   }

@@ -10,7 +10,7 @@ import java.util.TreeSet;
 
 /** Adds, removes or replaces one node during a round of faults. Owned by the nemesis' thread. */
 public final class MemberChange {
-  /** With fewer voters, most faults would leave no majority. */
+  /** The minimum cluster size. With fewer voters, most faults would leave no majority. */
   public static final int MIN_VOTERS = 3;
 
   private final Cluster cluster;
@@ -24,7 +24,8 @@ public final class MemberChange {
   }
 
   /**
-   * Draws a change, and starts the new node if there is one. Often it is the leader that leaves.
+   * Chooses a random membership change, and starts the joining node, if any. Half of the removals
+   * and replacements target the leader.
    */
   static MemberChange prepare(Cluster cluster, HistoryWriter history, SplittableRandom random)
       throws InterruptedException {
@@ -48,7 +49,7 @@ public final class MemberChange {
     return new MemberChange(cluster, history, request);
   }
 
-  /** Asks one node that is up for the change, and does not wait for it. */
+  /** Sends the change request to a random healthy node, without waiting for the result. */
   void request(SplittableRandom random) throws InterruptedException {
     List<String> up = List.copyOf(cluster.topology().up());
     if (!up.isEmpty()) {
@@ -58,7 +59,7 @@ public final class MemberChange {
     }
   }
 
-  /** Repeats the request until the change is done. Returns false if it is not done in time. */
+  /** Retries the request until the membership change completes. Returns false on timeout. */
   boolean finish() throws InterruptedException {
     if (!cluster.askAny(request)) {
       history.nemesis(Event.NOT_CHANGED, "none", request + " did not complete");

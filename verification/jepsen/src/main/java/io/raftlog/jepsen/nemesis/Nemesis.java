@@ -13,8 +13,9 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Injects faults at random times, and heals them before the next. Each fault has its turn before
- * any is repeated. Often, faults of different groups are active together.
+ * Injects faults in rounds of random length, and heals each round's faults before the next round.
+ * Every fault is drawn once before any is repeated. A round often combines faults of different
+ * groups.
  */
 public final class Nemesis {
   private static final double COMBINES = 0.4;
@@ -23,7 +24,10 @@ public final class Nemesis {
   private static final int MIN_STRIKE_MILLIS = 4_000;
   private static final int MAX_STRIKE_MILLIS = 14_000;
 
-  /** The longest time from the request for a change of members to the faults that interrupt it. */
+  /**
+   * The maximum delay between requesting a membership change and injecting the faults that
+   * interrupt it.
+   */
   private static final int MAX_HEAD_START_MILLIS = 300;
 
   private record Active(Fault fault, Strike strike) {}
@@ -165,7 +169,8 @@ public final class Nemesis {
   }
 
   /**
-   * Records the nodes that have stopped by themselves, and starts those whose process has ended.
+   * Records the nodes that have stopped unexpectedly, and restarts any node whose process has
+   * exited.
    */
   public void checkNodes() throws InterruptedException {
     cluster.takeStops().forEach(stop -> history.nemesis(Event.STOPPED, "none", stop));

@@ -55,7 +55,10 @@ final class Strikes {
     return cutClients(cluster, directions);
   }
 
-  /** Drops what any member sends to these clients, and if asked also what they send. */
+  /**
+   * Drops all packets from the members to these clients. With {@code bothWays}, also drops the
+   * clients' packets to the members.
+   */
   static Strike isolate(Cluster cluster, List<String> clients, boolean bothWays) {
     Set<Topology.Direction> directions = new TreeSet<>();
     for (String client : clients) {
@@ -88,7 +91,7 @@ final class Strikes {
     return String.join(" ", told);
   }
 
-  /** Shapes what all nodes send, or only what a minority sends. */
+  /** Applies {@code shape} to the outgoing traffic of either all nodes or a random minority. */
   static Strike shape(Cluster cluster, SplittableRandom random, LinkShape shape)
       throws InterruptedException {
     Target target = random.nextBoolean() ? Target.ALL : Target.MINORITY;
@@ -110,7 +113,10 @@ final class Strikes {
         });
   }
 
-  /** Starts the node again at once, so that it catches up under the other active faults. */
+  /**
+   * Wipes the nodes' disks and restarts the nodes immediately, so that they catch up while the
+   * other faults are still active.
+   */
   static Strike wipe(Cluster cluster, List<String> nodes) throws InterruptedException {
     List<String> wiped = nodes.stream().filter(cluster::tryWipe).toList();
     start(cluster, wiped);

@@ -15,7 +15,7 @@ enum Target {
   ALL,
   CLIENT;
 
-  /** Draws the nodes. If there is no leader, {@link #LEADER} gives a random node. */
+  /** Picks the nodes. If there is no leader, {@link #LEADER} picks a random node. */
   List<String> draw(Cluster cluster, SplittableRandom random) throws InterruptedException {
     List<String> shuffled = shuffled(cluster.nodes(), random);
     int all = shuffled.size();

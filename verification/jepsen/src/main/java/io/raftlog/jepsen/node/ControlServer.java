@@ -13,12 +13,13 @@ import java.util.concurrent.BlockingQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accepts connections of the harness. Each has two threads: one reads requests, one writes answers.
+ * Accepts connections of the harness. Each connection has two threads: one reads requests, one
+ * writes responses.
  */
 final class ControlServer {
   /**
-   * Limit for answers that wait to be written. It is higher than the number of requests that a
-   * client has open.
+   * The capacity of a connection's response queue. It exceeds the number of requests that a client
+   * keeps in flight.
    */
   private static final int MAX_ANSWERS = 10_000;
 

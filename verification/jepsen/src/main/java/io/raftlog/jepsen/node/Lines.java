@@ -10,7 +10,7 @@ public final class Lines {
 
   /**
    * Returns the next line, or null at the end. Drops a last line that has no line feed: its sender
-   * was killed while writing, and a cut payload would look like a damaged record.
+   * was killed while writing, and a truncated payload would look like a corrupt record.
    */
   public static @Nullable String next(BufferedReader in) throws IOException {
     StringBuilder line = new StringBuilder();

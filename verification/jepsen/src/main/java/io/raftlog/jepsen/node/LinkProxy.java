@@ -50,7 +50,10 @@ final class LinkProxy {
     this.peer = peer;
   }
 
-  /** Starts a proxy on a port of the loopback address; 0 for any free one. */
+  /**
+   * Starts a proxy that listens on the loopback address. A {@code localPort} of 0 selects a free
+   * port.
+   */
   static LinkProxy to(String host, int port, int localPort) throws IOException {
     ServerSocket server = new ServerSocket();
     server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), localPort));

@@ -78,7 +78,10 @@ final class MemberCommands extends Commands {
     };
   }
 
-  /** A node that lags may lack the log, or still have an earlier one of that name. */
+  /**
+   * Executes an append or a read on a log created at runtime. The full id must match, because a
+   * lagging node may lack the log, or still store a deleted log of the same name.
+   */
   private void onCreatedLog(String[] fields, Consumer<String> reply) {
     String name = fields[2].split("@", 2)[0];
     Optional<RaftLog> created =
@@ -117,7 +120,10 @@ final class MemberCommands extends Commands {
         reply);
   }
 
-  /** Returns an empty string if the node and its machine work. */
+  /**
+   * Describes why the node or its state machine has stopped. Returns an empty string if both are
+   * running.
+   */
   private String whatHasStopped() {
     if (members.isRemoved()) {
       return "it takes itself for removed";
@@ -142,7 +148,11 @@ final class MemberCommands extends Commands {
     return node.logs().stream().flatMap(name -> node.findLog(name).stream()).map(RaftLog::status);
   }
 
-  /** VOTING covers all logs: the next disk may be emptied only when each has its voters back. */
+  /**
+   * Formats the response to a status request. The VOTING field is true only if this node votes in
+   * all logs, because the harness must not wipe another disk until every log has regained this
+   * voter.
+   */
   private String status(LogStatus status) {
     return "ok "
         + (members.isRemoved() ? NodeMain.REMOVED : status.role())

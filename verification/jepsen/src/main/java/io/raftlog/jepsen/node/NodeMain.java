@@ -34,7 +34,10 @@ public final class NodeMain {
   /** The role in the status of a node that knows that it was removed. */
   public static final String REMOVED = "REMOVED";
 
-  /** The port of the first member's proxy. So a member has the same address on all nodes. */
+  /**
+   * The local port of the proxy for the first member. The proxy ports are fixed, so that a member
+   * has the same address on all nodes.
+   */
   private static final int FIRST_PROXY_PORT = 7600;
 
   /** The name of the log. */
@@ -46,19 +49,22 @@ public final class NodeMain {
   /** The error of a request for a created log that the node does not have, or not yet. */
   public static final String NO_SUCH_LOG = "NoSuchLog";
 
-  /** The error of an append that was not given to a registered producer; see {@link Producers}. */
+  /**
+   * The error returned when no registered producer matches an append's version and sequence number;
+   * see {@link Producers}.
+   */
   public static final String NO_SUCH_PRODUCER = "NoSuchProducer";
 
   /**
-   * Shorter than the time that clients wait, so that they receive the answer that the outcome is
-   * unknown.
+   * Shorter than the workload clients' response timeout, so that they receive raftlog's own report
+   * of an unknown outcome.
    */
   private static final Duration APPEND_TIMEOUT = Duration.ofSeconds(8);
 
   /** Small, so that many reads go to the disk. */
   private static final long CACHE_BYTES = 1 << 20;
 
-  /** Snapshots are as frequent as their length allows. */
+  /** Sets a low snapshot threshold, so that snapshots are taken as often as their size allows. */
   private static final StateOptions STATE_OPTIONS =
       StateOptions.DEFAULT.withSnapshotBytes(4 << 10).withCompareInterval(Duration.ofSeconds(10));
 
@@ -107,7 +113,7 @@ public final class NodeMain {
     }
     RaftLogNode node = builder.start();
     Replicated<Registers> machine = node.replicated(MACHINE_LOG_ID, Registers::new, STATE_OPTIONS);
-    // Only the containers of the run are in this network.
+    // TLS is not needed, because only this run's containers are on the network.
     node.serveClients(
         NettyClients.listen(host + ":" + CLIENT_PORT).withoutTls().membersAreShielded(),
         ClientAccess.ofToken(TOKEN, ClientRights.of("jepsen").allowAll("*")));

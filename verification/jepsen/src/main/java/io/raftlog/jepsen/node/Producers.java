@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The producers that were registered in this process, the latest for each id. One stays open when
- * its id is registered elsewhere, so that only the log's fencing stops it. Thread-safe.
+ * Holds the latest producer that this process has registered for each id. A producer stays open
+ * when another process registers its id, so that only the log's fencing can stop it. Thread-safe.
  */
 final class Producers {
   private record Registered(Producer producer, String version, long nextSequence) {}
@@ -45,8 +45,9 @@ final class Producers {
   }
 
   /**
-   * Appends, unless the producer was replaced or would assign another sequence than the payloads
-   * were made for. That happens after a refused append, or a request that was lost.
+   * Appends through a registered producer. Returns empty if the producer was replaced, or if its
+   * next sequence number differs from the number encoded in the payloads. The numbers differ after
+   * a rejected append or a lost request.
    */
   Optional<CompletableFuture<AppendResult>> append(
       String id, String version, long sequence, List<byte[]> payloads) {

@@ -10,17 +10,18 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * The state machine of the nodes. Every answer depends on all earlier commands and on their order.
- * The checker runs an instance without raftlog as its model. Owned by the machine's thread.
+ * The state machine of the nodes. Every result depends on all earlier commands and on their order.
+ * The checker runs an instance without raftlog as its reference model. Owned by the state machine's
+ * thread.
  */
 public final class Registers implements StateMachine, NamedQueries {
-  /** The line that a node logs when its machine has loaded a snapshot. */
+  /** The line that a node logs when its state machine has loaded a snapshot. */
   public static final String LOADED = "the registers are loaded from a snapshot";
 
-  /** Enough for a snapshot of more than one part. */
+  /** Large enough that a snapshot is split into several parts. */
   private static final int CELLS = 10_000;
 
-  /** Large, so that snapshots are due often. */
+  /** Commands are large, so that they trigger snapshots often. */
   private static final int COMMAND_BYTES = 1_000;
 
   private static final long MULTIPLIER = 0x9e3779b97f4a7c15L;
@@ -32,7 +33,7 @@ public final class Registers implements StateMachine, NamedQueries {
   /** Creates the empty state. */
   public Registers() {}
 
-  /** The command that is submitted with a request id. */
+  /** Derives a command's payload from its request id. */
   public static byte[] command(String requestId) {
     return Arrays.copyOf(requestId.getBytes(StandardCharsets.UTF_8), COMMAND_BYTES);
   }
@@ -42,7 +43,7 @@ public final class Registers implements StateMachine, NamedQueries {
     return apply(command.payloadBytes()).getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Applies a command, and returns the answer: {@code COUNT:DIGEST}. */
+  /** Applies a command, and returns the result: {@code COUNT:DIGEST}. */
   public String apply(byte[] command) {
     int cell = Math.floorMod(digest, CELLS);
     digest = Long.rotateLeft((digest + cells[cell] + Arrays.hashCode(command)) * MULTIPLIER, 31);
@@ -51,7 +52,7 @@ public final class Registers implements StateMachine, NamedQueries {
     return count + ":" + Long.toHexString(digest);
   }
 
-  /** The whole state in short: {@code COUNT:DIGEST:CHECKSUM}. */
+  /** Summarizes the whole state as {@code COUNT:DIGEST:CHECKSUM}. */
   public String summary() {
     return count
         + ":"

@@ -38,7 +38,7 @@ final class Subscribers {
 
   /**
    * Claims a subscription and subscribes to its records. The result is the claim's number and the
-   * position.
+   * committed offset.
    */
   CompletableFuture<String> claim(String name) {
     return log.subscription(name)
@@ -58,7 +58,7 @@ final class Subscribers {
     return subscriber(number).take(max);
   }
 
-  /** Commits a position. */
+  /** Commits an offset for the claim with the given number. */
   CompletableFuture<Void> commit(long number, long position) {
     return subscriber(number).subscription.commit(position);
   }

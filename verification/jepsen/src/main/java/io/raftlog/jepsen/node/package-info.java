@@ -4,8 +4,8 @@
  *
  * <p>The control protocol consists of lines in UTF-8, with fields separated by single spaces. The
  * application greets with {@code hello SESSION}, where SESSION names this process. A request begins
- * with a number, which its answer repeats; answers come in any order. The requests of a connection
- * are passed to raftlog in the order of their lines, so a producer may pipeline. {@link
+ * with a number, which its response repeats; responses arrive in any order. The requests of a
+ * connection are passed to raftlog in the order of their lines, so a producer may pipeline. {@link
  * io.raftlog.jepsen.node.Commands} lists the requests.
  */
 @NullMarked

@@ -24,7 +24,10 @@ import org.knowm.xchart.style.Styler;
 import org.knowm.xchart.style.XYStyler;
 import org.knowm.xchart.style.markers.SeriesMarkers;
 
-/** Draws latency and throughput over time, on coloured bands for the times of faults. */
+/**
+ * Plots latency and throughput over time. Coloured bands mark the periods in which faults were
+ * active.
+ */
 final class Plots {
   private static final int DOTS_PER_INCH = 80;
   private static final int WIDTH = 1_500;

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class CreatedLogsTest {
   private final Script script = new Script();
 
-  /** The log a@x was deleted, and a@y has one acknowledged record. */
+  /** Creates and deletes log a@x, then recreates it as a@y with one acknowledged record. */
   @BeforeEach
   void createAgain() {
     script.append("p0/0v0", 0).nemesis("workload", "'value':'ends'").finalLog("p0/0v0");

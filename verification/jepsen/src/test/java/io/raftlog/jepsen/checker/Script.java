@@ -6,7 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A history made by hand, line by line; a second passes between two lines unless told otherwise.
+ * Builds a history for checker tests, line by line. Lines are one second apart, unless {@link
+ * #after} adds a delay.
  */
 final class Script {
   private final List<String> lines = new ArrayList<>();
@@ -24,7 +25,9 @@ final class Script {
     return this;
   }
 
-  /** The following lines belong to a created log, or to none if the id is empty. */
+  /**
+   * Assigns the following lines to a runtime-created log, or to the main log if the id is empty.
+   */
   Script inLog(String id) {
     log = id;
     return this;
@@ -43,7 +46,7 @@ final class Script {
     return this;
   }
 
-  /** Append is called on n1; returns the operation. */
+  /** Adds the start of an append on n1. Returns the number of the operation. */
   long append(String key, int count, long proven) {
     line(
         key.substring(0, key.indexOf('/')),
@@ -64,7 +67,7 @@ final class Script {
     return this;
   }
 
-  /** One record is appended and acknowledged. */
+  /** Adds an acknowledged append of one record. */
   Script append(String key, long offset) {
     return appended(append(key, 1, 0), offset);
   }
@@ -92,7 +95,10 @@ final class Script {
     return this;
   }
 
-  /** The subscription "s" is claimed, and goes on at an offset; returns the operation. */
+  /**
+   * Adds a successful claim of subscription "s" that resumes at {@code position}. Returns the
+   * number of the operation.
+   */
   long claim(String process, long position) {
     line(
         process,
@@ -131,7 +137,7 @@ final class Script {
     return this;
   }
 
-  /** A log is created or deleted, or the state machine is called; returns the operation. */
+  /** Adds the start of a call with a single argument. Returns the number of the operation. */
   long call(String process, String f, String session, String argument) {
     line(
         process,
@@ -161,7 +167,7 @@ final class Script {
     return keys.length == 0 ? "[]" : "['" + String.join("','", keys) + "']";
   }
 
-  /** In the end all nodes return the same. */
+  /** Adds final reads in which all three nodes return the given records. */
   Script finalLog(String... keys) {
     for (int i = 1; i <= 3; i++) {
       finalLogOf("n" + i, keys);
@@ -174,7 +180,7 @@ final class Script {
     return readOk("final-" + node, op, "'end':%d,'values':%s".formatted(keys.length, array(keys)));
   }
 
-  /** A local read is told that the log starts at {@code start}. */
+  /** Adds a local read that fails because the log was trimmed up to {@code start}. */
   Script trimmed(String session, long offset, long start) {
     long op = read(session, false, offset);
     line(
@@ -185,7 +191,10 @@ final class Script {
     return this;
   }
 
-  /** In the end a node has only these records, from {@code start} on. */
+  /**
+   * Adds a final read in which the node returns only the given records, beginning at offset {@code
+   * start}.
+   */
   Script retainedBy(String node, long start, String... keys) {
     long op = trimmed(node + "/z", 0, start).read("final-" + node, node + "/z", true, start);
     return readOk(

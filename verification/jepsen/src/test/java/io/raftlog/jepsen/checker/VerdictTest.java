@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** One history that must not pass for each anomaly, beside some that must. */
+/**
+ * Checks that the checkers report the expected anomaly for each invalid history, and accept valid
+ * histories.
+ */
 class VerdictTest {
   private final Script script = new Script();
 

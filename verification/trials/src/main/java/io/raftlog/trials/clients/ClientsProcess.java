@@ -24,14 +24,17 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A process of the {@link ClientsTrial}: a member if its id begins with n, else a client. It ends
- * with its standard input, and at the first call that fails.
+ * A child process of {@link ClientsTrial}. It runs a member if its id begins with n, and a client
+ * otherwise. It exits when its standard input closes, or when any call fails.
  */
 public final class ClientsProcess {
   static final String LOG = "orders";
   static final int SLICES = 8;
 
-  /** The time between two appends of a client. It limits how exactly a pause is measured. */
+  /**
+   * The interval between a client's appends, and thus the resolution with which an outage is
+   * measured.
+   */
   static final long PACE_MILLIS = 10;
 
   private static final String CLUSTER = "clients";
@@ -39,7 +42,10 @@ public final class ClientsProcess {
 
   private ClientsProcess() {}
 
-  /** Takes the id, the trial's directory, and {@code id=host:port} for each member. */
+  /**
+   * Runs the process. The arguments are its id, the test's directory, and {@code id=host:port} for
+   * each member.
+   */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     NodeMain main = NodeMain.begin(arguments);
     Board board = new Board();
@@ -65,7 +71,10 @@ public final class ClientsProcess {
         .start();
   }
 
-  /** The standard input has one line: the address for clients. */
+  /**
+   * Runs a member. It starts serving clients when it reads the address to listen on from standard
+   * input.
+   */
   private static void runMember(NodeMain main, Board board)
       throws IOException, InterruptedException {
     try (RaftLogNode node =
@@ -89,7 +98,7 @@ public final class ClientsProcess {
     return status.role() == LogStatus.Role.LEADER ? status.term() : 0;
   }
 
-  /** A line of the standard input ends the publishing. */
+  /** Runs a client that publishes and consumes. Any line on standard input stops the publishing. */
   private static void runClient(NodeMain main, Board board)
       throws IOException, InterruptedException {
     int self = number(main.nodeId());
@@ -116,7 +125,10 @@ public final class ClientsProcess {
     }
   }
 
-  /** Resumes after the last record that a killed predecessor has got into the log. */
+  /**
+   * Publishes until stopped. After a kill, it resumes behind the last record that the previous
+   * process appended.
+   */
   private static void publish(Producer producer, Journal acknowledged, CountDownLatch stop)
       throws InterruptedException {
     int self = number(producer.id());

@@ -21,21 +21,24 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 
 /**
- * Runs three members and four clients, each in a process. The clients publish, and share a
- * subscription with slices. Owned by the main thread.
+ * An end-to-end test with three members and four clients, each in its own process. The clients
+ * publish records, and consume them as one consumer group. Owned by the main thread.
  *
  * <ol>
- *   <li>A member that serves clients is killed and started again, twice. Then one is paused.
- *   <li>A client is killed and started again. Another is paused.
- *   <li>The log of each member must have each record once and in order, at its acknowledged offset.
- *   <li>Each record must have been handled, in the order of its key.
+ *   <li>A member that serves clients is killed and restarted, twice. Then a member is paused.
+ *   <li>A client is killed and restarted. Another client is paused.
+ *   <li>Each member's log must contain every record once and in order, at its acknowledged offset.
+ *   <li>Every record must have been handled, and records with the same key must have been handled
+ *       in order.
  * </ol>
  */
 public final class ClientsTrial {
   private static final List<String> MEMBERS = List.of("n1", "n2", "n3");
   private static final List<String> CLIENTS = List.of("c1", "c2", "c3", "c4");
 
-  /** How many new appends of a client show that it goes on. */
+  /**
+   * The number of newly acknowledged appends that counts as proof that a client is making progress.
+   */
   private static final int APPENDS_PER_STEP = 50;
 
   private static final int READ_BATCH = 1_000;
@@ -54,7 +57,7 @@ public final class ClientsTrial {
     this.handled = handled;
   }
 
-  /** Runs the trial. The system property {@code data} is the parent of its temporary directory. */
+  /** Runs the test. The system property {@code data} is the parent of its temporary directory. */
   public static void main(String[] arguments) {
     Console console = Console.standard();
     ProcessCluster cluster =
@@ -99,7 +102,10 @@ public final class ClientsTrial {
     return Objects.requireNonNull(endpoints.get(member));
   }
 
-  /** Picks a member that serves clients: the leader or a follower, as far as there is a choice. */
+  /**
+   * Picks a member that serves clients. Prefers the leader if {@code leading} is true, and a
+   * follower otherwise.
+   */
   private ChildProcess servingMember(boolean leading) throws InterruptedException {
     awaitAppends(CLIENTS);
     ChildProcess leader = cluster.leader();
@@ -146,7 +152,10 @@ public final class ClientsTrial {
             .collect(Collectors.joining(", ")));
   }
 
-  /** The longest time in which a client got no acknowledgement, from a moment on. */
+  /**
+   * Returns the longest interval since {@code fromMillis} in which the client received no
+   * acknowledgement.
+   */
   private long longestPauseMillis(String client, long fromMillis) {
     long last = fromMillis;
     long longest = 0;
@@ -186,7 +195,10 @@ public final class ClientsTrial {
         fault, id, console.seconds() - fromSeconds);
   }
 
-  /** Waits until these clients publish, and handle records that were published from now on. */
+  /**
+   * Waits until each of these clients is publishing and has handled a newly published record, which
+   * shows that it owns a slice.
+   */
   private void awaitShares(List<String> clients) throws InterruptedException {
     awaitAppends(clients);
     long end = acknowledged.entries().stream().mapToLong(Journal.Entry::offset).max().orElseThrow();
@@ -245,7 +257,10 @@ public final class ClientsTrial {
     return findings.records();
   }
 
-  /** A successor publishes a lost record again, so a second acknowledgement shows the loss. */
+  /**
+   * Collects a client's acknowledged offsets. Fails if a sequence number was acknowledged twice,
+   * because a restarted client republishes a record only if the log has lost it.
+   */
   private Ledger ledger(String client, long published) {
     Ledger ledger = new Ledger(client, new Orders(number(client), published));
     BitSet sequences = new BitSet();

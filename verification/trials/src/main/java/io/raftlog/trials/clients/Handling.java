@@ -7,14 +7,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * How the consumers have handled the records of a log.
+ * Summarizes how the consumer group handled the records of a log.
  *
- * @param reordered records that were first handled after a later one of their key
- * @param again further calls for a record, which a takeover may cause
- * @param byClient the number of first calls by each client
+ * @param reordered the number of records that were first handled after a later record with the same
+ *     key
+ * @param again the number of redeliveries, which a rebalance may cause
+ * @param byClient the number of first deliveries to each client
  */
 record Handling(long reordered, long again, Map<Integer, Long> byClient) {
-  /** Checks the calls of the handlers, in their order. */
+  /** Summarizes the handler calls, which must be listed in the order in which they happened. */
   static Handling of(List<Journal.Entry> calls) {
     BitSet seen = new BitSet();
     Map<String, Long> highest = new HashMap<>();

@@ -11,11 +11,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A file to which all clients append what they have seen. An entry is one write, so it outlives
- * {@code kill -9}. Any thread may add entries; one thread reads them.
+ * A file to which all clients append the records that they have handled or had acknowledged. Each
+ * entry is a single unbuffered write, so it survives {@code kill -9}. Any thread may add entries;
+ * one thread reads them.
  */
 final class Journal implements Closeable {
-  /** Divides the size of a page, so that no kill tears an entry. */
+  /**
+   * A divisor of the page size, so that no entry spans two pages and a kill cannot leave a partial
+   * entry.
+   */
   private static final int ENTRY_BYTES = 32;
 
   /**
@@ -54,7 +58,9 @@ final class Journal implements Closeable {
     }
   }
 
-  /** The entries of all processes so far, in the order of their writes. Later calls extend it. */
+  /**
+   * Returns the entries of all processes so far, in write order. Later calls add to the same list.
+   */
   List<Entry> entries() {
     try {
       ByteBuffer added = ByteBuffer.wrap(in.readNBytes(in.available() / ENTRY_BYTES * ENTRY_BYTES));

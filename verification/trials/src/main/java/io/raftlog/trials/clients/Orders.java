@@ -5,7 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.raftlog.Message;
 import io.raftlog.harness.audit.RecordSource;
 
-/** The records that one client publishes. Key and payload follow from the sequence. */
+/**
+ * The records that one client publishes. The key and the payload are derived from the sequence
+ * number.
+ */
 record Orders(int producer, long count) implements RecordSource {
   private static final int KEYS_PER_PRODUCER = 16;
 

@@ -75,7 +75,7 @@ public final class Cluster implements AutoCloseable {
 
   /**
    * Finds the leader with the highest term among the running nodes. A deposed leader may not know
-   * yet that it is one.
+   * yet that it was replaced.
    */
   private Optional<Member> leader() {
     return members.stream()

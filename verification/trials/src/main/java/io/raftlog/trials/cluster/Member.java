@@ -12,7 +12,10 @@ import io.raftlog.rocksdb.RocksDbStorage;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** One node of a {@link Cluster}. It can be cut off, closed and restarted. Thread-safe. */
+/**
+ * One node of a {@link Cluster}. It can be cut off from its network and its disk, closed and
+ * restarted. Thread-safe.
+ */
 public final class Member implements AutoCloseable {
   /** The name of the only log. */
   public static final String LOG_ID = "lines";
@@ -44,7 +47,10 @@ public final class Member implements AutoCloseable {
     return new Member(id, directory, addresses);
   }
 
-  /** Starts a child process' node, without faults. A member can open its directory later. */
+  /**
+   * Starts a node in a child process, without fault injection. A {@code Member} can later open the
+   * same data directory.
+   */
   public static RaftLog startInChild(NodeMain main) {
     return main.builder(CLUSTER_ID)
         .transport(NettyTransport.builder().build())
@@ -72,7 +78,7 @@ public final class Member implements AutoCloseable {
     return directory;
   }
 
-  /** Returns the log of the running node, or of the last one if it was cut off. */
+  /** Returns the log of the most recently started node, even if that node was cut off. */
   public RaftLog log() {
     return life.node.log(LOG_ID);
   }
@@ -87,7 +93,7 @@ public final class Member implements AutoCloseable {
 
   /**
    * Cuts the node off from its network and its disk at the same instant. {@link KillSwitch}
-   * describes how far that is like a crash.
+   * describes how closely that resembles a crash.
    */
   public void cutOff() {
     life.killSwitch.flip();

@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
  * Publishes a file line by line through three nodes in one JVM. After half of the records it cuts
  * the leader off from its network and its disk at the same instant, and then restarts it. It also
  * sends every tenth record a second time. At the end every node must have each line once and in
- * order. {@link FailoverTrial} has the steps.
+ * order. {@link FailoverTrial} implements the steps.
  *
  * <p>System properties: {@code input}, a text file; {@code records}, how many lines to publish,
- * starting again at the end of the file; {@code data}, the parent of the temporary directory.
+ * wrapping around at the end of the file; {@code data}, the parent of the temporary directory.
  */
 public final class Failover {
   /** Exit code after a failed check or an unexpected error. */
@@ -30,7 +30,7 @@ public final class Failover {
   private Failover() {}
 
   /**
-   * Runs the trial. The last line of its output is JSON.
+   * Runs the test. The last line of its output is JSON.
    *
    * @param arguments none
    */
@@ -38,7 +38,7 @@ public final class Failover {
     System.exit(run(Console.standard(), Options.given("input"), Options.given("records")));
   }
 
-  /** Runs the trial and returns the exit code, which is 0 if everything was verified. */
+  /** Runs the test and returns the exit code, which is 0 if everything was verified. */
   static int run(Console console, @Nullable String input, @Nullable String records) {
     Lines lines;
     long count;

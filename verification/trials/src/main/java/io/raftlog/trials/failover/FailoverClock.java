@@ -5,10 +5,11 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Measures the time without appends after a kill. It starts just before the kill. It ends with the
- * first acknowledgement of an append that was called after the kill and stored a new record. An
- * append that was called earlier does not count, because the old leader may have committed it. A
- * duplicate does not count, because a node can recognise it without a leader. Thread-safe.
+ * Measures the failover time, during which no append succeeds. The measurement starts just before
+ * the kill. It ends with the first acknowledgement of an append that was called after the kill and
+ * stored a new record. An append that was called earlier does not count, because the old leader may
+ * have committed it. A duplicate does not count, because a node can recognise it without a leader.
+ * Thread-safe.
  */
 final class FailoverClock {
   private final CompletableFuture<Duration> failover = new CompletableFuture<>();
@@ -21,7 +22,7 @@ final class FailoverClock {
     beganNanos = System.nanoTime();
   }
 
-  /** Must be called when nothing that the killed node does can have an effect any more. */
+  /** Must be called as soon as the killed node can no longer affect the cluster. */
   void killed() {
     deadNanos = System.nanoTime();
     dead = true;

@@ -26,7 +26,7 @@ final class FailoverTrial {
     this.records = records;
   }
 
-  /** Runs the trial. The nodes store their data below the directory. */
+  /** Runs the test. The nodes store their data under {@code directory}. */
   Report run(Path directory) throws InterruptedException {
     console.say("three nodes in this JVM, with real sockets and real RocksDB directories");
     console.say("  in %s", directory);
@@ -78,7 +78,7 @@ final class FailoverTrial {
   private Duration awaitKillAndRestart(Cluster cluster, Workload workload)
       throws InterruptedException {
     Member killed = workload.awaitKill();
-    // Appends that wait for an outcome on this node get one only when it is closed.
+    // Close the killed node now, because its pending appends fail only when it is closed.
     CompletableFuture<Void> closed = CompletableFuture.runAsync(killed::close);
     console.say("killed %s, the leader, after %,d records:", killed.id(), workload.killAfter());
     console.say("  its network and its disk were cut off at the same instant");

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicReference;
 /**
  * Kills the leader's process repeatedly with {@code kill -9}, while three processes, each with one
  * node, append to a log. At the end the log must have exactly the records that were sent. {@link
- * KillRounds} has the steps.
+ * KillRounds} implements the steps.
  *
  * <p>System properties: {@code rounds}, the number of kills, 10 by default; {@code data}, the
  * parent of the temporary directory.
@@ -24,7 +24,7 @@ public final class KillNine {
   private KillNine() {}
 
   /**
-   * Runs the trial. The last line of its output is JSON.
+   * Runs the test. The last line of its output is JSON.
    *
    * @param arguments none
    */
@@ -42,9 +42,9 @@ public final class KillNine {
   }
 
   /**
-   * Runs the trial and returns the exit code, which is 0 only if everything was verified.
+   * Runs the test and returns the exit code, which is 0 only if everything was verified.
    *
-   * @param classPaths class paths by node ID, for nodes that run other classes than this process
+   * @param classPaths class paths by node ID, for nodes that run a different build
    */
   static int run(Console console, int rounds, Map<String, String> classPaths) {
     ProcessCluster processes =

@@ -13,7 +13,7 @@ import java.util.Locale;
  * @param duplicated how many records are in the log twice, on the worst node
  * @param failoverMillis for each round, the time from the kill until a surviving node acknowledged
  *     an append that was called after the kill; in ascending order
- * @param verified whether no record is lost, doubled or out of order
+ * @param verified whether no record is lost, duplicated or out of order
  */
 record KillReport(
     int rounds,
@@ -28,7 +28,7 @@ record KillReport(
     failoverMillis = failoverMillis.stream().sorted().toList();
   }
 
-  /** Returns the report of a trial that failed before the end. */
+  /** Returns the report of a test that failed before the end. */
   static KillReport failed(int rounds) {
     return new KillReport(rounds, 0, 0, 0, 0, List.of(), false);
   }

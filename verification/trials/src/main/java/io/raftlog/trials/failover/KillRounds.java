@@ -22,7 +22,7 @@ final class KillRounds {
   private final Console console;
   private final ProcessCluster processes;
 
-  /** The number of records appended by processes that were killed, as far as they reported it. */
+  /** The total number of appends that the killed processes had reported before they died. */
   private final AtomicLong appendedBefore = new AtomicLong();
 
   KillRounds(Console console, ProcessCluster processes) {
@@ -127,7 +127,10 @@ final class KillRounds {
     }
   }
 
-  /** Reads the producers' journals: how far each has sent, and the acknowledged offsets. */
+  /**
+   * Reads from the journals how many records each producer sent, and at which offsets they were
+   * acknowledged.
+   */
   private List<Ledger> ledgers() {
     List<Ledger> ledgers = new ArrayList<>();
     for (String nodeId : processes.addresses().keySet()) {

@@ -8,9 +8,10 @@ import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Supplies records at a steady rate until it is stopped, and writes each to the journal before it
- * is sent. The payload follows from the producer and the sequence, so another process can compute
- * it. Owned by the producer's thread, except for {@link #stop}.
+ * Supplies records at a steady rate until it is stopped, and writes each sequence number to the
+ * journal before the record is sent. The payload is derived from the producer id and the sequence
+ * number, so another process can compute it. Owned by the producer's thread, except for {@link
+ * #stop}.
  */
 final class Load implements RecordSource {
   /** The time from one record to the next. */
@@ -43,7 +44,10 @@ final class Load implements RecordSource {
     return (name + filler).getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Returns all records that a producer has sent, after it has ended. */
+  /**
+   * Reconstructs the first {@code count} records of a producer, for verification after it has
+   * stopped.
+   */
   static RecordSource sent(String producerId, long count) {
     return new Sent(producerId, count);
   }

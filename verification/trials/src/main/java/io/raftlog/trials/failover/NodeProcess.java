@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a process of {@link KillNine}: one node, and producers that append on it until they are
- * stopped. After a restart, the producers continue where they were.
+ * stopped. After a restart, the producers resume from their journals.
  *
  * <p>The process reads commands from standard input. It ends when standard input does, so that it
  * never outlives its parent process. After the command {@code mark N} it prints {@code marked N} as
@@ -32,7 +32,7 @@ public final class NodeProcess {
   /** The number of this process' appends that have stored a record. */
   static final String APPENDED = "appended";
 
-  /** The last mark that was reached. */
+  /** The number of the last {@code mark} command after which an append has stored a record. */
   static final String MARKED = "marked";
 
   /** 1 after {@code stop}, when all sent records are acknowledged. */

@@ -9,12 +9,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Stores in files how far a producer has sent, and the offset of each acknowledged record, so that
- * the producer can resume after its process was killed. Owned by the producer's thread.
+ * Persists how many records a producer has sent, and the offset of each acknowledged record, so
+ * that the producer can resume after its process was killed. Owned by the producer's thread.
  *
  * <p>The files are written but not synced: they survive the end of the process, but not a power
  * failure. If an acknowledgement is missing, the producer appends the record again, and the log
- * answers with the original offset.
+ * returns the original offset.
  */
 final class ProducerJournal implements AutoCloseable {
   private static final int NOTE_BYTES = 2 * Long.BYTES;
@@ -53,7 +53,10 @@ final class ProducerJournal implements AutoCloseable {
         file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
   }
 
-  /** The sequences below this one may have been sent, by this process or an earlier one. */
+  /**
+   * Returns the first sequence number that neither this process nor an earlier process can have
+   * sent.
+   */
   long sent() {
     return sent;
   }
@@ -63,7 +66,7 @@ final class ProducerJournal implements AutoCloseable {
     return acknowledged;
   }
 
-  /** Must be called before a record is sent, also if it is sent again. */
+  /** Must be called before each attempt to send a record, including retries. */
   void sending(long sequence) {
     if (sequence >= sent) {
       sent = sequence + 1;

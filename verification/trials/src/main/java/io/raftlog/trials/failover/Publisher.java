@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It numbers the records 0, 1, 2 … and keeps a window of appends in flight without waiting for
  * each. It checks the outcomes in order. If the oldest append fails, it appends this record and all
- * later ones again, with the same numbers. The log recognises the records that it already has, and
- * answers with their original offsets.
+ * later ones again, with the same numbers. The log deduplicates the records that it has already
+ * stored, and returns their original offsets.
  */
 final class Publisher {
   /**
-   * The pause before an append is retried. It prevents a busy loop, and is short compared with a
+   * The backoff before an append is retried. It prevents a busy loop, and is short compared with a
    * failover.
    */
   private static final long PAUSE_MILLIS = 20;
@@ -123,13 +123,13 @@ final class Publisher {
   }
 
   /**
-   * Reacts to the failure of the oldest append in flight. Its record may be in the log, but a
-   * record that is appended again with the same sequence is not stored twice.
+   * Prepares a retry after the oldest append in flight has failed. The record may already be in the
+   * log, but the retry uses the same sequence number and is deduplicated.
    *
-   * <p>The appends after a failed one are refused with a sequence gap or an unknown producer. They
-   * are appended again together with the failed one, and their refusals are ignored. If the oldest
-   * append itself is refused in this way, the log has lost an acknowledged record, or another
-   * publisher uses this producer ID.
+   * <p>The log rejects the appends that follow a failed append, with a sequence gap or an unknown
+   * producer. Those rejections are ignored, and the appends are retried too. If the oldest append
+   * itself is rejected in this way, this method throws: the log has lost an acknowledged record, or
+   * another publisher uses this producer ID.
    */
   private void recover(@Nullable Throwable cause) throws InterruptedException {
     if (!(cause instanceof RaftLogException failure)) {

@@ -5,17 +5,17 @@ import java.util.OptionalLong;
 /**
  * The result of {@link Failover}, which it prints as JSON in its last line.
  *
- * @param records how many records the trial should publish
+ * @param records how many records the test should publish
  * @param appended how many records were acknowledged
- * @param duplicates how many appends were sent again and stored nothing: on purpose, or because the
- *     first outcome was lost
+ * @param duplicates how many appends were deduplicated after being resent, either on purpose or
+ *     because the first outcome was lost
  * @param lost how many records are missing, on the worst node
  * @param reordered how many records are out of order, on the worst node
  * @param failoverMillis the time from the kill until the first acknowledgement of an append that
  *     was called after it
  * @param appendsPerSecond the number of records divided by the time from the first append to the
  *     last acknowledgement, which includes the failover and all repeated appends
- * @param verified whether no record is lost, doubled or out of order
+ * @param verified whether no record is lost, duplicated or out of order
  */
 record Report(
     long records,
@@ -27,7 +27,7 @@ record Report(
     long appendsPerSecond,
     boolean verified) {
 
-  /** Returns the report of a trial that failed before the end. */
+  /** Returns the report of a test that failed before the end. */
   static Report failed(long records) {
     return new Report(records, 0, 0, 0, 0, OptionalLong.empty(), 0, false);
   }

@@ -39,9 +39,9 @@ final class Resender {
    * The outcomes of the repeated appends.
    *
    * @param resent how many records were appended again
-   * @param elsewhere how many got another offset than the first time; must be 0, as these records
-   *     were stored twice
-   * @param refused how many were refused for good: must be 0
+   * @param elsewhere how many got a different offset than the first time; must be 0, as these
+   *     records were stored twice
+   * @param refused how many were rejected permanently; must be 0
    */
   record Outcome(long resent, long elsewhere, long refused) {
     boolean isClean() {

@@ -17,15 +17,15 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Publishes the lines with up to three producers, and cuts the leader off after half of the
- * records. Each producer has its own share of the lines, its own thread, and another node to start
- * with. Thread-safe.
+ * records. Each producer has its own share of the lines, its own thread, and a different initial
+ * node. Thread-safe.
  */
 final class Workload {
   private static final int MAX_PRODUCERS = 3;
   private static final int MAX_WINDOW = 512;
 
   /**
-   * The trial fails if nothing was acknowledged for this long. It is far longer than an election.
+   * The test fails if nothing was acknowledged for this long. It is far longer than an election.
    */
   private static final Duration STALL_LIMIT = Duration.ofSeconds(60);
 
@@ -44,8 +44,8 @@ final class Workload {
   private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
 
   /**
-   * Prepares the workload. At most a quarter of the records is in flight at once, so that some are
-   * left to append after the kill.
+   * Prepares the workload. At most a quarter of the records are in flight at any time, so that some
+   * are left to append after the kill.
    */
   Workload(Cluster cluster, Lines lines, long records) {
     this.cluster = cluster;
@@ -58,7 +58,7 @@ final class Workload {
     this.resender = new Resender(cluster.logs(), window);
   }
 
-  /** Starts the producers, and returns at once. */
+  /** Starts the producers without waiting for them. */
   void start() {
     long beganNanos = System.nanoTime();
     List<CompletableFuture<Void>> publishers = new ArrayList<>();
@@ -148,7 +148,7 @@ final class Workload {
     return await(published);
   }
 
-  /** Waits until every deliberate duplicate is answered. */
+  /** Waits until every deliberate duplicate has completed. */
   Resender.Outcome awaitResent() throws InterruptedException {
     return resender.finish();
   }

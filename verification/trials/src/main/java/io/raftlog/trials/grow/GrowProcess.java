@@ -29,16 +29,18 @@ import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 
 /**
- * A node of the {@link GrowTrial}. Each line of the standard input is a number and a command; the
- * process prints the number as {@code done} afterwards. It ends with that input, and at the first
- * call that fails. Owned by the main thread.
+ * A child process of {@link GrowTrial} that runs one node. Each line on standard input holds a
+ * number and a command. After executing the command, the process prints {@code done} with that
+ * number. It exits when standard input closes, or when any call fails. Owned by the main thread.
  */
 public final class GrowProcess {
   static final String BUILDER_LOG = "configured";
   static final String CREATED_LOG = "created";
   static final List<String> LOGS = List.of(BUILDER_LOG, CREATED_LOG);
 
-  /** Leaves the processors of a small machine to the starting nodes. */
+  /**
+   * The delay between appends. On a small host, it leaves CPU time for the nodes that are starting.
+   */
   private static final long PAUSE_MILLIS = 20;
 
   private final String id;
@@ -51,7 +53,10 @@ public final class GrowProcess {
     this.node = node;
   }
 
-  /** Takes the node id, the trial's directory, and {@code id=host:port} for each known member. */
+  /**
+   * Runs the node. The arguments are its id, the test's directory, and {@code id=host:port} for
+   * each known member.
+   */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     NodeMain main = NodeMain.begin(arguments);
     try (RaftLogNode node =
@@ -109,7 +114,10 @@ public final class GrowProcess {
     appender.start();
   }
 
-  /** Repeats no append, so that a single failure ends the process. */
+  /**
+   * Appends until stopped. Failed appends are deliberately not retried, so a single failure ends
+   * the process.
+   */
   private void append(String name) {
     RaftLog log = node.log(name);
     long slowestNanos = 0;

@@ -14,9 +14,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
 /**
- * Grows one process to three, then to five, and moves the cluster to three others. Each member
- * appends to a log of the builder and to a created log until its own removal. No append may fail.
- * The last nodes must have each record once. Owned by the main thread.
+ * An end-to-end test of membership changes under load. It grows a cluster from one process to five,
+ * shrinks it to three, and then replaces those three. Until it is removed, each member appends to a
+ * statically configured log and to a log created at runtime. No append may fail, and the final
+ * members must store every record exactly once. Owned by the main thread.
  */
 public final class GrowTrial {
   private static final int NODES = 8;
@@ -36,7 +37,7 @@ public final class GrowTrial {
     cluster = new ProcessCluster("grow", GrowProcess.class, NODES, console);
   }
 
-  /** Runs the trial. The system property {@code data} is the parent of its temporary directory. */
+  /** Runs the test. The system property {@code data} is the parent of its temporary directory. */
   public static void main(String[] arguments) {
     System.exit(new GrowTrial(Console.standard()).run() ? 0 : 1);
   }

@@ -61,7 +61,8 @@ final class EvaluationPage {
   }
 
   /**
-   * Describes the machine. To be called before the nodes start, so that the load is that of others.
+   * Describes the host. Call this before the nodes start, so that the load average reflects only
+   * other programs.
    */
   static String conditions(int nodes) {
     int cores = Runtime.getRuntime().availableProcessors();
@@ -101,7 +102,7 @@ final class EvaluationPage {
         result.leaderChanges());
   }
 
-  /** Returns the page's file. */
+  /** Writes the page, and returns its path. */
   Path write(Path directory, String conditions) throws IOException {
     return Files.writeString(
         directory.resolve("results.md"),

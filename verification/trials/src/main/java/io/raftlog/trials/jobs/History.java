@@ -8,14 +8,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 
-/** The answers that clients and workers got in one scenario, by the job's number. Thread-safe. */
+/**
+ * Records the responses that clients and workers received in one scenario, by job number.
+ * Thread-safe.
+ */
 final class History {
-  /** Numbers of jobs. */
+  /** How many jobs were lost, duplicated, or leased out of order. */
   record Findings(int lost, int doubled, int outOfOrder) {
     static final Findings NONE = new Findings(0, 0, 0);
   }
 
-  /** The jobs' numbers, by the ids that the queue gave them. */
+  /** Maps the id that the queue assigned to a job to the job's number in the scenario. */
   private final Map<Long, Integer> numbers = new ConcurrentSkipListMap<>();
 
   private final Map<Integer, Long> firstLeases = new ConcurrentHashMap<>();
@@ -52,10 +55,11 @@ final class History {
   }
 
   /**
-   * Compares the answers with the queue's state at the end.
+   * Compares the recorded responses with the queue's final state.
    *
-   * @param results of the completed jobs, by id; a worker's result is its lease's number
-   * @param dead the ids of the dead letters
+   * @param results the results of the completed jobs, by id; a worker reports its lease number as
+   *     the result
+   * @param dead the ids of the jobs that used up their attempts
    */
   Findings compare(Map<Long, Long> results, Set<Long> dead) {
     int found = 0;
@@ -74,7 +78,10 @@ final class History {
     return new Findings(scenario.jobs() - found, doubled.size() + (int) unknown, outOfOrder());
   }
 
-  /** A job must not be leased before an older one that has at least its priority, and no delay. */
+  /**
+   * Counts the jobs that were first leased before an older job of the same or a higher priority.
+   * Delayed jobs are ignored.
+   */
   private int outOfOrder() {
     NavigableMap<Integer, Long> lastLeaseByPriority = new TreeMap<>();
     int count = 0;

@@ -5,7 +5,7 @@ import io.raftlog.examples.jobs.Settings;
 import io.raftlog.trials.service.ServiceProcess;
 import java.nio.file.Path;
 
-/** The job queue as a process of a trial. */
+/** Runs the job queue example as a child process of {@link JobsTrial}. */
 public final class JobsProcess {
   static final String SETTINGS = "jobs.properties";
 

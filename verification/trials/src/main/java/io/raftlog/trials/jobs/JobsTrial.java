@@ -25,7 +25,10 @@ public final class JobsTrial {
   private static final int SMALL_BYTES = 100;
   private static final int LARGE_BYTES = 16 << 10;
 
-  /** The queue must still know the completed jobs of all rounds at the end. */
+  /**
+   * Limits the number of rounds, because the final audit needs the queue to still retain the
+   * completed jobs of every round.
+   */
   private static final int MAX_KILLS = 500;
 
   private static final int MAX_JOBS = 20_000;
@@ -46,7 +49,9 @@ public final class JobsTrial {
   }
 
   /**
-   * Takes the system properties {@code nodes}, and {@code kills} or {@code jobs} and {@code out}.
+   * Runs the test with as many nodes as the system property {@code nodes} says. If {@code kills} is
+   * set, it runs that many kill rounds. Otherwise it measures scenarios of up to {@code jobs} jobs,
+   * and writes a report to {@code out}.
    */
   public static void main(String[] arguments) {
     try {
@@ -119,7 +124,7 @@ public final class JobsTrial {
 
   private List<Result> measure(int many) throws InterruptedException {
     List<Result> results = new ArrayList<>();
-    run(new Scenario(many / 2, SMALL_BYTES, Kill.NONE, false)); // warms up the load's JVM too
+    run(new Scenario(many / 2, SMALL_BYTES, Kill.NONE, false)); // also warms up this JVM
     for (Kill kill : List.of(Kill.NONE, Kill.LEADER)) {
       for (int jobs : List.of(FEW, many)) {
         for (int bytes : List.of(SMALL_BYTES, LARGE_BYTES)) {

@@ -21,19 +21,25 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The clients and workers of one scenario, on threads of their own. Thread-safe. */
+/** Runs the clients and workers of one scenario, each on its own thread. Thread-safe. */
 final class Load implements AutoCloseable {
   static final int CLIENTS = 16;
   static final int WORKERS = 16;
 
-  /** Most jobs between submission and completion. Without it, latency would measure the backlog. */
+  /**
+   * The maximum number of jobs that are submitted but not completed. Without this limit, the
+   * latency would mostly measure the backlog.
+   */
   static final int WINDOW = 64;
 
   private record Held(int number, long id, long lease) {}
 
   final History history;
 
-  /** By the job's number, since the start. To be read after {@link #finish}. */
+  /**
+   * When each job was submitted, relative to the start and indexed by job number. Read it only
+   * after {@link #finish}.
+   */
   final long[] submittedNanos;
 
   final long[] completedNanos;
@@ -135,7 +141,8 @@ final class Load implements AutoCloseable {
     } else if (fate == Fate.LOSES_ITS_WORKER && attempt == 1) {
       abandoned.put(number, held);
     } else {
-      // The vanished worker returns just when another one holds its job.
+      // If an earlier worker abandoned this job, try to complete it with the expired lease first.
+      // The queue must reject that.
       Held stale = abandoned.get(number);
       TrialException.unless(
           stale == null || !complete(stale), "an expired lease completed " + held);
@@ -154,7 +161,10 @@ final class Load implements AutoCloseable {
     return true;
   }
 
-  /** Any lease may expire while nodes are down. Every other refusal ends the trial. */
+  /**
+   * Returns false for status 409, which is expected because any lease may expire while nodes are
+   * down. Any other error fails the test.
+   */
   private static boolean isAccepted(ServiceClient.Response response) {
     if (response.status() == 409) {
       return false;
@@ -163,7 +173,10 @@ final class Load implements AutoCloseable {
     return true;
   }
 
-  /** The share of the jobs that is completed, from 0 to 1. Throws if a thread has failed. */
+  /**
+   * Returns the fraction of the jobs that are completed, from 0 to 1. Throws if a thread has
+   * failed.
+   */
   double progress() {
     mustSucceed();
     return (double) history.completions() / completable;

@@ -8,7 +8,8 @@ import java.util.stream.IntStream;
  * The measurements of one scenario.
  *
  * @param completedSeconds when each job was completed, sorted
- * @param latencyMillis from the sending of each job to the answer to its completion, sorted
+ * @param latencyMillis the time from each job's submission until its completion was acknowledged,
+ *     sorted
  */
 record Result(
     Scenario scenario,
@@ -37,7 +38,7 @@ record Result(
     return completedSeconds.size() / Collections.max(completedSeconds);
   }
 
-  /** By nearest rank. */
+  /** Returns a latency percentile, using the nearest-rank method. */
   double percentileMillis(int percent) {
     return latencyMillis.get((latencyMillis.size() * percent + 99) / 100 - 1);
   }

@@ -5,10 +5,10 @@ import java.util.Locale;
 import java.util.SplittableRandom;
 
 /**
- * One load on a new queue.
+ * The parameters of one workload, which runs on a new queue.
  *
  * @param kill the nodes that are killed when half of the jobs are completed
- * @param isRough whether jobs have priorities and delays, and workers fail and vanish
+ * @param isRough whether jobs have priorities and delays, and workers fail or abandon some jobs
  */
 record Scenario(int jobs, int payloadBytes, Kill kill, boolean isRough) {
   enum Kill {
@@ -45,7 +45,7 @@ record Scenario(int jobs, int payloadBytes, Kill kill, boolean isRough) {
     return isRough ? number % 3 : 0;
   }
 
-  /** The job's number, and random text that follows from it. */
+  /** Returns the job's number, followed by pseudo-random text seeded with that number. */
   String payload(int number) {
     byte[] noise = new byte[payloadBytes];
     new SplittableRandom(number).nextBytes(noise);

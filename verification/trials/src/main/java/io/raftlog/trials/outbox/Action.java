@@ -3,7 +3,7 @@ package io.raftlog.trials.outbox;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What the trial does to the processes while they work. */
+/** A disruption that {@link OutboxTrial} applies to the running processes. */
 enum Action {
   /** The producer's process is killed and started again. */
   KILL_PRODUCER,

@@ -14,11 +14,10 @@ import java.util.stream.LongStream;
  * The items to order, one for each line of the input.
  *
  * @param lines the lines of the input
- * @param count the number of lines to write; after the last line of the input, the first one
- *     follows again
+ * @param count the number of lines to write; the input wraps around after its last line
  */
 record Input(Lines lines, int count) {
-  /** Returns the line with a number, from 0. */
+  /** Returns the line with the given zero-based number. */
   byte[] line(int number) {
     return lines.line(number);
   }
@@ -33,7 +32,7 @@ record Input(Lines lines, int count) {
     }
   }
 
-  /** The records that the log must have: each line at the offset of its number. */
+  /** Returns the expected contents of the log, in which line n is at offset n. */
   Ledger ledger() {
     RecordSource source =
         new RecordSource() {

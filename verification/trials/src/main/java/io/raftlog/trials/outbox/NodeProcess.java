@@ -38,10 +38,10 @@ public final class NodeProcess {
   /** The number of orders that are known to be in the log. */
   static final String ACKNOWLEDGED = "acknowledged";
 
-  /** The committed position when the consumer had become active. */
+  /** The committed offset at the moment when the consumer became active. */
   static final String CLAIMED = "claimed";
 
-  /** The committed position of the consumer, as far as the consumer knows it. */
+  /** The consumer's current committed offset, as known to its node. */
   static final String COMMITTED = "committed";
 
   /** 1 if the consumer has handed over. */

@@ -30,7 +30,8 @@ final class OrderDatabase implements AutoCloseable {
       System.setProperty("h2.bindAddress", FreePorts.HOST);
       String database =
           directory.toAbsolutePath().resolve("shop") + ";USER=shop;PASSWORD=" + UUID.randomUUID();
-      // The server only opens existing databases, so this embedded connection creates it.
+      // The server only opens existing databases, so create the database through an embedded
+      // connection first.
       connection = DriverManager.getConnection("jdbc:h2:" + database);
       h2 = Server.createTcpServer("-tcpPort", "0", "-tcpDaemon").start();
       url = "jdbc:h2:tcp://" + FreePorts.HOST + ":" + h2.getPort() + "/" + database;

@@ -17,7 +17,7 @@ final class OutboxRounds {
   private static final String FIRST_CONSUMER_NODE = "n2";
   private static final String NEXT_CONSUMER_NODE = "n3";
 
-  /** The time limit for each event. The trial fails after it. */
+  /** How long to wait for each expected event before the test fails. */
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
   private static final double PROGRESS_SECONDS = 1;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the order service example on three nodes, and repeatedly kills its processes with {@code
  * kill -9}. Once, billing moves to another node. At the end, every node must have every order once
- * and in sequence, and each order must have one invoice. {@link OutboxRounds} has the steps.
+ * and in sequence, and each order must have one invoice. {@link OutboxRounds} implements the steps.
  *
  * <p>The options are the system properties {@code jdbc}, {@code input}, {@code records} and {@code
  * kills}, which the example's README describes, and {@code data}, the parent of the temporary
@@ -33,7 +33,7 @@ public final class OutboxTrial {
   private OutboxTrial() {}
 
   /**
-   * Runs the trial.
+   * Runs the test.
    *
    * @param arguments none
    */
@@ -47,7 +47,7 @@ public final class OutboxTrial {
             Options.given("jdbc")));
   }
 
-  /** Runs the trial and returns the exit code, which is 0 if everything was verified. */
+  /** Runs the test and returns the exit code, which is 0 if everything was verified. */
   static int run(
       Console console,
       @Nullable String file,

@@ -22,13 +22,13 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Sends each request to a random node, and repeats it with its key until it is answered.
- * Thread-safe.
+ * An HTTP client that sends each request to a random node, and retries it with the same idempotency
+ * key until a node responds. Thread-safe.
  */
 public final class ServiceClient {
   private static final Duration ATTEMPT_LIMIT = Duration.ofSeconds(20);
 
-  /** Every fifth change is sent again although it was answered. */
+  /** Every fifth write request is resent after its response has arrived, to test idempotency. */
   private static final int REPEAT_EVERY = 5;
 
   public record Response(int status, JsonNode body) {
@@ -50,12 +50,18 @@ public final class ServiceClient {
   private final JsonMapper json = new JsonMapper();
   private final Collection<ChildProcess> nodes;
 
-  /** Takes a live view of the nodes. */
+  /**
+   * Creates a client. The collection is not copied, so the client sees nodes that are started
+   * later.
+   */
   public ServiceClient(Collection<ChildProcess> nodes) {
     this.nodes = nodes;
   }
 
-  /** Sends a change with a new key. Sends some changes twice, and compares the answers. */
+  /**
+   * Sends a write request with a new idempotency key. Some requests are deliberately sent twice,
+   * and both responses must be equal.
+   */
   public Response change(String method, String path, Map<String, ?> fields)
       throws InterruptedException {
     long key = changes.incrementAndGet();
@@ -71,7 +77,10 @@ public final class ServiceClient {
     return first;
   }
 
-  /** Sends a change with a new key, and never after it was answered. */
+  /**
+   * Sends a POST request with a new idempotency key. Unlike {@link #change}, it never sends a
+   * deliberate duplicate.
+   */
   public Response post(String path, Map<String, ?> fields) throws InterruptedException {
     return send(keyed(changes.incrementAndGet(), "POST", fields), path);
   }

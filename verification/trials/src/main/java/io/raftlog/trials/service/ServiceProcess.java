@@ -21,7 +21,8 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
 
 /**
- * The inside of a process of a {@link ProcessCluster}: starts an example, and prints its status.
+ * Runs inside a child process of a {@link ProcessCluster}. It starts an example service, and prints
+ * the service's status for the parent process.
  */
 public final class ServiceProcess {
   private static final long STATUS_MILLIS = 50;
@@ -32,8 +33,8 @@ public final class ServiceProcess {
   private ServiceProcess() {}
 
   /**
-   * Answers each line of the standard input with the state's checksum, and ends the process with
-   * that input.
+   * Starts the service, and prints the state machine's checksum for each line on standard input.
+   * Halts the process when standard input closes.
    */
   public static void run(Callable<Started> start) {
     try {

@@ -14,7 +14,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Buyers on threads of their own, and the answers that they got. Thread-safe. */
+/**
+ * Simulates buyers, each on its own thread, and records the responses that they receive.
+ * Thread-safe.
+ */
 final class Buyers {
   static final int COUNT = 10;
 
@@ -102,7 +105,7 @@ final class Buyers {
     }
   }
 
-  /** Lets each buyer finish the present visit. */
+  /** Lets each buyer finish its current visit. */
   void finish() throws InterruptedException {
     threads.shutdown();
     Waiting.until("the buyers to finish", ProcessCluster.LIMIT, threads::isTerminated);

@@ -12,9 +12,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Runs the shop in five processes under load, and kills the leader. The leader returns when the
- * others have trimmed the records that it missed, so it needs a snapshot. At the end the shop must
- * agree with the buyers' answers. Owned by the main thread.
+ * Runs the shop in five processes under load, and kills the leader. The killed node is restarted
+ * only after the others have trimmed the records that it missed, so it must load a snapshot. At the
+ * end, the shop's state must match the responses that the buyers received. Owned by the main
+ * thread.
  */
 public final class ShopTrial {
   private static final int ORDERS_PER_STEP = 50;
@@ -31,7 +32,7 @@ public final class ShopTrial {
     buyers = new Buyers(client);
   }
 
-  /** Runs the trial. The system property {@code data} is the parent of its temporary directory. */
+  /** Runs the test. The system property {@code data} is the parent of its temporary directory. */
   public static void main(String[] arguments) {
     System.exit(new ShopTrial(Console.standard()).run() ? 0 : 1);
   }

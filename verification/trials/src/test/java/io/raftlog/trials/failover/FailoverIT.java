@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real sockets, real disks, and a leader that loses both at once. */
+/**
+ * Runs {@link Failover} with real sockets and disks. The leader loses its network and its disk at
+ * the same instant.
+ */
 @Tag("long")
 class FailoverIT {
   private final CapturedConsole captured = new CapturedConsole();

@@ -20,12 +20,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 
-/** A log that remembers what was appended, and fails as it is told. */
+/**
+ * A fake log that records the appended sequence numbers, and fails with exceptions that the test
+ * has queued.
+ */
 final class FakeLog implements RaftLog {
-  /** What was appended, in order, by all calls that did not fail. */
+  /** The sequence numbers in the log, in order and without duplicates. */
   final List<Long> appended = new ArrayList<>();
 
-  /** What the next calls fail with, one each. */
+  /** The exceptions with which the next appends fail, one per call. */
   final Deque<RuntimeException> failures = new ArrayDeque<>();
 
   int calls;

@@ -14,14 +14,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Nodes of this build and of an earlier one keep one log, as while a cluster is updated. */
+/**
+ * Kills leaders in a cluster that mixes the current build with an earlier build, as during a
+ * rolling upgrade.
+ */
 @EnabledIfSystemProperty(
     named = "earlier",
     matches = ".+",
     disabledReason = EarlierBuild.NONE_GIVEN)
 @Tag("long")
 class MixedBuildsIT {
-  /** Each earlier build with its nodes: a majority, and with full effort also a minority. */
+  /**
+   * Pairs each earlier build with the nodes that run it. These are a majority; {@code
+   * -Deffort=full} adds a case with a minority.
+   */
   static Stream<Arguments> earlierNodes() {
     List<String> choices =
         "full".equals(System.getProperty("effort")) ? List.of("n1", "n1,n2") : List.of("n1,n2");

@@ -28,7 +28,7 @@ class ProducerJournalTest {
       journal.sending(0);
       journal.sending(1);
       journal.acknowledged(0, 17);
-      journal.sending(0); // again
+      journal.sending(0); // a retry
     }
     try (ProducerJournal journal = ProducerJournal.open(directory, "p")) {
       assertThat(journal.sent()).isEqualTo(2);

@@ -48,7 +48,8 @@ class PublisherTest {
   @Test
   void shouldTryAgainHereWhenThereIsTooMuchInFlight() throws InterruptedException {
     first.failures.add(new BackpressureException("full"));
-    // What was called behind it is refused for that reason, and must not end anything.
+    // The appends pipelined behind the failed append are rejected too. These rejections must not
+    // stop the publisher.
     first.failures.add(new UnknownProducerException("p", 1));
     first.failures.add(new UnknownProducerException("p", 2));
     first.failures.add(new SequenceGapException("p", 3, 1, 0));

@@ -23,7 +23,10 @@ import javax.sql.DataSource;
  * pause the process at exactly that step. Thread-safe.
  */
 final class Breakpoint {
-  /** Followed by a regular expression, matches those steps that this test has not tried yet. */
+  /**
+   * The prefix of a breakpoint that is a regular expression. Such a breakpoint matches only steps
+   * at which this test has not yet suspended a thread.
+   */
   static final String UNTRIED = "untried ";
 
   private static final String INVOICE = "INSERT INTO invoices";
@@ -125,7 +128,8 @@ final class Breakpoint {
               (arguments == null ? prepared : (String) arguments[0]).replaceAll("\\s+", " ");
           reach("before executing " + sql);
           Object result = invoke(target, method, arguments);
-          // The offset is also updated in transactions without invoices, which are other steps.
+          // The offset is updated in transactions both with and without invoices. Name the two
+          // cases differently, so that each counts as its own step.
           boolean followsHandler = lastCall.get().startsWith(INVOICE) && !sql.startsWith(INVOICE);
           lastCall.set(followsHandler ? sql + " with invoices" : sql);
           reach("after executing " + lastCall.get());

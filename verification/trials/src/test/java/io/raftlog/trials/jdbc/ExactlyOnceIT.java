@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each committed order gets one invoice, with separate processes and a real PostgreSQL server. */
+/**
+ * Checks that each committed order gets exactly one invoice, using separate processes and a real
+ * PostgreSQL server.
+ */
 @Tag("long")
 class ExactlyOnceIT {
   private static final String BREAK_AFTER_APPEND = "break relay before executing DELETE";
@@ -34,13 +37,17 @@ class ExactlyOnceIT {
       "break consumer after executing INSERT INTO invoices";
 
   /**
-   * The steps after a write, its commit, or an append, which follows the commit of a SELECT. A kill
-   * after a read leaves the same state as a kill before that read.
+   * Matches the steps at which to kill a process: after a write, after its commit, and after the
+   * relay's append, which follows the commit of a SELECT. Reads are skipped, because a kill after a
+   * read leaves the same state as a kill before it.
    */
   private static final String AFTER_WRITES =
       "^after \\w+ (INSERT|UPDATE|DELETE)|^before connecting, after committing SELECT";
 
-  /** A pause also matters after a read, because the result becomes stale. */
+  /**
+   * Matches the steps at which to pause a process. These include reads, because a pause makes their
+   * results stale.
+   */
   private static final String AFTER_ALL_CALLS =
       "^after (?!executing SET)|^before connecting, after (the start|committing SELECT|SELECT formation, mark FROM)";
 

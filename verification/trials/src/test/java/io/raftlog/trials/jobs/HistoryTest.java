@@ -7,7 +7,9 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Each anomaly that the trial must find, in a history of the jobs 10 and 11. */
+/**
+ * Checks that {@link History} detects each kind of anomaly, using two jobs with the ids 10 and 11.
+ */
 class HistoryTest {
   private static final Map<Long, Long> RESULTS = Map.of(10L, 1L, 11L, 2L);
 

@@ -10,7 +10,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** An audit with the input's ledger finds each way in which a log can differ from the input. */
+/**
+ * Checks that an audit based on {@link Input#ledger} detects each way in which a log can differ
+ * from the input.
+ */
 class InputTest {
   private final Input input = new Input(Lines.sample(), 3);
   private final LogAudit audit = new LogAudit(List.of(input.ledger()));

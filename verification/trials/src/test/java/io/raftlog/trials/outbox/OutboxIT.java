@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three processes; the producer's and the consumer's are killed, and the consumer moves. */
+/**
+ * Runs the outbox example in three processes. It kills the producer and the consumer, and moves the
+ * consumer to another node.
+ */
 @Tag("long")
 class OutboxIT {
   private final CapturedConsole captured = new CapturedConsole();

@@ -16,9 +16,9 @@ import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 
 /**
- * The jars of an earlier build. {@code .ci/earlier} makes them from git.
+ * The jars of an earlier build. {@code .ci/earlier} builds them from the git history.
  *
- * @param directory has a jar for each module of a node, such as {@code raftlog-core.jar}
+ * @param directory contains a jar for each module of a node, such as {@code raftlog-core.jar}
  */
 public record EarlierBuild(Path directory) {
   /** Why a test is skipped without the system property {@code earlier}. */
@@ -44,7 +44,7 @@ public record EarlierBuild(Path directory) {
         : Stream.of(builds.get(0), builds.get(builds.size() - 1));
   }
 
-  /** Whether the build has state machines, created logs and changes of members. */
+  /** Whether the build supports state machines, logs created at runtime, and membership changes. */
   boolean hasCatalog() {
     return contains("io/raftlog/Members.class");
   }
@@ -72,8 +72,8 @@ public record EarlierBuild(Path directory) {
   }
 
   /**
-   * Loads raftlog from the earlier jars, and the test's classes anew. Shares {@link Ledger} and all
-   * other libraries with the test.
+   * Returns a class loader that loads raftlog from the earlier jars, and its own copy of the test
+   * classes. It shares {@link Ledger} and all third-party libraries with the test.
    */
   URLClassLoader classLoader() throws IOException {
     List<URL> urls = new ArrayList<>();

@@ -4,25 +4,35 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A state machine on a created log, as one node runs it. Names no type of raftlog, so that the test
- * reaches nodes of any build through it. Each method blocks until it has its outcome.
+ * One node's view of a test state machine, which runs on a log created at runtime. The interface
+ * uses no raftlog types, so the test can call nodes of any build across class loaders. All methods
+ * block.
  */
 public interface Ledger {
-  /** Adds the id to the entries, and returns their number. A timer then settles the entry. */
+  /**
+   * Adds an entry with this request id, and returns the number of entries. A state machine timer
+   * later marks the entry as settled.
+   */
   int add(String requestId);
 
-  /** The settled entries in their order, by a linearizable query. */
+  /** Returns the settled entries in order, using a linearizable query. */
   List<String> settled();
 
   void snapshot();
 
-  /** Whether this node's state began with a snapshot. */
+  /** Whether this node's state was loaded from a snapshot. */
   boolean wasLoaded();
 
-  /** Whether this node has saved a state with this many entries, as a comparison does. */
+  /**
+   * Whether this node has serialized a state with at least this many entries, as it does to compare
+   * checksums with the other nodes.
+   */
   boolean hasSaved(int entries);
 
-  /** Why the machine has stopped, and how its state differs from the others'; empty if neither. */
+  /**
+   * Returns the state machine's failure and any reported divergence from the other nodes. Empty if
+   * the state machine is healthy.
+   */
   List<String> troubles();
 
   /** Creates a log, and appends to it. */

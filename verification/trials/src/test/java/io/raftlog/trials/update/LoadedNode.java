@@ -12,9 +12,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * A node with a producer that appends until it is closed. It may be loaded together with an earlier
- * build, so the test reaches it through interfaces of the JDK: whether it leads, and how many
- * appends were acknowledged.
+ * A node with a producer that appends until it is closed. An earlier build's class loader may load
+ * this class, so the test calls it through JDK interfaces. {@link BooleanSupplier} tells whether
+ * the node is the leader, and {@link LongSupplier} how many appends were acknowledged.
  */
 public final class LoadedNode implements AutoCloseable, BooleanSupplier, LongSupplier {
   private final RaftLogNode node;
@@ -40,7 +40,8 @@ public final class LoadedNode implements AutoCloseable, BooleanSupplier, LongSup
 
   private void append(String producer, long first) {
     for (long sequence = first; !stopped; sequence++) {
-      // A new log would compress the long ones, and then no node could go back.
+      // Every eighth record is large enough to be compressed. A log that predates compression must
+      // leave it uncompressed, or no node could be downgraded.
       log().append(producer, sequence, new byte[sequence % 8 == 0 ? 5_000 : 100]).join();
       acknowledged = sequence + 1;
     }

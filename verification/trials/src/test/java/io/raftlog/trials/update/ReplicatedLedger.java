@@ -23,11 +23,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Runs the ledger on a node of its own build. May use only the API of commit 47b19e3. */
+/**
+ * Implements {@link Ledger} on one node. This class is also loaded with earlier builds, so it may
+ * use only the API of commit 47b19e3.
+ */
 public final class ReplicatedLedger implements Ledger {
   static final String LOG = "ledger";
 
-  /** The requests of this node expire at once, between others that do not. */
+  /**
+   * The node whose request ids expire almost immediately, so that expired ids are interleaved with
+   * the other nodes' live ids.
+   */
   static final String FORGETFUL = "n3";
 
   private static final class Entries implements StateMachine {
@@ -38,7 +44,10 @@ public final class ReplicatedLedger implements Ledger {
     private final List<Entry> entries = new ArrayList<>();
     private int settled;
 
-    /** These two describe this node, and are no part of the replicated state. */
+    /**
+     * This field and {@link #savedEntries} are local to this node, and not part of the replicated
+     * state.
+     */
     private boolean wasLoaded;
 
     private volatile int savedEntries;
