@@ -44,7 +44,7 @@ record ChildJvm(Path module) {
    * The interval at which the child's output is polled for progress. It is long, so that polling
    * does not disturb the measurement.
    */
-  private static final Duration LOOK_INTERVAL = Duration.ofSeconds(5);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
   /** The number of output lines that are shown when a run fails. */
   private static final int TAIL_LINES = 15;
@@ -92,9 +92,9 @@ record ChildJvm(Path module) {
     while (true) {
       long left = limit.toNanos() - (System.nanoTime() - startNanos);
       boolean ended =
-          process.waitFor(Math.min(left, LOOK_INTERVAL.toNanos()), TimeUnit.NANOSECONDS);
+          process.waitFor(Math.min(left, POLL_INTERVAL.toNanos()), TimeUnit.NANOSECONDS);
       lines.next().forEach(progress);
-      if (ended || left <= LOOK_INTERVAL.toNanos()) {
+      if (ended || left <= POLL_INTERVAL.toNanos()) {
         return ended;
       }
     }

@@ -31,10 +31,10 @@ import java.util.stream.Collectors;
  */
 final class Rounds {
   /** Time limit for everything except the load: starting, filling, closing and reading back. */
-  private static final Duration BESIDE_LOAD = Duration.ofMinutes(30);
+  private static final Duration OVERHEAD_LIMIT = Duration.ofMinutes(30);
 
   /** The largest number of warm-ups and measurements in one scenario. */
-  private static final int MOST_MEASUREMENTS = 5;
+  private static final int MAX_MEASUREMENTS = 5;
 
   /** The sustained loads: one at a fixed rate, and one as fast as possible. */
   private static final int SUSTAINED_LOADS = 2;
@@ -268,11 +268,11 @@ final class Rounds {
         .warmUp()
         .plus(options.duration())
         .multipliedBy(
-            MOST_MEASUREMENTS
+            MAX_MEASUREMENTS
                 + (long) (options.inFlight().size() + options.loads().size())
                     * options.payloadBytes().size())
         .plus(options.sustained().multipliedBy(SUSTAINED_LOADS))
-        .plus(BESIDE_LOAD);
+        .plus(OVERHEAD_LIMIT);
   }
 
   private Path fresh(String name) throws IOException {

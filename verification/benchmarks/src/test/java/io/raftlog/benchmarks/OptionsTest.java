@@ -14,7 +14,7 @@ class OptionsTest {
   private static final Path TARGET = Path.of("target");
 
   @Test
-  void shouldCompareWithPeersAndKeepTheReportWhenNothingIsGiven() {
+  void shouldDefaultToThePeerComparisonAndTheDocsFolder() {
     Options options = parse();
 
     assertThat(options.workloads()).containsExactly(Workload.PEERS);
@@ -25,7 +25,7 @@ class OptionsTest {
   }
 
   @Test
-  void shouldNameTheTextWithoutItsFolder() {
+  void shouldOmitTheTextFilesFolderFromTheReportedCommand() {
     Options options = parse("--text", "/home/me/access.log", "--report", "docs/evidence");
 
     assertThat(options.workloads()).containsExactly(Workload.PEERS);
@@ -51,7 +51,7 @@ class OptionsTest {
   }
 
   @Test
-  void shouldTakeOneCell() {
+  void shouldParseTheOptionsOfAnAppendRun() {
     Options options =
         parse(
             "--contenders",
@@ -80,14 +80,14 @@ class OptionsTest {
   }
 
   @Test
-  void shouldTakeSomeWorkloadsInTheOrderGiven() {
+  void shouldKeepWorkloadsInTheGivenOrder() {
     assertThat(parse("--workloads", "catch-up,append", "--records", "5,7").workloads())
         .containsExactly(Workload.CATCH_UP, Workload.APPEND);
     assertThat(parse("--records", "5,7").records()).containsExactly(5, 7);
   }
 
   @Test
-  void shouldTakeMinutesAndRateOfLoadThatIsSustained() {
+  void shouldParseTheDurationAndRateOfASustainedLoad() {
     Options options = parse("--workloads", "sustained", "--minutes", "60", "--rate", "500");
 
     assertThat(options.workloads()).containsExactly(Workload.SUSTAINED);
@@ -96,7 +96,7 @@ class OptionsTest {
   }
 
   @Test
-  void shouldLetARunTakeAsLongAsBothSustainedLoads() {
+  void shouldIncludeBothSustainedLoadsInTheTimeout() {
     Duration limit = Rounds.limit(parse("--minutes", "90"));
 
     assertThat(limit).isGreaterThan(Duration.ofHours(3));
@@ -104,7 +104,7 @@ class OptionsTest {
   }
 
   @Test
-  void shouldNameWhatItDoesNotUnderstand() {
+  void shouldExplainInvalidArguments() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> parse("--speed", "9"))
         .withMessageContaining("--speed");

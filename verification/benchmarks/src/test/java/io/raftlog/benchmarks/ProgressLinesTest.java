@@ -20,7 +20,7 @@ class ProgressLinesTest {
   }
 
   @Test
-  void shouldPassOnEachLineOfProgressOnce() throws IOException {
+  void shouldReturnEachProgressLineOnce() throws IOException {
     ProgressLines lines = new ProgressLines(output);
     assertThat(lines.next()).isEmpty();
 

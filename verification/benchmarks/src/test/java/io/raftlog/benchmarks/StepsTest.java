@@ -16,7 +16,7 @@ class StepsTest {
   private final Options options = Options.parse(List.of(), Path.of("."), Path.of("."));
 
   @Test
-  void shouldGiveAllPeersTheSameLoadsBeforeEachCell() throws IOException {
+  void shouldStartEveryContenderWithTheSameSteps() throws IOException {
     List<String> ours = describe(ContenderKind.RAFTLOG);
 
     assertThat(ours).startsWith("1024 x 1024 LEADER PT6S PT0S", "1024 x 1 LEADER PT6S PT10S");
@@ -27,7 +27,7 @@ class StepsTest {
   }
 
   @Test
-  void shouldReverseTheLoadsOfARatioInEveryOtherRound() throws IOException {
+  void shouldSwapARouteAndItsBaselineInEveryOtherRound() throws IOException {
     assertThat(Steps.ofPeers(options, ContenderKind.RAFTLOG, 1))
         .map(Step::route)
         .endsWith(Route.LEADER, Route.ALL_NODES);

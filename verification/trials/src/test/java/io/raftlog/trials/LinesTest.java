@@ -23,7 +23,7 @@ class LinesTest {
   }
 
   @Test
-  void shouldTakeALastLineWithoutLineFeed() throws IOException {
+  void shouldAcceptALastLineWithoutLineFeed() throws IOException {
     assertThat(linesOf("a\nbc")).containsExactly("a", "bc");
   }
 
@@ -42,25 +42,25 @@ class LinesTest {
   }
 
   @Test
-  void shouldBeginAnewAfterTheLastLine() throws IOException {
+  void shouldWrapAroundAfterTheLastLine() throws IOException {
     Lines lines = Lines.of(write("a\nb\n"));
     assertThat(lines.line(4)).isEqualTo(lines.line(0));
     assertThat(lines.line(5)).isEqualTo(lines.line(1));
   }
 
   @Test
-  void shouldTakeManyLines() throws IOException {
+  void shouldReadThousandsOfLines() throws IOException {
     assertThat(linesOf("x\n".repeat(5_000))).hasSize(5_000);
   }
 
   @Test
-  void shouldTakeALineAsLongAsAPayloadMayBe() throws IOException {
+  void shouldAcceptALineOfTheMaximumPayloadSize() throws IOException {
     String longest = "x".repeat(LogOptions.DEFAULT_MAX_PAYLOAD_BYTES);
     assertThat(linesOf("a\n" + longest + "\n")).containsExactly("a", longest);
   }
 
   @Test
-  void shouldRefuseALineThatNoPayloadHolds() throws IOException {
+  void shouldRejectALineAboveTheMaximumPayloadSize() throws IOException {
     Path file = write("a\n" + "x".repeat(LogOptions.DEFAULT_MAX_PAYLOAD_BYTES + 1) + "\n");
     assertThatThrownBy(() -> Lines.of(file))
         .isInstanceOf(TrialException.class)
@@ -69,7 +69,7 @@ class LinesTest {
   }
 
   @Test
-  void shouldRefuseAnEmptyFile() throws IOException {
+  void shouldRejectAnEmptyFile() throws IOException {
     Path file = write("");
     assertThatThrownBy(() -> Lines.of(file))
         .isInstanceOf(TrialException.class)
@@ -77,7 +77,7 @@ class LinesTest {
   }
 
   @Test
-  void shouldRefuseAMissingFileAndADirectory() {
+  void shouldRejectAMissingFileAndADirectory() {
     assertThatThrownBy(() -> Lines.of(directory.resolve("missing")))
         .isInstanceOf(TrialException.class)
         .hasMessageContaining("does not exist");
@@ -87,7 +87,7 @@ class LinesTest {
   }
 
   @Test
-  void shouldBringASample() {
+  void shouldProvideABuiltInSample() {
     assertThat(Lines.sample().count()).isGreaterThan(1_000);
   }
 

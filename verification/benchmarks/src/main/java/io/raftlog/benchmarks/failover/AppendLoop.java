@@ -15,7 +15,7 @@ final class AppendLoop {
   private static final long PAUSE_MILLIS = 10;
 
   /** How long to wait for the outcome of an append. A later acknowledgement still counts. */
-  private static final long PATIENCE_MILLIS = 1_000;
+  private static final long APPEND_TIMEOUT_MILLIS = 1_000;
 
   private final Replica replica;
   private final Payloads payloads;
@@ -66,7 +66,7 @@ final class AppendLoop {
       replica
           .append(payload)
           .thenRun(() -> listener.acknowledged(number, calledNanos, System.nanoTime()))
-          .get(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+          .get(APPEND_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
       return true;
     } catch (ExecutionException | TimeoutException e) {
       return false;

@@ -30,7 +30,7 @@ final class ReplicaProcess {
     this.replica = replica;
     this.process = process;
     this.listener = listener;
-    Thread reader = new Thread(this::takeIn, "replica-" + replica);
+    Thread reader = new Thread(this::readOutput, "replica-" + replica);
     reader.setDaemon(true);
     reader.start();
   }
@@ -104,13 +104,13 @@ final class ReplicaProcess {
     return answer;
   }
 
-  private void takeIn() {
+  private void readOutput() {
     try (BufferedReader lines =
         new BufferedReader(
             new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         if (line.startsWith(ReplicaMain.MARK)) {
-          takeIn(words(line.substring(ReplicaMain.MARK.length())));
+          handleLine(words(line.substring(ReplicaMain.MARK.length())));
         }
       }
       answers.add(List.of("nothing: it has ended"));
@@ -124,7 +124,7 @@ final class ReplicaProcess {
     return List.of(text.split(" ", text.startsWith(ReplicaMain.READY) ? 2 : -1));
   }
 
-  private void takeIn(List<String> words) {
+  private void handleLine(List<String> words) {
     if (!words.get(0).equals(ReplicaMain.ACKNOWLEDGED)) {
       answers.add(words);
     } else if (words.size() == 4) {

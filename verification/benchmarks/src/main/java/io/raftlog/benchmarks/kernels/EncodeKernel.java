@@ -33,7 +33,7 @@ public class EncodeKernel {
 
   private final ProducerId producer = ProducerId.of("producer-1");
   private List<RecordBodies> appends = List.of();
-  private byte[] room = {};
+  private byte[] reusedBuffer = {};
 
   /** Called by JMH. */
   public EncodeKernel() {}
@@ -49,7 +49,7 @@ public class EncodeKernel {
       made.add(RecordBodies.copyOf(payload));
     }
     appends = made;
-    room = new byte[1024];
+    reusedBuffer = new byte[1024];
   }
 
   /**
@@ -60,13 +60,13 @@ public class EncodeKernel {
   @Benchmark
   @OperationsPerInvocation(APPENDS)
   public ByteBuffer encode() {
-    EntryDraft draft = new EntryDraft(room);
+    EntryDraft draft = new EntryDraft(reusedBuffer);
     long sequence = 0;
     for (RecordBodies append : appends) {
       draft.append(producer, 0, sequence++, append);
     }
     ByteBuffer entry = draft.copy();
-    room = draft.array();
+    reusedBuffer = draft.array();
     EntryHeader header =
         new EntryHeader(EntryKind.RECORDS, entry.limit(), draft.recordCount(), 1, 1, 0, 0, 0);
     EntryLayout.putHeader(entry, header);

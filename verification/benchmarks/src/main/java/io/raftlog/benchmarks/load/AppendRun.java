@@ -45,7 +45,7 @@ public final class AppendRun implements AutoCloseable {
   private final AppendTarget target;
   private final Payloads payloads;
   private final int inFlight;
-  private final Semaphore room;
+  private final Semaphore permits;
   private final Recorder latencies = new Recorder(HIGHEST_NANOS, DIGITS);
   private final LongAdder acknowledged = new LongAdder();
   private final Set<Long> failed = ConcurrentHashMap.newKeySet();
@@ -77,7 +77,7 @@ public final class AppendRun implements AutoCloseable {
     this.target = target;
     this.payloads = payloads;
     this.inFlight = inFlight;
-    this.room = new Semaphore(inFlight);
+    this.permits = new Semaphore(inFlight);
   }
 
   /** Starts to append. */
@@ -150,8 +150,8 @@ public final class AppendRun implements AutoCloseable {
     for (Thread thread : threads) {
       TimeUnit.NANOSECONDS.timedJoin(thread, deadline - System.nanoTime());
     }
-    boolean drained = room.tryAcquire(inFlight, DRAIN_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
-    long unresolved = drained ? 0 : inFlight - room.availablePermits();
+    boolean drained = permits.tryAcquire(inFlight, DRAIN_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+    long unresolved = drained ? 0 : inFlight - permits.availablePermits();
     return new Totals(nextNumber.get(), Set.copyOf(failed), unresolved, firstFailure);
   }
 
@@ -166,8 +166,8 @@ public final class AppendRun implements AutoCloseable {
       int taken = 0;
       while (!stopped) {
         if (taken == 0) {
-          room.acquire();
-          taken = load == Load.BULK ? 1 + room.drainPermits() : 1;
+          permits.acquire();
+          taken = load == Load.BULK ? 1 + permits.drainPermits() : 1;
         }
         if (failedSinceLeader) {
           failedSinceLeader = false;
@@ -179,7 +179,7 @@ public final class AppendRun implements AutoCloseable {
           taken--;
         }
       }
-      room.release(taken);
+      permits.release(taken);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (Exception e) {
@@ -216,7 +216,7 @@ public final class AppendRun implements AutoCloseable {
         firstFailure = failure;
       }
     }
-    room.release();
+    permits.release();
   }
 
   /** An action that takes some time. */

@@ -13,20 +13,20 @@ final class Filling {
 
   static void fill(AppendTarget target, Payloads payloads, long records)
       throws InterruptedException {
-    Semaphore room = new Semaphore(IN_FLIGHT);
+    Semaphore permits = new Semaphore(IN_FLIGHT);
     AtomicReference<Throwable> failure = new AtomicReference<>();
     for (long number = 0; number < records && failure.get() == null; number++) {
-      room.acquire();
+      permits.acquire();
       var unused =
           target
               .append(payloads.create(number))
               .whenComplete(
                   (result, thrown) -> {
                     failure.compareAndSet(null, thrown);
-                    room.release();
+                    permits.release();
                   });
     }
-    room.acquire(IN_FLIGHT);
+    permits.acquire(IN_FLIGHT);
     if (failure.get() != null) {
       throw new IllegalStateException("an append failed", failure.get());
     }

@@ -176,11 +176,11 @@ public final class StateScenario implements Scenario {
   }
 
   private static int size(Replicated<MapState> machine) {
-    ReadOptions patient =
+    ReadOptions withLongTimeout =
         ReadOptions.DEFAULT
             .withConsistency(Consistency.LINEARIZABLE)
             .withTimeout(Duration.ofMinutes(2));
-    return machine.query(patient, state -> state.values.size()).join();
+    return machine.query(withLongTimeout, state -> state.values.size()).join();
   }
 
   private static List<Replicated<MapState>> machines(LocalCluster cluster, int keys) {

@@ -12,13 +12,13 @@ class PayloadsTest {
   private final Payloads payloads = new Payloads(100);
 
   @Test
-  void shouldRecogniseItsOwn() {
+  void shouldVerifyItsOwnPayloads() {
     assertThat(payloads.verify(payloads.create(0))).isZero();
     assertThat(payloads.verify(payloads.create(123_456_789))).isEqualTo(123_456_789);
   }
 
   @Test
-  void shouldRefuseWhatWasChanged() {
+  void shouldRejectAModifiedPayload() {
     byte[] changed = payloads.create(7);
     changed[99] ^= 1;
 
@@ -27,7 +27,7 @@ class PayloadsTest {
   }
 
   @Test
-  void shouldRepeatNoBytesOfTheLargePayloadBefore() {
+  void shouldNotOverlapConsecutiveLargePayloads() {
     Payloads large = new Payloads(16_384);
 
     assertThat(new String(large.create(0), ISO_8859_1))
@@ -35,7 +35,7 @@ class PayloadsTest {
   }
 
   @Test
-  void shouldMakeAndRecogniseLines() {
+  void shouldCreateAndVerifyTextPayloads() {
     Payloads text = Payloads.ofLines(List.of("a", "bb", "ccc", "dddd", "left over"), 2);
 
     assertThat(new String(text.create(3), ISO_8859_1).substring(8)).isEqualTo("ccc\ndddd");
@@ -44,7 +44,7 @@ class PayloadsTest {
   }
 
   @Test
-  void shouldNeedRoomForTheNumber() {
+  void shouldRejectASizeTooSmallForTheRecordNumber() {
     assertThatIllegalArgumentException().isThrownBy(() -> new Payloads(7));
   }
 }

@@ -8,7 +8,7 @@ class SeenNumbersTest {
   private final SeenNumbers seen = new SeenNumbers();
 
   @Test
-  void shouldKnowWhatItWasGiven() {
+  void shouldContainOnlyTheAddedNumbers() {
     seen.add(0);
     seen.add(1_000_000);
 
@@ -20,7 +20,7 @@ class SeenNumbersTest {
   }
 
   @Test
-  void shouldCountWhatComesAgainAndWhatIsNotOurs() {
+  void shouldCountDuplicateAndOutOfRangeNumbers() {
     seen.add(5);
     seen.add(5);
     seen.add(-1);

@@ -17,8 +17,8 @@ class AppendLoopTest {
   private static final Payloads PAYLOADS = new Payloads(16);
 
   @Test
-  void shouldGoOnAfterRefusalsAndTellOfAcknowledgementsAlone() throws InterruptedException {
-    Refusing replica = new Refusing();
+  void shouldContinueAfterARejectionAndReportOnlyAcknowledgements() throws InterruptedException {
+    RejectingReplica replica = new RejectingReplica();
     BlockingQueue<Long> acknowledged = new LinkedBlockingQueue<>();
     AppendLoop loop =
         new AppendLoop(
@@ -38,8 +38,8 @@ class AppendLoopTest {
   /**
    * A replica that reports itself as leader from the second check on, and rejects its first append.
    */
-  private static final class Refusing implements Replica {
-    private final AtomicInteger questions = new AtomicInteger();
+  private static final class RejectingReplica implements Replica {
+    private final AtomicInteger leaderChecks = new AtomicInteger();
     private final AtomicInteger appends = new AtomicInteger();
 
     @Override
@@ -49,7 +49,7 @@ class AppendLoopTest {
 
     @Override
     public boolean leads() {
-      return questions.getAndIncrement() > 0;
+      return leaderChecks.getAndIncrement() > 0;
     }
 
     @Override

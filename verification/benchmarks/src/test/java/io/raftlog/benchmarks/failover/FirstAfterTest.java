@@ -10,7 +10,7 @@ class FirstAfterTest {
   private final FirstAfter first = new FirstAfter(1_000);
 
   @Test
-  void shouldNotTakeAnAppendThatWasCalledBefore() {
+  void shouldIgnoreAppendsCalledUpToTheStartTime() {
     first.acknowledged(999, 1_200);
     first.acknowledged(1_000, 1_300);
 
@@ -18,7 +18,7 @@ class FirstAfterTest {
   }
 
   @Test
-  void shouldTakeTheFirstThatWasCalledAfterwards() throws Exception {
+  void shouldReportTheFirstAppendCalledAfterTheStartTime() throws Exception {
     first.acknowledged(999, 1_200);
     first.acknowledged(1_001, 1_400);
     first.acknowledged(1_500, 1_600);

@@ -10,7 +10,7 @@ class NumberRangesTest {
   private final NumberRanges ranges = new NumberRanges();
 
   @Test
-  void shouldJoinWhatFollowsEachOtherInWhateverOrderItComes() {
+  void shouldMergeConsecutiveNumbersAddedInAnyOrder() {
     for (long number : new long[] {7, 5, 6, 1, 0, 9, 6}) {
       ranges.add(number);
     }
@@ -20,7 +20,7 @@ class NumberRangesTest {
   }
 
   @Test
-  void shouldCountWhatWasNotSeen() {
+  void shouldCountMissingNumbers() {
     SeenNumbers seen = new SeenNumbers();
     seen.add(1);
     seen.add(3);

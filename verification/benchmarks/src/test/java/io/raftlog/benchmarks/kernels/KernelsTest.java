@@ -41,7 +41,7 @@ class KernelsTest {
   }
 
   @Test
-  void shouldFindEveryRunToBeItsProducersNext() {
+  void shouldAlwaysUseTheProducersNextSequence() {
     ProducerKernel kernel = new ProducerKernel();
     kernel.producers = 10_000;
     kernel.runRecords = 1_000;
@@ -57,7 +57,7 @@ class KernelsTest {
   }
 
   @Test
-  void shouldCommitOneEntryAStep() {
+  void shouldCommitOneEntryPerStep() {
     CoreKernel kernel = new CoreKernel();
     long before = kernel.core().commitIndex();
 

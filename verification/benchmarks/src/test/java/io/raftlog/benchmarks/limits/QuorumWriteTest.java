@@ -34,7 +34,7 @@ class QuorumWriteTest {
   }
 
   @Test
-  void shouldFailWhenAnotherDiskDoes() throws Exception {
+  void shouldFailWhenAFollowersDiskFails() throws Exception {
     Stopwatch.Operation broken =
         () -> {
           throw new IOException("no such disk");

@@ -42,7 +42,7 @@ class AppendRunTest {
   }
 
   @Test
-  void shouldKnowWhichAppendsFailed() throws InterruptedException {
+  void shouldReportWhichAppendsFailed() throws InterruptedException {
     contender.failing = 3;
     AppendRun.Totals totals;
     try (contender;

@@ -11,7 +11,7 @@ class MemoryUseTest {
   private byte[] held = new byte[LARGE];
 
   @Test
-  void shouldSeeWhatIsHeldAndNotWhatWasThrownAway() {
+  void shouldCountOnlyReachableObjects() {
     long withIt = MemoryUse.afterCollection().heapBytes();
     assertThat(held).hasSize(LARGE);
     held = new byte[0];
@@ -21,7 +21,7 @@ class MemoryUseTest {
   }
 
   @Test
-  void shouldTellBytesInPhysicalMemoryOnLinux() {
+  void shouldReportResidentMemoryOnLinux() {
     MemoryUse use = MemoryUse.afterCollection();
     assumeTrue(use.residentBytes().isPresent());
 

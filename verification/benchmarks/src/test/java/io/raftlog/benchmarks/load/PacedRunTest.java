@@ -19,8 +19,8 @@ class PacedRunTest {
   private static final Payloads PAYLOADS = new Payloads(100);
   private static final int PER_SECOND = 1_000;
   private static final Duration HALF_A_SECOND = Duration.ofMillis(500);
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
-  private static final Duration NO_PATIENCE = Duration.ofMillis(200);
+  private static final Duration LONG_TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration SHORT_TIMEOUT = Duration.ofMillis(200);
   private static final int APPENDS = 500;
   private static final double NANOS_PER_MILLI = 1e6;
 
@@ -30,7 +30,7 @@ class PacedRunTest {
   private final List<Long> takenNanos = new ArrayList<>();
 
   @Test
-  void shouldSendNoAppendBeforeItIsDueAndEachOnce() throws InterruptedException {
+  void shouldSendEachAppendOnceAndNeverEarly() throws InterruptedException {
     PacedRun.Window window = run(number -> taken(number), HALF_A_SECOND);
 
     assertThat(window.acknowledged()).isEqualTo(APPENDS);
@@ -43,11 +43,11 @@ class PacedRunTest {
   }
 
   @Test
-  void shouldRepeatWhatIsRefusedAndCountFromWhenItWasDue() throws InterruptedException {
+  void shouldRetryRejectedAppendsAndMeasureFromTheirDueTime() throws InterruptedException {
     long stall = Duration.ofMillis(300).toNanos();
 
     PacedRun.Window window =
-        run(number -> sinceFirstCall() < stall ? refusal() : taken(number), HALF_A_SECOND);
+        run(number -> sinceFirstCall() < stall ? rejection() : taken(number), HALF_A_SECOND);
 
     assertThat(taken).containsExactlyElementsOf(LongStream.range(0, APPENDS).boxed().toList());
     assertThat(window.failed()).isZero();
@@ -69,8 +69,8 @@ class PacedRunTest {
   }
 
   @Test
-  void shouldCountAsFailedWhatIsRefusedForTooLong() throws InterruptedException {
-    AtomicLong firstRefusalNanos = new AtomicLong(Long.MAX_VALUE);
+  void shouldCountAppendsRejectedUntilTheTimeoutAsFailed() throws InterruptedException {
+    AtomicLong firstRejectionNanos = new AtomicLong(Long.MAX_VALUE);
 
     PacedRun.Window window =
         run(
@@ -78,33 +78,33 @@ class PacedRunTest {
               if (number < 7) {
                 return taken(number);
               }
-              firstRefusalNanos.compareAndSet(Long.MAX_VALUE, sinceStart());
-              return refusal();
+              firstRejectionNanos.compareAndSet(Long.MAX_VALUE, sinceStart());
+              return rejection();
             },
             HALF_A_SECOND,
-            NO_PATIENCE);
+            SHORT_TIMEOUT);
 
     assertThat(window.acknowledged()).isEqualTo(taken.size()).isBetween(1L, 7L);
     assertThat(window.failed()).isEqualTo(APPENDS - taken.size());
     assertThat(window.longestPauseNanos())
-        .isGreaterThanOrEqualTo(window.nanos() - firstRefusalNanos.get());
+        .isGreaterThanOrEqualTo(window.nanos() - firstRejectionNanos.get());
   }
 
   @Test
-  void shouldNotEndWithAppendsWithoutAnOutcome() {
+  void shouldThrowIfAnAppendNeverCompletes() {
     assertThatIllegalStateException()
         .isThrownBy(
             () ->
                 run(
                     number -> number == 0 ? new CompletableFuture<>() : taken(number),
                     HALF_A_SECOND,
-                    NO_PATIENCE))
+                    SHORT_TIMEOUT))
         .withMessageContaining("1 appends without an outcome");
   }
 
   @Test
-  void shouldStopWhenItShallNotGoOn() throws InterruptedException {
-    PacedRun load = new PacedRun(target(this::taken), PAYLOADS, PER_SECOND, PATIENCE);
+  void shouldStopWhenTheCallbackReturnsFalse() throws InterruptedException {
+    PacedRun load = new PacedRun(target(this::taken), PAYLOADS, PER_SECOND, LONG_TIMEOUT);
 
     PacedRun.Window window = load.run(Duration.ofHours(1), () -> false);
 
@@ -113,8 +113,8 @@ class PacedRunTest {
   }
 
   @Test
-  void shouldAddWindowsUp() throws InterruptedException {
-    PacedRun load = new PacedRun(target(this::taken), PAYLOADS, PER_SECOND, PATIENCE);
+  void shouldCombineWindows() throws InterruptedException {
+    PacedRun load = new PacedRun(target(this::taken), PAYLOADS, PER_SECOND, LONG_TIMEOUT);
     PacedRun.Window one = load.run(Duration.ofMillis(10), () -> true);
     PacedRun.Window other = load.run(Duration.ofMillis(30), () -> true);
 
@@ -129,7 +129,7 @@ class PacedRunTest {
 
   private static PacedRun.Window run(LongFunction<CompletableFuture<?>> outcome, Duration duration)
       throws InterruptedException {
-    return run(outcome, duration, PATIENCE);
+    return run(outcome, duration, LONG_TIMEOUT);
   }
 
   private static PacedRun.Window run(
@@ -168,7 +168,7 @@ class PacedRunTest {
     return sinceStart() - firstCallNanos;
   }
 
-  private static CompletableFuture<?> refusal() {
+  private static CompletableFuture<?> rejection() {
     return CompletableFuture.failedFuture(new BackpressureException("as the test wants it"));
   }
 

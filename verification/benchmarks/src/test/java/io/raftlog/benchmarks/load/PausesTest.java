@@ -29,7 +29,7 @@ class PausesTest {
           });
 
   @Test
-  void shouldKnowTheLongestTimeBetweenAcknowledgements() {
+  void shouldReportTheLongestTimeBetweenAcknowledgements() {
     append();
     append();
     pauses.begin();
@@ -41,7 +41,7 @@ class PausesTest {
   }
 
   @Test
-  void shouldNotTakeAFailureForAnAcknowledgement() {
+  void shouldNotCountAFailureAsAnAcknowledgement() {
     append();
     append();
     pauses.begin();
@@ -62,7 +62,7 @@ class PausesTest {
   }
 
   @Test
-  void shouldForgetWhatWasBefore() {
+  void shouldDiscardEarlierPausesOnBegin() {
     pause();
     pauses.acknowledged();
     long before = pauses.longestNanos();

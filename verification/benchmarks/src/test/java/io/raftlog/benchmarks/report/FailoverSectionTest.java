@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class FailoverSectionTest {
   @Test
-  void shouldTellPercentilesOfTheKillsOfAllRounds() {
+  void shouldReportFailoverPercentilesAcrossAllRounds() {
     FailoverSection section =
         new FailoverSection(
             List.of(
@@ -24,12 +24,12 @@ class FailoverSectionTest {
   }
 
   @Test
-  void shouldHaveNothingToTellWithoutRuns() {
+  void shouldBeEmptyWithoutRuns() {
     assertThat(new FailoverSection(List.of()).lines()).isEmpty();
   }
 
   @Test
-  void shouldTakeTheSmallestValueThatSoManyPercentDoNotExceed() {
+  void shouldUseNearestRankPercentiles() {
     List<Double> hundred = IntStream.rangeClosed(1, 100).mapToObj(i -> (double) i).toList();
 
     assertThat(FailoverSection.percentile(hundred, 50)).isEqualTo(50);

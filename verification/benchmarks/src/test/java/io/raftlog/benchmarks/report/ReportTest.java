@@ -21,7 +21,7 @@ class ReportTest {
   @TempDir private Path folder;
 
   @Test
-  void shouldReadBackWhatWasWrittenAsLines() throws IOException {
+  void shouldRoundTripResultsThroughJsonLines() throws IOException {
     Path file = folder.resolve("results.jsonl");
     Results results = results();
 
@@ -43,7 +43,7 @@ class ReportTest {
   }
 
   @Test
-  void shouldTellMediansRatiosAndFailures() throws IOException {
+  void shouldReportMediansRatiosAndFailures() throws IOException {
     new Report(results()).write(folder);
 
     assertThat(Files.readString(folder.resolve("benchmarks.md")))
@@ -68,7 +68,7 @@ class ReportTest {
   }
 
   @Test
-  void shouldCountWhatWasLostOrReadWronglyInWhateverWorkload() {
+  void shouldCountLostAndIncorrectRecordsAcrossWorkloads() {
     FailoverRun losing =
         new FailoverRun("raftlog", 1, false, Map.of(), List.of(3.0), 0, 9, 1, 2, 4);
     Observation misread = new Observation("read", 1, "100 B", Map.of("wrong", 8.0));
@@ -102,7 +102,7 @@ class ReportTest {
   }
 
   @Test
-  void shouldCompareASpreadLoadWithItsBaseInEachRound() throws IOException {
+  void shouldCompareManyLogsWithOneLogInEachRound() throws IOException {
     String page =
         pageOf(
             measurement("raftlog", 1, 999),

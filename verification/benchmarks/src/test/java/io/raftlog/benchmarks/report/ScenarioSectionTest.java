@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class ScenarioSectionTest {
   @Test
-  void shouldTellMediansOfRoundsAndLeaveOpenWhatWasNotMeasured() {
+  void shouldReportMediansAndMarkMissingFigures() {
     List<String> lines =
         new ScenarioSection(
                 List.of(
@@ -33,7 +33,7 @@ class ScenarioSectionTest {
   }
 
   @Test
-  void shouldBeginANewTableForOtherFigures() {
+  void shouldStartANewTableForDifferentColumns() {
     List<String> lines =
         new ScenarioSection(
                 List.of(
@@ -45,7 +45,7 @@ class ScenarioSectionTest {
   }
 
   @Test
-  void shouldHaveNothingToTellWithoutObservations() {
+  void shouldBeEmptyWithoutObservations() {
     assertThat(new ScenarioSection(List.of()).lines()).isEmpty();
   }
 

@@ -26,7 +26,7 @@ class RatesTest {
   }
 
   @Test
-  void shouldCompareHalvesOfWhatTakesLessThanTwoMinutes() {
+  void shouldCompareHalvesOfARunShorterThanTwoMinutes() {
     note(0, 0);
     note(10, 100);
     note(20, 200);

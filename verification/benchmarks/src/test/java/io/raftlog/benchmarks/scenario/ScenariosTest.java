@@ -39,7 +39,7 @@ class ScenariosTest {
   }
 
   @Test
-  void shouldStoreTextInLessAndRandomRecordsAsTheyAre() throws Exception {
+  void shouldShrinkOnlyTextAndOnlyWithCompressionOn() throws Exception {
     List<Observation> observations = new CompressionScenario(List.of()).run(setting("compression"));
 
     assertThat(observations)
@@ -49,7 +49,7 @@ class ScenariosTest {
   }
 
   @Test
-  void shouldFindTheWholeMapAfterAStart() throws Exception {
+  void shouldRestoreTheWholeMapAfterARestart() throws Exception {
     List<Observation> observations = new StateScenario().run(setting("state"));
 
     assertThat(observations).hasSize(7);
@@ -76,7 +76,7 @@ class ScenariosTest {
   }
 
   @Test
-  void shouldCatchUpWithWhatWasMissed() throws Exception {
+  void shouldMeasureAFollowersCatchUp() throws Exception {
     List<Observation> observations = new CatchUpScenario().run(setting("catch-up"));
 
     assertThat(observations)
@@ -86,7 +86,7 @@ class ScenariosTest {
   }
 
   @Test
-  void shouldTellRatesPausesAndMemoryOfLoadThatIsSustained() throws Exception {
+  void shouldReportRatesPausesAndMemoryUnderSustainedLoad() throws Exception {
     List<Observation> observations = new SustainedScenario(0).run(setting("sustained"));
 
     assertThat(observations)

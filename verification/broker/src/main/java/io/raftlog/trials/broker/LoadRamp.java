@@ -70,7 +70,7 @@ final class LoadRamp {
   private final List<Threshold> thresholds;
   private final Histogram publishMicros = new ConcurrentHistogram(3);
   private final Histogram deliverMicros = new ConcurrentHistogram(3);
-  private final Semaphore room = new Semaphore(MAX_IN_FLIGHT);
+  private final Semaphore permits = new Semaphore(MAX_IN_FLIGHT);
   private long scheduled;
 
   LoadRamp(String stages, String thresholds) {
@@ -105,17 +105,17 @@ final class LoadRamp {
       }
       rate = stage.rate();
     }
-    room.acquire(MAX_IN_FLIGHT);
+    permits.acquire(MAX_IN_FLIGHT);
     Waiting.until(
         "the delivery of all confirmed messages",
         Duration.ofSeconds(DRAIN_SECONDS),
         () -> deliverMicros.getTotalCount() >= publishMicros.getTotalCount());
-    judge(console);
+    checkThresholds(console);
   }
 
   /** Sends one request. If too many requests are in flight, it is skipped and counts as failed. */
   private void publish(BrokerClient client, long dueNanos) {
-    if (!room.tryAcquire()) {
+    if (!permits.tryAcquire()) {
       return;
     }
     PublishRequest.Builder request = PublishRequest.newBuilder().setTopic(TOPIC);
@@ -131,7 +131,7 @@ final class LoadRamp {
                   if (failure == null && response.statusCode() == 200) {
                     publishMicros.recordValue(microsSince(dueNanos));
                   }
-                  room.release();
+                  permits.release();
                 });
   }
 
@@ -146,7 +146,7 @@ final class LoadRamp {
     return TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - nanos);
   }
 
-  private void judge(Console console) {
+  private void checkThresholds(Console console) {
     console.say(
         "%d requests, %d confirmed, %d delivered",
         scheduled, publishMicros.getTotalCount(), deliverMicros.getTotalCount());

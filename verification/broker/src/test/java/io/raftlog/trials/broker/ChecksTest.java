@@ -35,7 +35,7 @@ class ChecksTest {
   }
 
   @Test
-  void shouldRampEvenly() {
+  void shouldRampTheRateLinearly() {
     assertThat(LoadRamp.Stage.parse("10s:100").due(0, 5_000)).isEqualTo(125);
     assertThat(LoadRamp.Stage.parse("10s:0").due(100, 10_000)).isEqualTo(500);
   }

@@ -49,7 +49,7 @@ final class FinalLogs {
       }
     }
     acknowledged(offsets);
-    invented(offsets);
+    checkNoUnexpectedRecords(offsets);
   }
 
   private void nodesAgree() {
@@ -101,7 +101,7 @@ final class FinalLogs {
     }
   }
 
-  private void invented(Map<RecordKey, Integer> offsets) {
+  private void checkNoUnexpectedRecords(Map<RecordKey, Integer> offsets) {
     Set<RecordKey> sent = new HashSet<>();
     Set<RecordKey> possible = new HashSet<>();
     for (Append append : run.history().appends()) {

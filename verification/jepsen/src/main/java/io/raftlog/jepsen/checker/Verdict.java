@@ -32,7 +32,7 @@ public record Verdict(Findings findings, List<String> brokenRules, Availability 
     new MachineModel(run, findings).check();
     Availability availability = Availability.of(run);
     availability.check(findings);
-    noted(run, findings);
+    checkNemesisEvents(run, findings);
     if (run.log().isEmpty() || run.operations().stream().noneMatch(Operation::ok)) {
       findings.add(Anomaly.NOTHING_DONE, () -> "nothing was appended, or nothing read in the end");
     }
@@ -50,7 +50,7 @@ public record Verdict(Findings findings, List<String> brokenRules, Availability 
     return SimulatorRules.check(run, findings);
   }
 
-  private static void noted(RecordedRun run, Findings findings) {
+  private static void checkNemesisEvents(RecordedRun run, Findings findings) {
     for (Event event : run.nemesis()) {
       switch (event.f()) {
         case Event.DIED, Event.NOT_STARTED ->

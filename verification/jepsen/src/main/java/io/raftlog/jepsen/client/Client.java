@@ -20,10 +20,10 @@ abstract class Client {
    * The response timeout, after which the connection is closed. It is longer than the nodes' append
    * timeout.
    */
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(12);
+  private static final long RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(12);
 
   /** How long a client waits before it connects again to a node that it could not reach. */
-  private static final long AVOID_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final long RECONNECT_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   final String name;
   final SplittableRandom random;
@@ -102,12 +102,12 @@ abstract class Client {
       long nextStep = System.nanoTime();
       while (true) {
         long wait = nextStep - System.nanoTime();
-        Runnable letter = mailbox.poll(Math.max(0, wait), TimeUnit.NANOSECONDS);
-        if (letter != null) {
-          letter.run();
+        Runnable task = mailbox.poll(Math.max(0, wait), TimeUnit.NANOSECONDS);
+        if (task != null) {
+          task.run();
           continue;
         }
-        connections.values().forEach(connection -> connection.closeIfStuck(PATIENCE_NANOS));
+        connections.values().forEach(connection -> connection.closeIfStuck(RESPONSE_TIMEOUT_NANOS));
         drained = stopping && isDone();
         if (!drained) {
           step();
@@ -116,8 +116,8 @@ abstract class Client {
       }
     } catch (InterruptedException ended) {
       connections.values().forEach(Client::close);
-      for (Runnable letter = mailbox.poll(); letter != null; letter = mailbox.poll()) {
-        letter.run();
+      for (Runnable task = mailbox.poll(); task != null; task = mailbox.poll()) {
+        task.run();
       }
     }
   }
@@ -155,7 +155,7 @@ abstract class Client {
       connections.put(node, opened);
       return opened;
     } catch (IOException notThere) {
-      avoidUntil.put(node, System.nanoTime() + AVOID_NANOS);
+      avoidUntil.put(node, System.nanoTime() + RECONNECT_BACKOFF_NANOS);
       return null;
     }
   }

@@ -165,7 +165,7 @@ public final class Cluster implements Servers, Closeable {
       }
       up.add(node.name());
     }
-    tell();
+    notifyListener();
   }
 
   private static Volume volume(
@@ -262,7 +262,7 @@ public final class Cluster implements Servers, Closeable {
     return new Topology(nodes(), voters, cut, voterSets);
   }
 
-  private void tell() {
+  private void notifyListener() {
     listener.accept(topology());
   }
 
@@ -324,7 +324,7 @@ public final class Cluster implements Servers, Closeable {
     down(names);
     names.parallelStream().forEach(name -> node(name).kill());
     running.removeAll(names);
-    tell();
+    notifyListener();
   }
 
   /** Shuts a node down gracefully, as an operator would. */
@@ -332,7 +332,7 @@ public final class Cluster implements Servers, Closeable {
     down(List.of(name));
     node(name).stop();
     running.remove(name);
-    tell();
+    notifyListener();
   }
 
   /**
@@ -347,14 +347,14 @@ public final class Cluster implements Servers, Closeable {
     names.parallelStream().forEach(name -> node(name).kill());
     running.removeAll(names);
     names.forEach(name -> node(name).volume().restorePower());
-    tell();
+    notifyListener();
   }
 
   private void down(Collection<String> names) {
     askForStops(names);
     up.removeAll(names);
     paused.removeAll(names);
-    tell();
+    notifyListener();
   }
 
   /**
@@ -378,7 +378,7 @@ public final class Cluster implements Servers, Closeable {
       }
     }
     applyLinks();
-    tell();
+    notifyListener();
     return failed;
   }
 
@@ -388,7 +388,7 @@ public final class Cluster implements Servers, Closeable {
     askForStops(names);
     up.removeAll(names);
     paused.addAll(names);
-    tell();
+    notifyListener();
     names.parallelStream().forEach(name -> node(name).pause());
   }
 
@@ -399,7 +399,7 @@ public final class Cluster implements Servers, Closeable {
     paused.removeAll(names);
     applyLinks();
     up.addAll(names);
-    tell();
+    notifyListener();
   }
 
   /** Cuts the links between members in exactly these directions, and heals the others. */
@@ -417,11 +417,11 @@ public final class Cluster implements Servers, Closeable {
     cut.removeIf(one -> ofClients == (clients.contains(one.from()) || clients.contains(one.to())));
     cut.addAll(directions);
     if (worse) {
-      tell();
+      notifyListener();
     }
     applyLinks();
     if (!worse) {
-      tell();
+      notifyListener();
     }
   }
 
@@ -455,7 +455,7 @@ public final class Cluster implements Servers, Closeable {
     askForStops(List.of(name));
     up.remove(name);
     full.add(name);
-    tell();
+    notifyListener();
     node(name).volume().fill();
   }
 
@@ -491,7 +491,7 @@ public final class Cluster implements Servers, Closeable {
     for (String name : List.copyOf(learners)) {
       if (awaitAnswer(List.of(name), "status", status -> status.fields().get(3).equals("true"))) {
         learners.remove(name);
-        tell();
+        notifyListener();
       }
     }
     return List.copyOf(learners);
@@ -582,7 +582,7 @@ public final class Cluster implements Servers, Closeable {
   public void noticeDeath(String name) {
     down(List.of(name));
     running.remove(name);
-    tell();
+    notifyListener();
   }
 
   /** Removes all containers and the network. May be called repeatedly, and by any thread. */

@@ -37,7 +37,7 @@ class AvailabilityTest {
   }
 
   @Test
-  void shouldNotAskForProgressWhenClientsHaveEnded() {
+  void shouldNotRequireProgressAfterTheWorkloadEnds() {
     script.append("p0/0v0", 0).nemesis("workload", "'fault':'','value':'ends'").after(60);
     script.finalLog("p0/0v0");
 
@@ -45,7 +45,7 @@ class AvailabilityTest {
   }
 
   @Test
-  void shouldMeasureEachStrike() {
+  void shouldMeasureAvailabilityDuringEachFault() {
     script.nemesis("strike", "'fault':'kill-one','value':'begins'");
     script.nemesis("struck", "'fault':'kill-one','value':'n3'");
     script.append("p0/0v0", 0).after(4);

@@ -91,7 +91,7 @@ class CreatedLogsTest {
   }
 
   @Test
-  void shouldAcceptALogOfACallThatFailed() {
+  void shouldAcceptALogWhoseCreationHadAnUnknownOutcome() {
     script.failed(script.call("c", "create", "n1/a", "b#3"), "info", "NoAnswer", -1);
     endWith("a@y", "b@z");
 

@@ -56,7 +56,7 @@ class MachineModelTest {
   }
 
   @Test
-  void shouldCatchAStateThatTheModelNeverHas() {
+  void shouldCatchAStateThatTheModelNeverReaches() {
     String answer = apply("a");
     submit("a", answer, 0);
     query("n2/b", "local", answer + ":0");

@@ -9,7 +9,7 @@ class TrimsTest {
   private static final String[] LOG = {"p/0v0", "p/1v0", "p/2v0"};
 
   @Test
-  void shouldKnowTheWholeLogAfterATrim() {
+  void shouldReconstructTrimmedRecordsFromDeliveries() {
     Script script = consumed(3, LOG).retainedBy("n1", 2, LOG[2]).retainedBy("n2", 2, LOG[2]);
 
     assertThat(script.verdict().isValid()).isTrue();
@@ -40,14 +40,14 @@ class TrimsTest {
   }
 
   @Test
-  void shouldFindATrimmedAnswerForARetainedRecord() {
+  void shouldFindARetainedRecordReportedAsTrimmed() {
     assertThat(anomalies(consumed(3, LOG).trimmed("n1/a", 2, 2)))
         .containsOnlyKeys(Anomaly.FALSE_TRIM);
     assertThat(anomalies(consumed(3, LOG).trimmed("n1/a", 2, 3))).containsKey(Anomaly.FALSE_TRIM);
   }
 
   @Test
-  void shouldFindATrimBeyondAPosition() {
+  void shouldFindATrimBeyondACommittedOffset() {
     assertThat(anomalies(consumed(1, LOG))).containsOnlyKeys(Anomaly.EARLY_TRIM);
   }
 
@@ -65,7 +65,7 @@ class TrimsTest {
   }
 
   @Test
-  void shouldFindAChangeOfMembersThatDidNotEnd() {
+  void shouldFindAnIncompleteMembershipChange() {
     assertThat(anomalies(consumed(3, LOG).nemesis("not-changed", "'value':'add n2'")))
         .containsOnlyKeys(Anomaly.NOT_CHANGED);
   }
@@ -77,7 +77,7 @@ class TrimsTest {
   }
 
   @Test
-  void shouldRefuseARunThatTrimmedNothing() {
+  void shouldRejectARunThatTrimmedNothing() {
     assertThat(consumed(3, LOG).finalLog(LOG).verdict().findings().counts())
         .containsOnlyKeys(Anomaly.NOTHING_DONE);
   }

@@ -105,7 +105,7 @@ class VerdictTest {
   }
 
   @Test
-  void shouldCatchAReadOfSomethingElse() {
+  void shouldCatchAReadThatDiffersFromTheFinalLog() {
     script.append("p0/0v0", 0);
     script.append("p1/0v0", 1, 0);
     script.readOk(script.read("n2/b", false, 0), 1, "p1/0v0");
@@ -141,7 +141,7 @@ class VerdictTest {
   }
 
   @Test
-  void shouldCatchARecordThatANodeNeverShows() {
+  void shouldCatchARecordMissingFromOneNode() {
     script.append("p0/0v0", 0).append("p0/1v0", 1);
     script.finalLogOf("n1", "p0/0v0", "p0/1v0");
     script.finalLogOf("n2", "p0/0v0");
@@ -178,7 +178,7 @@ class VerdictTest {
   }
 
   @Test
-  void shouldCatchASessionThatGoesBack() {
+  void shouldCatchANonMonotonicRead() {
     script.append("p0/0v0", 0);
     script.readOk(script.read("n2/b", false, 0), 1, "p0/0v0");
     script.readOk(script.read("n2/b", false, 0), 0);
@@ -224,7 +224,7 @@ class VerdictTest {
   }
 
   @Test
-  void shouldCatchAReadWithoutTheOwnWrite() {
+  void shouldCatchAReadYourWritesViolation() {
     script.append("p0/0v0", 0);
     script.readOk(script.read("n1/a", false, 0), 0);
     script.finalLog("p0/0v0");
@@ -233,7 +233,7 @@ class VerdictTest {
   }
 
   @Test
-  void shouldCatchAProducerWhoIsToldToGoBack() {
+  void shouldCatchAGapErrorForAnAcknowledgedSequence() {
     script.append("p0/0v0", 0).append("p0/1v0", 1);
     script.failed(script.append("p0/2v0", 1, 2), "fail", "SequenceGapException", 1);
     script.finalLog("p0/0v0", "p0/1v0");
@@ -242,7 +242,7 @@ class VerdictTest {
   }
 
   @Test
-  void shouldCatchAProducerWhoIsForgotten() {
+  void shouldCatchAKnownProducerReportedAsUnknown() {
     script.append("p0/0v0", 0);
     script.failed(script.append("p0/1v0", 1, 1), "fail", "UnknownProducerException", -1);
     script.finalLog("p0/0v0");
@@ -251,7 +251,7 @@ class VerdictTest {
   }
 
   @Test
-  void shouldCatchAnErrorThatCannotBe() {
+  void shouldCatchAnUnexpectedAppendError() {
     script.append("p0/0v0", 0);
     script.failed(script.append("p0/1v0", 1, 1), "fail", "SequenceReusedException", -1);
     script.finalLog("p0/0v0");
@@ -276,7 +276,7 @@ class VerdictTest {
   }
 
   @Test
-  void shouldCatchANodeThatRefusedItsStart() {
+  void shouldCatchANodeThatFailedToStart() {
     script.append("p0/0v0", 0).nemesis("not-started", "'fault':'kill-one','value':'n2'");
     script.finalLog("p0/0v0");
 
@@ -324,8 +324,8 @@ class VerdictTest {
   }
 
   @Test
-  void shouldAcceptASubscriptionThatIsTakenOverAndGoesOnWhereItWasCommitted() {
-    three();
+  void shouldAcceptATakeoverThatResumesAtTheCommittedOffset() {
+    appendThreeRecords();
     long first = script.claim("a", 0);
     script.delivered(first, 0, "p0/0v0", "p0/1v0").commit(first, 1);
     long second = script.claim("b", 1);
@@ -336,8 +336,8 @@ class VerdictTest {
   }
 
   @Test
-  void shouldAcceptACommitWithoutAnOutcomeThatHadAnEffect() {
-    three();
+  void shouldAcceptAnUnacknowledgedCommitThatTookEffect() {
+    appendThreeRecords();
     long first = script.claim("a", 0);
     script.delivered(first, 0, "p0/0v0", "p0/1v0", "p0/2v0");
     script.commit(first, 3, "info", "NoAnswer");
@@ -347,8 +347,8 @@ class VerdictTest {
   }
 
   @Test
-  void shouldCatchACommitThatIsForgotten() {
-    three();
+  void shouldCatchALostCommit() {
+    appendThreeRecords();
     long first = script.claim("a", 0);
     script.delivered(first, 0, "p0/0v0", "p0/1v0", "p0/2v0").commit(first, 1).commit(first, 2);
     script.claim("b", 1);
@@ -357,8 +357,8 @@ class VerdictTest {
   }
 
   @Test
-  void shouldCatchAPositionThatNobodyCommitted() {
-    three();
+  void shouldCatchAResumeAtAnUncommittedOffset() {
+    appendThreeRecords();
     long first = script.claim("a", 0);
     script.delivered(first, 0, "p0/0v0", "p0/1v0", "p0/2v0");
     script.claim("b", 2);
@@ -367,8 +367,8 @@ class VerdictTest {
   }
 
   @Test
-  void shouldCatchAZombieThatMovesThePosition() {
-    three();
+  void shouldCatchACommitByAFencedOwner() {
+    appendThreeRecords();
     long first = script.claim("a", 0);
     script.delivered(first, 0, "p0/0v0", "p0/1v0", "p0/2v0");
     script.claim("b", 0);
@@ -379,7 +379,7 @@ class VerdictTest {
 
   @Test
   void shouldCatchARecordThatIsDeliveredToNobody() {
-    three();
+    appendThreeRecords();
     long first = script.claim("a", 0);
     script.delivered(first, 0, "p0/0v0").commit(first, 2);
     script.delivered(script.claim("b", 2), 2, "p0/2v0");
@@ -389,7 +389,7 @@ class VerdictTest {
 
   @Test
   void shouldCatchASubscriptionThatSkips() {
-    three();
+    appendThreeRecords();
     long first = script.claim("a", 0);
     script.delivered(first, 0, "p0/0v0", "p0/1v0", "p0/2v0");
     long second = script.claim("b", 0);
@@ -399,16 +399,16 @@ class VerdictTest {
   }
 
   @Test
-  void shouldCatchASubscriptionWithOtherRecordsThanTheLog() {
-    three();
+  void shouldCatchDeliveredRecordsThatDifferFromTheLog() {
+    appendThreeRecords();
     script.delivered(script.claim("a", 0), 0, "p0/0v0", "p0/2v0", "p0/1v0");
 
     assertOnly(Anomaly.INCONSISTENT_OFFSETS);
   }
 
   @Test
-  void shouldCatchACommitThatFailsWithWhatItCannot() {
-    three();
+  void shouldCatchAnUnexpectedCommitError() {
+    appendThreeRecords();
     long first = script.claim("a", 0);
     script.delivered(first, 0, "p0/0v0", "p0/1v0", "p0/2v0");
     script.commit(first, 1, "fail", "OffsetOutOfRangeException");
@@ -416,7 +416,7 @@ class VerdictTest {
     assertOnly(Anomaly.UNEXPECTED_ERROR);
   }
 
-  private void three() {
+  private void appendThreeRecords() {
     script.append("p0/0v0", 0).append("p0/1v0", 1).append("p0/2v0", 2);
     script.nemesis("workload", "'fault':'','value':'ends'");
     script.finalLog("p0/0v0", "p0/1v0", "p0/2v0");

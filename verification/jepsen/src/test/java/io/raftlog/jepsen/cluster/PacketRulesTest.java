@@ -23,7 +23,7 @@ class PacketRulesTest {
   }
 
   @Test
-  void shouldDropAndDoubleSomePackets() {
+  void shouldDropAndDuplicateSomePackets() {
     LinkShape shape = new LinkShape(0, 0, 5, 30, 0, 0);
 
     assertThat(PacketRules.script("n1", ADDRESSES, Set.of(), shape))
@@ -36,7 +36,7 @@ class PacketRulesTest {
   }
 
   @Test
-  void shouldTellNetemEverything() {
+  void shouldIncludeEveryFaultInTheNetemCommand() {
     assertThat(new LinkShape(20, 10, 1, 2, 3, 4).netem())
         .isEqualTo(
             "/usr/sbin/tc qdisc replace dev eth0 root netem delay 20ms 10ms loss 1% duplicate 2%"
@@ -45,7 +45,7 @@ class PacketRulesTest {
   }
 
   @Test
-  void shouldTellAProxyWhatItCanDo() {
+  void shouldIncludeDelayAndCorruptionInTheProxyRequest() {
     assertThat(new LinkShape(20, 10, 0, 0, 1, 0).proxy("n2")).isEqualTo("shape n2 20 10 140000");
   }
 }

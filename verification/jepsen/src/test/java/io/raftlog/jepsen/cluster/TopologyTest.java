@@ -21,7 +21,7 @@ class TopologyTest {
   }
 
   @Test
-  void shouldNotCountNodesThatHearOneWayOnly() {
+  void shouldNotCountOneWayLinksTowardAMajority() {
     Set<Direction> cut = Set.of(new Direction("n1", "n2"));
 
     assertThat(new Topology(THREE, Set.of("n1", "n2"), cut).majorityCanTalk()).isFalse();

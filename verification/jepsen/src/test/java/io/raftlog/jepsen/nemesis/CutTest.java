@@ -19,7 +19,7 @@ class CutTest {
   }
 
   @Test
-  void shouldLeaveEverybodyAMajorityInARing() {
+  void shouldLetEveryNodeReachAMajorityInARing() {
     assertThat(describe(Cut.RING, FIVE)).isEqualTo("n1-n3 n1-n4 n2-n4 n2-n5 n3-n5");
     assertThat(majorityCanTalk(Cut.RING, FIVE)).isFalse();
     assertThat(describe(Cut.RING, THREE)).isEqualTo("n1-n3");
@@ -32,7 +32,7 @@ class CutTest {
   }
 
   @Test
-  void shouldIsolateTheFirst() {
+  void shouldIsolateTheFirstNode() {
     assertThat(describe(Cut.FIRST, THREE)).isEqualTo("n1-n2 n1-n3");
   }
 

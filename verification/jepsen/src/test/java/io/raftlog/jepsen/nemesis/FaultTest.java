@@ -18,14 +18,14 @@ class FaultTest {
   }
 
   @Test
-  void shouldRefuseUnknownNames() {
+  void shouldRejectUnknownNames() {
     assertThatThrownBy(() -> Fault.named("kill,earthquake"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("earthquake");
   }
 
   @Test
-  void shouldStrikeOnlyWithWhatTheMachineHas() {
+  void shouldSkipFaultsThatTheHostDoesNotSupport() {
     Capabilities nothing = new Capabilities("no", "no", "no", "no");
 
     List<Fault> possible =

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class LinesTest {
   @Test
-  void shouldDropALineThatWasCutOff() throws IOException {
+  void shouldDropATruncatedLine() throws IOException {
     BufferedReader in = new BufferedReader(new StringReader("1 ok\n2 ok 9 0:p:0:cC8w"));
 
     assertThat(Lines.next(in)).isEqualTo("1 ok");

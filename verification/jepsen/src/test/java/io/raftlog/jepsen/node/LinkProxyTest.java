@@ -49,7 +49,7 @@ class LinkProxyTest {
   }
 
   @Test
-  void shouldDelayWhatGoesToThePeer() throws IOException {
+  void shouldDelayBytesSentToThePeer() throws IOException {
     proxy.shape(new LinkProxy.Shape(200, 0, 0));
     long start = System.nanoTime();
 
@@ -61,7 +61,7 @@ class LinkProxyTest {
   }
 
   @Test
-  void shouldFlipAboutAsManyBitsAsItIsTold() throws IOException {
+  void shouldFlipBitsAtAboutTheConfiguredRate() throws IOException {
     proxy.shape(new LinkProxy.Shape(0, 0, 1_000));
     near.getOutputStream().write(new byte[BYTES]);
 
@@ -75,7 +75,7 @@ class LinkProxyTest {
   }
 
   @Test
-  void shouldTellBothSidesWhenOneCloses() throws IOException {
+  void shouldPropagateACloseToTheOtherSide() throws IOException {
     far.close();
 
     assertThat(near.getInputStream().read()).isEqualTo(-1);

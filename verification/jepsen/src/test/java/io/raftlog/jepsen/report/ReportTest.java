@@ -28,7 +28,7 @@ class ReportTest {
           "{'t':5000000,'process':'final-n1','type':'ok','f':'read','op':2,'end':0,'values':[]}");
 
   @Test
-  void shouldTellWhatWasFoundAndDrawIt(@TempDir Path folder) throws IOException {
+  void shouldWriteTheFindingsAndPlots(@TempDir Path folder) throws IOException {
     RecordedRun run =
         HistoryReader.parse(LOST.stream().map(line -> line.replace('\'', '"')).toList());
 

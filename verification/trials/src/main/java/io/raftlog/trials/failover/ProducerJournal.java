@@ -17,11 +17,11 @@ import java.nio.file.StandardOpenOption;
  * returns the original offset.
  */
 final class ProducerJournal implements AutoCloseable {
-  private static final int NOTE_BYTES = 2 * Long.BYTES;
+  private static final int ENTRY_BYTES = 2 * Long.BYTES;
 
   private final FileChannel sentFile;
   private final FileChannel acknowledgedFile;
-  private final ByteBuffer buffer = ByteBuffer.allocate(NOTE_BYTES);
+  private final ByteBuffer buffer = ByteBuffer.allocate(ENTRY_BYTES);
   private long sent;
   private long acknowledged;
 
@@ -34,7 +34,7 @@ final class ProducerJournal implements AutoCloseable {
     }
     // The kill may have left an incomplete entry at the end. It does not count, and the next entry
     // overwrites it.
-    acknowledged = acknowledgedFile.size() / NOTE_BYTES;
+    acknowledged = acknowledgedFile.size() / ENTRY_BYTES;
   }
 
   /** Opens a producer's journal, or creates an empty one. */
@@ -83,23 +83,23 @@ final class ProducerJournal implements AutoCloseable {
       throw new IllegalStateException(
           "sequence " + sequence + " is acknowledged, but the next one is " + acknowledged);
     }
-    ByteBuffer note = buffer.clear().putLong(sequence).putLong(offset).flip();
-    write(acknowledgedFile, note, acknowledged * NOTE_BYTES);
+    ByteBuffer entry = buffer.clear().putLong(sequence).putLong(offset).flip();
+    write(acknowledgedFile, entry, acknowledged * ENTRY_BYTES);
     acknowledged++;
   }
 
   /** Copies all acknowledgements into a ledger. */
   void copyTo(Ledger ledger) {
     try {
-      ByteBuffer notes = ByteBuffer.allocate(Math.toIntExact(acknowledged * NOTE_BYTES));
-      while (notes.hasRemaining()) {
-        if (acknowledgedFile.read(notes, notes.position()) < 0) {
+      ByteBuffer entries = ByteBuffer.allocate(Math.toIntExact(acknowledged * ENTRY_BYTES));
+      while (entries.hasRemaining()) {
+        if (acknowledgedFile.read(entries, entries.position()) < 0) {
           throw new IllegalStateException("the journal has become shorter");
         }
       }
-      notes.flip();
-      while (notes.hasRemaining()) {
-        ledger.acknowledged(notes.getLong(), notes.getLong());
+      entries.flip();
+      while (entries.hasRemaining()) {
+        ledger.acknowledged(entries.getLong(), entries.getLong());
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -29,7 +29,7 @@ final class Resender {
 
   private final List<Supplier<RaftLog>> nodes;
   private final int window;
-  private final Semaphore room;
+  private final Semaphore permits;
   private final AtomicInteger turn = new AtomicInteger();
   private final AtomicLong resent = new AtomicLong();
   private final AtomicLong elsewhere = new AtomicLong();
@@ -58,7 +58,7 @@ final class Resender {
   Resender(List<Supplier<RaftLog>> nodes, int window) {
     this.nodes = List.copyOf(nodes);
     this.window = window;
-    this.room = new Semaphore(window);
+    this.permits = new Semaphore(window);
   }
 
   /**
@@ -67,7 +67,7 @@ final class Resender {
    */
   void offer(Acknowledgement acknowledged, RecordSource source) throws InterruptedException {
     if (acknowledged.sequence() % ONE_IN == 0) {
-      room.acquire();
+      permits.acquire();
       resent.incrementAndGet();
       send(acknowledged, source.payload(acknowledged.sequence()));
     }
@@ -94,12 +94,12 @@ final class Resender {
     } else if (again.offset() != first.result().offset()) {
       elsewhere.incrementAndGet();
     }
-    room.release();
+    permits.release();
   }
 
   /** Waits until all repeated appends have an outcome. */
   Outcome finish() throws InterruptedException {
-    room.acquire(window);
+    permits.acquire(window);
     return new Outcome(resent.get(), elsewhere.get(), refused.get());
   }
 }

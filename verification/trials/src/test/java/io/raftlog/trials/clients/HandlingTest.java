@@ -12,12 +12,12 @@ class HandlingTest {
   @TempDir private Path directory;
 
   @Test
-  void shouldAllowRepetitionsAndAnyOrderBetweenKeys() throws IOException {
+  void shouldAllowRedeliveriesAndAnyOrderBetweenKeys() throws IOException {
     assertThat(handlingOf(1, 0, 16, 0, 16, 32)).isEqualTo(new Handling(0, 2, Map.of(2, 4L)));
   }
 
   @Test
-  void shouldFindARecordThatALaterOneOfItsKeyHasOvertaken() throws IOException {
+  void shouldDetectReorderingWithinAKey() throws IOException {
     assertThat(handlingOf(0, 32, 16).reordered()).isOne();
   }
 

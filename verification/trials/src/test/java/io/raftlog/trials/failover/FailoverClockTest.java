@@ -9,7 +9,7 @@ class FailoverClockTest {
   private final FailoverClock clock = new FailoverClock();
 
   @Test
-  void shouldTakeOnlyANewRecordThatWasSentAfterTheKill() {
+  void shouldStopOnlyAtANewRecordSentAfterTheKill() {
     long before = System.nanoTime();
     clock.acknowledged(acknowledgement(before, AppendResult.Outcome.APPENDED));
     clock.killing();

@@ -37,7 +37,8 @@ class FailoverIT {
   }
 
   @Test
-  void shouldVerifyAwkwardLinesPublishedOverAndOver(@TempDir Path directory) throws Exception {
+  void shouldVerifyEmptyBinaryAndHugeLinesPublishedRepeatedly(@TempDir Path directory)
+      throws Exception {
     byte[] awkward =
         "\n\n\0\u00e4\r\n".repeat(3).concat("x".repeat(1 << 20)).getBytes(StandardCharsets.UTF_8);
     Path file = Files.write(directory.resolve("awkward"), awkward);
@@ -47,7 +48,7 @@ class FailoverIT {
   }
 
   @Test
-  void shouldSayWhatIsWrongWithItsInput(@TempDir Path directory) {
+  void shouldReportInvalidInput(@TempDir Path directory) {
     int missing = Failover.run(captured.console(), directory.resolve("no").toString(), null);
     assertThat(missing).isEqualTo(Failover.BAD_INPUT);
     int badCount = Failover.run(captured.console(), null, "-5");

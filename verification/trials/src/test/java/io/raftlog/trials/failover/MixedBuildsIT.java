@@ -37,7 +37,7 @@ class MixedBuildsIT {
 
   @ParameterizedTest
   @MethodSource("earlierNodes")
-  void shouldLoseNothingWhenSomeNodesAreOfAnEarlierBuild(EarlierBuild build, String nodes) {
+  void shouldLoseNothingWhenSomeNodesRunAnEarlierBuild(EarlierBuild build, String nodes) {
     Map<String, String> classPaths = new LinkedHashMap<>();
     List.of(nodes.split(",")).forEach(node -> classPaths.put(node, build.classPath()));
 

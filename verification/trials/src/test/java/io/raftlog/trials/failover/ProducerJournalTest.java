@@ -15,7 +15,7 @@ class ProducerJournalTest {
   @TempDir Path directory;
 
   @Test
-  void shouldBeginWithNothing() {
+  void shouldStartEmpty() {
     try (ProducerJournal journal = ProducerJournal.open(directory, "p")) {
       assertThat(journal.sent()).isZero();
       assertThat(journal.acknowledged()).isZero();
@@ -42,7 +42,7 @@ class ProducerJournalTest {
   }
 
   @Test
-  void shouldForgetANoteThatWasCutShort() throws IOException {
+  void shouldIgnoreATruncatedEntry() throws IOException {
     try (ProducerJournal journal = ProducerJournal.open(directory, "p")) {
       journal.acknowledged(0, 17);
     }
@@ -60,7 +60,7 @@ class ProducerJournalTest {
   }
 
   @Test
-  void shouldRefuseAnAcknowledgementOutOfOrder() {
+  void shouldRejectAnAcknowledgementOutOfOrder() {
     try (ProducerJournal journal = ProducerJournal.open(directory, "p")) {
       assertThatThrownBy(() -> journal.acknowledged(1, 0))
           .isInstanceOf(IllegalStateException.class);

@@ -37,7 +37,7 @@ class PublisherTest {
   }
 
   @Test
-  void shouldGoOnWhereItWas() throws InterruptedException {
+  void shouldResumeAtTheGivenSequence() throws InterruptedException {
     first.appended.addAll(upTo(12));
     publish(10);
     assertThat(first.appended).containsExactlyElementsOf(upTo(COUNT));
@@ -46,7 +46,7 @@ class PublisherTest {
   }
 
   @Test
-  void shouldTryAgainHereWhenThereIsTooMuchInFlight() throws InterruptedException {
+  void shouldRetryOnTheSameNodeAfterBackpressure() throws InterruptedException {
     first.failures.add(new BackpressureException("full"));
     // The appends pipelined behind the failed append are rejected too. These rejections must not
     // stop the publisher.
@@ -69,7 +69,7 @@ class PublisherTest {
 
   @ParameterizedTest
   @MethodSource("failuresOfANode")
-  void shouldGoToAnotherNodeWhenThisOneFails(RaftLogException failure) throws InterruptedException {
+  void shouldFailOverWhenTheNodeFails(RaftLogException failure) throws InterruptedException {
     first.failures.add(failure);
     publish(0);
     assertThat(second.appended).containsExactlyElementsOf(upTo(COUNT));
@@ -85,7 +85,7 @@ class PublisherTest {
 
   @ParameterizedTest
   @MethodSource("failuresForGood")
-  void shouldGiveUpWhenMoreOfTheSameWouldNotHelp(RaftLogException failure) {
+  void shouldThrowOnANonRetriableFailure(RaftLogException failure) {
     first.failures.add(failure);
     assertThatThrownBy(() -> publish(0)).isSameAs(failure);
     assertThat(acknowledged).isEmpty();

@@ -157,7 +157,7 @@ class ExactlyOnceIT {
   }
 
   @Test
-  void shouldChangeTheSliceCountAndBackBesideAPausedOwner() throws Exception {
+  void shouldChangeAndRevertTheSliceCountWhileTheOwnerIsPaused() throws Exception {
     Instance four = shop.startInstance();
     Instance seven = shop.startInstance();
     four.run("idle-timeout PT2S", "open 4");

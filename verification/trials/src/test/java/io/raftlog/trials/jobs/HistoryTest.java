@@ -35,7 +35,7 @@ class HistoryTest {
   }
 
   @Test
-  void shouldFindASecondLeaseCompletionOrCopy() {
+  void shouldFindDuplicateLeasesCompletionsAndJobs() {
     History history = withLeases(1, 2);
     history.leased(0, 1, 1);
     history.completed(1, 2);

@@ -19,7 +19,7 @@ class InputTest {
   private final LogAudit audit = new LogAudit(List.of(input.ledger()));
 
   @Test
-  void shouldFindNothingWhenTheLogIsTheInput() {
+  void shouldFindNothingWhenTheLogMatchesTheInput() {
     audit.accept(record(0, 0, input.line(0)));
     audit.accept(record(1, 1, input.line(1)));
     audit.accept(record(2, 2, input.line(2)));
@@ -27,14 +27,14 @@ class InputTest {
   }
 
   @Test
-  void shouldFindWhatIsLostAndDoubled() {
+  void shouldFindLostAndDuplicatedRecords() {
     audit.accept(record(0, 0, input.line(0)));
     audit.accept(record(1, 0, input.line(0)));
     assertFound(2, 1, 0, 0);
   }
 
   @Test
-  void shouldFindWhatIsOutOfOrder() {
+  void shouldFindReorderedRecords() {
     audit.accept(record(0, 1, input.line(1)));
     audit.accept(record(1, 0, input.line(0)));
     audit.accept(record(2, 2, input.line(2)));
@@ -42,7 +42,7 @@ class InputTest {
   }
 
   @Test
-  void shouldFindWhatIsNoLineOfTheInput() {
+  void shouldFindRecordsThatAreNotInTheInput() {
     audit.accept(record(0, 0, new byte[] {1}));
     audit.accept(record(1, 3, input.line(0)));
     assertFound(3, 0, 0, 2);

@@ -16,27 +16,30 @@ class OutboxTrialTest {
   @TempDir Path directory;
 
   @Test
-  void shouldRefuseAnInputThatIsNotThere() {
-    assertThat(refusal(directory.resolve("no").toString(), null, "2")).contains("does not exist");
+  void shouldRejectAMissingInputFile() {
+    assertThat(rejectionMessage(directory.resolve("no").toString(), null, "2"))
+        .contains("does not exist");
   }
 
   @Test
-  void shouldRefuseAnEmptyInput() throws IOException {
+  void shouldRejectAnEmptyInput() throws IOException {
     Path empty = Files.createFile(directory.resolve("empty"));
-    assertThat(refusal(empty.toString(), null, "2")).contains("is empty");
+    assertThat(rejectionMessage(empty.toString(), null, "2")).contains("is empty");
   }
 
   @Test
-  void shouldRefuseALineThatNoRecordHolds() throws IOException {
+  void shouldRejectALineAboveTheMaximumPayloadSize() throws IOException {
     Path file = directory.resolve("long");
     Files.writeString(file, "x".repeat(LogOptions.DEFAULT_MAX_PAYLOAD_BYTES + 1) + "\n");
-    assertThat(refusal(file.toString(), null, "2")).contains("at most 1048576");
+    assertThat(rejectionMessage(file.toString(), null, "2")).contains("at most 1048576");
   }
 
   @Test
-  void shouldRefuseNumbersThatAreNone() {
-    assertThat(refusal(null, "-5", "2")).contains("records must be a number from 1 to", "\"-5\"");
-    assertThat(refusal(null, "5", "many")).contains("kills must be a number from 1 to", "\"many\"");
+  void shouldRejectInvalidNumbers() {
+    assertThat(rejectionMessage(null, "-5", "2"))
+        .contains("records must be a number from 1 to", "\"-5\"");
+    assertThat(rejectionMessage(null, "5", "many"))
+        .contains("kills must be a number from 1 to", "\"many\"");
   }
 
   @Test
@@ -50,7 +53,8 @@ class OutboxTrialTest {
                 Action.KILL_PRODUCER));
   }
 
-  private static String refusal(@Nullable String file, @Nullable String records, String kills) {
+  private static String rejectionMessage(
+      @Nullable String file, @Nullable String records, String kills) {
     CapturedConsole captured = new CapturedConsole();
     assertThat(OutboxTrial.run(captured.console(), file, records, kills, null))
         .isEqualTo(OutboxTrial.BAD_INPUT);
