@@ -23,14 +23,14 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Three members, a broker and a distributed worker, each in its own process. Their output is in
- * {@code target}.
+ * Three raftlog members, a Kafka broker and a distributed Kafka Connect worker, each in its own
+ * process. Their output is in {@code target}.
  */
 final class Deployment implements AutoCloseable {
   static final Duration LIMIT = Duration.ofMinutes(3);
   private static final List<String> IDS = List.of("n1", "n2", "n3");
 
-  /** A measurement needs the optimizing compiler, which production JVMs use. */
+  /** The JVM settings. Throughput measurements use the optimizing compiler, as production does. */
   private static final JavaProcess JVM =
       Boolean.getBoolean("rate") ? JavaProcess.PLAIN.with("-XX:+UseSerialGC") : JavaProcess.QUICK;
 
@@ -45,7 +45,8 @@ final class Deployment implements AutoCloseable {
 
   Deployment(Path folder) {
     this.folder = folder;
-    // The worker must find raftlog and Netty in the plugin.
+    // Keep raftlog and its dependencies off the class path, so that the worker must load them from
+    // the plugin.
     this.kafka =
         JVM.with("-Xms256m", "-Xmx1g", "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn")
             .withClassPath(

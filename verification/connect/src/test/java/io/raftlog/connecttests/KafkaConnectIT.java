@@ -212,7 +212,10 @@ class KafkaConnectIT {
     assertKcatReads(50_000);
   }
 
-  /** Both kinds of worker share one deployment, whose start takes longer than the checks. */
+  /**
+   * Tests both worker modes in one method, because starting a deployment takes longer than the
+   * checks.
+   */
   @Test
   void shouldPassFilteredRecordsAndFollowChangedOffsetsWithAndWithoutExactlyOnce()
       throws Exception {
@@ -295,7 +298,8 @@ class KafkaConnectIT {
     String name = log.id();
     stop(name);
     awaitSuccess(method, name + "/offsets", body);
-    // Until this client has seen the move, a later check could pass on the previous offset.
+    // Wait until this client sees the new offset, or a later check could pass on the previous
+    // offset.
     await().atMost(LIMIT).until(() -> log.subscriptions().get(0).position() == newOffset);
     awaitSuccess("PUT", name + "/resume", Map.of());
   }
@@ -313,7 +317,9 @@ class KafkaConnectIT {
                     .contains("STOPPED", "\"tasks\":[]"));
   }
 
-  /** Retries, because a worker rejects requests during a rebalance. */
+  /**
+   * Retries a REST request until it succeeds, because a worker rejects requests during a rebalance.
+   */
   private void awaitSuccess(String method, String path, Map<String, ?> body) {
     await()
         .atMost(LIMIT)
@@ -362,7 +368,10 @@ class KafkaConnectIT {
         .isEqualTo(IntStream.range(0, count).mapToObj(i -> "raftlog-offset=" + i).toList());
   }
 
-  /** Prints the rates of the connector and of a plain transactional producer, in turns. */
+  /**
+   * Alternately measures and prints the throughput of the connector and of a plain transactional
+   * producer.
+   */
   @Test
   @EnabledIfSystemProperty(named = "rate", matches = "true")
   void shouldCopyABacklog() throws Exception {
@@ -391,7 +400,10 @@ class KafkaConnectIT {
     }
   }
 
-  /** Uses the connector's producer settings, and transactions of about the size of its reads. */
+  /**
+   * Writes the payloads directly to Kafka, with the connector's producer settings and a similar
+   * transaction size.
+   */
   private void produce(TopicPartition topic, List<byte[]> payloads, Map<String, String> connector) {
     Map<String, Object> settings =
         new HashMap<>(Map.of("bootstrap.servers", deployment.broker, "transactional.id", "plain"));

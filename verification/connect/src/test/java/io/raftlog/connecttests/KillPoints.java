@@ -6,8 +6,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 
 /**
- * Halts a worker at the point that the system property {@code kill} names. Runs in the producer of
- * a task.
+ * Halts a Kafka Connect worker at the point that the system property {@code kill} names. Runs in
+ * the producer of a task.
  */
 public final class KillPoints implements ProducerInterceptor<byte[], byte[]> {
   static final int EXIT_CODE = 137;
@@ -16,7 +16,10 @@ public final class KillPoints implements ProducerInterceptor<byte[], byte[]> {
   private volatile boolean hasSentOffsets;
   private volatile boolean hasCommitted;
 
-  /** A transaction ends with its offsets, so the next record is sent just after its commit. */
+  /**
+   * The kill point just after the first commit. The source offsets are the last records of a
+   * transaction, so the next send means that the transaction has committed.
+   */
   @Override
   public ProducerRecord<byte[], byte[]> onSend(ProducerRecord<byte[], byte[]> record) {
     hasCommitted = hasSentOffsets;
@@ -26,8 +29,8 @@ public final class KillPoints implements ProducerInterceptor<byte[], byte[]> {
   }
 
   /**
-   * The broker has a record of the second transaction, which cannot commit before this method
-   * returns.
+   * The kill point inside the second transaction. The broker has stored one of its records, and the
+   * transaction cannot commit before this method returns.
    */
   @Override
   public void onAcknowledgement(RecordMetadata metadata, Exception failure) {

@@ -29,7 +29,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What docs/use/consuming.md shows; {@link DocumentedCodeTest} compares. */
+/**
+ * Tests the examples of docs/use/consuming.md. {@link DocumentedCodeTest} checks that the marked
+ * snippets match the documentation.
+ */
 class ConsumingPageTest {
   private static final int RECORDS = 30;
 
@@ -143,8 +146,8 @@ class ConsumingPageTest {
   void shouldFenceTheOlderConsumer() {
     Subscription old = log.subscription("shipping").join();
     old.commit(2).join();
-    Subscription successor = log.subscription("shipping").join(); // on any node; goes on at 2
-    CompletableFuture<Void> late = old.commit(4); // SubscriptionFencedException, moves nothing
+    Subscription successor = log.subscription("shipping").join(); // on any node; resumes at 2
+    CompletableFuture<Void> late = old.commit(4); // fails, and leaves the offset unchanged
     assertThatThrownBy(late::join).hasCauseInstanceOf(SubscriptionFencedException.class);
     assertThat(successor.position()).isEqualTo(2);
   }

@@ -18,14 +18,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Every relative link of the project's Markdown files leads to a file and, if named, a heading. So
- * does every path of a page in sources, scripts and pages. The pages about the code name classes
- * that are there.
+ * Checks the references in the documentation. Relative Markdown links, and page paths in sources
+ * and scripts, must lead to existing files and headings. The classes that the design pages name
+ * must exist.
  */
 class DocumentLinksTest {
   private static final Path PROJECT = Path.of("..", "..").toAbsolutePath().normalize();
 
-  /** Folders whose Markdown files are no pages: build output, and texts that are put into pages. */
+  /** Folders without documentation pages, such as build output and sources with page fragments. */
   private static final Set<String> SKIPPED = Set.of("target", "src", ".git", "node_modules");
 
   private static final Pattern CODE = Pattern.compile("(?ms)^```.*?^```$|`[^`\\n]*`");
@@ -69,7 +69,7 @@ class DocumentLinksTest {
 
   private static final Pattern TYPE = Pattern.compile("\\b(?:class|record|enum|interface) (\\w+)");
 
-  /** Named on those pages, and not ours. */
+  /** Classes of the JDK or of libraries that the design pages mention. */
   private static final Set<String> FOREIGN =
       Set.of("CodedOutputStream", "Error", "OutOfMemoryError", "RandomAccessFile");
 
@@ -145,7 +145,7 @@ class DocumentLinksTest {
     assertThat(types).containsAll(named);
   }
 
-  /** The text in which each type of the library and its tests is declared. */
+  /** Maps the simple name of each main and test type to the source of the files that declare it. */
   private static Map<String, String> sourcesByType() throws IOException {
     Map<String, String> sources = new HashMap<>();
     for (String module : MODULES) {

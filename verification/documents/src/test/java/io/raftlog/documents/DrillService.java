@@ -20,7 +20,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** One instance of the drill's service: a consumer on a created log, and a state machine. */
+/**
+ * One service instance for {@link OperatorDrillTest}. It runs a state machine, and a consumer of a
+ * log created at runtime.
+ */
 final class DrillService {
   static final String TOKEN = "0123456789abcdef";
 

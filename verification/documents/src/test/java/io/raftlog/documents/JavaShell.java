@@ -13,9 +13,9 @@ import jdk.jshell.spi.ExecutionControl;
 import jdk.jshell.spi.ExecutionControlProvider;
 import jdk.jshell.spi.ExecutionEnv;
 
-/** A JShell in this JVM that takes code as the {@code jshell} tool takes what is pasted into it. */
+/** A JShell in this JVM that runs code as if it were pasted into the {@code jshell} tool. */
 final class JavaShell implements AutoCloseable {
-  /** What the tool imports by itself. */
+  /** The packages that the {@code jshell} tool imports by default. */
   private static final List<String> DEFAULT_IMPORTS =
       List.of(
           "java.io.*",
@@ -33,8 +33,8 @@ final class JavaShell implements AutoCloseable {
       JShell.builder().executionEngine(new OnCallingThread(), Map.of()).build();
 
   /**
-   * The engine that JShell calls "local" runs each snippet on a thread of its own, and waits for
-   * all threads that the snippet has started by then. Those of a node go on.
+   * Runs snippets on the calling thread. JShell's built-in local engine would hang, because it
+   * waits for all threads that a snippet starts, and a node's threads keep running.
    */
   private static final class OnCallingThread implements ExecutionControlProvider {
     @Override
@@ -55,7 +55,7 @@ final class JavaShell implements AutoCloseable {
   /**
    * Runs the statements and declarations of a text, one after another.
    *
-   * @throws AssertionError when one does not compile, throws, or is not complete
+   * @throws AssertionError if a statement does not compile, throws, or is not complete
    */
   void paste(String code) {
     String rest = code;
@@ -82,7 +82,9 @@ final class JavaShell implements AutoCloseable {
     }
   }
 
-  /** The futures in variables, and those that no variable was given for, that have failed. */
+  /**
+   * The names of the variables that hold a failed future, including JShell's implicit variables.
+   */
   List<String> failedFutures() {
     return shell
         .variables()

@@ -6,12 +6,12 @@ import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
 import java.time.Duration;
 
-/** A cluster of one node, in memory, for what a test does with a log. */
+/** Starts a single-node, in-memory cluster for tests that only need a log. */
 final class MemoryNode {
   private MemoryNode() {}
 
   static RaftLogNode start() {
-    LogOptions quick = // a single node waits for no peer: an election may begin at once
+    LogOptions quick = // a single node waits for no peer, so the timeouts can be short
         LogOptions.builder()
             .heartbeatInterval(Duration.ofMillis(10))
             .electionTimeout(Duration.ofMillis(50))

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Does what the operator's pages say, with three processes and the command line as a fourth. */
+/**
+ * Follows the documented operator procedures, using the command-line tool against three node
+ * processes.
+ */
 @Tag("long")
 class OperatorDrillTest {
   private static final int PROBLEM_FOUND = 5;

@@ -24,7 +24,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What docs/use/producing.md shows; {@link DocumentedCodeTest} compares. */
+/**
+ * Tests the examples of docs/use/producing.md. {@link DocumentedCodeTest} checks that the marked
+ * snippets match the documentation.
+ */
 class ProducingPageTest {
   private final byte[] payload = "order 1".getBytes(UTF_8);
   private RaftLogNode node;
@@ -42,7 +45,7 @@ class ProducingPageTest {
   }
 
   @Test
-  @SuppressWarnings("FutureReturnValueIgnored") // flush() waits for all of them
+  @SuppressWarnings("FutureReturnValueIgnored") // flush() waits for all appends
   void shouldResumeAnImport() throws Exception {
     log.append("import-42", 0, payload).join();
     // snippet resume
@@ -84,7 +87,7 @@ class ProducingPageTest {
   }
 
   @Test
-  @SuppressWarnings("FutureReturnValueIgnored") // flush() waits for all of them
+  @SuppressWarnings("FutureReturnValueIgnored") // flush() waits for all appends
   void shouldAppendMoreThanMayBeInFlight() throws Exception {
     List<byte[]> outbox = Collections.nCopies(40_000, payload);
     Producer producer = log.producer("orders-eu-1").join();
@@ -139,7 +142,7 @@ class ProducingPageTest {
   @Test
   void shouldWaitForCallersWhoBlock() throws Exception {
     try (BlockingProducer producer = log.blocking().producer("orders-eu-1")) {
-      long offset = producer.append(payload).offset(); // a RaftLogException is thrown as it is
+      long offset = producer.append(payload).offset(); // throws RaftLogException unwrapped
       log.blocking().read(offset).records().forEach(System.out::println);
     }
     assertThat(log.status().endOffset()).isEqualTo(1);

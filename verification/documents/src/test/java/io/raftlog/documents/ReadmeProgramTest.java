@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The code in README.md, and the first program in docs/use/install.md, run as they stand there. */
+/** Compiles and runs the code in README.md and the first program in docs/use/install.md. */
 @Tag("slow")
 class ReadmeProgramTest {
   private static final Path PROJECT = Path.of("..", "..");

@@ -116,7 +116,7 @@ public final class ChildProcess {
     signal("STOP");
   }
 
-  /** Lets a paused process run on. */
+  /** Resumes a paused process, with SIGCONT. */
   public void resume() throws IOException, InterruptedException {
     signal("CONT");
   }

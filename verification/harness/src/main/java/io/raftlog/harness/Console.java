@@ -57,7 +57,7 @@ public final class Console {
     }
   }
 
-  /** A step of a trial that takes some time. */
+  /** A long-running step of an end-to-end test. */
   public interface Step<T> {
     T run() throws InterruptedException;
   }

@@ -25,7 +25,7 @@ public final class FreePorts {
 
   private FreePorts() {}
 
-  /** Returns different ports. */
+  /** Returns {@code count} distinct ports that are currently free. */
   public static List<Integer> find(int count) {
     Set<Integer> ports = new LinkedHashSet<>();
     for (int tries = 0; ports.size() < count; tries++) {

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 
 /** Builds the command line of another JVM of the running JDK. */
 public record JavaProcess(List<String> flags, String classPath) {
-  /** Has this JVM's class path, and no flags. */
+  /** A JVM with this JVM's class path and no flags. */
   public static final JavaProcess PLAIN =
       new JavaProcess(List.of(), System.getProperty("java.class.path"));
 
@@ -19,12 +19,12 @@ public record JavaProcess(List<String> flags, String classPath) {
     return Path.of(System.getProperty("java.home"), "bin", name).toString();
   }
 
-  /** Adds flags. */
+  /** Returns a copy with additional JVM flags. */
   public JavaProcess with(String... more) {
     return with(List.of(more));
   }
 
-  /** Adds flags. */
+  /** Returns a copy with additional JVM flags. */
   public JavaProcess with(List<String> more) {
     return new JavaProcess(Stream.concat(flags.stream(), more.stream()).toList(), classPath);
   }

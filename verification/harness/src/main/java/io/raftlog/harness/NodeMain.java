@@ -10,10 +10,10 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The inside of a {@link ChildProcess}. It uses only the API of the first build, so that it runs
- * with the jars of any build.
+ * Helpers for the main method of a program that runs as a {@link ChildProcess}. They use only the
+ * oldest raftlog API, so that they work with the jars of any version.
  *
- * @param directory the directory of the trial, which all its processes share
+ * @param directory the directory of the test, which all its processes share
  * @param members {@code id=host:port} for each member
  */
 public record NodeMain(String nodeId, Path directory, List<String> members) {
@@ -56,7 +56,10 @@ public record NodeMain(String nodeId, Path directory, List<String> members) {
     return builder;
   }
 
-  /** Returns when the standard input ends, as it does when the parent process ends. */
+  /**
+   * Executes each line of the standard input as a command. Returns when the input ends, which
+   * happens when the parent process exits.
+   */
   public static void obey(Commands commands) throws IOException, InterruptedException {
     BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
     for (String line = input.readLine(); line != null; line = input.readLine()) {

@@ -15,17 +15,17 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
- * The processes of a trial, each a {@link ChildProcess} with one node. Owned by the trial's main
- * thread.
+ * The cluster of an end-to-end test, with each node in its own {@link ChildProcess}. Owned by the
+ * test's main thread.
  */
 public final class ProcessCluster {
-  /** For each step; generous, because the machine may be busy. */
+  /** The time limit for each wait. It is generous, because the host may be busy. */
   public static final Duration LIMIT = Duration.ofMinutes(3);
 
   /** The name under which a process prints the term in which it leads. */
   public static final String LEADS = "leads";
 
-  /** The steps of a trial. They throw an exception when a check fails. */
+  /** The steps of a test. They throw an exception when a check fails. */
   public interface Steps {
     void run() throws IOException, InterruptedException;
   }
@@ -43,7 +43,7 @@ public final class ProcessCluster {
     this(Scratch.create(name + "-"), ChildProcess.JVM, program, size, console);
   }
 
-  /** Takes an existing directory, and the flags of the processes. */
+  /** Creates a cluster that uses an existing directory and the given JVM settings. */
   public ProcessCluster(
       Path directory, JavaProcess jvm, Class<?> program, int size, Console console) {
     this.directory = directory;
@@ -54,7 +54,10 @@ public final class ProcessCluster {
         FreePorts.addressesFor(IntStream.rangeClosed(1, size).mapToObj(i -> "n" + i).toList());
   }
 
-  /** Runs a trial, and ends all processes. Returns whether everything was verified. */
+  /**
+   * Runs a test, kills all processes, and returns whether the test passed. The directory is kept
+   * only after a failure.
+   */
   public boolean verify(Steps steps) {
     try {
       steps.run();
@@ -90,7 +93,7 @@ public final class ProcessCluster {
     return Objects.requireNonNull(nodes.get(id), () -> "no process runs for " + id);
   }
 
-  /** Lets a node run other classes than this process, from its next start on. */
+  /** Sets the class path for a node's future starts, for example to run another raftlog version. */
   public void useClassPath(String id, String classPath) {
     classPaths.put(id, classPath);
   }
@@ -141,8 +144,8 @@ public final class ProcessCluster {
   }
 
   /**
-   * Waits for a leader. Takes the highest term, because a deposed leader may not know yet that it
-   * is one.
+   * Waits for a leader. If several nodes claim to lead, returns the node with the highest term,
+   * because a deposed leader may not have noticed yet.
    */
   public ChildProcess leader(Duration limit) throws InterruptedException {
     return Waiting.forValue(
@@ -154,7 +157,10 @@ public final class ProcessCluster {
                 .max(Comparator.comparingLong(node -> node.told(LEADS))));
   }
 
-  /** Checks that all nodes have the same state, which must not change meanwhile. Call it once. */
+  /**
+   * Checks that the state machines of all nodes have the same checksum. The state must not change
+   * meanwhile. Call this only once, because a second call could see the earlier checksums.
+   */
   public void checkStates() throws InterruptedException {
     nodes.values().forEach(node -> node.command("checksum"));
     await("the checksums", () -> least("checksum") >= 0);
@@ -165,7 +171,7 @@ public final class ProcessCluster {
         "all %d nodes have the same state, with checksum %08x", checksums.size(), checksums.get(0));
   }
 
-  /** The least number that a process has printed under a name. */
+  /** The minimum, over all processes, of the last number printed under a name. */
   public long least(String name) {
     return nodes.values().stream().mapToLong(node -> node.told(name)).min().orElseThrow();
   }
@@ -174,7 +180,7 @@ public final class ProcessCluster {
     await(what, LIMIT, condition);
   }
 
-  /** Waits for a condition, and fails when a process or a machine stops. */
+  /** Waits for a condition. Fails if a process exits, or if a state machine stops or diverges. */
   public void await(String what, Duration limit, BooleanSupplier condition)
       throws InterruptedException {
     Waiting.until(

@@ -27,7 +27,7 @@ final class Progress {
         console.update(line.get());
       }
     } catch (InterruptedException e) {
-      // This thread is never interrupted, and a trial works without its progress line.
+      // This thread is never interrupted, and a test works without its progress line.
       Thread.currentThread().interrupt();
     }
   }

@@ -8,13 +8,13 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import org.jspecify.annotations.Nullable;
 
-/** Creates and deletes the temporary directories of trials. */
+/** Creates and deletes the temporary directories of end-to-end tests. */
 public final class Scratch {
   private Scratch() {}
 
   /**
-   * Creates a new directory in the one that the system property {@code data} names, or else in the
-   * system's temporary directory.
+   * Creates a new directory in the directory that the system property {@code data} names, or else
+   * in the system's temporary directory.
    */
   public static Path create(String prefix) {
     Path parent = Path.of(System.getProperty("data", System.getProperty("java.io.tmpdir")));

@@ -2,7 +2,7 @@ package io.raftlog.harness;
 
 import org.jspecify.annotations.Nullable;
 
-/** Ends a trial. The message is for the user who started it. */
+/** Fails an end-to-end test, with a message for the user who started the test. */
 public final class TrialException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
@@ -14,7 +14,7 @@ public final class TrialException extends RuntimeException {
     super(message, cause);
   }
 
-  /** Ends the trial if a check has failed. */
+  /** Throws with the given message if the condition is false. */
   public static void unless(boolean condition, String failure) {
     if (!condition) {
       throw new TrialException(failure);

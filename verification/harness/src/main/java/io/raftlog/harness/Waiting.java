@@ -27,7 +27,7 @@ public final class Waiting {
     return answer.get();
   }
 
-  /** Polls until the answer is true. Throws a {@link TrialException} after the time limit. */
+  /** Polls until the condition is true. Throws a {@link TrialException} after the time limit. */
   public static void until(String what, Duration limit, BooleanSupplier question)
       throws InterruptedException {
     Boolean unused =

@@ -1,7 +1,7 @@
 /**
- * Starts, watches and kills JVMs, for the trials, the benchmarks and tests. Start with {@link
- * io.raftlog.harness.ProcessCluster}; {@link io.raftlog.harness.NodeMain} is the inside of its
- * processes.
+ * Starts, watches and kills JVMs, for end-to-end tests and benchmarks. Start with {@link
+ * io.raftlog.harness.ProcessCluster}; {@link io.raftlog.harness.NodeMain} supports the programs
+ * that run in its processes.
  */
 @NullMarked
 package io.raftlog.harness;

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** docs/use/install.md names the versions that the jars bring. */
+/** Checks that docs/use/install.md lists the actual versions of raftlog's dependencies. */
 class InstallPageTest {
   private static final Path PAGE = Path.of("..", "..", "docs", "use", "install.md");
 

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Runs {@code java}, {@code javac} and others of the JDK that runs the tests. */
+/** Runs {@code java}, {@code javac} and other tools of the JDK that runs the tests. */
 final class JdkTools {
   private static final long PATIENCE_SECONDS = 60;
 
@@ -27,7 +27,7 @@ final class JdkTools {
         .collect(Collectors.joining(File.pathSeparator));
   }
 
-  /** Runs a tool to its end, which must be a success; returns what it has printed. */
+  /** Runs a tool, asserts that it succeeds, and returns its output. */
   static String run(Path temp, Stream<String> toolAndArguments)
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(toolAndArguments.toList());

@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The descriptors are written by hand, and the classes are compiled without them: the compiler does
- * not notice what is missing.
+ * Checks the module descriptors with {@code jdeps}. The classes are compiled without the
+ * descriptors, so the compiler cannot detect a missing {@code requires}.
  */
 @Tag("jdk")
 @Tag("slow")

@@ -39,8 +39,8 @@ class ModulePathIT {
             temp,
             Stream.of(
                 "java",
-                // The options that docs/use/install.md names are enough where nothing else is
-                // allowed.
+                // Deny native access by default, to prove that the options in docs/use/install.md
+                // are sufficient.
                 "-XX:+IgnoreUnrecognizedVMOptions",
                 "--illegal-native-access=deny",
                 "--enable-native-access=io.netty.common,rocksdbjni",

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The libraries that the core jar contains under other package names. */
+/** Checks the metadata of the libraries that are shaded into the core jar. */
 @Tag("jdk")
 class ShadedLibrariesIT {
   @ParameterizedTest

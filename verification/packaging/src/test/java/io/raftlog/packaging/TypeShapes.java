@@ -31,7 +31,7 @@ final class TypeShapes {
     this.file = file;
   }
 
-  /** Returns one line for each such type, sorted by the type's name. */
+  /** Returns one line for each public record, enum and sealed type, sorted by the type's name. */
   static Set<String> of(List<Path> sources) throws IOException {
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     Set<String> shapes = new TreeSet<>();

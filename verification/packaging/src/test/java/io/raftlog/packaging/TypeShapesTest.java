@@ -32,7 +32,7 @@ class TypeShapesTest {
         .filteredOn(shape -> !current.contains(shape))
         .as("public types that no longer have this shape; add a method or a final class instead")
         .isEmpty();
-    // After the assertion, so that an update can add types but cannot accept a change.
+    // Update only after the assertion, so that an update can add types but cannot accept a change.
     if (Boolean.getBoolean("golden.update")) {
       Files.write(BASELINE, current);
     }

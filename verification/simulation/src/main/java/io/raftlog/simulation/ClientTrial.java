@@ -5,8 +5,9 @@ import java.io.PrintStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the production client and endpoint over simulated links. Consecutive seeds take turns
- * between the scenarios. Each scenario has its own duration, so the seconds have no effect.
+ * Runs the production code of both sides of the client protocol over simulated links. Consecutive
+ * seeds rotate through the scenarios. Each scenario has a fixed duration, so the {@code seconds}
+ * parameter is ignored.
  */
 public final class ClientTrial extends SiteTrial {
   public ClientTrial(long seed, long seconds, @Nullable PrintStream trace) {

@@ -97,7 +97,7 @@ final class ElectionReport {
         reject pre-votes until their own timeouts expire. When a real process dies, all servers notice it, and elect a leader much sooner.
       """;
 
-  /** Sorted times without a leader. */
+  /** The measured times without a leader, in ascending order. */
   static final class Sample {
     private final double[] millis;
 

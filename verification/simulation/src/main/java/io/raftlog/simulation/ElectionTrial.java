@@ -50,7 +50,7 @@ final class ElectionTrial {
   /**
    * Creates a trial with a new cluster.
    *
-   * @param broadcastMillis the time from a request to its answer, including one sync
+   * @param broadcastMillis the time from a request to its response, including one sync
    * @param lossIsNoticed whether some of the other nodes notice that their connection to the leader
    *     broke
    */
@@ -131,8 +131,8 @@ final class ElectionTrial {
   }
 
   /**
-   * Makes the leader send a heartbeat to all followers at once, as the thesis' script did, by a
-   * linearizable read.
+   * Starts a linearizable read, which makes the leader send a heartbeat to all followers
+   * simultaneously. The script of the thesis also forced such a broadcast.
    */
   private static void broadcast(SimulatedNode node) {
     Life life = node.life();

@@ -13,10 +13,13 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * A model of producer expiry, to check a committed log. A log forgets a producer that was idle for
- * the expiry time, measured in log time, and the least recently used one when there are too many.
- * After a precedence that is a plain id, unless more than half of the table is registered. Each run
- * of records in the log must be valid by this rule.
+ * Checks a committed log against a model of producer expiry and eviction. Every append in the log
+ * must match the registration and the next sequence number that the model has for its producer.
+ *
+ * <p>A producer expires when it has been idle for the expiry time, measured in log time. When the
+ * producer table is full, the least recently used producer is evicted. Once the log contains a
+ * {@link ControlRun.Precedence}, registered producers are exempt from eviction, unless they fill
+ * more than half of the table.
  */
 final class Expiry {
   private static final class Known {
@@ -28,7 +31,7 @@ final class Expiry {
   private final long expiryNanos;
   private final int maxProducers;
 
-  /** The least recently used producer is the first. */
+  /** The known producers by id, least recently used first. */
   private final LinkedHashMap<String, Known> producers = new LinkedHashMap<>();
 
   private boolean hasPrecedence;
@@ -53,12 +56,12 @@ final class Expiry {
     }
   }
 
-  /** The number of producers forgotten because they were idle. */
+  /** The number of producers that expired because they were idle. */
   long expired() {
     return expired;
   }
 
-  /** The number of producers forgotten because there were too many. */
+  /** The number of producers that were evicted because the table was full. */
   long evicted() {
     return evicted;
   }

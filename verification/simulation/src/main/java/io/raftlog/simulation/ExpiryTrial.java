@@ -19,9 +19,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Tests producer expiry in about an hour of virtual time. Some producers append all the time, some
- * so rarely that they expire, and there are more than the log keeps. Leaders crash. Once, a
- * majority is down for longer than the expiry time, which must not expire any producer.
+ * Tests producer expiry over about an hour of virtual time, while leaders crash. Some producers
+ * append frequently, and others so rarely that they expire. There are more producers than fit into
+ * the producer table. Halfway through, a majority is down for longer than the expiry time; this
+ * outage must not expire any producer.
  */
 final class ExpiryTrial {
   private static final long MILLI = 1_000_000;
@@ -101,7 +102,7 @@ final class ExpiryTrial {
     return world.now() / MINUTE;
   }
 
-  /** The producers that the log forgot, as counted by the model. */
+  /** The model, which counts the expired and the evicted producers. */
   Expiry expiry() {
     return expiry;
   }

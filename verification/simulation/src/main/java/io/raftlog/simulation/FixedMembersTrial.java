@@ -3,9 +3,7 @@ package io.raftlog.simulation;
 import java.io.PrintStream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A {@link Simulation} whose members never change. Most mutants have their recorded seeds from it.
- */
+/** A {@link Simulation} without membership changes. Most mutation tests use this kind of run. */
 public final class FixedMembersTrial implements SeededRun {
   private final Simulation simulation;
 

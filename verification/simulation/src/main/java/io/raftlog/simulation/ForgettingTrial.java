@@ -33,9 +33,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tests a log that keeps few producers, under all faults. Producer IDs are forgotten and start
- * again all the time, while nodes that are cut off still have old appends to send. Each call must
- * append at most one record, even if its producer is forgotten, and its outcome must be true.
+ * Tests a log with a tiny producer table, under all faults. Producer ids are constantly evicted and
+ * reused, while partitioned nodes still have old appends to send. Each call must append at most one
+ * record, even if its producer is evicted, and its reported outcome must match the log.
  */
 public final class ForgettingTrial implements SeededRun {
   private static final long MILLI = 1_000_000;
@@ -45,8 +45,8 @@ public final class ForgettingTrial implements SeededRun {
   private static final long APPEND_TIMEOUT_NANOS = 3 * SECOND;
 
   /**
-   * Longer than the time in which a node resends an append, as in every log. Some producers pause
-   * for longer than this.
+   * The producer expiry time. As in every log, it exceeds the time for which a node resends an
+   * append. Some producers pause for long enough to expire.
    */
   private static final long EXPIRY_NANOS = APPEND_TIMEOUT_NANOS + SECOND;
 
@@ -168,8 +168,9 @@ public final class ForgettingTrial implements SeededRun {
   }
 
   /**
-   * Keeps entries from one follower while producers are evicted, and then changes the leader. The
-   * follower repeats appends whose outcomes it has not seen. Random faults rarely do that.
+   * Withholds entries from one follower while producers are evicted, and then changes the leader.
+   * The follower then resends appends whose outcomes it has not seen. Random faults rarely produce
+   * this sequence.
    */
   private void changeLeaderBehindAFollower() {
     cluster.nodes().stream()

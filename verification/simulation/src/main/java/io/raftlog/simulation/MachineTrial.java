@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tests a state machine on every node, under all faults. Nodes also crash while a snapshot is
- * saved, transferred or loaded. Every answer and every state must follow from the committed log.
+ * saved, transferred or loaded. Every result and every state must be consistent with the committed
+ * log.
  */
 public final class MachineTrial implements SeededRun {
   private static final long MILLI = 1_000_000;
@@ -64,10 +65,11 @@ public final class MachineTrial implements SeededRun {
   }
 
   private static Settings.ReplicaSettings replica(SeededRandom random, int nodes) {
-    // A part of a snapshot has half of this size.
+    // Snapshots are split into parts of half this size.
     int maxBatchBytes = (int) random.logUniform(512, 4_096);
     boolean isTight = random.chance(0.3);
-    // A skip needs room for its own producer, and for that of each confirmation.
+    // Skipping a command needs one producer id for the skip, and one for each node that confirms
+    // it. The producer table must hold them all.
     LogSettings producers =
         random.chance(0.6)
             ? Settings.FORGETS_NOBODY

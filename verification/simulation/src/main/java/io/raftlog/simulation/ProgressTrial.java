@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that a consumer group makes progress while a partial fault lasts, or reports why it
- * cannot. Consecutive seeds take turns between the scenarios. Each scenario has its own duration,
- * so the seconds have no effect.
+ * cannot. Consecutive seeds rotate through the scenarios. Each scenario has a fixed duration, so
+ * the {@code seconds} parameter is ignored.
  */
 public final class ProgressTrial extends SiteTrial {
   public ProgressTrial(long seed, long seconds, @Nullable PrintStream trace) {

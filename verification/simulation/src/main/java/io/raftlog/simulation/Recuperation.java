@@ -34,9 +34,9 @@ final class Recuperation {
   private static final long CATCH_UP_NANOS = 300 * SECOND;
 
   /**
-   * Time limit for each entry that a follower lacks. If the next entries are no longer in the
-   * leader's memory, the leader sends one request at a time, which may have room for only one
-   * entry.
+   * The additional catch-up time allowed for each entry that a follower lacks. If the entries are
+   * no longer in the leader's memory, the leader sends one request at a time, and a request may
+   * hold only one entry.
    */
   private static final long ENTRY_NANOS = SECOND / 20;
 
@@ -63,7 +63,10 @@ final class Recuperation {
     finish();
   }
 
-  /** Also checks that the change under way finishes, and that the members drop removed nodes. */
+  /**
+   * Repairs a majority, and checks that it recovers. Also checks that the pending membership change
+   * finishes, and that the members stop treating removed nodes as peers.
+   */
   void run(MemberChanges changes) {
     changes.end();
     healMajority();
@@ -197,9 +200,9 @@ final class Recuperation {
   }
 
   /**
-   * Leaves a node outside of the majority as it is: down, paused or running. But its links to all
-   * nodes of the majority become alike. A leader that only some of them can hear could otherwise
-   * keep its role, and progress would not be required.
+   * Leaves a node outside the repaired majority down, paused or running, but gives it the same
+   * connectivity to every node of the majority. Otherwise the node could remain a leader that only
+   * some of the majority can hear, and Raft would not guarantee progress.
    */
   private void leaveAsItIs(SimulatedNode node) {
     Links links = cluster.network().links();
@@ -278,8 +281,8 @@ final class Recuperation {
   }
 
   /**
-   * Lets all subscribers continue on the majority. The condition holds when they have received the
-   * whole log.
+   * Moves all subscribers to nodes of the repaired majority. The returned condition holds once they
+   * have received the whole log.
    */
   private Condition follow() {
     List<Life> lives = new ArrayList<>();

@@ -21,11 +21,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tests that a follower detects a disk that was restored from an older snapshot. The follower
- * acknowledges entries that, besides it, only the leader has; then its disk is replaced by the
- * snapshot. Shortly after, the leader crashes and the third node, which was cut off, returns. The
- * follower must have stopped by then, or acknowledged records would be lost. This is repeated until
- * the time is up.
+ * Tests that a follower detects that its disk was restored from an older volume snapshot.
+ *
+ * <p>While the third node is partitioned, the follower acknowledges entries, and its disk is then
+ * rolled back. Shortly afterwards, the leader crashes and the third node returns. The follower must
+ * have stopped by then, or the two could elect a leader that lacks acknowledged records. The
+ * scenario repeats until the time is up.
  */
 public final class RestoredDiskTrial implements SeededRun {
   private static final long MILLI = 1_000_000;

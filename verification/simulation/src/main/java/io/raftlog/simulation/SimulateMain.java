@@ -16,17 +16,21 @@ import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the simulator with many seeds, or with one. System properties for many: {@code seeds}, their
- * number (default 100); {@code start}, the first seed (default: from the clock); {@code threads}
- * (default: one for each processor). For one: {@code seed}, and {@code trace=true}, which prints
- * each event. For both: {@code seconds}, the virtual time of each run (default 60); {@code
- * forgetting}, which runs {@link ForgettingTrial}; {@code restoring}, which runs {@link
- * RestoredDiskTrial}; {@code machines}, which runs {@link MachineTrial}; {@code operations}, which
- * runs {@link OperationsTrial}; {@code queues}, which runs {@link QueueTrial}; {@code progress},
- * which runs {@link ProgressTrial}; {@code clients}, which runs {@link ClientTrial}; {@code
- * tables}, which runs {@link TableTrial}. Without these, many seeds take turns between {@link
- * Simulation} and {@link OperationsTrial}. With {@code elections}, the program only writes the
- * report on elections into docs.
+ * Runs the simulator from the command line. It is configured with system properties.
+ *
+ * <p>To run many seeds, set {@code seeds} (their number, default 100), {@code start} (the first
+ * seed, by default derived from the clock) and {@code threads} (default: one per processor). To
+ * replay one run, set {@code seed}, and {@code trace=true} to print each event. {@code seconds} is
+ * the virtual duration of each run (default 60).
+ *
+ * <p>These properties select the kind of run: {@code forgetting} ({@link ForgettingTrial}), {@code
+ * restoring} ({@link RestoredDiskTrial}), {@code machines} ({@link MachineTrial}), {@code
+ * operations} ({@link OperationsTrial}), {@code queues} ({@link QueueTrial}), {@code progress}
+ * ({@link ProgressTrial}), {@code clients} ({@link ClientTrial}) and {@code tables} ({@link
+ * TableTrial}). By default, consecutive seeds alternate between {@link Simulation} and {@link
+ * OperationsTrial}.
+ *
+ * <p>With {@code elections}, the program only writes the election report to the docs directory.
  */
 public final class SimulateMain {
   private static final int MAX_FAILURES = 10;
@@ -46,7 +50,7 @@ public final class SimulateMain {
    * @throws IOException if the report on elections cannot be written
    */
   public static void main(String[] args) throws InterruptedException, IOException {
-    // Maven passes an option that was not given as empty.
+    // Maven passes unset options as empty strings.
     System.getProperties().values().removeIf(""::equals);
     if (System.getProperty("elections") != null) {
       ElectionReport.write(Path.of("docs", "evidence"));
@@ -94,7 +98,7 @@ public final class SimulateMain {
     if (System.getProperty("forgetting") != null) {
       return new ForgettingTrial(seed, seconds, trace);
     }
-    // The command that replays a run names its kind, so only many seeds take turns.
+    // Alternate only when running many seeds. A replay command selects its kind of run explicitly.
     return System.getProperty("seed") == null && seed % 2 == 0
         ? new OperationsTrial(seed, seconds, trace)
         : new Simulation(seed, seconds, trace);

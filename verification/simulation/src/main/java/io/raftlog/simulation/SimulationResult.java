@@ -46,7 +46,7 @@ public final class SimulationResult {
     return traceHash;
   }
 
-  /** How often the run exercised each thing, by name. */
+  /** How often each kind of event, such as a crash or an election, occurred in the run. */
   public Map<String, Long> counts() {
     return counters.all();
   }

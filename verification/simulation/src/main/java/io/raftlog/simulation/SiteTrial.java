@@ -21,7 +21,7 @@ abstract class SiteTrial implements SeededRun {
    * Creates a run, which {@link #run} starts.
    *
    * @param option the system property that selects this kind of run
-   * @param workload gets the world and the seconds
+   * @param workload runs the scenario, given the simulated world and {@code seconds}
    * @param seed determines everything in the run
    * @param seconds the virtual time under faults; the time until the cluster has recovered is added
    * @param trace receives a line for each event, or null

@@ -1,8 +1,8 @@
 package io.raftlog.simulation;
 
 /**
- * Chooses the size of a long run by {@code -Deffort}: none for the gate, {@code ci} or {@code
- * full}.
+ * Chooses the size of a long run by {@code -Deffort}: unset for the default build, {@code ci} or
+ * {@code full}.
  */
 public final class Effort {
   private Effort() {}

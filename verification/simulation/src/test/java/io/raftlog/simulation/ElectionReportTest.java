@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 class ElectionReportTest {
   private static final int TRIALS = 200;
 
-  @SuppressWarnings("unused") // by its name, below
+  @SuppressWarnings("unused") // referenced by name in @FieldSource
   private static final Iterable<Published> TIMEOUTS =
       ElectionReport.PUBLISHED.stream()
           .skip(
@@ -30,7 +30,7 @@ class ElectionReportTest {
     if (published.max() - published.min() > 5) {
       assertThat(sample.percentile(50)).isCloseTo(published.p50(), within(published.p50() * 0.15));
     } else {
-      // Theirs is split votes.
+      // With such a narrow range, split votes inflate the published median.
       assertThat(sample.percentile(50)).isLessThan(published.p50());
     }
     assertThat(sample.percentile(99)).isLessThan(published.p99());

@@ -16,10 +16,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Four entries on three nodes, each copy intact or corrupted: all 4,096 combinations. In 2,401 of
- * them every entry is intact somewhere. Nothing wrong may ever be served, nothing may be lost
- * silently. A replica with a corrupted entry refuses to start today, so that exactly the
- * combinations with two intact nodes go on; repair of an entry from peers would save the others.
+ * Tries the 4,096 ways to corrupt the copies of four entries on three nodes. A corrupt record must
+ * never be served, and no record may be lost silently.
+ *
+ * <p>A replica with a corrupt entry refuses to start here, so the cluster recovers only if two
+ * nodes are intact. Repairing single entries from peers could recover all 2,401 combinations in
+ * which every entry has an intact copy.
  */
 @Tag("slow")
 class ExhaustiveCorruptionTest {
@@ -28,10 +30,10 @@ class ExhaustiveCorruptionTest {
   private static final int NODES = 3;
   private static final int RECOVERABLE = 2_401;
 
-  /** All three intact, or one of three with any of 15 kinds of damage. */
+  /** Either all nodes are intact, or one of the three has any of 15 corruption patterns. */
   private static final int WITH_TWO_INTACT_NODES = 1 + 3 * 15;
 
-  /** Of the combinations that cannot go on, the gate tries every eleventh. */
+  /** The default build tries only every eleventh of the combinations that cannot recover. */
   private static final int STRIDE = Effort.choose(11, 1, 1);
 
   @Test
@@ -79,13 +81,16 @@ class ExhaustiveCorruptionTest {
     return intact;
   }
 
-  /** Whether a leader is found after a restart of all; and then everything must be served. */
+  /**
+   * Restarts all nodes with the given corruption, and returns whether they elect a leader. If they
+   * do, checks that every running node serves all records.
+   */
   private static boolean recovers(int damage) {
     World world = new World(SmallClusters.three(), new SeededRandom(damage), new Trace(null));
     Cluster cluster = new Cluster(world);
     LogClients clients = new LogClients(world, "log0", cluster.nodes());
     cluster.nodes().forEach(SimulatedNode::start);
-    // The first of the four entries is the one that forms the cluster.
+    // The first of the four entries bootstraps the log.
     runUntilCommitted(world, cluster, 1);
     for (int i = 1; i < ENTRIES; i++) {
       clients.appendOne("p" + i);

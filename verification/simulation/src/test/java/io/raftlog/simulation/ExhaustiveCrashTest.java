@@ -16,15 +16,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A crash at every storage operation of a scripted run: three nodes are formed into a cluster and
- * append, their leader is cut off with appends in flight and comes back to have them truncated, and
- * checkpoints are written in between.
+ * Injects a crash at every storage write of a scripted run. In the run, three nodes bootstrap a
+ * log, append records and write checkpoints. The leader is partitioned with appends in flight,
+ * which are truncated when it returns.
  *
- * <p>What a crash leaves behind is, by the contract of storages, some of the writes that were not
- * durable, the oldest first: all of them, none, or any number in between. A write that is torn, at
- * whatever byte, and one that overtook a torn one, is none to the replica that opens the log; that
- * a storage keeps this is proved byte by byte where the bytes are, in the suites of the storages.
- * So all that a replica can ever find after a crash at an operation is tried here.
+ * <p>The storage contract guarantees that a crash preserves a prefix of the unsynced writes, and
+ * this test tries every such prefix. Torn and reordered writes need no cases here: a storage
+ * discards a torn write and all later writes, which the storage's own tests verify byte by byte.
  */
 @Tag("slow")
 class ExhaustiveCrashTest {
@@ -34,17 +32,19 @@ class ExhaustiveCrashTest {
   private static final long END_NANOS = 550 * MILLI;
   private static final long SEED = 11;
 
-  /** The gate tries every fifth operation. */
+  /** The default build tries only every fifth write. */
   private static final int STRIDE = Effort.choose(5, 1, 1);
 
-  /** Who goes down, and whether what was sent in the same round of the loop still goes out. */
+  /** Which nodes crash, and whether the messages of the current loop round are still sent. */
   private enum Mode {
     NODE_AFTER_ITS_SENDS,
     NODE_BEFORE_ITS_SENDS,
     ALL_NODES,
   }
 
-  /** Which write is the last, and how many of those that are not durable then survive it. */
+  /**
+   * A crash at write number {@code at}, which preserves the {@code kept} oldest unsynced writes.
+   */
   private record Crash(long at, int kept, Mode mode) {
     static final Crash NONE = new Crash(Long.MAX_VALUE, 0, Mode.ALL_NODES);
   }

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Producers are forgotten by the log alone, on all nodes alike. */
+/** Producer expiry and eviction depend only on the log's content, so all nodes agree on them. */
 @Tag("long")
 class ExpiryTrialTest {
   static LongStream seeds() {

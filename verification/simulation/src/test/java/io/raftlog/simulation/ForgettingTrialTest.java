@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Nothing is appended twice although the log forgets who has appended it. */
+/** No record is appended twice, even if its producer id expires or is evicted. */
 @Tag("long")
 class ForgettingTrialTest {
   private static final int SEEDS = Effort.choose(4, 4, 40);

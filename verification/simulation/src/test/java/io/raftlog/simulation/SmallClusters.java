@@ -6,7 +6,7 @@ import io.raftlog.simulation.cluster.Settings.NetworkSettings;
 import io.raftlog.simulation.cluster.Settings.ReplicaSettings;
 import io.raftlog.simulation.cluster.Settings.WorkloadSettings;
 
-/** Settings of small calm clusters, for what is scripted. */
+/** Settings for small clusters without random faults, for use in scripted tests. */
 final class SmallClusters {
   private static final long MILLI = 1_000_000;
 
@@ -35,7 +35,7 @@ final class SmallClusters {
         new WorkloadSettings(2, 1, 4, 20 * MILLI, 32, 2, 0, 0));
   }
 
-  /** Messages take from one time to another. */
+  /** A reliable, ordered network with the given minimum delay and mean jitter. */
   static NetworkSettings network(long delayMicros, long jitterMicros) {
     return new NetworkSettings(
         delayMicros * 1_000,

@@ -8,9 +8,9 @@ import java.util.function.LongFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The runs exercise trims and snapshots. */
+/** Checks that the simulator's random runs actually exercise trims and snapshots. */
 class TrimmingWorkloadTest {
-  /** Any seed will do; from this one, few runs are needed. */
+  /** Any seed works, but starting here covers all events within a few runs. */
   private static final long FIRST_SEED = 29;
 
   private static final long MAX_SEEDS = 100;

@@ -25,7 +25,7 @@ public final class TestSummary {
 
   private TestSummary() {}
 
-  /** Takes the project's directory, and the instant at which the build began. */
+  /** Prints the summary. The arguments are the project's directory and the build's start time. */
   public static void main(String[] args) throws Exception {
     Path project = Path.of(args[0]);
     DocumentBuilder parser = DocumentBuilderFactory.newInstance().newDocumentBuilder();
@@ -66,7 +66,7 @@ public final class TestSummary {
     }
   }
 
-  /** Leaves out the reports of earlier builds. */
+  /** Finds the test reports written since the given time, which excludes earlier builds. */
   private static List<Path> reports(Path project, Instant since) throws IOException {
     try (Stream<Path> found =
         Files.find(

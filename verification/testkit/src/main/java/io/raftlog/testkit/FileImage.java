@@ -12,7 +12,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A copy in memory of all files below a directory, to restore them after a test has damaged them.
+ * An in-memory copy of all files below a directory, used to restore them after a test has corrupted
+ * them.
  */
 final class FileImage {
   private final Path root;

@@ -15,7 +15,8 @@ import java.util.stream.Collectors;
 
 /**
  * A listener that records frames and lost connections, and detects violations of the contract: a
- * call after the transport was closed, and a call with a node that is no other member. Thread-safe.
+ * call after the transport was closed, and a call that names the local node or a non-member as the
+ * peer. Thread-safe.
  */
 final class FrameRecorder implements TransportListener {
   /** A frame and its sender. */
@@ -81,7 +82,7 @@ final class FrameRecorder implements TransportListener {
     }
   }
 
-  /** From now on, records only frames that match. The others use no memory. */
+  /** From now on, records only frames that match. Other frames are discarded to save memory. */
   void keepOnly(Predicate<Received> keeps) {
     this.keeps = keeps;
   }

@@ -22,7 +22,7 @@ public final class FreePorts {
 
   /**
    * Occupies the first port of the block in which this JVM starts its search, until the JVM ends.
-   * JVMs that run tests at the same time so start in different blocks.
+   * Concurrent test JVMs therefore start in different blocks.
    */
   private static final ServerSocket CLAIM = claimBlock();
 

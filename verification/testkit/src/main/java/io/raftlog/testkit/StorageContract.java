@@ -63,7 +63,7 @@ public abstract class StorageContract extends StorageRecovery {
     NodeStorage again = opened(place);
     again.deleteLog("unopened");
 
-    // then: the names are those of empty logs
+    // then: the deleted logs reopen as empty logs
     again.logIds().ifPresent(ids -> assertThat(ids).containsExactly("kept"));
     open(again, "kept", kept.model()).check();
     for (String name : List.of(LOG, "unopened", LOG)) {
@@ -290,8 +290,8 @@ public abstract class StorageContract extends StorageRecovery {
   }
 
   /**
-   * Writes to a storage that may be closed. The write may be lost or refused; the SPI only promises
-   * that the listener is not called.
+   * Writes to a storage that may be closed. The write may be lost or rejected; the SPI only
+   * promises that the listener is not called.
    */
   private static void writeInVain(TestLog log) {
     try {

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Base of the {@link StorageContract} tests: the methods that an author overrides, and the storages
- * and logs of a test.
+ * Base of the {@link StorageContract} tests: the methods that an implementer overrides, and the
+ * storages and logs of a test.
  */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 abstract class StorageHarness {
@@ -35,9 +35,10 @@ abstract class StorageHarness {
   private int places;
 
   /**
-   * Creates a storage for a place. A storage created later for the same place must find the data of
-   * the one before. A new place is empty. A storage that refuses copied files must accept them
-   * here, since the tests of {@linkplain #noticesDamage damage} restore files from copies.
+   * Creates a storage at a location. A storage created later at the same location must find the
+   * earlier storage's data. A new location is empty. A storage that normally rejects copied files
+   * must accept them here, since the tests of {@linkplain #noticesDamage corruption} restore files
+   * from copies.
    *
    * @param place a directory that may not exist yet; the suite deletes its parent after the test. A
    *     storage without files uses the path as a name
@@ -47,31 +48,31 @@ abstract class StorageHarness {
 
   /**
    * Whether stored data survives the end of the process. If so, the suite starts processes that
-   * write, and kills them. Each process creates an instance of your class with the constructor that
-   * has no parameters. Default: true.
+   * write, and kills them. Each process creates an instance of your class with its no-argument
+   * constructor. Default: true.
    *
-   * @return false to skip the test of it
+   * @return false to skip the tests that kill a process
    */
   protected boolean survivesTheProcess() {
     return true;
   }
 
   /**
-   * Whether the storage keeps all data in files below the place, and detects damaged and missing
-   * files. If so, the suite flips bits in the files, and deletes files. It restores them from
-   * copies, so {@link #storageAt} must accept copied files. Default: true.
+   * Whether the storage keeps all data in files below its directory, and detects corrupt and
+   * missing files. If so, the suite flips bits in the files, and deletes files. It restores them
+   * from copies, so {@link #storageAt} must accept copied files. Default: true.
    *
-   * @return false to skip the test of it
+   * @return false to skip the corruption tests
    */
   protected boolean noticesDamage() {
     return true;
   }
 
   /**
-   * Simulates a power failure at this moment. The suite calls this method while the storage of the
-   * place is open and writing, and closes that storage later.
+   * Simulates a power failure at this moment. The suite calls this method while the storage at
+   * {@code place} is open and writing, and closes that storage later.
    *
-   * @param place the place of the storage that is writing
+   * @param place the location of the storage that is writing
    * @return another storage, not open yet, that finds only the data that a disk would hold after
    *     the power failure; empty (the default) to skip the test
    */
@@ -130,7 +131,7 @@ abstract class StorageHarness {
     return new Patience(patience());
   }
 
-  /** Returns a new, empty place. */
+  /** Returns an unused location for a storage. */
   final Path newPlace() {
     return Objects.requireNonNull(directory).resolve("place" + ++places);
   }
@@ -157,7 +158,7 @@ abstract class StorageHarness {
     }
   }
 
-  /** Opens a log, and checks that its stored state is that of the model. */
+  /** Opens a log, and checks that its stored state matches the model. */
   final TestLog open(NodeStorage node, String logId, LogModel model) {
     TestLog log = TestLog.open(node, logId, model, patient());
     recorders.add(log.recorder());

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The {@link StorageContract} tests of opening: a storage belongs to one node of one cluster, is
- * open once at a time, and keeps its logs apart.
+ * locked while it is open, and isolates its logs from each other.
  */
 abstract class StorageOpening extends StorageHarness {
   private static final String LONGEST_NAME = "x".repeat(64);
@@ -73,7 +73,7 @@ abstract class StorageOpening extends StorageHarness {
         .isInstanceOfSatisfying(
             NodeStartException.class, e -> assertThat(e.reason()).isEqualTo(reason));
 
-    // then: the data is unchanged, and the place is not locked
+    // then: the data is unchanged, and the failed open has left no lock
     NodeStorage again = unopened(place);
     assertThat(again.open(CLUSTER, NODE)).isEqualTo(incarnation);
     wrong.close();
@@ -103,7 +103,7 @@ abstract class StorageOpening extends StorageHarness {
     final UUID incarnation = first.open(CLUSTER, NODE);
     final TestLog log = open(first, LOG);
 
-    // when, then: closing a refused storage does not release the lock of the first one
+    // when, then: closing a storage that failed to open does not release the first storage's lock
     for (int i = 0; i < 2; i++) {
       NodeStorage second = unopened(place);
       assertThatThrownBy(() -> second.open(CLUSTER, NODE))
@@ -113,7 +113,7 @@ abstract class StorageOpening extends StorageHarness {
       second.close();
     }
 
-    // then: the first one is not disturbed
+    // then: the first storage still works
     log.appendSmall(1, 3);
     log.check();
 
@@ -152,7 +152,7 @@ abstract class StorageOpening extends StorageHarness {
       logs.add(open(storage, name));
     }
 
-    // when: each is written to, truncated and trimmed differently
+    // when: each log is written to, truncated and trimmed differently
     for (int i = 0; i < logs.size(); i++) {
       TestLog log = logs.get(i);
       log.appendSmall(i + 1, 10 + i);

@@ -87,7 +87,7 @@ abstract class StorageReading extends StorageWriting {
     }
     log.append(entries);
 
-    // when, then: the check asks for every offset
+    // when, then: reopen() looks up every offset
     place.reopen();
 
     // when: entries are replaced by entries with other numbers of records
@@ -134,7 +134,7 @@ abstract class StorageReading extends StorageWriting {
     log.awaitDurable();
     List<ByteBuffer> kept = log.readAll(1, Integer.MAX_VALUE);
 
-    // when: much else is read and written, and the entries that were read are removed
+    // when: many more reads and writes follow, and the entries that were read are removed
     for (int i = 0; i < 20; i++) {
       log.append(1, SeededBytes.array(i, 70_000));
       log.check();
@@ -158,7 +158,7 @@ abstract class StorageReading extends StorageWriting {
       log.appendSmall(1, 1);
       log.awaitDurable();
 
-      // then: a read finds the entry at once
+      // then: a read finds the entry immediately
       assertThat(log.storage().read(i, 1)).isEqualTo(log.model().from(i));
       assertThat(log.storage().indexOf(i - 1)).isEqualTo(i);
     }

@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A listener that records the reports of a storage and detects violations of the contract: a report
- * of a write that was not handed over, reports that contradict each other, and a call after the
+ * A listener that records a storage's callbacks and detects contract violations: a callback for a
+ * write that was never submitted, callbacks that contradict each other, and a callback after the
  * storage was closed. Thread-safe.
  */
 final class StorageRecorder implements StorageListener {
@@ -28,7 +28,7 @@ final class StorageRecorder implements StorageListener {
     this.logId = logId;
   }
 
-  /** Must be called before the write is handed over. */
+  /** Registers a write. Must be called before the write is submitted to the storage. */
   void handsOver(long writeId) {
     lastHandedOver = writeId;
   }

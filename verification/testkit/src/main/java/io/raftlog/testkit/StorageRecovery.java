@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * The {@link StorageContract} tests of recovery: after a close, a crash, damaged files or a failed
- * disk, the stored data is compared with a model of the same random writes.
+ * The {@link StorageContract} tests of recovery: after a close, a crash, file corruption or a
+ * failed disk, the stored data is compared with a model of the same random writes.
  */
 abstract class StorageRecovery extends StorageReading {
   private static final int SEEDS = 6;
@@ -36,7 +36,10 @@ abstract class StorageRecovery extends StorageReading {
   private static final int POWER_FAILURES = 8;
   private static final int FLIPS = 40;
 
-  /** Without a limit, a slow machine writes faster than it copies and checks the files. */
+  /**
+   * Limits the writes during each simulated power failure. Otherwise, on a slow host, the files
+   * would grow faster than the test can copy and check them.
+   */
   private static final int WRITES_DURING_FAILURE = 200;
 
   @Test
@@ -210,8 +213,8 @@ abstract class StorageRecovery extends StorageReading {
   }
 
   /**
-   * A log that starts empty under the old incarnation has lost its vote, and could vote twice in a
-   * term.
+   * A missing file must not go unnoticed. A log that started empty under the old incarnation would
+   * have lost its vote, and could vote twice in a term.
    */
   @Test
   void shouldNoticeThatAFileIsGone() throws IOException {
@@ -251,7 +254,7 @@ abstract class StorageRecovery extends StorageReading {
     return place;
   }
 
-  /** Checks that a damaged storage either refuses to open or has all of its data, unchanged. */
+  /** Checks that a corrupted storage either refuses to open or has all of its data, unchanged. */
   private void assertRefusedOrComplete(String what, Reopenable place, UUID incarnation) {
     LogModel model = place.log().model();
     try (NodeStorage storage = unopened(place.place())) {

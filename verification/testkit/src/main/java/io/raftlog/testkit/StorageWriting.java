@@ -32,10 +32,10 @@ abstract class StorageWriting extends StorageOpening {
       log.awaitDurable();
     }
 
-    // then: the recorder also checks that only writes that were handed over are reported
+    // then: the recorder also checks that only submitted writes are reported
     assertThat(log.recorder().lastDurable()).isEqualTo(20);
 
-    // when: many writes are handed over without waiting
+    // when: many writes are submitted without waiting
     for (int i = 1; i <= 1_000; i++) {
       log.appendSmall(2, 1);
     }

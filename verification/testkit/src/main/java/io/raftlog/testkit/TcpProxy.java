@@ -29,7 +29,7 @@ final class TcpProxy implements Closeable {
     CORRUPT
   }
 
-  /** Small, so that a stalled proxy accepts few bytes from the sender. */
+  /** The buffer size. It is small, so that a stalled proxy soon blocks the sender. */
   private static final int BUFFER_BYTES = 16 << 10;
 
   /**
@@ -150,7 +150,7 @@ final class TcpProxy implements Closeable {
         out.write(buffer, 0, length);
       }
     } catch (IOException broken) {
-      // Closing both sockets tells both sides.
+      // The finally block closes both sockets, which notifies both ends.
     } finally {
       close(from);
       close(to);

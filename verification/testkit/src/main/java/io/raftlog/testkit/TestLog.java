@@ -32,7 +32,7 @@ public final class TestLog {
     this.patience = patience;
   }
 
-  /** Opens a log, and checks that its stored state is that of the model. */
+  /** Opens a log, and checks that its stored state matches the model. */
   static TestLog open(NodeStorage node, String logId, LogModel model, Patience patience) {
     StorageRecorder recorder = new StorageRecorder(logId);
     LogStorage storage = node.openLog(logId, recorder);
@@ -40,7 +40,7 @@ public final class TestLog {
     return new TestLog(storage, recorder, model, patience);
   }
 
-  /** Compares each part by itself, so that a failure names the part that is wrong. */
+  /** Compares two states field by field, so that a failure names the wrong field. */
   static void assertSameState(StoredState found, StoredState expected) {
     assertThat(found.firstIndex()).as("first index").isEqualTo(expected.firstIndex());
     assertThat(found.lastIndex()).as("last index").isEqualTo(expected.lastIndex());
@@ -100,7 +100,7 @@ public final class TestLog {
     append(stored);
   }
 
-  /** Makes the entry that follows the model's last entry and then those in {@code before}. */
+  /** Creates the next entry, assuming that the entries in {@code before} are appended first. */
   StoredEntry nextEntry(List<StoredEntry> before, long term, int records, byte[] bytes) {
     long index = model.lastIndex() + before.size() + 1;
     StoredEntry last = before.isEmpty() ? null : before.get(before.size() - 1);
@@ -155,7 +155,7 @@ public final class TestLog {
     }
   }
 
-  /** Waits until all writes are durable, and checks that the log reads as the model says. */
+  /** Waits until all writes are durable, and checks that reads from the log match the model. */
   void check() {
     awaitDurable();
     assertThat(readAll(model.firstIndex(), 10_000)).isEqualTo(model.from(model.firstIndex()));

@@ -50,9 +50,8 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_METHOD)
 public abstract class TransportContract extends TransportMembers {
   /**
-   * The limit for the shortest of several closes: 5 s. If every close takes longer, the transport
-   * waits for an event that does not happen. A single slow close may only have lacked processor
-   * time.
+   * The time limit for the fastest of several {@code close} calls. One slow call may be due to a
+   * busy CPU, but if all are slow, the transport is waiting for an event that never happens.
    */
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(5);
 
@@ -265,7 +264,7 @@ public abstract class TransportContract extends TransportMembers {
         connect(node, peer);
       }
 
-      // when, then: the next one can start at once
+      // when, then: the next transport can bind the address immediately
       node.close();
     }
   }

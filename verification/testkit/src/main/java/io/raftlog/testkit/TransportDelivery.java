@@ -229,7 +229,7 @@ abstract class TransportDelivery extends TransportHarness {
     }
     threads.join();
 
-    // then: the recorders kept only damaged frames and those with a wrong sender: none
+    // then: the recorders, which keep only corrupt or misattributed frames, are empty
     for (TestNode node : nodes) {
       assertThat(node.recorder().received()).isEmpty();
       node.recorder().keepOnly(received -> true);
@@ -238,7 +238,7 @@ abstract class TransportDelivery extends TransportHarness {
     connect(nodes.get(1), nodes.get(2));
   }
 
-  /** Sends frames from whose seed the receiver can tell the sender: seed modulo 3 is its number. */
+  /** Sends frames that identify their sender: each frame's seed modulo 3 is the sender's number. */
   private static void sendMany(List<TestNode> nodes, int sender, int first) {
     for (int i = first; i < first + 400; i++) {
       long seed = 3L * i + sender;

@@ -75,7 +75,7 @@ abstract class TransportFaults extends TransportSending {
     proxies.forEach(proxy -> proxy.mode(mode));
   }
 
-  /** Makes the recorders keep only damaged frames, to save memory. */
+  /** Makes the recorders keep only corrupt frames, to save memory. */
   private static void keepOnlyDamaged(List<TestNode> nodes) {
     for (TestNode node : nodes) {
       node.recorder().forget();
@@ -84,7 +84,7 @@ abstract class TransportFaults extends TransportSending {
   }
 
   /**
-   * Checks that the first two nodes can reach each other, and that no node received a damaged
+   * Checks that the first two nodes can reach each other, and that no node received a corrupt
    * frame. Connecting comes first, because frames that were in flight when a connection broke may
    * arrive later.
    */

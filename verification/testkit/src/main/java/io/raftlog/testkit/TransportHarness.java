@@ -22,8 +22,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Base of the {@link TransportContract} tests: the methods that an author overrides, and the nodes
- * of a test.
+ * Base of the {@link TransportContract} tests: the methods that an implementer overrides, and the
+ * nodes of a test.
  */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 abstract class TransportHarness {
@@ -93,8 +93,8 @@ abstract class TransportHarness {
   }
 
   /**
-   * The most memory that a transport of {@link #newTransport} may use for frames to one peer that
-   * does not read. The test sends about four times this amount. Default: 64 MiB.
+   * The maximum memory that a transport of {@link #newTransport} may use for frames to one peer
+   * that does not read. The test sends about four times this amount. Default: 64 MiB.
    *
    * @return the limit in bytes
    */
@@ -168,7 +168,7 @@ abstract class TransportHarness {
     return new TransportContext(cluster, self, incarnation, members);
   }
 
-  /** Gives the nodes of this name that start from now on another incarnation. */
+  /** Gives a node a new incarnation for its future starts, as if its disk had been wiped. */
   final void reincarnate(String name) {
     incarnations.put(new NodeId(name), UUID.randomUUID());
   }
@@ -230,8 +230,8 @@ abstract class TransportHarness {
   }
 
   /**
-   * Waits for {@link #vigil}. Recorders note violations meanwhile; the check after the test reports
-   * them.
+   * Sleeps for {@link #vigil}, to give unwanted events time to occur. Any recorded violations are
+   * reported after the test.
    */
   final void keepVigil() {
     long end = System.nanoTime() + vigil().toNanos();
@@ -240,7 +240,7 @@ abstract class TransportHarness {
     }
   }
 
-  /** Sends repeatedly, with growing pauses. */
+  /** Sends repeatedly, with exponential backoff. */
   private static final class Resender {
     private final Runnable send;
     private long dueNanos = System.nanoTime();

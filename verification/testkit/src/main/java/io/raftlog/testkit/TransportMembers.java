@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The tests of changing members; skipped if {@link Transport#setMembers} returns false. */
+/**
+ * The {@link TransportContract} tests of membership changes. They are skipped if {@link
+ * Transport#setMembers} returns false.
+ */
 abstract class TransportMembers extends TransportFaults {
   @Test
   void shouldReportAStrangerAndConnectOnceItIsAdded() {
@@ -119,7 +122,7 @@ abstract class TransportMembers extends TransportFaults {
     return node;
   }
 
-  /** Makes the node and these others its members. */
+  /** Sets a node's member list to itself and the given nodes. */
   private static void list(TestNode node, TestNode... others) {
     Map<NodeId, String> members = new HashMap<>(node.context().addresses());
     for (TestNode other : others) {

@@ -86,7 +86,7 @@ abstract class TransportSending extends TransportDelivery {
     // when
     foreign.close();
 
-    // then: no lost connection is reported, as the foreign node was no member
+    // then: no lost connection is reported, because the foreign node was not a member
     keepVigil();
     assertThat(first.recorder().wasDisconnectedFrom(foreign.id())).isFalse();
 

@@ -43,8 +43,8 @@ final class WritingProcess implements Closeable {
   /**
    * Starts a process.
    *
-   * @param suite the author's class, which creates the storage
-   * @param place the place of the storage
+   * @param suite the test class, which creates the storage
+   * @param place the location of the storage
    * @param written the writes that the storage already has
    */
   static WritingProcess start(
@@ -127,7 +127,8 @@ final class WritingProcess implements Closeable {
   /**
    * Runs in the process that writes.
    *
-   * @param args the suite's class, the place, and the number of writes that the storage already has
+   * @param args the suite's class, the storage's location, and the number of writes that the
+   *     storage already has
    */
   public static void main(String[] args) throws ReflectiveOperationException {
     Thread watch = new Thread(WritingProcess::haltWhenOrphaned);

@@ -6,7 +6,10 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The suite over the storage in memory: places are names, and nothing outlives the process. */
+/**
+ * Runs the storage contract against {@link MemoryStorage}. Paths serve only as names, and no data
+ * outlives the process.
+ */
 class MemoryStorageContractTest extends StorageContract {
   private final Map<Path, MemoryStorage> places = new HashMap<>();
 

@@ -4,7 +4,7 @@ import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.spi.Transport;
 import java.util.Optional;
 
-/** The suite over the transport in memory, which does not care for addresses. */
+/** Runs the transport contract against the in-memory transport, which accepts any address. */
 class MemoryTransportContractTest extends TransportContract {
   private final MemoryNetwork network = new MemoryNetwork();
 

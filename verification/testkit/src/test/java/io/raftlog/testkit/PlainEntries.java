@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What is stored of one log of a {@link PlainStorage}. Guarded by the log's lock. */
+/** The in-memory content of one log of a {@link PlainStorage}. Guarded by the log's lock. */
 final class PlainEntries {
-  /** Entries that a fault has put aside. */
+  /** Entries that an injected fault temporarily hides from readers. */
   record Held(Map<Long, StoredEntry> byIndex, Map<Long, StoredEntry> byOffset) {}
 
   private static final int FAULTY_MAX_REMOVED = 1_000;

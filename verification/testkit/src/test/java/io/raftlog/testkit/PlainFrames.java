@@ -17,7 +17,7 @@ import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 import java.util.zip.CRC32C;
 
-/** What a {@link PlainTransport} says on its connections. Stateless, but for faults. */
+/** The wire format of {@link PlainTransport}, including its injectable faults. Stateless. */
 final class PlainFrames {
   private static final int MAGIC = 0x504c4e31;
   private static final int MAX_TEXT_BYTES = 1_000;
@@ -25,7 +25,7 @@ final class PlainFrames {
 
   private PlainFrames() {}
 
-  /** Who dials, and whom. */
+  /** The first message on a connection, which identifies the sender and the intended receiver. */
   record Hello(String clusterId, String from, String to, String incarnation) {
     static Hello of(TransportContext context, NodeId to) {
       return new Hello(
@@ -90,7 +90,10 @@ final class PlainFrames {
     return bytes;
   }
 
-  /** Priority, lengths and their checksum; header and body; their checksum. */
+  /**
+   * Writes a frame as two checksummed blocks: the priority and the lengths, then the header and the
+   * body.
+   */
   static void write(DataOutputStream out, Frame frame, TransportFault fault) throws IOException {
     byte[] header = bytesOf(frame.header(), fault);
     List<byte[]> body = new ArrayList<>();

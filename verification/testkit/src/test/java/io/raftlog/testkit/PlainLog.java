@@ -16,9 +16,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A log of a {@link PlainStorage}: the file of its writes. Each has a length with a checksum, so
- * that a write that is torn at the end of the file differs from a damaged one, and a checksum of
- * all its bytes. Written by the storage's thread, read by any.
+ * One log of a {@link PlainStorage}, stored as an append-only file of writes. Each write has
+ * separate checksums for its length and its content, so that recovery can tell a torn final write
+ * from corruption. Only the storage's thread writes the file; any thread may read the log.
  */
 final class PlainLog implements LogStorage {
   private static final int PREFIX_BYTES = 12;
@@ -46,7 +46,7 @@ final class PlainLog implements LogStorage {
     syncedBytes = recover(ByteBuffer.wrap(found));
     channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     channel.truncate(syncedBytes);
-    // Written once more: after an fsync that has failed, what was read may be in memory only.
+    // Rewrite the recovered bytes. After a failed fsync, they may exist only in the page cache.
     ByteBuffer kept = ByteBuffer.wrap(found, 0, (int) syncedBytes);
     while (kept.hasRemaining()) {
       channel.write(kept);
@@ -54,7 +54,7 @@ final class PlainLog implements LogStorage {
     channel.force(true);
   }
 
-  /** Returns where the last whole write ends. */
+  /** Replays the file's writes, and returns the position after the last complete write. */
   private long recover(ByteBuffer all) throws IOException {
     boolean checks = fault != StorageFault.DOES_NOT_CHECK_SUMS;
     while (all.remaining() >= PREFIX_BYTES) {

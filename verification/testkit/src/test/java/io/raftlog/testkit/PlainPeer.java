@@ -15,7 +15,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** A {@link PlainTransport}'s way to one peer: a bounded queue, and a thread that empties it. */
+/**
+ * A {@link PlainTransport}'s outgoing connection to one peer, with a bounded queue and a sender
+ * thread.
+ */
 final class PlainPeer {
   static final long MAX_QUEUED_BYTES = 36L << 20;
 
@@ -114,7 +117,9 @@ final class PlainPeer {
     return context.addresses().get(peer);
   }
 
-  /** The thread. */
+  /**
+   * The sender thread's loop: connects, writes the queued frames, and reconnects after a failure.
+   */
   void run() {
     while (!closed) {
       try {

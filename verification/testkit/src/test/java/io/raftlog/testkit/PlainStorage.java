@@ -35,12 +35,12 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A storage over plain files, written from the documentation of the SPI alone: a file of writes for
- * each log, and one thread that appends to them. What is stored is kept in memory as well. To test
- * the suite with, it can be given one fault. Thread-safe.
+ * A simple file-based storage, written only from the SPI's documentation. One thread appends the
+ * writes of each log to a file, and all data is also kept in memory. A {@link StorageFault} can be
+ * injected to check that the contract suite detects it. Thread-safe.
  */
 final class PlainStorage implements NodeStorage {
-  /** Places that are open in this JVM. */
+  /** The directories that are open in this JVM. This set serves as the directory lock. */
   private static final Set<Path> OPEN = ConcurrentHashMap.newKeySet();
 
   private final Path place;
@@ -48,7 +48,7 @@ final class PlainStorage implements NodeStorage {
   private final BooleanSupplier failing;
   private final Map<String, PlainLog> logs = new ConcurrentHashMap<>();
 
-  /** The files of all logs that there ever were, as the identity tells. */
+  /** The names of all log files ever created, as listed in the identity file. */
   private final Set<String> known = ConcurrentHashMap.newKeySet();
 
   private volatile String identity = "";
@@ -129,7 +129,7 @@ final class PlainStorage implements NodeStorage {
     }
   }
 
-  /** Replaces the identity, which is either the old one or the new one after a crash. */
+  /** Replaces the identity file atomically, so that a crash leaves the old or the new content. */
   private void writeIdentity() throws IOException {
     byte[] bytes = identity.getBytes(fault == StorageFault.TAKES_ASCII_ONLY ? US_ASCII : UTF_8);
     ByteBuffer sealed = ByteBuffer.allocate(4 + bytes.length).putInt(crcOf(bytes)).put(bytes);
@@ -193,7 +193,6 @@ final class PlainStorage implements NodeStorage {
     return !queue.isEmpty();
   }
 
-  /** Whether it is the log that was opened first. */
   boolean isFirst(PlainLog log) {
     return log == first;
   }
@@ -225,7 +224,7 @@ final class PlainStorage implements NodeStorage {
     }
   }
 
-  /** The files that a power failure leaves, and how long each of them is then. */
+  /** The synced length of each log file, which is what would survive a power failure. */
   Map<Path, Long> durableFiles() {
     Map<Path, Long> files = new ConcurrentHashMap<>();
     logs.values().forEach(log -> files.put(log.file(), log.syncedBytes()));

@@ -12,13 +12,13 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 
-/** The suite over a storage that was written after the SPI's Javadoc alone. */
+/** Runs the storage contract against a storage that was written only from the SPI's Javadoc. */
 @Tag("long")
 class PlainStorageContractTest extends StorageContract {
   private final Map<Path, PlainStorage> storages = new HashMap<>();
   private int images;
 
-  /** What is wrong with the storages. */
+  /** The fault to inject into each storage. */
   StorageFault fault() {
     return StorageFault.NONE;
   }
@@ -39,7 +39,7 @@ class PlainStorageContractTest extends StorageContract {
     return storage;
   }
 
-  /** Each file as far as it was written for certain. */
+  /** Simulates a power failure by copying only the synced part of each file. */
   @Override
   protected Optional<NodeStorage> afterPowerFailure(Path place) {
     Path image = place.resolveSibling("image" + ++images);

@@ -27,11 +27,12 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transport over plain sockets, written from the documentation of the SPI alone: a thread for
- * each connection. To test the suite with, it can be given one fault. Thread-safe.
+ * A simple socket transport with one thread per connection, written only from the SPI's
+ * documentation. A {@link TransportFault} can be injected to check that the contract suite detects
+ * it. Thread-safe.
  */
 final class PlainTransport implements Transport {
-  /** Stands for the incarnation in the hello of a connection that carries a note. */
+  /** Sent in place of the incarnation, to mark a connection that {@link #introduce} has opened. */
   private static final String NOTE = "note";
 
   private final TransportFault fault;
@@ -117,7 +118,7 @@ final class PlainTransport implements Transport {
         }
         startThread(() -> receive(socket), "from");
       } catch (IOException e) {
-        // Closed, or a connection that was gone at once.
+        // The transport was closed, or the connection ended before it was accepted.
       }
     }
   }
@@ -137,7 +138,7 @@ final class PlainTransport implements Transport {
         deliver(from, PlainFrames.read(in, fault, reused));
       }
     } catch (IOException | IllegalArgumentException broken) {
-      // The peer that dialed tries again.
+      // The peer will reconnect.
     } finally {
       accepted.remove(socket);
     }
@@ -224,7 +225,7 @@ final class PlainTransport implements Transport {
                 .write(out);
             out.write(bytes);
           } catch (IOException | NodeStartException e) {
-            // A note is tried once.
+            // Introductions are best-effort, so there is no retry.
           }
         },
         "note");
@@ -267,7 +268,7 @@ final class PlainTransport implements Transport {
     }
   }
 
-  /** It has a thread for each connection, and none to lend. */
+  /** Normally empty, because no single thread receives all frames. */
   @Override
   public Optional<Executor> frameThread() {
     return fault == TransportFault.FORGETS_TASKS ? Optional.of(task -> {}) : Optional.empty();

@@ -3,7 +3,7 @@ package io.raftlog.testkit;
 import io.raftlog.spi.Transport;
 import org.junit.jupiter.api.Tag;
 
-/** The suite over a transport that was written after the SPI's Javadoc alone. */
+/** Runs the transport contract against a transport that was written only from the SPI's Javadoc. */
 @Tag("long")
 class PlainTransportContractTest extends TransportContract {
   @Override

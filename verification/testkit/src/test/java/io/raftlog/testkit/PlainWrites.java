@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** How a {@link PlainStorage} writes down what it was given. Stateless. */
+/** Encodes and decodes the writes in the files of a {@link PlainStorage}. Stateless. */
 final class PlainWrites {
   private static final int FIXED_BYTES = 36;
   private static final int ENTRY_BYTES = 32;

@@ -7,10 +7,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Each test of the suite is made to fail by a storage that breaks the promise it is about. */
+/** Checks that each {@link StorageContract} test fails for a storage with the matching fault. */
 @Tag("long")
 class StorageContractFaultsTest {
-  /** At first the one that a process has to have, in which no test sets it. */
+  /**
+   * The fault to inject. The initial value is for the child process of the kill test, in which no
+   * test sets this field.
+   */
   private static StorageFault fault = StorageFault.REPORTS_BEFORE_IT_WRITES;
 
   @ParameterizedTest
@@ -31,7 +34,7 @@ class StorageContractFaultsTest {
             .map(StorageFault::test));
   }
 
-  /** Not found by itself, because it is no class of its own file. */
+  /** The suite with a faulty storage. It is nested, so that the build does not run it directly. */
   static final class Broken extends PlainStorageContractTest {
     @Override
     StorageFault fault() {

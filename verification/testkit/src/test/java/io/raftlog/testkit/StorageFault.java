@@ -1,6 +1,6 @@
 package io.raftlog.testkit;
 
-/** What is wrong with a {@link PlainStorage}, and the test of the suite that must notice it. */
+/** A bug to inject into a {@link PlainStorage}, and the contract test that must detect it. */
 enum StorageFault {
   NONE(""),
   FORGETS_WHICH_LOGS_THERE_ARE("shouldNoticeThatAFileIsGone"),
@@ -71,12 +71,12 @@ enum StorageFault {
     this.test = test;
   }
 
-  /** The test that fails. */
+  /** The name of the contract test that must fail. */
   String test() {
     return test;
   }
 
-  /** Whether it shows only while writes wait, for which a disk may be too fast. */
+  /** Whether the fault shows only while writes are queued, so that writes must be slowed down. */
   boolean needsSlowWrites() {
     return switch (this) {
       case TRUNCATES_ONLY_WHAT_IS_DURABLE,

@@ -15,14 +15,15 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
-/** Runs single tests of a suite, to see that they fail. */
+/** Runs individual tests of a contract suite, to check that they detect injected faults. */
 final class SuiteRun {
   private static final int MAX_ATTEMPTS = 5;
 
   private SuiteRun() {}
 
   /**
-   * Runs a test that has to fail, again if it does not: chance may decide whether a fault shows.
+   * Asserts that a test fails. Tries several times, because timing may decide whether a fault
+   * shows.
    */
   static void assertNotices(Class<?> broken, String test, Object fault) {
     for (int attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
@@ -43,7 +44,7 @@ final class SuiteRun {
     return listener.getSummary();
   }
 
-  /** Checks that no test of a suite, inherited ones included, is without a fault. */
+  /** Asserts that every test of a suite, including inherited tests, has a matching fault. */
   static void assertAllHaveAFault(Class<?> suite, Stream<String> tests) {
     assertThat(tests.collect(Collectors.toSet())).isEqualTo(testsOf(suite));
   }

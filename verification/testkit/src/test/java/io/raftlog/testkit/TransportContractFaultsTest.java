@@ -8,7 +8,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Each test of the suite is made to fail by a transport that breaks the promise it is about. */
+/**
+ * Checks that each {@link TransportContract} test fails for a transport with the matching fault.
+ */
 @Tag("long")
 class TransportContractFaultsTest {
   private static TransportFault fault = TransportFault.LOSES_A_BYTE;
@@ -31,7 +33,9 @@ class TransportContractFaultsTest {
             .map(TransportFault::test));
   }
 
-  /** Not found by itself, because it is no class of its own file. */
+  /**
+   * The suite with a faulty transport. It is nested, so that the build does not run it directly.
+   */
   static final class Broken extends TransportContract {
     @Override
     protected Transport newTransport() {

@@ -1,6 +1,6 @@
 package io.raftlog.testkit;
 
-/** What is wrong with a {@link PlainTransport}, and the test of the suite that must notice it. */
+/** A bug to inject into a {@link PlainTransport}, and the contract test that must detect it. */
 enum TransportFault {
   NONE(""),
   SENDS_TO_ITSELF("shouldDropFramesToItself"),
@@ -56,7 +56,7 @@ enum TransportFault {
     this.test = test;
   }
 
-  /** The test that fails. */
+  /** The name of the contract test that must fail. */
   String test() {
     return test;
   }

@@ -3,11 +3,12 @@ package io.raftlog.harness.audit;
 import java.util.Locale;
 
 /**
- * The errors in a node's log. For several logs, each number is that of the worst log.
+ * The errors in a node's log. When the findings of several logs are combined, each count is the
+ * maximum.
  *
  * @param records the number of records in the log
  * @param lost published records that are missing
- * @param doubled further copies of records with the same producer and sequence
+ * @param doubled duplicates of records with the same producer and sequence
  * @param reordered records that come after one with a higher sequence of the same producer
  * @param foreign records that were not published, or have other bytes
  * @param misplaced records that are not at their acknowledged offset, and records after a gap

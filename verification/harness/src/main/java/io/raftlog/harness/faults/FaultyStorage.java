@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Wraps a storage and injects faults: it delays writes like a slow disk, and it writes and reports
- * nothing after its switch was flipped. Any thread.
+ * Wraps a storage and injects faults: it delays writes like a slow disk, and drops all writes and
+ * callbacks once its {@link KillSwitch} is flipped. Thread-safe.
  */
 public final class FaultyStorage implements NodeStorage {
   private final NodeStorage storage;
@@ -38,12 +38,12 @@ public final class FaultyStorage implements NodeStorage {
   /** Negative until a delay is set: writes then go straight to the storage. */
   private volatile long delayNanos = -1;
 
-  /** Wraps a storage that is never cut off. */
+  /** Wraps a storage without a kill switch, so that only delays can be injected. */
   public FaultyStorage(NodeStorage storage) {
     this(storage, new KillSwitch());
   }
 
-  /** Wraps a storage that the switch cuts off. */
+  /** Wraps a storage whose writes are dropped once the kill switch is flipped. */
   public FaultyStorage(NodeStorage storage, KillSwitch killSwitch) {
     this.storage = storage;
     this.killSwitch = killSwitch;

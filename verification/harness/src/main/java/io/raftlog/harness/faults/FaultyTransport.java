@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 
-/** A transport that sends and receives nothing after its switch was flipped. */
+/** Wraps a transport, and drops all traffic once its {@link KillSwitch} is flipped. */
 public final class FaultyTransport implements Transport {
   private final Transport transport;
   private final KillSwitch killSwitch;

@@ -1,7 +1,8 @@
 package io.raftlog.harness.faults;
 
 /**
- * Cuts a node off from its network and its disk, both at the same instant and for good.
+ * Simulates the kill of a node by permanently disconnecting it from its network and its disk at the
+ * same instant.
  *
  * <p>A killed process sends, receives and writes nothing more. A node inside this JVM cannot be
  * killed, and {@link io.raftlog.RaftLogNode#close} hands leadership over first. So the switch drops
@@ -12,7 +13,7 @@ package io.raftlog.harness.faults;
 public final class KillSwitch {
   private volatile boolean flipped;
 
-  /** Cuts the node off. Any thread. */
+  /** Disconnects the node. May be called on any thread. */
   public void flip() {
     flipped = true;
   }

@@ -1,4 +1,4 @@
-/** Wrappers of a real storage and a real transport that delay or drop what passes. */
+/** Fault-injecting wrappers that delay or drop the operations of a real storage or transport. */
 @NullMarked
 package io.raftlog.harness.faults;
 

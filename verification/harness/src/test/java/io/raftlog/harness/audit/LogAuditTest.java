@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** One bad log for each thing that can be wrong. */
+/** Checks that the audit detects each kind of error in a log. */
 class LogAuditTest {
   private final Ledger a = ledger("a", 3);
   private final Ledger b = ledger("b", 2);
@@ -79,7 +79,7 @@ class LogAuditTest {
     assertThat(audit("b0", "a0", "a1", "a2", "b1").digest()).isNotEqualTo(digest);
   }
 
-  /** A log with those records, by producer and sequence, at the offsets 0, 1, 2 … */
+  /** Audits a log with the given records. Each is named by its producer and its sequence number. */
   private Findings audit(String... records) {
     LogAudit audit = new LogAudit(List.of(a, b));
     for (int offset = 0; offset < records.length; offset++) {

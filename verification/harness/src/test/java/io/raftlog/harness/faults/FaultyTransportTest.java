@@ -7,7 +7,10 @@ import java.lang.reflect.Method;
 import org.junit.jupiter.api.Test;
 
 class FaultyTransportTest {
-  /** With an inherited default method, the trials would run nodes in another way than users do. */
+  /**
+   * An inherited default method would bypass the wrapped transport, so nodes would behave
+   * differently in tests than in production.
+   */
   @Test
   void shouldOverrideEveryDefaultMethod() {
     assertThat(FaultyTransport.class.getMethods())

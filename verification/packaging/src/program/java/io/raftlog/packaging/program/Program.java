@@ -12,7 +12,7 @@ import java.nio.file.Path;
 public final class Program {
   private Program() {}
 
-  /** Takes the address and the directory. */
+  /** Runs the program. The arguments are the node's address and its data directory. */
   public static void main(String[] args) {
     try (RaftLogNode node =
         RaftLogNode.builder("n1")

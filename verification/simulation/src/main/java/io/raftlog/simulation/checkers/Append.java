@@ -18,7 +18,7 @@ public final class Append {
     UNKNOWN
   }
 
-  /** The session: one process of a node. Guarantees to a session end with the process. */
+  /** The node process on which the call was made. Session guarantees end with that process. */
   public final String session;
 
   /** The key of the first record. */

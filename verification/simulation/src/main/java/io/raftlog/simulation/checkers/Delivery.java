@@ -3,8 +3,8 @@ package io.raftlog.simulation.checkers;
 /**
  * The delivery of one record to a subscriber.
  *
- * @param subscriber the subscriber's name; a subscriber continues at the next record when it
- *     changes nodes
+ * @param subscriber the subscriber's name; a subscriber resumes at the next record when it changes
+ *     nodes
  * @param offset the record's offset
  * @param key the record's key
  * @param time the time of the delivery

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** The calls of one log's clients and their answers, in the order in which they happened. */
+/** The calls of one log's clients and their results, in the order in which they happened. */
 public final class History {
   private final List<Append> appends = new ArrayList<>();
   private final List<Read> reads = new ArrayList<>();
@@ -39,7 +39,7 @@ public final class History {
   }
 
   /**
-   * Records the answer of a read; {@code invoked} is the result of {@link #tick} at the time of the
+   * Records the result of a read; {@code invoked} is the result of {@link #tick} at the time of the
    * call.
    */
   public void read(
@@ -73,7 +73,7 @@ public final class History {
     return Collections.unmodifiableList(appends);
   }
 
-  /** All reads that were answered, in the order of the answers. */
+  /** All successful reads, in the order in which they returned. */
   public List<Read> reads() {
     return Collections.unmodifiableList(reads);
   }

@@ -7,7 +7,7 @@ public interface HistoryChecker {
   /**
    * Checks a history.
    *
-   * @param history the clients' calls and their answers
+   * @param history the clients' calls and their results
    * @param log the records at offsets 0, 1, 2 …
    * @throws Violation if the guarantee is broken
    */

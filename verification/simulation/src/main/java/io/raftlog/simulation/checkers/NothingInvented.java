@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Checks that the log has no record that was never sent, and none for which all calls were refused
- * for good.
+ * Checks that the log contains no record that was never sent, and no record whose appends were all
+ * definitely rejected.
  */
 final class NothingInvented implements HistoryChecker {
   @Override

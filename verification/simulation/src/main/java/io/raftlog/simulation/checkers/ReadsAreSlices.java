@@ -3,7 +3,8 @@ package io.raftlog.simulation.checkers;
 import java.util.List;
 
 /**
- * Checks that every read returned a slice of the log, and nothing beyond the end that it reported.
+ * Checks that every read returned a contiguous range of the log, and nothing beyond the end that it
+ * reported.
  */
 final class ReadsAreSlices implements HistoryChecker {
   @Override

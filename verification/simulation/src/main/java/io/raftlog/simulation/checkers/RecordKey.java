@@ -5,8 +5,8 @@ package io.raftlog.simulation.checkers;
  *
  * @param producer the producer's ID
  * @param sequence the record's sequence
- * @param version increases when the sequence was refused for good, and is used again for another
- *     payload
+ * @param version increases when the sequence number is reused for another payload after a definite
+ *     rejection
  */
 public record RecordKey(String producer, long sequence, int version) {
   @Override

@@ -1,5 +1,5 @@
 /**
- * Checks the calls of clients and their answers, recorded as a {@link
+ * Checks the calls of clients and their results, recorded as a {@link
  * io.raftlog.simulation.checkers.History}, against the log. Start with {@link
  * io.raftlog.simulation.checkers.HistoryChecker}. Depends on the API only.
  */

@@ -56,7 +56,8 @@ public final class EvictedProducer {
     long registration = replica.registration(ID);
     long next = replica.producers().lastSequence(ID) + 1;
     calls++;
-    // A stale close can bring back an evicted id without records. Only a new producer may reuse it.
+    // A delayed close can re-create an evicted id with no records. Only a new producer may append
+    // with that id, so wait until it has been reopened.
     boolean mayAppend = next > 0 || replica.producers().evictable().isEmpty();
     if (registration != 0 && mayAppend && random.chance(0.3)) {
       var unused =

@@ -45,8 +45,8 @@ public final class LogClients {
   private final TrimClient trimmer;
 
   /**
-   * How often clients prefer the leader's node. A leader that is cut off then loses the most
-   * entries.
+   * The probability that a client deliberately picks the leader's node. Appends on the leader
+   * maximize the number of entries that it loses when it is partitioned.
    */
   private final double leaderShare;
 
@@ -119,7 +119,7 @@ public final class LogClients {
     return committed;
   }
 
-  /** Checks the report that an offset is trimmed. */
+  /** Checks that an {@link OffsetTrimmedException} is consistent with the committed trims. */
   void checkTrimmed(long offset, OffsetTrimmedException told) {
     Violation.unless(
         told.requestedOffset() == offset
@@ -158,7 +158,8 @@ public final class LogClients {
   }
 
   /**
-   * Picks a running process, seldom one outside of the cluster, or returns null if there is none.
+   * Picks a random running process, or returns null if it finds none. Non-members are picked only
+   * rarely.
    */
   @Nullable Life anyLife(SeededRandom random) {
     List<Life> running = new ArrayList<>();

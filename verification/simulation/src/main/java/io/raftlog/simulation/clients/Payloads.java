@@ -30,7 +30,10 @@ public final class Payloads {
     return RecordBodies.of(payloads);
   }
 
-  /** The key of a commit's first result. The history has each commit as a producer of its own. */
+  /**
+   * The key of the first record that is appended atomically with an offset commit. The history
+   * treats each such commit as a separate producer.
+   */
   static RecordKey firstResult(ControlRun.Position commit) {
     return new RecordKey(
         commit.subscription() + "@" + commit.generation() + "-" + commit.position(), 0, 0);
@@ -44,8 +47,8 @@ public final class Payloads {
         new SeededRandom(key.producer().hashCode() * 31L + key.sequence() * 7 + key.version());
     int length = Math.max(name.length, (int) filler.between(0, maxBytes));
     byte[] bytes = new byte[length];
-    // Most payloads repeat a few random bytes, so that they shrink. The others are random
-    // throughout.
+    // Most payloads repeat a few random bytes, so that they compress well. The others are entirely
+    // random.
     int period = filler.chance(0.8) ? (int) filler.between(1, 12) : length;
     for (int i = name.length; i < length; i++) {
       bytes[i] = i - period < name.length ? (byte) filler.nextLong() : bytes[i - period];

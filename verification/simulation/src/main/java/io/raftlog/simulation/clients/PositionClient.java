@@ -20,16 +20,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One of several consumers that compete for a durable subscription. It claims the subscription
- * through any node, and commits positions for as long as it believes to be the owner, which can be
- * longer than it is. Some commits have results. Like the API's handle, it repeats such a commit
- * until it has an outcome, and sends no later one before that.
+ * through any node, and commits offsets until it learns that it has been fenced.
+ *
+ * <p>Some commits carry results, which are records appended atomically with the commit. Like the
+ * production code, this client retries such a commit until its outcome is known, and sends no later
+ * commit in the meantime.
  */
 final class PositionClient {
   /** The state that all consumers of a subscription share. */
   static final class Shared {
     final SubscriptionId id;
 
-    /** The highest acknowledged position. Not tracked if the subscription may be removed. */
+    /**
+     * The highest acknowledged committed offset. Not tracked if the subscription may be removed.
+     */
     private long committed;
 
     /**
@@ -58,7 +62,7 @@ final class PositionClient {
   private final List<ControlRun.Position> withResults = new ArrayList<>();
   private long highestSent;
 
-  /** The commit with results that has no outcome yet. */
+  /** The offset commit with result records whose outcome is still unknown, or null. */
   private ControlRun.@Nullable Position unsettled;
 
   PositionClient(World world, LogClients log, SeededRandom random, Shared shared) {
@@ -75,7 +79,6 @@ final class PositionClient {
         () -> world.watch(this::step));
   }
 
-  /** Ends the client's activity. */
   void stop() {
     stopped = true;
   }

@@ -14,11 +14,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A model of the durable subscriptions in a committed log: the owners and positions of each. Checks
- * the log's control runs, and the outcomes that the owners received.
+ * A model of the durable subscriptions in a committed log, with the owner and the committed offset
+ * of each. It checks that the claims, commits and seeks in the log are valid, and that they match
+ * the outcomes that the clients received.
  */
 public final class Positions {
-  /** A control run of an owner, and the outcome that the owner received. */
+  /** An operation on a subscription, and the outcome that its caller received. */
   record Told(ControlRun.OfSubscription run, ControlOutcome outcome) {}
 
   private record Owner(String name, long generation) {}
@@ -80,7 +81,11 @@ public final class Positions {
     }
   }
 
-  /** A seek may give any generation that no claim has. */
+  /**
+   * Whether {@code generation} can be the subscription's current generation. The model does not
+   * know which generation a seek assigns, so after a seek it accepts any nonzero value that no
+   * claim has used.
+   */
   private boolean isInForce(String name, State state, long generation) {
     return state.generation() == UNOWNED
         ? generation != 0 && !began.containsKey(new Owner(name, generation))
@@ -118,7 +123,10 @@ public final class Positions {
     }
   }
 
-  /** Tries every hash value to find the old slices that a new slice takes records from. */
+  /**
+   * Changes a group's slice count. Each new slice starts at the lowest committed offset of the old
+   * slices that it shares keys with, which are found by trying every hash value.
+   */
   private void reslice(ControlRun.Seek seek, Map<SubscriptionId, Long> old) {
     if (old.size() == seek.slices()) {
       return;
@@ -138,7 +146,7 @@ public final class Positions {
     states.put(slice, new State(UNOWNED, position));
   }
 
-  /** The position of each slice of a group. */
+  /** The committed offset of each slice of a group. */
   public Map<SubscriptionId, Long> of(SubscriptionId group) {
     return states.entrySet().stream()
         .filter(slice -> slice.getKey().group().equals(group))
@@ -175,7 +183,8 @@ public final class Positions {
   }
 
   /**
-   * Checks that a commit's results are in the log exactly if its owner has reached its position.
+   * Checks that an offset commit is atomic: its result records are in the log if and only if its
+   * owner has committed at least that offset.
    */
   void checkResults(ControlRun.Position sent, Set<RecordKey> log) {
     long position =
@@ -190,7 +199,7 @@ public final class Positions {
     }
   }
 
-  /** The lowest position; {@code Long.MAX_VALUE} without subscriptions. */
+  /** The lowest committed offset, or {@code Long.MAX_VALUE} if there are no subscriptions. */
   long lowest() {
     return states.values().stream().mapToLong(State::position).min().orElse(Long.MAX_VALUE);
   }

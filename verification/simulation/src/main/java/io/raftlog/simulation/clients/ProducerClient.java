@@ -48,7 +48,7 @@ final class ProducerClient {
 
   private final Map<Long, Integer> versions = new HashMap<>();
 
-  /** Draws when the client registers its producer. */
+  /** Decides at random when the client registers its producer. */
   private final SeededRandom registrar;
 
   /** The probability of a registration in a step. */
@@ -57,7 +57,7 @@ final class ProducerClient {
   /** The registration under which the client appends; 0 for none. */
   private long registration;
 
-  /** The latest registration in force that the client knows of. */
+  /** The producer's newest registration that the client knows of. */
   private long inForce;
 
   /** The process on which a registration has no outcome yet. */
@@ -147,8 +147,8 @@ final class ProducerClient {
   }
 
   /**
-   * Returns the version of the payload for a sequence. If all calls with the sequence were refused
-   * for good, it may be used for a new payload, which gets the next version.
+   * Returns the payload version for a sequence number. If all appends with that number were
+   * definitely rejected, the number may be reused for a new payload, which gets the next version.
    */
   private int versionOf(long sequence) {
     int version = versions.getOrDefault(sequence, 0);
@@ -201,7 +201,7 @@ final class ProducerClient {
   private void registered(Life life, @Nullable ControlOutcome outcome, long provenBefore) {
     world.trace("registered", life.session(), inForce, () -> name + " " + outcome);
     if (outcome == null) {
-      return; // the registration may still come into force
+      return; // the registration may still take effect
     }
     if (outcome.currentEpoch() > inForce) {
       inForce = outcome.currentEpoch();
@@ -268,7 +268,8 @@ final class ProducerClient {
           "FencedByNobody",
           () -> append + " was appended under no registration");
       if (registration == attempt.registration()) {
-        registration = 0; // an own registration without an outcome has come into force
+        // We were fenced by our own registration, whose outcome we have not received.
+        registration = 0;
       }
     } else if (refusal instanceof BackpressureException) {
       through = random.chance(0.5) ? null : through;

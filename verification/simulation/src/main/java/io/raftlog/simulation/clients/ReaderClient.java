@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** Reads on random nodes, from random offsets, with both consistencies. */
+/** Issues local and linearizable reads on random nodes, from random offsets. */
 final class ReaderClient {
   record Call(Life life, boolean linearizable, long offset, long invoked, long committedIndex) {
     @Override
@@ -134,7 +134,8 @@ final class ReaderClient {
             ? wrapped.getCause()
             : failure;
     if (call.linearizable() && (result != null || cause instanceof OffsetTrimmedException)) {
-      // A node reads like this before it looks up a producer or a subscription in its tables.
+      // A node relies on a linearizable read to bring its tables up to date before it looks up a
+      // producer or a subscription.
       Violation.unless(
           call.life().tablesIndex(log.logId()) >= call.committedIndex(),
           "ConfirmedTablesAreCurrent",

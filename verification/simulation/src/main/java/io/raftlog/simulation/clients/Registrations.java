@@ -8,7 +8,7 @@ import java.util.Map;
 
 /**
  * A model of the producer registrations in a committed log. Checks that fenced registrations append
- * nothing, and the outcomes that producers received.
+ * nothing, and that the outcomes that producers received match the log.
  */
 final class Registrations {
   private final Map<String, Long> inForce = new HashMap<>();

@@ -15,9 +15,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends records with consecutive sequences, one call for each, without waiting for outcomes, and
- * through changing nodes. When the log has forgotten the producer, it starts again at sequence 0 on
- * the node that reported this, and stays there. After any other failure it takes a new producer ID.
+ * A producer that appends records through random nodes, one per call, without waiting for the
+ * outcomes. If its id has expired or been evicted, it restarts at sequence 0, and from then on uses
+ * only the node that reported the failure. After any other failure it switches to a new producer
+ * id.
  */
 public final class RestlessProducer {
   private static final long MILLI = 1_000_000;
@@ -48,7 +49,7 @@ public final class RestlessProducer {
   private int version;
   private boolean stopped;
 
-  /** The process on which the producer started again, and has to stay. */
+  /** The process that the producer must keep using after a restart at sequence 0, or null. */
   private @Nullable Life home;
 
   public RestlessProducer(World world, LogClients log, SeededRandom random, String name) {
@@ -128,7 +129,7 @@ public final class RestlessProducer {
     }
   }
 
-  /** Checks each outcome against the log: acknowledged records are there, refused ones are not. */
+  /** Checks that acknowledged records are in the log, and that rejected records are not. */
   public void check(Map<RecordKey, List<Long>> offsets) {
     for (Call call : calls) {
       List<Long> places = offsets.getOrDefault(call.key, List.of());

@@ -20,8 +20,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A producer that appends one record at a time, with long pauses. If the log forgets it in a pause,
- * the next append must fail with that reason, and the producer registers again.
+ * A producer that appends one record at a time, with long pauses. If its id expires or is evicted
+ * during a pause, the next append fails, and the producer registers again.
  */
 public final class SporadicProducer {
   private final World world;
@@ -34,7 +34,9 @@ public final class SporadicProducer {
   private long next;
   private long inForce;
 
-  /** The process on which a call has no outcome yet. If it has crashed, there will be none. */
+  /**
+   * The process with a call in flight, or null. If the process crashes, the call never completes.
+   */
   private @Nullable Life busyOn;
 
   public SporadicProducer(

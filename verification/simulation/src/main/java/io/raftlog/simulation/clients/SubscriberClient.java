@@ -63,7 +63,6 @@ final class SubscriberClient {
         () -> world.watch(this::step));
   }
 
-  /** Ends the client's activity. */
   void stop() {
     stopped = true;
   }
@@ -265,8 +264,8 @@ final class SubscriberClient {
         }
         return;
       }
-      // An offset out of range is not allowed, for example: all records before {@code next} have
-      // been delivered.
+      // Any other error is a bug. For example, the offset cannot be out of range, because all
+      // records before it have been delivered.
       Violation.unless(
           thrown instanceof NodeClosedException
               || thrown instanceof LogFailedException

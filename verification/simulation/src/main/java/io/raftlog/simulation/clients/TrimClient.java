@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 
-/** Trims a log by hand and changes its retention, through any node. */
+/** Trims a log manually and changes its retention, through any node. */
 final class TrimClient {
   private static final String RULE = "AcknowledgedTrimIsThere";
 

@@ -30,7 +30,7 @@ final class Trims {
   private final CommittedLog committed;
   private final Retention ofOptions;
 
-  /** For each offset of a trim by hand, the last committed index at its first call. */
+  /** For each offset passed to a manual trim, the commit index when it was first requested. */
   private final Map<Long, Long> calledOffsets = new HashMap<>();
 
   private final Set<Retention> calledRetentions = new HashSet<>();

@@ -24,13 +24,14 @@ public final class Cluster {
   private final SimulatedNetwork network;
 
   /**
-   * Numbers of the nodes whose disk was emptied or corrupted, and that the cluster has not
+   * Numbers of the nodes whose disk was wiped or corrupted, and that the cluster has not
    * re-admitted yet.
    */
   private final TreeSet<Integer> lost = new TreeSet<>();
 
   /**
-   * The voters of the last settled plan and of all later ones. A log may need a majority of each.
+   * The voters after the last completed membership change, followed by the voters of each change
+   * planned since. A log may need a majority of each set.
    */
   private final List<List<NodeId>> voterSets = new ArrayList<>();
 
@@ -38,7 +39,10 @@ public final class Cluster {
     this(world, world.settings.nodes());
   }
 
-  /** Creates a cluster that its first nodes form. The other nodes wait to be added. */
+  /**
+   * Creates a cluster that is bootstrapped by its first {@code founders} nodes. The other nodes
+   * wait to be added.
+   */
   public Cluster(World world, int founders) {
     this.world = world;
     List<NodeId> members = new ArrayList<>();
@@ -84,12 +88,12 @@ public final class Cluster {
     return rules.committed();
   }
 
-  /** The voters and learners of the newest plan. */
+  /** The voters and learners of the newest membership plan. */
   public List<SimulatedNode> members() {
     return nodes.stream().filter(SimulatedNode::isMember).toList();
   }
 
-  /** Notes the newest plan. */
+  /** Updates the members and the voter sets from a new membership plan. */
   public void follow(MemberPlan plan) {
     if (plan.isSettled()) {
       voterSets.clear();
@@ -103,18 +107,19 @@ public final class Cluster {
                 plan.voters().contains(node.id()) || plan.learners().contains(node.id())));
   }
 
-  /** Whether a node votes before, during and after the change under way. */
+  /** Whether a node votes before, during and after the current membership change. */
   public boolean votesThroughout(NodeId node) {
     return voterSets.stream().allMatch(voters -> voters.contains(node));
   }
 
-  /** The size of a majority of the last settled plan. */
+  /** The size of a majority of the voters, as of the last completed membership change. */
   public int majority() {
     return voterSets.get(0).size() / 2 + 1;
   }
 
   /**
-   * Whether these nodes are a majority of the voters, during a change of the old and the new ones.
+   * Whether the nodes are a majority of the voters. During a membership change, they must be a
+   * majority of both the old and the new voters.
    */
   public boolean isQuorum(List<SimulatedNode> some) {
     return voterSets.stream().allMatch(voters -> isMajority(some, voters));
@@ -134,13 +139,16 @@ public final class Cluster {
     return invariants.values().stream().allMatch(rules -> rules.committed().lastIndex() > 0);
   }
 
-  /** Whether a node has all of its data, and a quorum would keep theirs if it lost some. */
+  /**
+   * Whether it is safe to destroy data on a node: its disk is intact so far, and the other intact
+   * nodes form a quorum.
+   */
   public boolean mayLose(SimulatedNode node) {
     List<SimulatedNode> others = new ArrayList<>(whole());
     return isFormed() && others.remove(node) && isQuorum(others);
   }
 
-  /** Whether a quorum would keep all of its data if any one more disk lost some. */
+  /** Whether the nodes with intact disks would still form a quorum if any one of them lost data. */
   public boolean mayLoseAnother() {
     return whole().stream().allMatch(this::mayLose);
   }

@@ -7,7 +7,10 @@ import java.util.concurrent.Semaphore;
  * runs, never both. So a run stays deterministic.
  */
 public final class Coroutine {
-  /** Ends a job whose process has ended. An error, because the jobs handle exceptions. */
+  /**
+   * Unwinds the stack of a job whose process has ended. It is an {@code Error} because jobs catch
+   * exceptions.
+   */
   private static final class Unwound extends Error {
     private static final long serialVersionUID = 1;
   }
@@ -38,7 +41,10 @@ public final class Coroutine {
     }
   }
 
-  /** Runs the job until it suspends or ends. Returns whether it has ended. Simulator's thread. */
+  /**
+   * Runs the job until it suspends or ends. Returns whether it has ended. Called on the simulator's
+   * thread.
+   */
   public boolean resume() {
     if (!hasEnded) {
       jobsTurn.release();
@@ -47,7 +53,7 @@ public final class Coroutine {
     return hasEnded;
   }
 
-  /** Blocks until the next {@link #resume}. Job's thread. */
+  /** Blocks until the next {@link #resume}. Called on the job's thread. */
   public void suspend() {
     if (!isUnwinding) {
       simulatorsTurn.release();
@@ -58,7 +64,7 @@ public final class Coroutine {
     }
   }
 
-  /** Ends the job. Simulator's thread. */
+  /** Ends the job. Called on the simulator's thread. */
   public void unwind() {
     isUnwinding = true;
     resume();

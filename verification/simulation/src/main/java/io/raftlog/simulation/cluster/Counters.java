@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Counts by name what a run has exercised. */
+/** Named counters of the events in a run, such as crashes and elections. */
 public final class Counters {
   private final Map<String, Long> counts = new HashMap<>();
 

@@ -36,8 +36,8 @@ final class Direction {
   }
 
   /**
-   * Whether the queue has room for a frame. An empty queue takes a frame of any length, as a frame
-   * longer than the queue could never be sent otherwise.
+   * Whether a frame fits into the queue. An empty queue accepts a frame of any length, because a
+   * frame that exceeds the queue's capacity could otherwise never be sent.
    */
   boolean hasRoom(Frame frame, long nowNanos) {
     return frame.priority() == Frame.Priority.CONTROL

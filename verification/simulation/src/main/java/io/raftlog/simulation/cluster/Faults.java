@@ -9,7 +9,7 @@ import java.util.Set;
 public final class Faults {
   private static final long SECOND = 1_000_000_000L;
 
-  /** How many times other leaders are cut off, so that a certain node is elected. */
+  /** The maximum number of attempts to get a particular node elected by isolating other leaders. */
   private static final int MAX_TRIES = 12;
 
   private final World world;
@@ -62,8 +62,8 @@ public final class Faults {
   }
 
   /**
-   * Ends the injection of faults, and pending repairs. If no fault has happened in a run that
-   * should have some, crashes a node.
+   * Stops injecting faults, and cancels the scheduled repairs. If faults are enabled but none has
+   * occurred yet, first crashes a node.
    */
   public void end() {
     if (!isCalm() && world.counters.sum("fault.") == 0) {
@@ -73,8 +73,8 @@ public final class Faults {
   }
 
   /**
-   * Schedules the next fault. While the cluster is forming, which takes moments, faults come more
-   * often, so that some hit it.
+   * Schedules the next fault. Faults are more frequent during bootstrap, which is so short that it
+   * would otherwise rarely be hit.
    */
   private void again() {
     long mean = isForming() ? Math.min(meanIntervalNanos, SECOND / 20) : meanIntervalNanos;
@@ -130,7 +130,10 @@ public final class Faults {
     return leaders.isEmpty() ? any : victims.pick(leaders);
   }
 
-  /** Crashes or cuts off a node soon, while a change of the members is uncommitted. */
+  /**
+   * Crashes a node or partitions the network after a delay, to hit a membership change before it is
+   * committed.
+   */
   public void disturbChange(SimulatedNode node, long afterNanos) {
     unlessEnded(
         afterNanos,
@@ -161,8 +164,8 @@ public final class Faults {
   }
 
   /**
-   * Crashes a node shortly after a sync, when it has just sent a promise that depends on the disk,
-   * or is about to.
+   * Crashes a node shortly after a sync, around the time when it sends the vote or acknowledgement
+   * that waited for the sync.
    */
   private boolean crashAfterSync(SimulatedNode node) {
     Life life = node.life();
@@ -235,9 +238,9 @@ public final class Faults {
   }
 
   /**
-   * Cuts off a leader, with its uncommitted entries, until the others should have elected another.
-   * In half of the cases the leader is also paused meanwhile, and finds answers from before the cut
-   * when it resumes.
+   * Isolates a leader, with its uncommitted entries, for long enough that the other nodes can elect
+   * a new leader. Sometimes the old leader is also paused, so that it finds responses from before
+   * the partition when it resumes.
    */
   private boolean depose() {
     List<SimulatedNode> leaders = cluster.nodes().stream().filter(SimulatedNode::leads).toList();
@@ -269,8 +272,8 @@ public final class Faults {
   }
 
   /**
-   * Deposes a leader, and lets it be elected again. Then it is cut off, and messages of its first
-   * term as leader are delivered to it a second time.
+   * Deposes a leader and gets it re-elected. Then isolates it, and redelivers the messages that it
+   * received during its earlier term as leader.
    */
   private void reinstate(SimulatedNode leader) {
     SimulatedNetwork network = cluster.network();
@@ -308,7 +311,7 @@ public final class Faults {
     cluster.network().links().cutWhere((from, to) -> from == number || to == number);
   }
 
-  /** Crashes the next node that votes or is elected, within moments, and restarts it soon. */
+  /** Crashes the next node that votes or is elected just afterwards, and soon restarts it. */
   private boolean crashAtVote() {
     Settings settings = world.settings;
     long moment = settings.network().delayNanos() + settings.disk().syncNanos();
@@ -329,8 +332,8 @@ public final class Faults {
   }
 
   /**
-   * Crashes the first leader while it forms the log. Its disk hangs before that, so that the first
-   * membership is not durable, and no node receives entries meanwhile.
+   * Crashes the first leader while it bootstraps the log. Its disk hangs before that, so that the
+   * first membership is not durable, and no node receives entries meanwhile.
    */
   private void crashWhileForming() {
     world.atNextMilestone(
@@ -429,7 +432,7 @@ public final class Faults {
     if (flipped) {
       cluster.hasLost(node);
       if (random.chance(0.5)) {
-        // The node may detect the damage when it restarts.
+        // The node may detect the corruption when it restarts.
         crash(node);
       }
     }

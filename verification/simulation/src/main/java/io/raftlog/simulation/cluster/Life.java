@@ -98,7 +98,6 @@ public final class Life implements SimulatedProcess {
     return clock.wallMillis();
   }
 
-  /** The subscriptions of this process. */
   public Subscriptions subscriptions() {
     return subscriptions;
   }
@@ -115,7 +114,7 @@ public final class Life implements SimulatedProcess {
     return observed(logId).core();
   }
 
-  /** The last entry that the tables of a log include. */
+  /** The index of the last entry applied to a log's producer and subscription tables. */
   public long tablesIndex(String logId) {
     return observed(logId).tablesIndex();
   }

@@ -12,12 +12,11 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content of one log on a simulated disk: either what is durable, or what will be there when
- * all writes are durable.
+ * The content of one log on a simulated disk: either its durable content, or its content including
+ * unsynced writes.
  *
- * <p>The replica sees only {@link #stored}. For the invariants, the image also has the whole log
- * that this content stands for: in the log's numbering, with the entries that were trimmed or
- * skipped.
+ * <p>The replica sees only {@link #stored}. For the invariants, the image also keeps the complete
+ * log by Raft index, including the entries that were trimmed or replaced by a snapshot.
  */
 public final class LogImage {
   /**
@@ -83,8 +82,9 @@ public final class LogImage {
   }
 
   /**
-   * Translates the next write to the log's numbering. A snapshot becomes a write of the committed
-   * entries that it skips.
+   * Translates the next write from storage indexes to Raft indexes, which differ once a snapshot
+   * has been installed. The installation of a snapshot becomes a write of the committed entries
+   * that the snapshot replaces.
    */
   StorageWrite unshifted(StorageWrite write, CommittedLog committed) {
     ByteBuffer newState = write.hardState();
@@ -129,7 +129,7 @@ public final class LogImage {
     return hashed;
   }
 
-  /** Returns the prefix hash of an entry, given that of the entry before it. */
+  /** Returns the prefix hash of an entry, given the prefix hash of the previous entry. */
   static long extendHash(long before, StoredEntry entry) {
     CRC32C crc = new CRC32C();
     crc.update(entry.bytes().duplicate());

@@ -38,7 +38,7 @@ final class ObservedReplica implements ReplicaState {
     this.journal = (Journal) fieldOf(replica, "journal");
   }
 
-  /** Reads a private field of the replica, which has no accessor. */
+  /** Reads a private field of the replica by reflection. */
   private static Object fieldOf(Replica replica, String name) {
     try {
       Field field = Replica.class.getDeclaredField(name);
@@ -57,7 +57,7 @@ final class ObservedReplica implements ReplicaState {
     if (!applier.isRestoring()) {
       tablesIndex = applier.appliedIndex();
     }
-    // The core's role is needed here, as the status shows no leader before the log is formed.
+    // Use the core's role, because the status shows no leader until the log is bootstrapped.
     boolean wasElected = !leads && core.role().kind() == Role.Kind.LEADER;
     leads = core.role().kind() == Role.Kind.LEADER;
     if (wasElected) {

@@ -25,10 +25,7 @@ public final class SeededRandom implements RandomGenerator {
     return new SeededRandom(nextLong());
   }
 
-  /**
-   * Creates another generator without drawing from this one, so that what this one draws stays the
-   * same.
-   */
+  /** Derives another generator without advancing this generator, whose sequence is unaffected. */
   public SeededRandom aside(long salt) {
     return new SeededRandom(mix(state + salt));
   }
@@ -70,13 +67,14 @@ public final class SeededRandom implements RandomGenerator {
     return nextDouble() < probability;
   }
 
-  /** Draws a number between two others, both inclusive. */
+  /** Returns a uniformly distributed number from {@code from} to {@code to}, inclusive. */
   public long between(long from, long to) {
     return from + nextLong(to - from + 1);
   }
 
   /**
-   * Draws a number between two others, both inclusive, with each order of magnitude equally likely.
+   * Draws a number from {@code from} to {@code to}, inclusive, with each order of magnitude equally
+   * likely.
    */
   public long logUniform(long from, long to) {
     double low = StrictMath.log((double) from);

@@ -11,9 +11,9 @@ import io.raftlog.internal.format.entry.LogSettings;
  * @param replica configuration of each replica
  * @param network delays and faults of the network
  * @param disk delays of the disks
- * @param clockDriftPpm the largest drift of a node's steady clock, in parts per million
+ * @param clockDriftPpm the largest drift of a node's monotonic clock, in parts per million
  * @param workload settings of the clients
- * @param trims what the logs keep
+ * @param trims how the logs are trimmed
  */
 public record Settings(
     int nodes,
@@ -28,8 +28,8 @@ public record Settings(
   private static final long MILLI = 1_000_000;
 
   /**
-   * Never forgets a producer. A forgotten producer could append a record twice when it resends a
-   * call without an outcome.
+   * Settings under which no producer expires or is evicted. Otherwise, retrying an append with an
+   * unknown outcome could duplicate its record.
    */
   public static final LogSettings FORGETS_NOBODY = new LogSettings(10_000, Long.MAX_VALUE);
 
@@ -174,7 +174,8 @@ public record Settings(
 
   private static WorkloadSettings workload(SeededRandom random) {
     boolean idle = random.chance(0.05);
-    // Only long payloads make up for the outline and the second header of a compressed entry.
+    // Allow long payloads in most runs. With short payloads, the extra metadata of a compressed
+    // entry outweighs the savings.
     long leastLimit = random.aside(5).chance(0.6) ? 440 : 0;
     return new WorkloadSettings(
         (int) random.between(1, 6),

@@ -1,7 +1,7 @@
 package io.raftlog.simulation.cluster;
 
 /**
- * The two clocks of a node. The steady clock starts at any value, sometimes shortly before it
+ * The two clocks of a node. The monotonic clock starts at any value, sometimes shortly before it
  * overflows, and runs slightly fast or slow. The wall clock may jump at any time, forward and back.
  */
 public final class SimulatedClock {
@@ -23,14 +23,14 @@ public final class SimulatedClock {
     return originNanos + now + now / 1_000_000 * partsPerMillion;
   }
 
-  /** The virtual time at which the steady clock will have reached a reading. */
+  /** The virtual time at which the monotonic clock will have reached a reading. */
   long virtualAt(long steadyNanos) {
     long remaining = steadyNanos - steadyNanos();
     if (remaining <= 0) {
       return queue.nowNanos();
     }
-    // The steady clock applies its drift once in a millisecond, so one more millisecond makes up
-    // for the rounding.
+    // The monotonic clock applies its drift in whole milliseconds, so add one millisecond to cover
+    // the rounding.
     return queue.nowNanos()
         + (long) (remaining / (1 + partsPerMillion / 1e6))
         + (partsPerMillion == 0 ? 0 : 1_000_000);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * that were changed after they were sent.
  */
 public final class SimulatedNetwork {
-  /** A node that plans may name, and that never answers. */
+  /** A node that can appear in membership plans, but never responds. */
   public static final NodeId ABSENT = new NodeId("absent");
 
   /**
@@ -29,7 +29,7 @@ public final class SimulatedNetwork {
    */
   private static final long MAX_DISTANCE = 4;
 
-  /** The number of recorded deliveries; older ones are dropped. */
+  /** The maximum number of deliveries kept for a replay. The oldest are dropped first. */
   private static final int MAX_RECORDED = 400;
 
   private static final long MIN_HOLD_NANOS = 1_000_000L;

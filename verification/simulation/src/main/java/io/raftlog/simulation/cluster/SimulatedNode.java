@@ -63,7 +63,7 @@ public final class SimulatedNode {
     network = to;
   }
 
-  /** Sets the listener that is called after a process was closed regularly. */
+  /** Sets the listener that is called after a process has shut down cleanly. */
   public void afterClose(Consumer<Life> listener) {
     afterClose = listener;
   }
@@ -73,12 +73,17 @@ public final class SimulatedNode {
     afterWipe = listener;
   }
 
-  /** The plan with which a process starts: the stored one, or else the configured members. */
+  /**
+   * The membership plan for a starting process: the stored plan, or else the configured members.
+   */
   MemberPlan plan() {
     return plan;
   }
 
-  /** Stores a plan if it is agreed, and gives it to the running process. */
+  /**
+   * Passes a membership plan to the running process. If the cluster has agreed on the plan, also
+   * stores it for the next start.
+   */
   public void learn(MemberPlan next) {
     world.trace("learn", id.value(), next.version(), next::toString);
     if (next.isAgreed()) {
@@ -89,7 +94,7 @@ public final class SimulatedNode {
     }
   }
 
-  /** Whether the cluster's newest plan has this node. The node itself may not know. */
+  /** Whether the newest membership plan includes this node. The node itself may not know yet. */
   public boolean isMember() {
     return isMember;
   }
@@ -230,7 +235,7 @@ public final class SimulatedNode {
     }
   }
 
-  /** Called by a process that was closed regularly. */
+  /** Called by a process that has shut down cleanly. */
   public void closed(Life closed) {
     disk.close();
     life = null;

@@ -3,7 +3,10 @@ package io.raftlog.simulation.cluster;
 import io.raftlog.NodeId;
 import io.raftlog.internal.format.message.Envelope;
 
-/** Makes nodes fall behind the beginning of a log, and disturbs the snapshots that they get. */
+/**
+ * Makes nodes lag until the entries that they need have been trimmed, and then disrupts the
+ * resulting snapshot transfers.
+ */
 final class SnapshotFaults {
   private final World world;
   private final Cluster cluster;
@@ -27,7 +30,7 @@ final class SnapshotFaults {
     }
   }
 
-  /** Cuts off a node for longer than a leader keeps entries. Its own appends may still arrive. */
+  /** Partitions a node for longer than a leader keeps entries. Its own appends may still arrive. */
   private void leaveBehind() {
     int node = random.nextInt(cluster.nodes().size());
     boolean isHeard = random.chance(0.5);

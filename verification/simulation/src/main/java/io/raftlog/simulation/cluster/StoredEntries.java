@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The entries that a simulated storage has, in its own numbering. Checks that each write is valid
- * by {@link StorageWrite}.
+ * The entries in a simulated storage, by storage index. Checks that each write satisfies the
+ * contract of {@link StorageWrite}.
  */
 final class StoredEntries {
   private static final int MAX_HARD_STATE_BYTES = 1 << 10;

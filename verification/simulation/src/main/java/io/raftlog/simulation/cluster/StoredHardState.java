@@ -6,8 +6,8 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The term and the vote of a stored hard state, and how far the log's numbers are ahead of the
- * storage's. Decodes format versions 1 and 2.
+ * A decoded hard state: the term, the vote, and the shifts that convert the storage's indexes and
+ * offsets to the log's. Supports format versions 1 and 2.
  */
 public record StoredHardState(
     long term, @Nullable NodeId votedFor, long indexShift, long offsetShift) {

@@ -39,8 +39,8 @@ public final class World {
   }
 
   /**
-   * Creates a generator without changing what other parts draw. So a part can be added to the
-   * simulator, and old seeds still give the same runs.
+   * Creates a generator without affecting the random numbers of other components. A component can
+   * therefore be added to the simulator without changing the runs of existing seeds.
    */
   public SeededRandom randomAside(long salt) {
     return seeds.aside(salt);
@@ -128,8 +128,8 @@ public final class World {
   }
 
   /**
-   * Runs an action, and records a violation or an exception that it throws. If it were thrown on,
-   * the calling production code could catch it.
+   * Runs an action, and records a violation or an exception that it throws. The exception is not
+   * rethrown, because the calling production code could swallow it.
    */
   public void watch(Runnable action) {
     try {

@@ -12,15 +12,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that the entries that a follower acknowledges to the leader of a term are on the
- * follower's disk, equal to the leader's (§5.3, figure 2).
+ * Checks that every entry that a follower acknowledges is on its disk, and equals the leader's
+ * entry (§5.3, figure 2).
  *
- * <p>One case needs care. A follower that was paused may handle two requests in one round of its
- * loop: (1) a request of the old leader, which it acknowledges; (2) a request of a newer leader,
- * which replaces the entries of (1). The acknowledgement and the write leave the round together.
- * The acknowledgement is correct, just like one that was delayed in the network: it was true in the
- * old term. So an acknowledgement in an older term than the replica's own may also refer to the
- * disk's content before the round's write.
+ * <p>There is one exception. A follower that was paused may, in one round of its loop, acknowledge
+ * entries of the old leader and then replace them at the request of a newer leader. That
+ * acknowledgement was true in the old term, just like one that is delayed in the network. An
+ * acknowledgement for an earlier term may therefore also match the disk's content before the
+ * round's write.
  */
 final class AcknowledgedIsDurable implements Invariant {
   /** The log of each term's leader: the hashes of all entries up to index 0, 1, 2 and so on. */

@@ -5,8 +5,9 @@ import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.spi.StorageWrite;
 
 /**
- * Checks that a replica's start offset is that of its last applied trim entry, or of its snapshot.
- * Checks that it deletes no record from there on, and knows the term of its last deleted entry.
+ * Checks that a replica's start offset matches its last applied trim entry or its snapshot. Also
+ * checks that the replica deletes no record at or after that offset, and knows the term of its last
+ * deleted entry.
  */
 final class BeginsAtCommittedTrim implements Invariant {
   private final CommittedLog committed;
@@ -27,7 +28,8 @@ final class BeginsAtCommittedTrim implements Invariant {
     long index = applier.isRestoring() ? applier.marks().last().index() : applier.appliedIndex();
     long start = applier.view().startOffset();
     long agreed = committed.trimAt(index).startOffset();
-    // A snapshot that replaces an unfinished one may be the older of the two.
+    // The start offset may be ahead, because an older snapshot can replace a newer snapshot whose
+    // restore has not finished.
     Violation.unless(
         start == agreed || (start > agreed && committed.hasBegunAt(start)),
         name(),

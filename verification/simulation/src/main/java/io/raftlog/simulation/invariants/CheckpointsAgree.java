@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that all checkpoints and snapshots with the same applied index have the same content: the
- * producers with their sequences, the positions of subscriptions, the membership and the trim. The
- * tables that a replica uses after a snapshot count as a checkpoint too. Clocks and marks may
- * differ.
+ * producers with their sequences, the committed offsets of subscriptions, the membership and the
+ * trim. The tables that a replica uses after a snapshot count as a checkpoint too. Clocks and
+ * sparse indexes may differ.
  *
- * <p>At the end, each is compared with a replay of the whole committed log.
+ * <p>At the end, each checkpoint is compared with a replay of the whole committed log.
  */
 final class CheckpointsAgree implements Invariant {
   private record Written(ByteBuffer content, String by) {}
@@ -117,7 +117,7 @@ final class CheckpointsAgree implements Invariant {
         () -> "at index " + index + " " + one.by() + " and " + other.by() + " differ");
   }
 
-  /** The number of checkpoints that were compared with one of another replica. */
+  /** The number of checkpoints that were compared with another replica's checkpoint. */
   long compared() {
     return compared;
   }

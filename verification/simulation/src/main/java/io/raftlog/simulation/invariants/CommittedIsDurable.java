@@ -36,7 +36,8 @@ final class CommittedIsDurable implements Invariant {
     }
     long hash = replica.prefixHashAt(commit);
     Predicate<Member> holds = member -> cluster.durablyHolds(member, commit, hash);
-    // In one round, a leader may commit an entry and then begin the change to other nodes.
+    // In one round, a leader may commit an entry and then begin a membership change. The commit
+    // then needed a quorum of the previous membership.
     boolean hasBegunChange =
         before != null && membership != null && !before.voterIds().equals(membership.voterIds());
     boolean durable = Quorums.agree(hasBegunChange ? before : membership, holds);

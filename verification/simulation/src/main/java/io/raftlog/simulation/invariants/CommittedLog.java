@@ -29,7 +29,10 @@ public final class CommittedLog {
    * @param inTerm the term in which it was committed, or a later one
    */
   public record Committed(StoredEntry entry, long prefixHash, long inTerm) {
-    /** The runs of a records entry, from its plain form. So no check relies on an outline. */
+    /**
+     * Returns the runs of a records entry. They are read from the decompressed bytes, so that no
+     * check relies on the summary that a compressed entry carries.
+     */
     public RunCursor runs() {
       return new RunCursor(LogEntry.parse(entry.bytes()).decompressed().bytes());
     }
@@ -91,12 +94,12 @@ public final class CommittedLog {
     return Objects.requireNonNull(trims.floorEntry(index)).getValue();
   }
 
-  /** Whether the log begins at an offset, or once did. */
+  /** Whether the offset is the log's current start offset, or an earlier start offset. */
   public boolean hasBegunAt(long offset) {
     return startOffsets.contains(offset);
   }
 
-  /** Whether a trim entry has set a retention. */
+  /** Whether any committed trim entry has set the given retention. */
   public boolean hasRetained(Retention retention) {
     return trims.values().stream().anyMatch(trim -> retention.equals(trim.retention()));
   }

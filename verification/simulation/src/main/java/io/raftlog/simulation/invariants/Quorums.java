@@ -11,7 +11,8 @@ final class Quorums {
   private Quorums() {}
 
   /**
-   * Whether a majority of the voters agree, and during a change also one of the old voters (§6).
+   * Whether a majority of the voters agree. During a membership change, a majority of the old
+   * voters must agree too (§6).
    */
   static boolean agree(@Nullable Membership membership, Predicate<Member> agrees) {
     return membership != null

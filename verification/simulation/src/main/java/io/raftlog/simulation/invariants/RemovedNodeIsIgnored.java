@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Checks that a replica enters a term only as a candidate, or after one of its peers (thesis
- * §4.2.3). A round that changes the peers is not checked.
+ * Checks that a removed node cannot raise a replica's term (thesis §4.2.3). A replica may enter a
+ * term only as a candidate, or after one of its current peers has reached that term. A round that
+ * changes the peers is not checked.
  */
 final class RemovedNodeIsIgnored implements Invariant {
   /** A log that is created at run time begins in this term, without a candidate. */
@@ -18,7 +19,7 @@ final class RemovedNodeIsIgnored implements Invariant {
   private final Map<NodeId, List<NodeId>> lastPeers = new HashMap<>();
 
   @Override
-  @SuppressWarnings("ReferenceEquality") // equal peers may have changed twice
+  @SuppressWarnings("ReferenceEquality") // equals would miss a change that was reverted
   public void afterWork(ReplicaState replica) {
     long term = replica.term();
     List<NodeId> peers = replica.core().peers();

@@ -22,10 +22,7 @@ public interface ReplicaState {
   /** The tables, and the range of readable records. */
   LogApplier applier();
 
-  /**
-   * The index of the last entry that was handed to the storage. After each event this is the end of
-   * the replica's log.
-   */
+  /** The index of the replica's last entry, including entries not yet handed to the storage. */
   long lastIndex();
 
   /** The hash of all entries up to an index; 0 for index 0, -1 after the last entry. */

@@ -6,10 +6,10 @@ import java.nio.ByteBuffer;
 /**
  * A command of the simulated application.
  *
- * @param number unique, except that a client repeats a command with a request id
+ * @param number unique, except that a client retries a command with a request id
  * @param request the number in its request id; 0 without one
  * @param timerMillis the delay of the timer that it sets; 0 for none
- * @param poisons a bit for each node on which it throws
+ * @param poisons a bit mask of the nodes on which applying the command throws
  */
 record Command(int number, int request, int timerMillis, int poisons) {
   private static final int BYTES = 4 * Integer.BYTES;
@@ -17,7 +17,7 @@ record Command(int number, int request, int timerMillis, int poisons) {
   /** Every fourth command ends with zeros, so that its entry is worth compressing. */
   private static final int PADDED_BYTES = 200;
 
-  /** Poisons all nodes, also those with corrected code. */
+  /** The bit mask of a command that throws on all nodes, even if they run corrected code. */
   static final int ALL = -1;
 
   static Command of(LogRecord record) {

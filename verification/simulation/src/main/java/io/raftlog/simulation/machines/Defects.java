@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Makes the application's code throw or hang, whatever the command. Owned by the run's thread. */
 final class Defects {
-  /** The end of a defect or of a hang that does not end by itself. */
+  /** The end time of a permanent defect, or the duration of a permanent hang. */
   static final long NEVER = SimulatedThreads.NEVER;
 
   private static final long MILLI = 1_000_000;
@@ -21,7 +21,7 @@ final class Defects {
     APPLY,
     /** A save on the background thread. */
     SNAPSHOT,
-    /** A save on the machine's thread. */
+    /** A save on the apply thread, made to compare states. */
     COMPARISON,
     LOAD
   }
@@ -33,10 +33,10 @@ final class Defects {
   }
 
   /**
-   * One defect.
+   * One injected defect.
    *
-   * @param node null for all nodes
-   * @param isOnce whether the first call that it strikes ends it
+   * @param node the affected node, or null for all nodes
+   * @param isOnce whether the defect affects only one call
    */
   record Defect(
       Step step, Effect effect, @Nullable SimulatedNode node, boolean isOnce, long untilNanos) {
@@ -93,7 +93,7 @@ final class Defects {
     active.clear();
   }
 
-  /** Whether the next round of a machine's thread may hang. */
+  /** Whether the next round of the node's apply thread may hang. */
   boolean mayHangRound(SimulatedNode node) {
     for (Defect defect : active) {
       boolean isInRound = defect.step() == Step.APPLY || defect.step() == Step.COMPARISON;

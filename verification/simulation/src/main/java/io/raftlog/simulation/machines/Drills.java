@@ -15,8 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Strikes a healed cluster with one fault, and checks the promises that only hold without others.
- * The operator makes no repair meanwhile. Owned by the run's thread.
+ * Injects a single fault into a healed cluster, to check the state machine guarantees that hold
+ * only in the absence of other faults. Each such scenario is called a drill. The simulated operator
+ * makes no repairs during a drill. Owned by the run's thread.
  */
 final class Drills {
   private final World world;
@@ -138,19 +139,25 @@ final class Drills {
     submitFor(29 * electionNanos, hosts.callable());
   }
 
-  /** The log may drop the command's record and its producer before the node hears of them. */
+  /**
+   * Partitions a node just after it has submitted a command. The log may trim the command and evict
+   * its producer before the node learns the outcome.
+   */
   private void repeatAndFallBehind() {
     Host host = anyHost();
     clients.submitUntilAnswered(host); // registers the producer
     workload.waitForCalls();
     clients.submitUntilAnswered(host);
     Links links = cluster.network().links();
-    links.cutWhere((from, to) -> to == host.node.number()); // the command still leaves
+    links.cutWhere((from, to) -> to == host.node.number()); // The node can still send the command.
     world.queue.after(electionNanos / 2, () -> hosts.cutOff(host.node, 25 * electionNanos));
     submitFor(26 * electionNanos, othersThan(host));
   }
 
-  /** Trimmed entries are deleted only at checkpoints, which take further entries. */
+  /**
+   * Keeps submitting commands for a while. Trimmed entries are deleted only at a checkpoint, and
+   * only new entries trigger a checkpoint.
+   */
   private void submitFor(long nanos, List<Host> submitters) {
     for (long endNanos = world.now() + nanos; world.now() < endNanos; workload.step()) {
       if (random.chance(0.2)) {
@@ -159,7 +166,10 @@ final class Drills {
     }
   }
 
-  /** A node confirms a skip, starts with code that applies the command, and cannot object. */
+  /**
+   * Lets a node confirm the skip of a command, and then restarts it with corrected code that can
+   * apply the command. The node is partitioned, so it cannot object to the skip.
+   */
   private void correctDuringASkip() {
     takeSnapshot();
     restartAll(Hosts.Code.FAULTY);
@@ -186,7 +196,10 @@ final class Drills {
     return (1 << cluster.nodes().size()) - 1;
   }
 
-  /** A release throws on all nodes at a command that the one before has answered. */
+  /**
+   * Deploys code that throws, on all nodes, at a command that the previous code applied
+   * successfully. Then tries to skip the command.
+   */
   private void skipAnAnsweredCommand() {
     restartAll(Hosts.Code.CORRECTED);
     workload.waitForRest();
@@ -226,7 +239,10 @@ final class Drills {
     workload.waitFor("RebuildReachesAllNodes", workload::haveCaughtUp);
   }
 
-  /** The node is down, or loses its disk, while an old command is used and then removed. */
+  /**
+   * Deploys a release that no longer supports old commands. One node is down while the last such
+   * command is applied, and may also lose its disk.
+   */
   private void releaseWhileANodeIsAway() {
     workload.waitFor("Liveness", () -> cluster.whole().size() == cluster.nodes().size());
     Host away = anyHost();
@@ -259,12 +275,12 @@ final class Drills {
   }
 
   /**
-   * A command that stops only one node cannot be skipped, even while the others are too busy to
-   * object. Leaves that node stopped.
+   * Checks that a command that stops only one node cannot be skipped, even while the other nodes
+   * are too busy to object. Leaves that node stopped.
    */
   void skipAnAppliedCommand() {
     operator.setAway(true);
-    takeSnapshot(); // the faulty code must not meet an earlier command
+    takeSnapshot(); // the faulty code must not replay earlier commands
     Host host = hosts.restart(anyHost(), Hosts.Code.FAULTY);
     workload.waitForRest();
     clients.submit(random.pick(othersThan(host)), 0, 1 << host.node.number());
@@ -274,7 +290,7 @@ final class Drills {
       hosts.stallOthers(host);
       operator.skip(host);
     } else {
-      operator.overruleOthers(host); // they can still object
+      operator.overruleOthers(host); // the other nodes can still object
     }
     workload.waitForCalls();
     if (log.snapshotOffset() > host.machine.status().nextOffset()) {

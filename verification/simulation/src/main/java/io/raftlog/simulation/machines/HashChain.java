@@ -10,19 +10,22 @@ import java.nio.ByteBuffer;
 import java.util.TreeSet;
 
 /**
- * The simulated application. Its state is a hash of all commands and fired timers, so one lost,
- * repeated or reordered step changes every later answer. Owned like any state machine.
+ * The state machine of the simulated application. Its state is a hash of all commands and fired
+ * timers, so a single lost, duplicated or reordered step changes every later result. Not
+ * thread-safe.
  */
 final class HashChain implements StateMachine {
   static final String POISON = "a poison pill";
   static final String BAD_SNAPSHOT = "a bad snapshot";
 
-  /** What a faulty {@code save} does to a snapshot. The snapshot's last byte has the code. */
+  /**
+   * How a faulty {@code save} corrupts a snapshot. The code is stored in the snapshot's last byte.
+   */
   enum Damage {
     NONE(0),
-    /** The state loads, and is wrong from then on. Its snapshots have the same damage. */
+    /** The snapshot loads, but yields a wrong state. Later snapshots inherit the corruption. */
     SILENT(1),
-    /** A load throws. */
+    /** Loading the snapshot throws. */
     UNREADABLE(2);
 
     final byte code;
@@ -33,19 +36,19 @@ final class HashChain implements StateMachine {
   }
 
   /**
-   * A release of the application.
+   * A version of the application's code.
    *
-   * @param nodeBit see {@link Command#poisons}; 0 for corrected code
-   * @param droppedBefore the offset of the snapshot after which an old command was removed. Every
-   *     command before that offset counts as the old one
-   * @param isLenient whether it loads an unreadable snapshot, as a damaged state
+   * @param nodeBit this node's bit in {@link Command#poisons}, or 0 if that bug is fixed
+   * @param droppedBefore the offset before which this version does not understand commands; this
+   *     simulates the removal of a command type after a snapshot
+   * @param isLenient whether an unreadable snapshot loads as a corrupt state instead of throwing
    */
   record Release(int nodeBit, long droppedBefore, boolean isLenient) {
     /** Has no bug, knows all commands, and reads all snapshots. */
     static final Release COMPLETE = new Release(0, 0, true);
   }
 
-  /** Lets faults strike inside the application's code. */
+  /** Hooks for injecting faults into the application's code. */
   interface Listener {
     default void onApply() {}
 
@@ -67,7 +70,8 @@ final class HashChain implements StateMachine {
   /**
    * Creates an empty state.
    *
-   * @param ballastWords makes a snapshot take several parts
+   * @param ballastWords the number of longs of padding in a snapshot, so that it spans several
+   *     parts
    */
   HashChain(Release release, int ballastWords, Listener listener) {
     this.release = release;
@@ -78,7 +82,7 @@ final class HashChain implements StateMachine {
   @Override
   public byte[] apply(LogRecord record) {
     if (record.offset() < release.droppedBefore()) {
-      return new byte[0]; // "bad command"
+      return new byte[0]; // this release no longer understands the command
     }
     Command command = Command.of(record);
     add(command.number());

@@ -21,11 +21,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One shipped state machine, from its start to its close or the end of its process. Owned by the
- * run's thread.
+ * Runs and checks one production {@link ReplicatedMachine}, until it is closed or its process ends.
+ * Owned by the run's thread.
  */
 final class Host {
-  /** The machine has stopped at a record, at a time, when the committed log had this end. */
+  /**
+   * A stop of the state machine: the offset of the record at which it stopped, the time, and the
+   * end offset of the committed log at that time.
+   */
   private record Stop(long offset, long nanos, long endOffset) {}
 
   final SimulatedNode node;
@@ -42,7 +45,7 @@ final class Host {
   private final List<Stop> stops = new ArrayList<>();
   private StateStatus.Phase phase = StateStatus.Phase.RESTORING;
 
-  /** When the phase began, by the node's steady clock. */
+  /** When the phase began, by the node's monotonic clock. */
   private long phaseNanos;
 
   /** The last state that was created, and the end of the replica's log at that time. */
@@ -51,7 +54,7 @@ final class Host {
   private long knownOffset;
   private Runnable onState = () -> {};
 
-  /** The committed log's end when the machine was closed, or its process ended. */
+  /** The committed end offset when the state machine was closed or its process ended. */
   private long endedAtOffset = Long.MAX_VALUE;
 
   Host(World world, Transcript log, Hosts hosts, SimulatedNode node, HashChain.Release release) {
@@ -137,7 +140,8 @@ final class Host {
 
   private void checkRestored(StateStatus status) {
     Violation.unless(status.nextOffset() >= knownOffset, "RestoredStateIsCurrent", this::toString);
-    // A later crash would hide a skip that never completes.
+    // Check now that pending skips have completed, because a later crash would hide a skip that
+    // never completes.
     threads.callBackLater(
         () ->
             Violation.unless(
@@ -159,7 +163,10 @@ final class Host {
         this::toString);
   }
 
-  /** Closes the machine. That ends its calls, whatever the application's code does. */
+  /**
+   * Closes the state machine, and checks that all its calls complete, even if the application's
+   * code hangs.
+   */
   void close() {
     endedAtOffset = Math.min(endedAtOffset, log.endOffset());
     machine.close();
@@ -177,7 +184,8 @@ final class Host {
   }
 
   /**
-   * Whether the machine has ended, or has stopped before a command, between a time and its skip.
+   * Whether this state machine had already lost the effects of a command when the command was
+   * skipped: it had ended, or had stopped at or before the command since {@code sinceNanos}.
    */
   boolean hasLost(Transcript.Skip skip, long sinceNanos) {
     return endedAtOffset <= skip.offset()
@@ -189,7 +197,7 @@ final class Host {
                         && stop.endOffset() <= skip.offset());
   }
 
-  /** Whether the state comes from a bad snapshot, or the machine has stopped at one. */
+  /** Whether the state came from a corrupt snapshot, or loading such a snapshot failed. */
   boolean isDamaged() {
     return phase == StateStatus.Phase.STOPPED
         ? failure().contains(HashChain.BAD_SNAPSHOT)
@@ -200,7 +208,7 @@ final class Host {
     return phase;
   }
 
-  /** Why the machine has stopped; empty if it has not. */
+  /** Why the state machine has stopped; empty if it has not. */
   String failure() {
     return machine.status().failure().orElse("");
   }

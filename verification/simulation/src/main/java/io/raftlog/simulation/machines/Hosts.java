@@ -22,13 +22,13 @@ import java.util.TreeMap;
 final class Hosts {
   private static final long MILLI = 1_000_000;
 
-  /** The code that a machine starts with. */
+  /** The version of the application's code that a state machine starts with. */
   enum Code {
     /** The installed release, which throws at the commands that poison its node. */
     FAULTY,
-    /** The same without that bug. */
+    /** The installed release, with the bug of {@link #FAULTY} fixed. */
     CORRECTED,
-    /** Also knows the commands that the releases have dropped, and reads all snapshots. */
+    /** Corrected code that also understands removed commands, and can load every snapshot. */
     COMPLETE
   }
 
@@ -42,18 +42,21 @@ final class Hosts {
   private final Links links;
   private final long electionNanos;
 
-  /** Includes closed machines of running processes: their background jobs may go on. */
+  /**
+   * All state machines of running processes. Closed state machines are included, because their
+   * background jobs may still be running.
+   */
   private final List<Host> all = new ArrayList<>();
 
   private final Map<Integer, Host> current = new TreeMap<>();
 
-  /** The share of saves and loads that each kind of fault strikes. */
+  /** The probability with which each kind of fault hits a save or a load. */
   private double faultShare;
 
   private boolean hasFaults = true;
   private HashChain.Damage nextDamage = HashChain.Damage.NONE;
 
-  /** That of the release which a starting machine runs. */
+  /** The offset before which the installed release no longer understands commands. */
   private long droppedBefore;
 
   Hosts(World world, Cluster cluster, Transcript log, MachineSettings settings) {
@@ -78,7 +81,7 @@ final class Hosts {
     }
   }
 
-  /** Removes the machines of ended processes, and starts those of new ones. */
+  /** Removes the state machines of ended processes, and starts one in each new process. */
   void refresh() {
     for (Host host : List.copyOf(all)) {
       if (!host.life.isAlive()) {
@@ -95,7 +98,7 @@ final class Hosts {
     }
   }
 
-  /** Closes a machine, and starts another in the same process. */
+  /** Closes a state machine, and starts another in the same process. */
   Host restart(Host host, Code code) {
     world.counters.add("machine.restarts");
     host.close();
@@ -195,27 +198,33 @@ final class Hosts {
         });
   }
 
-  /** Stalls all other machines, so that they neither confirm a skip nor object to it. */
+  /** Stalls all other state machines, so that they neither confirm a skip nor object to it. */
   void stallOthers(Host host) {
     callable().stream()
         .filter(other -> other != host)
         .forEach(other -> other.threads.stall(random.between(5, 20) * electionNanos));
   }
 
-  /** Lets the log be trimmed past a skip before the machine that has asked for it reads it. */
+  /**
+   * Stalls and partitions a state machine that has requested a skip, so that the log can be trimmed
+   * past the skip record before the state machine reads it.
+   */
   void leaveBehind(Host host) {
     world.queue.after(electionNanos, () -> host.threads.stall(23 * electionNanos));
     world.queue.after(5 * electionNanos, () -> cutOff(host.node, 15 * electionNanos));
   }
 
-  /** Cuts a node off from all others for a time. */
+  /** Isolates a node from all other nodes for the given time. */
   void cutOff(SimulatedNode node, long nanos) {
     nodes.forEach(other -> links.cutBothWays(other.number(), node.number()));
     world.queue.after(
         nanos, () -> nodes.forEach(other -> links.heal(other.number(), node.number())));
   }
 
-  /** Only for logs that keep everything: otherwise there may be no way back. */
+  /**
+   * Corrupts the next snapshot. Use this only on a log that is never trimmed, because the state
+   * could otherwise be impossible to rebuild.
+   */
   void damageNextSnapshot() {
     nextDamage = random.chance(0.5) ? HashChain.Damage.SILENT : HashChain.Damage.UNREADABLE;
   }
@@ -231,7 +240,7 @@ final class Hosts {
     defects.endAll();
   }
 
-  /** The machines that a client can call now. */
+  /** The state machines that a client can call now. */
   List<Host> callable() {
     return current.values().stream()
         .filter(host -> host.life.isAlive() && !host.node.isPaused())

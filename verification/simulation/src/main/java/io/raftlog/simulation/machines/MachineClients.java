@@ -27,7 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 
-/** Submits commands, asks questions and reads the log, on any node. Owned by the run's thread. */
+/** Submits commands, runs queries and reads the log, on any node. Owned by the run's thread. */
 final class MachineClients {
   private static final int MAX_TIMER_MILLIS = 3_000;
 
@@ -38,12 +38,12 @@ final class MachineClients {
   private final double pillShare;
   private final double timerShare;
 
-  /** The share of the commands without a request id that are submitted until answered. */
+  /** The fraction of commands without a request id that use {@code submitUntilAnswered}. */
   private final double repeatShare;
 
   private final List<Command> requests = new ArrayList<>();
 
-  /** The offset after the last command that each node has answered, in any life. */
+  /** For each node, the offset after the last command that succeeded on it, across restarts. */
   private final Map<SimulatedNode, Long> answered = new HashMap<>();
 
   private int commands;

@@ -12,9 +12,9 @@ import java.util.TreeMap;
 /**
  * The settings of a run's state machines.
  *
- * @param options by node id; they differ in their limits for requests
- * @param snapshotBytes that of all options
- * @param ballastWords see {@link HashChain}
+ * @param options the options by node id; the nodes have different request limits
+ * @param snapshotBytes the snapshot threshold, which is the same on all nodes
+ * @param ballastWords the number of longs of padding in each snapshot
  */
 record MachineSettings(Map<String, StateOptions> options, long snapshotBytes, int ballastWords) {
   static MachineSettings draw(SeededRandom random, List<SimulatedNode> nodes) {

@@ -22,7 +22,7 @@ import java.util.stream.LongStream;
  * the run's thread.
  */
 public final class MachineWorkload implements AutoCloseable {
-  /** The largest drift of a steady clock that the checks allow for. */
+  /** The largest drift of a monotonic clock that the checks allow for. */
   public static final long CLOCK_DRIFT_PPM = 100;
 
   /** Keeps nothing before the newest snapshot. */
@@ -33,7 +33,7 @@ public final class MachineWorkload implements AutoCloseable {
   private static final long MILLI = 1_000_000;
   private static final long SECOND = 1_000 * MILLI;
 
-  /** The time limit of each step of a healed cluster. */
+  /** The time limit for each wait after the cluster has been healed. */
   private static final long STEP_NANOS = 120 * SECOND;
 
   final Transcript log;
@@ -61,7 +61,7 @@ public final class MachineWorkload implements AutoCloseable {
     world.trace("settings", LOG, 0, () -> world.settings + " " + settings);
   }
 
-  /** Runs the cluster with clients and the machines' own faults, up to a virtual time. */
+  /** Runs the cluster until a virtual time, with client calls and state machine faults. */
   public void runUntil(long nanos) {
     every(random.logUniform(25 * MILLI, 250 * MILLI), clients::call);
     every(random.logUniform(SECOND, 100 * SECOND), host -> clients.snapshot(host, offset -> {}));
@@ -105,7 +105,10 @@ public final class MachineWorkload implements AutoCloseable {
     world.check();
   }
 
-  /** Checks that the healed cluster comes to rest, and then all that the clients were told. */
+  /**
+   * Checks that the healed cluster becomes idle, and then verifies all results that the clients
+   * received.
+   */
   public void settleAndCheck() {
     observations.check();
     alignWallClocks();
@@ -133,7 +136,10 @@ public final class MachineWorkload implements AutoCloseable {
     }
   }
 
-  /** After a jump of a wall clock, a timer may be due only in many minutes. */
+  /**
+   * Sets all wall clocks to the latest time seen. After a clock jump, a timer might otherwise not
+   * fire for many minutes.
+   */
   private void alignWallClocks() {
     long latest =
         LongStream.concat(
@@ -144,7 +150,7 @@ public final class MachineWorkload implements AutoCloseable {
     cluster.nodes().forEach(node -> node.setWallClock(latest));
   }
 
-  /** Waits until all machines are sound and have applied the log, and no call is open. */
+  /** Waits until all state machines are healthy and caught up, and no call is pending. */
   void waitForRest() {
     waitFor("MachinesCatchUp", this::haveCaughtUp);
     waitForCalls();

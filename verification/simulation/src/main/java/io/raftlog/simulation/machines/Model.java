@@ -11,14 +11,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Computes all states and answers from the whole log, without snapshots and without the code of
- * {@code internal.machine}.
+ * Computes the expected states and command results by replaying the whole log, without snapshots
+ * and without the code of {@code internal.machine}.
  *
- * <p>A skip rewrites the states after its command. So there is one model for each number of known
- * skips, and it ends at the first skip that it does not know.
+ * <p>Skipping a command changes all states after that command. A model therefore applies only the
+ * first {@code knownSkips} skips, and ends at the next skip record. The checks use one model for
+ * each such count.
  */
 final class Model {
-  /** Why a command in the log has no answer. */
+  /** Why a command in the log was not applied. */
   enum Refusal {
     REUSED,
     NO_ROOM,
@@ -54,7 +55,7 @@ final class Model {
     try {
       log.lines.subList(0, (int) end).forEach(this::take);
     } catch (IllegalArgumentException pill) {
-      // No machine gets past this command without a further skip.
+      // No state machine gets past this command unless it is skipped too.
     }
   }
 
@@ -110,7 +111,9 @@ final class Model {
     return outcome.equals(outcomes.get(offset));
   }
 
-  /** The offset before which a state has all records; -1 if there is no such state. */
+  /**
+   * The length of the longest log prefix that yields the state with this hash, or -1 if none does.
+   */
   long reach(long hash) {
     return reaches.getOrDefault(hash, -1L);
   }

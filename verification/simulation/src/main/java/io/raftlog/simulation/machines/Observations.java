@@ -14,8 +14,8 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Collects what the clients were told, and checks it against the {@link Model}. Owned by the run's
- * thread.
+ * Collects the results that the clients received, and checks them against the {@link Model}. Owned
+ * by the run's thread.
  */
 final class Observations {
   /** One call of submit. */
@@ -26,13 +26,16 @@ final class Observations {
     /** Whether it is a call of submitUntilAnswered. */
     final boolean repeats;
 
-    /** The committed log's end at the call. */
+    /** The committed end offset at the time of the call. */
     final long fromOffset;
 
     final long calledNanos;
     long completedNanos;
 
-    /** An {@link Answer}, a {@link Model.Refusal} or a fate. */
+    /**
+     * An {@link Answer}, a {@link Model.Refusal} or, for other failures, a {@link
+     * RaftLogException.Fate}.
+     */
     Object outcome = RaftLogException.Fate.UNKNOWN;
 
     Submit(Host host, Command command, boolean repeats, long fromOffset, long calledNanos) {
@@ -53,7 +56,7 @@ final class Observations {
     }
   }
 
-  /** A state that a question saw, which must have all records before an offset. */
+  /** The state that a query saw. It must include all records before {@code atLeast}. */
   record Seen(String kind, Host host, long calledNanos, long hash, long atLeast) {
     @Override
     public String toString() {
@@ -63,19 +66,19 @@ final class Observations {
 
   private record Origin(Command command, String node) {}
 
-  /** The calls that keep their order among each other. */
+  /** Identifies a set of calls whose commands must be applied in call order. */
   private record Lane(Host host, boolean repeats) {}
 
   final List<Submit> submits = new ArrayList<>();
   final List<Seen> states = new ArrayList<>();
 
-  /** Checks that need the whole transcript. */
+  /** Checks that are deferred until the committed log has been read to its end. */
   final List<Runnable> atEnd = new ArrayList<>();
 
   /** The nodes that an operator has overruled, by the offset of the command to skip. */
   private final Map<Long, Set<String>> overruled = new HashMap<>();
 
-  /** The commands whose skip was asked for while the log did not show them as applied. */
+  /** The offsets of commands whose skip was requested before the log marked them as applied. */
   private final Set<Long> unmarked = new HashSet<>();
 
   private final Transcript log;
@@ -94,7 +97,10 @@ final class Observations {
     }
   }
 
-  /** Notes that a call, made when the log had an end, has returned a snapshot's offset. */
+  /**
+   * Schedules a check that a snapshot call returned the offset of a complete snapshot, no lower
+   * than {@code atLeast}, the log's end offset at the time of the call.
+   */
   void wasSaved(long offset, long atLeast) {
     atEnd.add(
         () ->
@@ -145,7 +151,10 @@ final class Observations {
     atEnd.clear();
   }
 
-  /** A call appends at most one record, and none if its fate says so. */
+  /**
+   * Checks that each call appended at most one record, and none if it reported {@code
+   * NOT_APPENDED}.
+   */
   private void checkFates(Map<Origin, List<Long>> offsets) {
     Map<Origin, Integer> allowed = new HashMap<>();
     for (Submit call : submits) {
@@ -168,7 +177,9 @@ final class Observations {
                             .toList()));
   }
 
-  /** Returns whether the outcome still holds after all skips. */
+  /**
+   * Checks a call's outcome against the models, and returns whether it still holds after all skips.
+   */
   private boolean checkOutcome(Submit call, List<Long> offsets, List<Model> models) {
     Predicate<Model> gives =
         model ->
@@ -182,8 +193,9 @@ final class Observations {
   }
 
   /**
-   * Checks that a skip takes a result back only if its machine has lost the state by itself, or was
-   * overruled. Returns whether the result still holds.
+   * Checks that a skip invalidates a result only if the state machine that produced the result had
+   * already lost its state, or was overruled by the operator. Returns whether the result still
+   * holds.
    */
   private boolean checkKept(
       Object result, Host host, long calledNanos, List<Model> models, Predicate<Model> gives) {
@@ -204,7 +216,10 @@ final class Observations {
     return knownSkips == log.skips.size();
   }
 
-  /** The model expires requests by the log's time. This checks them by the clients' time. */
+  /**
+   * Checks that request ids deduplicate retries for the whole expiry time, as the clients measure
+   * it. The model covers only expiry in log time.
+   */
   private void checkExpiries(Set<Submit> takenBack) {
     Map<Command, Long> firstCalls = new HashMap<>();
     Map<Command, Submit> firstAnswered = new HashMap<>();

@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Repairs and updates the machines by the steps of docs/use/state-machines.md. Owned by the run's
- * thread.
+ * Simulates an operator who repairs and upgrades the state machines, as described in
+ * docs/use/state-machines.md. Owned by the run's thread.
  */
 final class Operator {
   private static final long MILLI = 1_000_000;
@@ -46,12 +46,12 @@ final class Operator {
     this.electionNanos = world.settings.replica().electionTimeoutNanos();
   }
 
-  /** An operator who is away makes no repair by itself. */
+  /** Suspends or resumes the periodic repairs. */
   void setAway(boolean away) {
     isAway = away;
   }
 
-  /** Repairs one machine, if it is time to look. */
+  /** Repairs one unhealthy state machine, if the next inspection is due. */
   void maybeRepair() {
     if (isAway || world.now() < nextRepairNanos) {
       return;
@@ -71,7 +71,9 @@ final class Operator {
     }
   }
 
-  /** Whether a machine has stopped, hangs for good, or has a bad snapshot to load or behind it. */
+  /**
+   * Whether a state machine has stopped, hangs permanently, or is affected by a corrupt snapshot.
+   */
   boolean isTroubled(Host host) {
     return host.phase() == StateStatus.Phase.STOPPED
         || host.threads.isStuck()
@@ -82,7 +84,7 @@ final class Operator {
     return host.isDamaged() || (!hosts.hasFaults() && log.isDamaged(log.snapshotOffset()));
   }
 
-  /** A second skip or rebuild would fence the first. */
+  /** Whether a skip or rebuild is in progress. Starting a second one would fence the first. */
   private boolean waitsForACall() {
     return hosts.callable().stream()
         .anyMatch(host -> host.hasOpenCall("skip") || host.hasOpenCall("rebuild"));
@@ -104,7 +106,7 @@ final class Operator {
     }
   }
 
-  /** Asks to skip the command at which a machine has stopped. */
+  /** Requests a skip of the command at which a state machine has stopped. */
   void skip(Host host) {
     skip(host, host.machine.status().nextOffset(), Set.of());
   }
@@ -139,7 +141,10 @@ final class Operator {
         });
   }
 
-  /** Follows a refusal's advice, and overrules the members that it names, or else its own. */
+  /**
+   * Sometimes retries a rejected skip as the error message advises. Overrules the members that the
+   * message names, or the calling member if it names none.
+   */
   private void maybeOverrule(Host host, long offset, String refusal) {
     if (!isAway && refusal.contains("overrule") && random.chance(0.6)) {
       Set<String> named = members(refusal::contains);
@@ -147,15 +152,19 @@ final class Operator {
     }
   }
 
-  /** Rebuilds from a sound snapshot, which the log may have lost, or from the first command. */
+  /**
+   * Rebuilds the state from the first command or from an intact snapshot. The chosen starting point
+   * may already have been trimmed.
+   */
   void rebuild(Host host) {
     List<Long> sound = log.soundSnapshots();
     rebuild(host, sound.get(sound.size() - (int) random.logUniform(1, sound.size())), at -> {});
   }
 
-  /** Hands the new snapshot's offset to an action. */
+  /** Rebuilds the state from an offset, and passes the new snapshot's offset to {@code then}. */
   void rebuild(Host host, long fromOffset, LongConsumer then) {
-    // A rebuild needs code for all commands. It may fail at a bug, and is then tried again.
+    // A rebuild needs code that understands all commands. If it hits a bug, a later repair retries
+    // it.
     boolean restarts =
         host.release.droppedBefore() > 0 || (!host.release.isLenient() && random.chance(0.5));
     Host builder = restarts ? hosts.restart(host, Hosts.Code.COMPLETE) : host;
@@ -174,7 +183,10 @@ final class Operator {
         });
   }
 
-  /** Removes an old command: takes a snapshot, and then restarts one machine after the other. */
+  /**
+   * Deploys a release that drops an old command type: takes a snapshot, and then restarts the state
+   * machines one by one.
+   */
   void release(Host host) {
     clients.snapshot(
         host,

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * order of snapshots, skips and trims. Owned by the run's thread.
  */
 final class Transcript {
-  /** The codes of internal records, as the format fixes them. */
+  /** The type codes of internal records, as defined by the storage format. */
   private static final byte TICK = 1;
 
   private static final byte BEGIN = 2;
@@ -40,15 +40,15 @@ final class Transcript {
   private static final byte RELOAD = 13;
   private static final byte OWN_EXPIRIES = 14;
 
-  /** What the format adds to the offset in the mark of applied commands. */
+  /** The constant that the format adds to an offset when it stores how far commands are applied. */
   private static final long MARK_BASE = 1L << 62;
 
   private static final String SAVE_FAILURES = "machine.log.failedSaves";
 
-  /** What a command counts for, see {@link StateOptions#snapshotBytes}. */
+  /** The overhead that each command counts towards {@link StateOptions#snapshotBytes}. */
   private static final int COMMAND_OVERHEAD_BYTES = 64;
 
-  /** A record; an internal one has no command. */
+  /** A record with its log time and its decoded command, which is null for an internal record. */
   record Line(LogRecord record, long logTimeNanos, @Nullable Command command) {
     /** The node that has submitted the command. */
     String node() {
@@ -56,10 +56,10 @@ final class Transcript {
     }
   }
 
-  /** The decision at an offset to skip a command. */
+  /** A record at {@code offset} that skips the command at {@code commandOffset}. */
   record Skip(long offset, long commandOffset) {}
 
-  /** By offset. */
+  /** All committed records, indexed by offset. */
   final List<Line> lines = new ArrayList<>();
 
   final List<Skip> skips = new ArrayList<>();
@@ -70,7 +70,7 @@ final class Transcript {
   /** The length of each complete snapshot, by its offset. */
   private final Map<Long, Long> lengths = new HashMap<>();
 
-  /** The complete snapshots that the application has damaged. */
+  /** The offsets of the complete snapshots that the application has corrupted. */
   private final Set<Long> damaged = new HashSet<>();
 
   private int parts;
@@ -114,7 +114,10 @@ final class Transcript {
     }
   }
 
-  /** A snapshot at offset 0 has the empty state, and no node loads it. */
+  /**
+   * Processes an internal record. Corruption and reloads of a snapshot at offset 0 are ignored,
+   * because that snapshot holds the empty state and no node loads it.
+   */
   private void addSignal(long offset, ByteBuffer signal) {
     byte code = signal.get();
     long number = signal.getLong();
@@ -207,7 +210,7 @@ final class Transcript {
         || skips.stream().anyMatch(skip -> skip.offset() > snapshotOffset);
   }
 
-  /** The offsets of the commands from one offset to another, which is exclusive. */
+  /** The offsets of the commands from {@code fromOffset} to {@code toOffset}, exclusive. */
   List<Long> commands(long fromOffset, long toOffset) {
     return LongStream.range(fromOffset, toOffset)
         .filter(offset -> lines.get((int) offset).command() != null)
@@ -219,22 +222,22 @@ final class Transcript {
     return snapshotOffset;
   }
 
-  /** The offset before which a machine is known to have applied all commands. */
+  /** The offset before which some state machine is known to have applied all commands. */
   long markedOffset() {
     return markedOffset;
   }
 
-  /** The record after which each request expires at its own time. */
+  /** The offset after which request ids expire individually, rather than in insertion order. */
   long ownExpiriesOffset() {
     return ownExpiriesOffset;
   }
 
-  /** The last record that tells all nodes to load a rebuilt snapshot; -1 for none. */
+  /** The offset of the last record that tells all nodes to load a rebuilt snapshot; -1 for none. */
   long reloadOffset() {
     return reloadOffset;
   }
 
-  /** The parts of the snapshot that was begun last. */
+  /** The number of parts written so far for the most recent snapshot. */
   int parts() {
     return parts;
   }
@@ -251,7 +254,7 @@ final class Transcript {
     return !damaged.isEmpty();
   }
 
-  /** The offsets of the complete snapshots without damage, and 0. */
+  /** The offsets that a rebuild can start from: 0, and every complete, intact snapshot. */
   List<Long> soundSnapshots() {
     return Stream.concat(Stream.of(0L), lengths.keySet().stream())
         .filter(offset -> !isDamaged(offset))

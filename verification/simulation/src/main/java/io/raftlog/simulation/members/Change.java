@@ -1,6 +1,6 @@
 package io.raftlog.simulation.members;
 
-/** The kinds of changes of a cluster's members. */
+/** The kinds of membership changes. */
 public enum Change {
   ADD,
   REMOVE,
@@ -9,6 +9,6 @@ public enum Change {
   ADD_LEARNER,
   REMOVE_LEARNER,
   PROMOTE,
-  /** Adds a node that never answers, so the change must be cancelled. */
+  /** Adds a node that never responds, so the change must be cancelled. */
   ADD_ABSENT
 }

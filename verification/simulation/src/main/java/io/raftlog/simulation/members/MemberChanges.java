@@ -33,10 +33,10 @@ public final class MemberChanges {
   private final double cancelShare;
   private final double faultShare;
 
-  /** The last settled plan. */
+  /** The membership plan after the last completed change. */
   private MemberPlan settled;
 
-  /** The change under way, or null. */
+  /** The change in progress, or null. */
   private @Nullable Goal goal;
 
   private boolean ended;
@@ -134,7 +134,9 @@ public final class MemberChanges {
     }
   }
 
-  /** The plan after a change, or null if there is no node for it. */
+  /**
+   * Returns the plan that results from a random change of this kind, or null if no node qualifies.
+   */
   private @Nullable MemberPlan draw(Change kind) {
     List<NodeId> voters = new ArrayList<>(settled.voters());
     List<NodeId> learners = new ArrayList<>(settled.learners());
@@ -163,7 +165,10 @@ public final class MemberChanges {
     return !from.isEmpty() && to.add(from.remove(random.nextInt(from.size())));
   }
 
-  /** Publishes an unsettled plan. All other nodes of the last plan and of the goal are learners. */
+  /**
+   * Publishes an intermediate plan with the given voters. All other nodes of the current plan and
+   * of the target plan become learners.
+   */
   private void publish(long version, List<NodeId> voters, MemberPlan after) {
     List<NodeId> learners =
         Stream.of(catalog.plan(), after)
@@ -185,7 +190,7 @@ public final class MemberChanges {
     return catalog.plan().voters().contains(SimulatedNetwork.ABSENT);
   }
 
-  /** Takes the next step of the change under way, if it is due. */
+  /** Takes the next step of the change in progress, if it is due. */
   private void advance() {
     if (goal == null) {
       return;
@@ -210,8 +215,8 @@ public final class MemberChanges {
   }
 
   /**
-   * Checks a membership that a leader has just appended. May crash or cut off a node within
-   * moments.
+   * Checks a membership that a leader has just appended. May then crash or partition a node, to
+   * disrupt the change.
    */
   private void appended(SimulatedNode leader, Membership membership) {
     Violation.unless(
@@ -225,7 +230,8 @@ public final class MemberChanges {
   }
 
   /**
-   * Begins no further change, and leaves the one under way as it is. All members learn the plan.
+   * Stops starting and advancing changes. From now on, keeps sending the current plan to all
+   * members.
    */
   public void end() {
     ended = true;
@@ -240,7 +246,7 @@ public final class MemberChanges {
     world.queue.after(timeoutNanos, () -> world.watch(this::spreadForEver));
   }
 
-  /** Whether a quorum of these nodes is enough to carry out the plan: it has all new voters. */
+  /** Whether this quorum includes all new voters, and so can complete the change on its own. */
   public boolean needsOnly(List<SimulatedNode> quorum) {
     List<NodeId> healthy = ids(quorum::contains);
     return catalog.plan().voters().stream()
@@ -256,7 +262,7 @@ public final class MemberChanges {
                 last != null && !last.isJoint() && last.planVersion() == catalog.plan().version());
   }
 
-  /** Takes a step to finish the change under way, and returns whether it is finished. */
+  /** Takes a step to finish the change in progress, and returns whether it is finished. */
   public boolean tryFinish() {
     if (awaitsAbsentNode()) {
       cancel();

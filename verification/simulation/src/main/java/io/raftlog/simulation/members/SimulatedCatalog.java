@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Stands in for the cluster's catalog. Each node learns the plans late, may skip some, and never
- * goes back. Owned by the run's thread.
+ * Stands in for the cluster's catalog. Each node receives the membership plans with a delay and may
+ * miss some, but never receives them out of order. Owned by the run's thread.
  */
 final class SimulatedCatalog {
   private final World world;
@@ -39,7 +39,7 @@ final class SimulatedCatalog {
     return plans.get(plans.size() - 1);
   }
 
-  /** Whether a plan of the membership's version has exactly its voters. */
+  /** Whether a published plan has the same version and the same voters as the membership. */
   boolean hasPlanned(Membership membership) {
     return plans.stream()
         .anyMatch(
@@ -48,7 +48,7 @@ final class SimulatedCatalog {
                     && plan.voters().equals(membership.voterIds()));
   }
 
-  /** Agrees on the next plan. A node that it drops may never learn of it. */
+  /** Publishes the next plan. A node that the plan removes may never receive it. */
   void publish(MemberPlan plan) {
     int position = plans.size();
     plans.add(plan);
@@ -64,7 +64,7 @@ final class SimulatedCatalog {
     }
   }
 
-  /** Tells each running member the newest plan, with a probability. */
+  /** Sends the newest plan to each running member with the given probability. */
   void spread(double probability) {
     for (SimulatedNode node : cluster.members()) {
       if (random.chance(probability)) {
@@ -81,8 +81,9 @@ final class SimulatedCatalog {
   }
 
   /**
-   * An emptied node has only its configuration. If all founders are empty, that would let them form
-   * a second cluster. So the last of them starts with the plan.
+   * Handles a wiped disk, which leaves a node with only its configuration. If all founding members
+   * were wiped, they could bootstrap a second cluster, so the last of them is given the current
+   * plan.
    */
   private void wiped(SimulatedNode node) {
     next[node.number()] = plans.size() - 1;

@@ -5,7 +5,6 @@ import java.util.stream.Stream;
 
 /** Typical bugs of the cluster's agent. The simulator must find every one of them. */
 public final class AgentMutants {
-  /** All of them. */
   public static final List<Mutant> ALL =
       Stream.of(
               Mutant.of(

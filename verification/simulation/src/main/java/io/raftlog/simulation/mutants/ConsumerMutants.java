@@ -10,7 +10,6 @@ public final class ConsumerMutants {
   private static final String READS = "handles/consume/SliceReads.java";
   private static final String WORK = "handles/consume/SliceWork.java";
 
-  /** All of them. */
   public static final List<Mutant> ALL =
       Stream.of(
               Mutant.of(

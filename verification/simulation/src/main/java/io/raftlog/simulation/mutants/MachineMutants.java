@@ -4,10 +4,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Typical bugs of state machines, in our code. {@code MachineTrial} must find every one of them.
+ * Mutants that inject typical state machine bugs. {@code MachineTrial} must find every one of them.
  */
 public final class MachineMutants {
-  /** All of them. */
   public static final List<Mutant> ALL =
       Stream.of(
               Mutant.of(

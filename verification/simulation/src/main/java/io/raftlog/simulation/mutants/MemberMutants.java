@@ -3,9 +3,11 @@ package io.raftlog.simulation.mutants;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Typical bugs of membership changes, in our code. The simulator must find every one of them. */
+/**
+ * Mutants that inject typical bugs into membership changes. The simulator must find every one of
+ * them.
+ */
 public final class MemberMutants {
-  /** All of them. */
   public static final List<Mutant> ALL =
       Stream.of(
               Mutant.of(

@@ -42,8 +42,8 @@ public record Mutant(String name, String bug, boolean slow, String run, List<Edi
   }
 
   /**
-   * Returns this mutant for {@code ForgettingTrial}, as it has an effect only where producers are
-   * forgotten.
+   * Returns this mutant for {@code ForgettingTrial}, as it has an effect only where producers
+   * expire or are evicted.
    */
   Mutant andForgets() {
     return new Mutant(name, bug, slow, "ForgettingTrial", edits);
@@ -63,14 +63,17 @@ public record Mutant(String name, String bug, boolean slow, String run, List<Edi
   }
 
   /**
-   * Returns this mutant for {@code Simulation}, the only run that checks each step of a change of
-   * members.
+   * Returns this mutant for {@code Simulation}, the only run that checks each step of a membership
+   * change.
    */
   Mutant andChangesMembers() {
     return new Mutant(name, bug, slow, "Simulation", edits);
   }
 
-  /** Returns this mutant for {@code OperationsTrial}, the only run with the cluster's agent. */
+  /**
+   * Returns this mutant for {@code OperationsTrial}, which runs whole nodes while an operator
+   * changes the cluster.
+   */
   Mutant andRunsAgents() {
     return new Mutant(name, bug, slow, "OperationsTrial", edits);
   }

@@ -79,7 +79,8 @@ public final class MutantCompiler {
   }
 
   /**
-   * The core's jar contains a relocated protobuf, whereas its class directory uses the original.
+   * Rewrites the protobuf package in a source file if the class path has the core's jar, which
+   * relocates protobuf. The core's class directory uses the original package.
    */
   private static String relocated(String source) {
     String probe = SHADED_PROTOBUF.replace('.', '/') + "/ByteString.class";

@@ -5,7 +5,6 @@ import java.util.stream.Stream;
 
 /** Bugs that lose or duplicate records between the log and a consumer group. */
 public final class QueueMutants {
-  /** All of them. */
   public static final List<Mutant> ALL =
       Stream.of(
               Mutant.of(

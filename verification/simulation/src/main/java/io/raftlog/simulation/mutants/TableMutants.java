@@ -9,7 +9,6 @@ public final class TableMutants {
   private static final String SOURCES =
       "../../../../../../../raftlog-table/src/main/java/io/raftlog/table/internal/";
 
-  /** All of them. */
   public static final List<Mutant> ALL =
       Stream.of(
               Mutant.of(

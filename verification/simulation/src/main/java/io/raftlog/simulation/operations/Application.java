@@ -20,20 +20,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Creates, fills and deletes logs through any member, and remembers what it was told. */
+/** Creates, fills and deletes logs through any member, and records the outcomes. */
 final class Application {
   private static final List<String> NAMES = List.of("topic-a", "topic-b", "topic-c");
   private static final int MAX_LIST = 30;
 
-  /** Zeros, and enough of them to be compressed. */
+  /** The size of a payload, which is all zeros and long enough to be compressed. */
   private static final int PAYLOAD_BYTES = 200;
 
   private static final int KEYS = 12;
 
-  /** Few, since the operator skips each by hand. */
+  /**
+   * The maximum number of records that fail in every handler. It is small, because the operator
+   * must skip each one manually.
+   */
   private static final int MAX_BAD_RECORDS = 4;
 
-  /** The created logs that must exist, and the storage id that each had. */
+  /** The storage id of each log that was created at runtime and must still exist, by name. */
   final Map<String, String> created = new TreeMap<>();
 
   private final World world;
@@ -53,7 +56,10 @@ final class Application {
         random.chance(0.05) ? 10 * Site.MILLI : random.logUniform(100, 3_000) * Site.MILLI;
   }
 
-  /** Creates and deletes logs until the site is healed. Some clusters have no catalog for long. */
+  /**
+   * Creates and deletes logs until the faults end. The interval varies widely between runs, so that
+   * some clusters run without a catalog for a long time.
+   */
   void changeLogs(Script script) {
     long meanNanos = random.logUniform(300 * Site.MILLI, 20 * Site.SECOND);
     while (!site.isHealed) {
@@ -86,7 +92,9 @@ final class Application {
     script.insist("delete " + name, site::members, agent -> agent.logs().delete(name));
   }
 
-  /** Appends to any log of any running node, removed ones too, until the site is healed. */
+  /**
+   * Keeps appending to random logs on random nodes, including removed nodes, until the faults end.
+   */
   void keepAppending() {
     world.queue.after(
         random.exponential(appendNanos),
@@ -113,7 +121,7 @@ final class Application {
     return openAppends.stream().allMatch(Script.Call::hasEnded);
   }
 
-  /** Appends some records, as a producer of its own. */
+  /** Appends a few records under a new producer id. */
   CompletableFuture<?> append(NodeProcess process, Replica log) {
     History history = history(log);
     RecordKey key = new RecordKey("p" + appends++, 0, 0);
@@ -147,7 +155,7 @@ final class Application {
     return random.chance(0.7) ? message.withKey(new byte[] {(byte) random.nextInt(KEYS)}) : message;
   }
 
-  /** Whether every handler throws at a record. */
+  /** Whether a record is a poison pill, for which every handler throws. */
   static boolean isBad(LogRecord record) {
     return !record.payload().hasRemaining();
   }

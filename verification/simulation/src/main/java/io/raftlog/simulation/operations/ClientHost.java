@@ -30,7 +30,7 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
-/** Runs the production endpoint for clients on a simulated member. */
+/** Runs the production server side of the client protocol on a simulated member. */
 final class ClientHost implements Host {
   final ClientPort port;
 

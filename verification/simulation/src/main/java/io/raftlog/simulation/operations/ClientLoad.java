@@ -100,7 +100,10 @@ final class ClientLoad {
     world.check();
   }
 
-  /** Lets calls time out, except a producer's, and gives the group time to move its slices. */
+  /**
+   * Relaxes the checks for a failover: calls other than {@link Producer} appends may fail, records
+   * may be redelivered, and the group gets extra time to reassign its slices.
+   */
   void allowFailover(long seconds) {
     group.boundNanos += seconds * Site.SECOND;
     group.mayRedeliver = true;

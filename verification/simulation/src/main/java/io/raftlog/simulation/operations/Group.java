@@ -22,7 +22,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The consumers of one subscription on all nodes, and its operator. Records what both do. */
+/**
+ * Simulates one consumer group on all nodes, and an operator who seeks, skips and removes its
+ * subscription. Records all calls for {@link GroupHistory}.
+ */
 final class Group {
   /** One call of {@code consume}. */
   record Instance(NodeProcess process, int slices, ConsumerFeed feed) {
@@ -34,7 +37,7 @@ final class Group {
   /**
    * One call of a handler.
    *
-   * @param generation the one that the node knew for the slice at the call
+   * @param generation the slice's generation in the node's table at the time of the call
    * @param returned completes when the handler returns, and fails when it throws
    */
   record Handled(
@@ -45,7 +48,7 @@ final class Group {
       long beganNanos,
       CompletableFuture<Long> returned) {}
 
-  /** A seek, skip or removal. Its future has the offset. */
+  /** A seek, skip or removal by the operator. The future completes with the target offset. */
   record Order(NodeProcess process, Mode mode, CompletableFuture<Long> future) {}
 
   private static final List<Integer> SLICES = List.of(1, 1, 2, 3, 4, 8);
@@ -58,7 +61,7 @@ final class Group {
   final List<Handled> handled = new ArrayList<>();
   final List<Order> orders = new ArrayList<>();
 
-  /** The number that the present release asks for. */
+  /** The slice count that new consumers are configured with. */
   int slices;
 
   private final World world;
@@ -70,7 +73,7 @@ final class Group {
   private final double seeks;
   private final long handlerNanos;
 
-  /** Null for a group of plain consumers. */
+  /** The group's simulated database, or null if its consumers use no external store. */
   private final @Nullable GroupStore store;
 
   Group(World world, Site site, Replica log, String name, boolean hasStore) {
@@ -90,7 +93,10 @@ final class Group {
     this.handlerNanos = random.logUniform(Site.MILLI, 300 * Site.MILLI);
   }
 
-  /** Takes a turn on one node. After the healing, each node keeps one consumer. */
+  /**
+   * Randomly starts or closes consumers, seeks or skips on one node. Once the faults have ended,
+   * each node keeps a consumer running.
+   */
   void step(NodeProcess process, Replica log) {
     if (!site.isHealed && random.chance(churn / 8)) {
       slices = random.pick(SLICES);
@@ -153,7 +159,8 @@ final class Group {
   }
 
   private void handle(NodeProcess process, Replica log, List<LogRecord> records) throws Exception {
-    // Not the consumer's own number, while it brings the old slices to one position.
+    // Use the slice count in the log. It differs from the consumer's configured count while the
+    // group is changing its slice count.
     int count = Math.max(1, log.positions().slicesOf(id).size());
     SubscriptionId slice = id.slice(GroupHistory.sliceOf(records.get(0), count), count);
     Subscribed known = log.positions().get(slice);
@@ -182,7 +189,10 @@ final class Group {
     call.returned().complete(world.now());
   }
 
-  /** A seek may follow at once, and so meet the claims that the first one has caused. */
+  /**
+   * Seeks or removes the subscription. A second seek may follow shortly, to race with the claims
+   * that the first seek triggers.
+   */
   private void seek(NodeProcess process, Replica log) {
     RaftLog calls = process.logs.api(log);
     if (random.chance(0.15)) {

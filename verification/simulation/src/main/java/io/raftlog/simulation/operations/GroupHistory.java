@@ -26,18 +26,18 @@ import java.util.zip.CRC32C;
 
 /**
  * Checks what a group's handlers and its operator have done against the committed log. Owners and
- * positions come from the model {@link Positions}, not from a node's table.
+ * committed offsets come from the model {@link Positions}, not from a node's table.
  */
 final class GroupHistory {
   private record Claimed(SubscriptionId slice, long generation) {}
 
-  /** One claim, and how far its owner has come. */
+  /** One claim of a slice, and its owner's progress. */
   private static final class Owner {
     final String session;
     final long began;
     long committed;
 
-    /** All records of the slice before it are handled. */
+    /** The offset before which all records of the slice have been handled. */
     long handled;
 
     long idleSinceNanos;
@@ -45,7 +45,7 @@ final class GroupHistory {
     /** The slice's confirmed offset after this owner's last commit. */
     long confirmed;
 
-    /** How far the slices of earlier counts had come at the time of the claim. */
+    /** The committed offsets of the slices that earlier slice-count changes have replaced. */
     final Map<SubscriptionId, Long> earlier;
 
     Owner(String session, long began, Map<SubscriptionId, Long> earlier) {
@@ -57,7 +57,7 @@ final class GroupHistory {
     }
   }
 
-  /** A seek in the log, or a call of one. */
+  /** The process and the mode of a seek, by which calls are matched with seeks in the log. */
   private record Sought(String session, Mode mode) {}
 
   private final World world;
@@ -77,7 +77,10 @@ final class GroupHistory {
     log.stream().filter(entry -> entry.header().kind() == EntryKind.RECORDS).forEach(this::add);
   }
 
-  /** The slice of a record, which never changes: stored positions depend on it. */
+  /**
+   * Returns the slice of a record. This mapping must never change, because stored offsets depend on
+   * it.
+   */
   static int sliceOf(LogRecord record, int slices) {
     ByteBuffer key = record.key();
     if (key == null) {
@@ -115,7 +118,10 @@ final class GroupHistory {
     }
   }
 
-  /** Follows the confirmed offsets. The map is empty while the group is not tracked. */
+  /**
+   * Updates the confirmed offsets, which say how far the group's database has committed. The map
+   * stays empty if the log tracks no database for the group.
+   */
   private void followConfirmed(ControlRun.OfSubscription run, boolean wasThere) {
     boolean isTracked =
         wasThere
@@ -141,7 +147,8 @@ final class GroupHistory {
           .add(seek.position());
     } else if (run instanceof ControlRun.Claim claim && slice.group().equals(group.id)) {
       long position = positions.of(group.id).getOrDefault(slice, -1L);
-      // The note of a wait has too few random bits to name a process, but only an owner writes it.
+      // The nonce of a claim that records a backoff has too few random bits to identify its
+      // process. Only the current owner writes such a claim, so use that owner's session.
       Owner previous = owners.get(new Claimed(slice, claim.replaces()));
       String session = sessionOf(claim.nonce());
       session = session.isEmpty() && previous != null ? previous.session : session;
@@ -206,7 +213,7 @@ final class GroupHistory {
 
   /** The first unhandled record of a slice from an offset on, or the end of the log. */
   private long next(SubscriptionId slice, Owner owner, long from) {
-    // The name of one of several slices is a mark, and then count/index/group.
+    // With several slices, a slice's name is a marker character followed by count/index/group.
     String[] parts =
         slice.equals(group.id)
             ? new String[] {"1", "0"}
@@ -230,7 +237,10 @@ final class GroupHistory {
                     && sliceOf(record, old.getKey().sliceCount()) == old.getKey().sliceIndex());
   }
 
-  /** A call has at most one seek in the log, and one that has succeeded has exactly one. */
+  /**
+   * Checks that each operator call put at most one seek into the log, and exactly one if it
+   * succeeded.
+   */
   private void checkOrders() {
     Map<Sought, Integer> unsure = new HashMap<>();
     for (Group.Order order : group.orders) {
@@ -243,7 +253,7 @@ final class GroupHistory {
               || failure instanceof IllegalArgumentException,
           "FailsAsDocumented",
           () -> sought + " failed with " + failure);
-      // The removal of a plain subscription is no seek.
+      // Removing an unsliced subscription writes no seek, so removals need not have one.
       if (failure != null || !order.future().isDone() || order.mode() == Mode.REMOVE) {
         unsure.merge(sought, 1, Integer::sum);
       } else {
@@ -262,7 +272,7 @@ final class GroupHistory {
                 () -> "%s: the log has %s too often, to %s".formatted(group, sought, left)));
   }
 
-  /** Checks that a node has the slices and positions that the log gives. */
+  /** Checks that a node's slices and offsets match the model's replay of the log. */
   void checkTable(NodeId node, Replica log) {
     Map<SubscriptionId, Long> table =
         log.positions().slicesOf(group.id).stream()

@@ -15,14 +15,17 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Runs groups of consumers on the logs, and checks that they settle. */
+/** Runs consumer groups on the logs, and checks that they catch up and become idle. */
 final class Groups {
   private static final long STEP_NANOS = 100 * Site.MILLI;
 
-  /** Longer than a lease. */
+  /** How long idle groups must write nothing. This is longer than any consumer's lease. */
   private static final long IDLE_NANOS = 3_200 * Site.MILLI;
 
-  /** The last outage and the leases of ended processes may disturb the first waits. */
+  /**
+   * The number of attempts to observe an idle period. The last outage and the expiring leases of
+   * dead processes may still cause writes during the first attempts.
+   */
   private static final int IDLE_WAITS = 4;
 
   private final World world;
@@ -37,7 +40,7 @@ final class Groups {
     this.random = world.newRandom();
   }
 
-  /** Gives each group turns on each running node, removed ones too. */
+  /** Keeps driving every group on every running node, including removed nodes. */
   void keepConsuming() {
     world.queue.after(
         random.exponential(STEP_NANOS),
@@ -66,7 +69,10 @@ final class Groups {
                 .toList());
   }
 
-  /** Waits until the groups of these logs are idle, checks what they have done, and closes all. */
+  /**
+   * Waits until the groups of these logs are idle, checks their histories, and closes all
+   * consumers.
+   */
   void checkAndClose(Script script, Set<String> names) {
     NodeProcess witness = site.members().get(0).process().orElseThrow();
     List<Group> groups =

@@ -9,13 +9,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** The operator's changes of members, as docs/operate/logs-and-members.md describes them. */
+/** The operator's membership changes, as docs/operate/logs-and-members.md describes them. */
 final class MemberWork {
   private final Site site;
   private final Script script;
   private final SeededRandom random;
 
-  /** The logs that the builders of the present release name. */
+  /** The statically configured logs of the current application release. */
   private final Set<String> release;
 
   MemberWork(Site site, Script script, Set<String> release) {
@@ -34,7 +34,7 @@ final class MemberWork {
     return site.where(one -> one.role == Server.Role.UNUSED || one.role == Server.Role.REMOVED);
   }
 
-  /** Empties a server, and configures it with some of the members. */
+  /** Wipes a spare server, and configures it with some of the members. */
   private Server prepare() {
     Server server = random.pick(spares());
     server.empty();
@@ -62,7 +62,7 @@ final class MemberWork {
     assign(server, role);
   }
 
-  /** Gives a learner the vote, or takes it from a voter. */
+  /** Promotes a learner to a voter, or demotes a voter to a learner. */
   void changeRole(Server server) {
     Server.Role role = server.role == Server.Role.VOTER ? Server.Role.LEARNER : Server.Role.VOTER;
     script.note("changeRole", server.id + " to " + role);
@@ -80,7 +80,7 @@ final class MemberWork {
     maybeUpdateLists();
   }
 
-  /** Adds a server that never starts, and gives that up. */
+  /** Begins to add a server that never starts, and then cancels the change. */
   void addAndCancel() {
     Server server = prepare();
     script.note("cancel", server.id);
@@ -127,7 +127,7 @@ final class MemberWork {
         agent -> call.apply(agent.members()));
     server.role = Server.Role.REMOVED;
     if (random.chance(0.5)) {
-      server.switchOn(); // a lost machine may return
+      server.switchOn(); // a host that was believed lost may come back
     }
   }
 
@@ -135,7 +135,10 @@ final class MemberWork {
     script.insist(what, site::members, agent -> call.apply(agent.members()));
   }
 
-  /** Some operators forget that. A node must have learned of the catalog first. */
+  /**
+   * Updates the configured member lists, but only half of the time, because operators forget this
+   * step. Skips nodes that have not caught up with the catalog.
+   */
   private void maybeUpdateLists() {
     if (random.chance(0.5)) {
       site.members().stream()

@@ -7,7 +7,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 
-/** Runs the parts of this package: first under faults, then until the cluster has settled. */
+/**
+ * Runs an application, consumer groups and an operator against whole nodes, first under faults and
+ * then until the cluster has settled.
+ */
 public final class Operations {
   private static final long STEP_NANOS = 100 * Site.MILLI;
 
@@ -51,7 +54,7 @@ public final class Operations {
     script.start(
         () -> {
           operator.work();
-          // The application's own waits end the run if they take too long.
+          // No time limit is needed here, because the application's script enforces its own.
           while (!users.isDone()) {
             script.sleep(Site.SECOND);
           }

@@ -8,17 +8,18 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Changes members, disks and releases, one procedure at a time. Before a disk is lost, the operator
- * waits until the members are ready, and knows nothing else of them.
+ * Simulates an operator who changes the membership, replaces disks and deploys releases, one
+ * procedure at a time. Before discarding a disk, the operator relies only on the members' readiness
+ * checks.
  */
 final class Operator {
-  /** A log of the first release, which a later one creates at run time. */
+  /** A log that the first release configures statically, and a later release creates at runtime. */
   private static final String OLD_LOG = "legacy";
 
-  /** Logs that a release adds: before and after the builder's first log. */
+  /** Logs that later releases add. Their names sort before and after those of the initial logs. */
   private static final List<String> NEW_LOGS = List.of("audit", "payments");
 
-  /** The logs that the builders of the present release name. */
+  /** The statically configured logs of the current application release. */
   final SortedSet<String> release = new TreeSet<>();
 
   private final Site site;
@@ -52,7 +53,7 @@ final class Operator {
     }
   }
 
-  /** Works until the site is healed. */
+  /** Performs random procedures until the faults end. */
   void work() {
     awaitReady();
     while (!site.isHealed) {
@@ -113,13 +114,17 @@ final class Operator {
     script.note("newDisk", member.id);
     member.empty();
     if (member.members.size() == 1) {
-      members.listAllMembers(member); // alone, it waits only briefly for its cluster
+      // A wiped node that lists only itself would wait just briefly for its cluster.
+      members.listAllMembers(member);
     }
     member.switchOn();
     awaitReady();
   }
 
-  /** One member is down while the disks of the others are replaced. At its return it calls. */
+  /**
+   * Replaces the disks of most voters while one member is down. Then restarts that member, and
+   * immediately creates a log through it.
+   */
   private void newDisksWithout(Server absent) {
     application.create(script, "before", site::members);
     awaitReady();
@@ -136,7 +141,7 @@ final class Operator {
     application.create(script, "after", () -> List.of(absent));
   }
 
-  /** Closes a member, which its supervisor starts with the present release. */
+  /** Closes a member. Its supervisor then restarts it with the current release. */
   private void restart(Server member) {
     script.note("restart", member.id);
     member.logs.clear();
@@ -150,13 +155,16 @@ final class Operator {
     }
   }
 
-  /** Rolls out a release that names one more log, which may have been created and deleted once. */
+  /**
+   * Rolls out a release with one more statically configured log. Sometimes a log of that name is
+   * first created and deleted at runtime.
+   */
   private void addLog(String name, Server member, boolean mayLoseMember) {
     if (random.chance(0.6)) {
       application.create(script, name, site::members);
       application.delete(script, name);
       for (Server server : site.members()) {
-        // A node that has missed the deletion would refuse the release.
+        // A node that has missed the deletion would refuse to start with the new release.
         script.insist("delete " + name, () -> List.of(server), agent -> agent.logs().delete(name));
       }
     }
@@ -178,7 +186,10 @@ final class Operator {
     }
   }
 
-  /** Rolls out a release that creates a log of the old builders at its start. */
+  /**
+   * Rolls out a release that calls {@code createLog} at startup for a log that the previous release
+   * configured statically.
+   */
   private void createOldLog() {
     awaitReady();
     script.note("createOldLog", OLD_LOG);
@@ -195,7 +206,10 @@ final class Operator {
     application.create(script, OLD_LOG, site::members);
   }
 
-  /** Empties all voters beside a learner. They list all members, so they must form nothing. */
+  /**
+   * Wipes all voters while a learner keeps its data. Their member lists include the learner, so
+   * they must not bootstrap the logs again.
+   */
   void loseAllVoters() {
     if (site.with(Server.Role.LEARNER).isEmpty()) {
       return;

@@ -5,7 +5,9 @@ import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.World;
 import java.util.List;
 
-/** Crashes, closes and pauses nodes, and cuts links, until the site is healed. */
+/**
+ * Randomly crashes, closes and pauses nodes, and cuts links, until {@link Site#isHealed} is set.
+ */
 final class Outages {
   static final long LONGEST_NANOS = 5 * Site.SECOND;
 

@@ -6,7 +6,9 @@ import io.raftlog.simulation.cluster.World;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Checks for one group that no old owner of a slice begins a call after the next owner has. */
+/**
+ * Checks that a slice's previous owner starts no handler call after the next owner has started one.
+ */
 final class OwnerOrder {
   private record Call(String session, long generation) {}
 
@@ -17,7 +19,7 @@ final class OwnerOrder {
     this.world = world;
   }
 
-  /** Records the start of a handler call, with the claim's generation that its process knows. */
+  /** Records the start of a handler call, with the slice's generation as its process knows it. */
   void begins(SubscriptionId slice, String session, long generation) {
     Call newest = newestBySlice.get(slice);
     if (newest == null || generation >= newest.generation) {

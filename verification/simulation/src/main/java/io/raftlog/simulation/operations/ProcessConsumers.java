@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** What the consumers of one process get from it: threads, small reads, and the network. */
+/** Provides the consumers of one process with simulated threads, timers, reads and messaging. */
 final class ProcessConsumers implements ConsumerPorts, DeliveryThreads, TaskTimer {
   /** The share of deliveries whose handler may take time. Each needs a real thread. */
   private static final double SLOW_SHARE = 0.15;
@@ -86,7 +86,10 @@ final class ProcessConsumers implements ConsumerPorts, DeliveryThreads, TaskTime
     return process.findLog(logId).map(log -> log);
   }
 
-  /** Members read few records, so that their slices drift apart. Clients must fill their links. */
+  /**
+   * Limits reads on members to a few records, so that the slices drift apart. Reads on clients are
+   * not limited, because they must be able to saturate their links.
+   */
   @Override
   public CompletableFuture<ReadResult> read(
       LogPort log,
@@ -156,7 +159,9 @@ final class ProcessConsumers implements ConsumerPorts, DeliveryThreads, TaskTime
     running = null;
   }
 
-  /** Lets time pass in a handler, if its delivery has a thread. */
+  /**
+   * Lets time pass in a handler, if its delivery runs on a real thread and faults are still active.
+   */
   void maybeSleep(long nanos) {
     if (running != null && !site.isHealed) {
       sleep(nanos);
@@ -190,7 +195,7 @@ final class ProcessConsumers implements ConsumerPorts, DeliveryThreads, TaskTime
 
   @Override
   public void clearInterrupt() {
-    // The thread may be the simulator's.
+    // Do nothing, because the current thread may be the simulator's own.
   }
 
   @Override

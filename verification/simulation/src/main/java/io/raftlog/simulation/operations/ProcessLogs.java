@@ -48,10 +48,13 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The logs of one process, run by the shipped scheduler on simulated threads. */
+/** The logs of one process, run by the production scheduler on simulated threads. */
 final class ProcessLogs implements LogHost {
 
-  /** Far less than a real node's, since the entries of a run are short. */
+  /**
+   * The minimum size of an entry to compress. It is far lower than in production, because simulated
+   * entries are short.
+   */
   private static final int MIN_COMPRESSED_BYTES = 256;
 
   private static final long HEAP_BYTES = 1L << 30;
@@ -278,7 +281,7 @@ final class ProcessLogs implements LogHost {
             LogOptions.DEFAULT_MAX_PAYLOAD_BYTES,
             callbacks,
             machineThreads);
-    // Small, so that empty nodes also load the catalog from a snapshot.
+    // Use a small snapshot threshold, so that wiped nodes also load the catalog from a snapshot.
     StateOptions drawn = options.withSnapshotBytes(random.logUniform(1 << 10, 1 << 18));
     ReplicatedMachine<S> machine =
         new ReplicatedMachine<>(log, factory, drawn, new RequestHeap(Long.MAX_VALUE));

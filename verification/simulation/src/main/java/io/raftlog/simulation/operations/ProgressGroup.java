@@ -57,13 +57,13 @@ final class ProgressGroup {
   /** Runs for each record in a member's handler, and may throw or block. */
   BiConsumer<NodeProcess, LogRecord> behavior = (process, record) -> {};
 
-  /** How long a record without an excuse may wait. */
+  /** How long a record may stay unhandled, unless an {@link Excuse} covers it. */
   long boundNanos = PROMPT_NANOS;
 
   /** Whether an owner may lose a slice before it has committed its offset. */
   boolean mayRedeliver;
 
-  /** The offset of the only record that must become a dead letter, or -1. */
+  /** The offset of the only record that must go to the dead-letter log, or -1. */
   long deadOffset = -1;
 
   private final World world;
@@ -74,7 +74,7 @@ final class ProgressGroup {
   private final Set<Long> finished = new HashSet<>();
   private final Map<Byte, Long> lastOffsetByKey = new HashMap<>();
 
-  /** The unfinished records, and since when each has had no excuse. */
+  /** The unhandled records, each with the time when it was acknowledged or last excused. */
   private final Map<Job, Long> waiting = new LinkedHashMap<>();
 
   private @Nullable Excuse excuse;
@@ -92,7 +92,7 @@ final class ProgressGroup {
     return Objects.requireNonNull(record.key()).duplicate().get();
   }
 
-  /** Starts an instance on each process that has never had one. */
+  /** Starts a consumer on each running process that has never had one. */
   void joinNewProcesses() {
     feeds.keySet().removeIf(process -> !process.isAlive());
     site.running().stream().filter(process -> !feeds.containsKey(process)).forEach(this::consume);
@@ -185,7 +185,10 @@ final class ProgressGroup {
     excuse = new Excuse(covers, world.now() + graceNanos, isReported);
   }
 
-  /** Lets some records wait behind a running handler. They must only be counted as lag. */
+  /**
+   * Lets some records wait behind a running handler. They must count as lag, but no cause needs to
+   * be reported.
+   */
   void excuseAsLag(Predicate<Job> covers) {
     excuse(covers, 0, () -> true);
   }

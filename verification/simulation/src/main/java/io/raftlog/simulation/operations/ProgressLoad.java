@@ -120,7 +120,10 @@ final class ProgressLoad {
     return call.join();
   }
 
-  /** Lets time pass. Appends must still succeed afterwards, or the groups had nothing to do. */
+  /**
+   * Lets time pass, and then waits for another successful append. Without appends, the groups would
+   * pass the progress checks trivially.
+   */
   void runFor(long seconds) {
     script.sleep(seconds * Site.SECOND);
     int before = acknowledged;

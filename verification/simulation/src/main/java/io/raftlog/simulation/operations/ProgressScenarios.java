@@ -45,7 +45,7 @@ public final class ProgressScenarios {
           new Scenario("isolatedLeader", ProgressScenarios::isolatedLeader),
           new Scenario("ownerUnheardByNewLeader", ProgressScenarios::ownerUnheardByNewLeader));
 
-  /** This many consecutive seeds run each scenario once. */
+  /** The number of scenarios. Any run of this many consecutive seeds covers each scenario once. */
   public static final int COUNT = ALL.size();
 
   private static final long FOREVER_NANOS = 3_600 * Site.SECOND;
@@ -68,7 +68,7 @@ public final class ProgressScenarios {
     this.random = world.newRandom();
     this.load = new ProgressLoad(world, site, script, name);
     this.group = load.group;
-    site.isHealed = true; // the scenario's fault is the only one
+    site.isHealed = true; // disable random faults
   }
 
   /** Runs the scenario that a seed selects, and throws the first violation. */
@@ -126,7 +126,10 @@ public final class ProgressScenarios {
     unblock.run();
   }
 
-  /** Calls that outlast the lease are no reason to redeliver, or to hold up other slices. */
+  /**
+   * Runs a slow handler call. Outlasting the lease must not cause a redelivery or hold up other
+   * slices.
+   */
   private void slowHandler() {
     site.handlersMayBlock = true;
     startWithDeadLetters();
@@ -137,7 +140,9 @@ public final class ProgressScenarios {
     requireCallsAtMost(1);
   }
 
-  /** Every call hangs on one instance. No record is to blame, so none may become a dead letter. */
+  /**
+   * Every call hangs on one instance. No record is to blame, so none may go to the dead-letter log.
+   */
   private void handlerTimeout() {
     site.handlersMayBlock = true;
     group.options = group.options.withHandlerTimeout(HANDLER_TIMEOUT);
@@ -160,7 +165,7 @@ public final class ProgressScenarios {
     Duration timeout = random.chance(0.2) ? Duration.ofSeconds(35) : HANDLER_TIMEOUT;
     group.options = group.options.withHandlerTimeout(timeout);
     startWithDeadLetters();
-    // A failed batch uses no attempt, and each timeout may move the slice.
+    // A failed batch does not count as an attempt, and each timeout may move the slice.
     int calls = group.options.attempts() + 1;
     group.boundNanos += calls * (timeout.toNanos() + ProgressGroup.PROMPT_NANOS);
     awaitDeadLetter(ProgressScenarios::hang);
@@ -241,7 +246,7 @@ public final class ProgressScenarios {
             .offset();
     expectUnwritableDeadLetter();
     site.members().forEach(server -> server.space = space(DiskSpace.Level.OK));
-    group.boundNanos += 5 * Site.SECOND; // the longest backoff of a dead letter
+    group.boundNanos += 5 * Site.SECOND; // the maximum backoff of a dead-letter append
   }
 
   private void deadLetterTooLarge() {
@@ -262,7 +267,7 @@ public final class ProgressScenarios {
   private void expectUnwritableDeadLetter() {
     group.excuse(this::isInSpecialSlice, 8 * Site.SECOND, () -> group.isBlockedBy("dead letter"));
     script.sleep(18 * Site.SECOND);
-    requireCallsAtMost(group.options.attempts() + 1); // a failed batch uses no attempt
+    requireCallsAtMost(group.options.attempts() + 1); // a failed batch is not counted as an attempt
   }
 
   /** A rolling update raises the slice count while one key has a backlog of a minute. */
@@ -321,7 +326,7 @@ public final class ProgressScenarios {
     load.runFor(6);
   }
 
-  /** The pause also applies to an instance that starts during it. */
+  /** Pauses the group, and checks that the pause also applies to a restarted instance. */
   private void pause() {
     load.start();
     NodeProcess operator = any(process -> true);
@@ -349,7 +354,10 @@ public final class ProgressScenarios {
     load.await("the resumption", log(operator).resume(group.name));
   }
 
-  /** The record gets all its attempts and backoffs, and frequent restarts do not postpone it. */
+  /**
+   * Restarts the owner of a failing record repeatedly. The record must get all its attempts and
+   * backoffs, and the restarts must not postpone it indefinitely.
+   */
   private void restartsDuringBackoff() {
     Duration backoff = Duration.ofMillis(random.between(1_000, 12_000));
     group.options = group.options.withBackoff(backoff, backoff).withMaxBatch(1);
@@ -382,7 +390,10 @@ public final class ProgressScenarios {
         () -> "a dead letter after %d of %d attempts".formatted(specialCalls, attempts));
   }
 
-  /** Each call outlasts the close of its node. That is no crash, so no slice becomes suspect. */
+  /**
+   * Restarts the owner's node during handler calls that outlast the shutdown. A graceful shutdown
+   * must not be mistaken for a crash caused by the record.
+   */
   private void restartsDuringSlowCalls() {
     site.handlersMayBlock = true;
     startWithDeadLetters();
@@ -403,7 +414,7 @@ public final class ProgressScenarios {
     load.runFor(8);
   }
 
-  /** Closes and starts the owner of the special slice: its node, or only its consumer. */
+  /** Gracefully restarts the owner of the special key's slice: its node, or only its consumer. */
   private void restartInOrder(boolean isWholeNode) {
     NodeProcess owner = ownerOfSpecialSlice();
     script.note("restart", owner.session());
@@ -420,7 +431,7 @@ public final class ProgressScenarios {
     }
   }
 
-  /** The leader owns a backlog when it loses its majority, or is paused. */
+  /** Isolates the leader, and sometimes pauses it, while its consumer works through a backlog. */
   private void isolatedLeader() {
     NodeProcess owner = startBacklog();
     lead(owner);
@@ -436,7 +447,8 @@ public final class ProgressScenarios {
   }
 
   /**
-   * The owner of a backlog keeps its lease, until a node that cannot hear it becomes the leader.
+   * Transfers the leadership to a node that cannot hear the owner of a backlog, while that owner
+   * still holds its lease.
    */
   private void ownerUnheardByNewLeader() {
     NodeProcess owner = startBacklog();
@@ -451,7 +463,10 @@ public final class ProgressScenarios {
     endPartitionLater();
   }
 
-  /** Gives the special slice work for a long time, and returns its owner. */
+  /**
+   * Starts the load, creates a long backlog for the special key, and returns the owner of its
+   * slice.
+   */
   private NodeProcess startBacklog() {
     site.handlersMayBlock = true;
     group.options = group.options.withMaxBatch(1);
@@ -505,7 +520,10 @@ public final class ProgressScenarios {
         };
   }
 
-  /** Appends a record that triggers an action in the handler, and does not fit the small log. */
+  /**
+   * Appends a record that triggers an action in the handler, and is too large for {@link
+   * Site#SMALL_LOG}.
+   */
   private ProgressGroup.Job appendSpecial(NodeProcess producer, Consumer<NodeProcess> action) {
     onSpecial(action);
     return load.await(
@@ -514,11 +532,12 @@ public final class ProgressScenarios {
   }
 
   /**
-   * Appends a special record, and waits until it is a dead letter or has exceeded the group's
-   * bound.
+   * Appends a record with the special key, and waits until it is in the dead-letter log. The
+   * progress check ends the run if that takes too long.
    */
   private void awaitDeadLetter(Consumer<NodeProcess> action) {
-    // The owner might crash before it has seen the acknowledgement.
+    // Append through another node, because the owner might crash before it sees the
+    // acknowledgement.
     int slice = specialSlice();
     group.deadOffset =
         appendSpecial(any(process -> !group.slicesOf(process).contains(slice)), action).offset();
@@ -535,7 +554,10 @@ public final class ProgressScenarios {
     return job.slice(group.options.slices()) == specialSlice();
   }
 
-  /** Uses the current slice count, even if the options change later. */
+  /**
+   * Lets the records in the special key's slice wait. The slice is determined from the current
+   * slice count, even if the options change later.
+   */
   private void excuseSpecialSliceAsLag() {
     int count = group.options.slices();
     int slice = specialSlice();

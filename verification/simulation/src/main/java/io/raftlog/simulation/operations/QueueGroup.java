@@ -73,9 +73,9 @@ final class QueueGroup {
   }
 
   /**
-   * Follows the advice for a group that is blocked at trimmed records. That happens when a trim
-   * overtakes a new group and its creator crashes. It must not cost a record that the group is
-   * owed.
+   * Skips trimmed records that block the group, as an operator would. A group gets blocked like
+   * this if a trim overtakes its creation and its creator crashes. The skip must not lose any
+   * offset in {@link #owed}.
    */
   void skipTrimmed(NodeProcess process) {
     RaftLog log = process.log(logId);

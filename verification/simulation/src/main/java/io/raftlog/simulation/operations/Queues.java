@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /**
  * Creates consumer groups on three members while records are appended and trimmed, and nodes and
- * links fail. Uses only the public API, with producers and dead letters.
+ * links fail. Uses only the public API, with producers and a dead-letter log.
  */
 public final class Queues {
   static final String DEAD_LETTERS = "failed";

@@ -157,7 +157,10 @@ final class Rules {
     HistoryCheckers.ALL.forEach(checker -> checker.check(application.history(log), records));
   }
 
-  /** A removed node learns of its removal only from a member that it calls. */
+  /**
+   * Whether a removed node is still unaware of its removal, although it contacts a current member.
+   * A node that contacts no member cannot find out.
+   */
   private boolean believesItIsAMember(Server removed) {
     return removed
         .process()

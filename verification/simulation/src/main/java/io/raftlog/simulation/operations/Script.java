@@ -21,8 +21,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a procedure that is written step by step, with waits. Once the site is healed, each wait has
- * a time limit.
+ * Runs sequential, blocking test code in virtual time. Once the faults have ended, each wait has a
+ * time limit.
  */
 final class Script {
   private static final long POLL_NANOS = 20 * Site.MILLI;
@@ -89,7 +89,7 @@ final class Script {
     Objects.requireNonNull(steps).suspend();
   }
 
-  /** Waits for a condition. If that takes too long, the rule is broken. */
+  /** Waits for a condition, and reports a violation of {@code rule} if the wait times out. */
   void await(String rule, Supplier<String> what, BooleanSupplier condition) {
     if (!condition.getAsBoolean()) {
       poll(rule, what, condition, 0);
@@ -122,7 +122,7 @@ final class Script {
     }
   }
 
-  /** Makes a call on one of some servers, as soon as one of them runs. */
+  /** Waits until one of the given servers is running, and starts a call on it. */
   Call begin(
       String what, Supplier<List<Server>> on, Function<ClusterAgent, CompletableFuture<?>> call) {
     Supplier<List<NodeProcess>> running =
@@ -154,14 +154,18 @@ final class Script {
     return call.hasSucceeded();
   }
 
-  /** Repeats a call until it succeeds, as the docs say, and returns the process that did it. */
+  /**
+   * Retries a call until it succeeds, as the docs advise, and returns the process on which it
+   * succeeded.
+   */
   NodeProcess insist(
       String what, Supplier<List<Server>> on, Function<ClusterAgent, CompletableFuture<?>> call) {
     long hopeNanos = world.now();
     Call last = begin(what, on, call);
     for (int failures = 1; !end(last); failures++) {
       hopeNanos = site.isHealed ? hopeNanos : world.now();
-      // Without a log in the builder, one call may take 30 seconds.
+      // Allow at least three attempts. On a node without a statically configured log, a single call
+      // may take 30 seconds.
       if (world.now() - hopeNanos >= PATIENCE_NANOS && failures > 2) {
         throw new Violation(
             "EveryCallCanSucceed", what + " fails with " + Futures.failureOf(last.future()) + site);

@@ -12,12 +12,14 @@ import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** A machine with a disk and a configuration, whose supervisor starts a process that has ended. */
+/**
+ * A simulated host with a disk, a node configuration, and a supervisor that restarts its process.
+ */
 final class Server {
-  /** What the operator has made of a server. */
+  /** The role that the operator has assigned to a server. */
   enum Role {
     UNUSED,
-    /** It is being added or removed. */
+    /** The server is being added or removed. */
     CHANGING,
     VOTER,
     LEARNER,
@@ -26,7 +28,7 @@ final class Server {
 
   final NodeId id;
 
-  /** The members and logs of the builder, for the next start. */
+  /** The configured member list. Like {@link #logs}, it takes effect at the next start. */
   final SortedSet<NodeId> members = new TreeSet<>();
 
   final SortedSet<String> logs = new TreeSet<>();

@@ -31,7 +31,7 @@ final class Site {
   /** Logs whose names start with this prefix keep only the records that a subscription needs. */
   static final String QUEUE = "queue-";
 
-  /** The other bits of a claim's nonce count delivery attempts. */
+  /** Masks the random part of a claim's nonce. The other bits count delivery attempts. */
   static final long RANDOM_BITS_OF_NONCE = (1L << 30) - 1;
 
   private static final int SERVERS = 7;
@@ -44,7 +44,7 @@ final class Site {
   final MemoryNetwork network = new MemoryNetwork();
   final List<Server> servers = new ArrayList<>();
 
-  /** The process that has drawn each nonce of a consumer. */
+  /** The process that generated each consumer nonce, by the nonce's random bits. */
   final Map<Long, String> sessionByNonce = new HashMap<>();
 
   /** Returns the permissions of a token. Null if the members serve no clients. */
@@ -61,7 +61,7 @@ final class Site {
   /** The servers that receive heartbeats, but no entries. */
   final Set<NodeId> starved = new HashSet<>();
 
-  /** A server with 160 to 300 ms of round trip to all others. */
+  /** The server that, in half of the runs, has a round-trip time of 160 to 300 ms to all others. */
   private final NodeId far;
 
   private final long farNanos;
@@ -114,7 +114,7 @@ final class Site {
     return where(Server::isMember);
   }
 
-  /** The processes that take calls now. */
+  /** The processes that can accept calls now. */
   List<NodeProcess> running() {
     return servers.stream()
         .flatMap(server -> server.process().stream())

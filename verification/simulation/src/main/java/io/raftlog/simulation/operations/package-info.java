@@ -1,7 +1,8 @@
 /**
- * Whole nodes in the simulator, with their agent, catalog and scheduler, and the people who use
- * them. Start with {@link io.raftlog.simulation.operations.Operations}. Only {@link
- * io.raftlog.simulation.OperationsTrial} depends on it.
+ * Whole nodes in the simulator, with their agent, catalog and scheduler, and simulated
+ * applications, clients and operators. Start with {@link
+ * io.raftlog.simulation.operations.Operations}. Only the runs, such as {@link
+ * io.raftlog.simulation.OperationsTrial}, depend on this package.
  */
 @NullMarked
 package io.raftlog.simulation.operations;

@@ -91,7 +91,10 @@ public final class TableWorkload implements AutoCloseable {
     checkLeadersAmong(others);
   }
 
-  /** The two leases begin when these members have read the map, which needs a majority. */
+  /**
+   * Checks that every election gets a leader among these members within two lease periods. The time
+   * starts once all of them have read the map, which proves that a majority is available.
+   */
   private void checkLeadersAmong(List<TableHost> members) {
     List<TableHost> unread = new ArrayList<>(members);
     members.forEach(host -> readUntilSuccess(host, unread));

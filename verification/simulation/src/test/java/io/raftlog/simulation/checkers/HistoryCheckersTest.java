@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** One history that must not pass for each anomaly, beside one that must. */
+/** Checks that the history checkers detect each kind of anomaly, and accept valid histories. */
 class HistoryCheckersTest {
   private static final RecordKey A0 = new RecordKey("a", 0, 0);
   private static final RecordKey A1 = new RecordKey("a", 1, 0);

@@ -10,12 +10,18 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The linear check against an exhaustive search for an order, on many small random histories. */
+/**
+ * Compares the linear-time linearizability check with an exhaustive search, on many small random
+ * histories.
+ */
 @Tag("scaled")
 class RealTimeOrderTest {
   private static final int HISTORIES = Effort.choose(20_000, 200_000, 200_000);
 
-  /** An append or linearizable read between its call and its return; a read has no record. */
+  /**
+   * An append or a linearizable read, with its call and return times. {@code record} is -1 for a
+   * read.
+   */
   private record Op(long invoked, long returned, boolean acknowledged, int record, int end) {}
 
   @Test
@@ -41,7 +47,7 @@ class RealTimeOrderTest {
       times.add(t);
     }
     if (random.nextInt(3) > 0) {
-      // Mostly in order, or hardly any history would be linearizable.
+      // Keep the times mostly in order, or hardly any history would be linearizable.
       for (int swaps = 0; swaps < times.size(); swaps++) {
         int at = random.nextInt(times.size() - 1);
         Collections.swap(times, at, at + 1);
@@ -62,8 +68,8 @@ class RealTimeOrderTest {
 
   /**
    * Whether the remaining operations can happen in some order that agrees with when they were
-   * called and returned. All records are in the log, so all appends happen, those without an answer
-   * at any time after their call.
+   * called and returned. All records are in the log, so every append takes effect. An
+   * unacknowledged append may do so at any time after its call.
    */
   private static boolean search(List<Op> ops, boolean[] done, int end, int records) {
     boolean allDone = true;

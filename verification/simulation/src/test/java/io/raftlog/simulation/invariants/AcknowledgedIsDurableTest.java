@@ -57,7 +57,10 @@ class AcknowledgedIsDurableTest {
         .isInstanceOf(Violation.class);
   }
 
-  /** Seeds 5001633 and 5002834: both leaders' requests were found in one round after a pause. */
+  /**
+   * After a pause, a follower can handle requests of the old and the new leader in one round. Found
+   * by seeds 5001633 and 5002834.
+   */
   @Test
   void shouldAcceptAnOldTermsAnswerThatWasTrueBeforeTheRoundsWrite() {
     follower.durable = List.of(1L, 2L, 3L);
@@ -104,7 +107,7 @@ class AcknowledgedIsDurableTest {
         new AppendResponse(term, 1, true, match, 0, 0, 0, 0, false, false));
   }
 
-  /** A log is the hashes of its prefixes, from index 1. */
+  /** A replica whose log is represented by its prefix hashes, starting at index 1. */
   private static final class FakeReplica implements ReplicaState {
     private final NodeId node;
     private final boolean leads;

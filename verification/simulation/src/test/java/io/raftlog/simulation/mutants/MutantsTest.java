@@ -23,9 +23,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * The simulator kills every mutant. Every build checks that all mutants fit the sources, and CI
- * runs a share of the quick ones. {@code -Dmutants=true} runs all of them, and writes
- * docs/evidence/mutants.md.
+ * The simulator kills every mutant. Every build checks that all mutants still match the sources,
+ * and CI runs a sample of the mutants that need few seeds. {@code -Dmutants=true} runs all of them,
+ * and writes docs/evidence/mutants.md.
  */
 @Tag("mutants")
 class MutantsTest {
@@ -52,8 +52,8 @@ class MutantsTest {
   private static final Pattern ONLY = Pattern.compile(System.getProperty("mutant.only", ""));
 
   /**
-   * Far more than those take that are not said to be slow, so that an unrelated change does not
-   * exceed it.
+   * The seed limit for mutants that are not marked as slow. It is far more than they need, so that
+   * an unrelated change does not fail the test.
    */
   private static final int MAX_SEEDS_OF_QUICK = 60;
 
@@ -131,7 +131,7 @@ class MutantsTest {
     assertThat(survivors(killed)).isEmpty();
   }
 
-  /** Why a mutant does not fit the sources any more; empty if it does. */
+  /** Returns why a mutant no longer applies or compiles, or an empty string if it still does. */
   private static String misfit(Mutant mutant) throws IOException {
     try {
       MutantLoader.of(mutant);

@@ -13,8 +13,8 @@ public record Patience(Duration limit) {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
 
   /**
-   * Polls on the calling thread: a polling thread would be found by the tests that look for leaked
-   * threads.
+   * Waits until the condition holds. It polls on the calling thread, because the tests would report
+   * a separate polling thread as leaked.
    */
   public void until(String what, Callable<Boolean> happened) {
     Awaitility.await(what)
