@@ -82,7 +82,7 @@ class ConsumingPageTest {
   }
 
   @Test
-  void shouldReadFromATimeOn() {
+  void shouldReadFromATimestamp() {
     long offset = log.offsetAt(Instant.now().minus(Duration.ofHours(1))).join();
     ReadResult result = log.read(offset).join();
     assertThat(result.records().get(0).offset()).isZero();
@@ -153,7 +153,7 @@ class ConsumingPageTest {
   }
 
   @Test
-  void shouldReadWhatIsAsked() {
+  void shouldHonorTheConsistencyOptionsOfARead() {
     long offset = RECORDS - 1;
     ReadOptions everything = ReadOptions.DEFAULT.withConsistency(Consistency.LINEARIZABLE);
     ReadOptions mine = ReadOptions.DEFAULT.withAtLeast(offset + 1); // appended on another node

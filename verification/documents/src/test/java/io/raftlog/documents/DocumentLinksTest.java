@@ -91,7 +91,7 @@ class DocumentLinksTest {
   }
 
   @Test
-  void shouldNamePagesThatAreThere() throws IOException {
+  void shouldReferOnlyToExistingPages() throws IOException {
     Set<String> skipped = new HashSet<>(SKIPPED);
     skipped.remove("src");
     List<String> named = new ArrayList<>();
@@ -111,7 +111,7 @@ class DocumentLinksTest {
   }
 
   @Test
-  void shouldNameClassesAndMembersThatAreThere() throws IOException {
+  void shouldReferOnlyToExistingClassesAndMembers() throws IOException {
     Map<String, String> sources = sourcesByType();
     List<String> missing = new ArrayList<>();
     for (String page : ABOUT_CODE) {
@@ -131,7 +131,7 @@ class DocumentLinksTest {
   }
 
   @Test
-  void shouldNameTestsThatAreThere() throws IOException {
+  void shouldReferOnlyToExistingTests() throws IOException {
     Set<String> types = sourcesByType().keySet();
     List<String> named = new ArrayList<>();
     for (Path page : pages()) {

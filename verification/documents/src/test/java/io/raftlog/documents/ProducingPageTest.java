@@ -88,7 +88,7 @@ class ProducingPageTest {
 
   @Test
   @SuppressWarnings("FutureReturnValueIgnored") // flush() waits for all appends
-  void shouldAppendMoreThanMayBeInFlight() throws Exception {
+  void shouldWaitForCapacityWhenAppendingManyRecords() throws Exception {
     List<byte[]> outbox = Collections.nCopies(40_000, payload);
     Producer producer = log.producer("orders-eu-1").join();
     for (byte[] item : outbox) {
@@ -116,13 +116,13 @@ class ProducingPageTest {
   // end
 
   @Test
-  void shouldAppendOnceHoweverOftenItIsTried() throws Exception {
+  void shouldDeduplicateARetriedAppend() throws Exception {
     assertThat(appendUntilKnown(log, "checkout", 0, payload).offset()).isZero();
     assertThat(appendUntilKnown(log, "checkout", 0, payload).offset()).isZero();
   }
 
   @Test
-  void shouldSayWhichSequenceIsExpected() {
+  void shouldRejectASequenceGap() {
     log.append("checkout-eu-1", 0, payload).join();
     assertThatThrownBy(() -> log.append("checkout-eu-1", 7, payload).join())
         .hasCauseInstanceOf(SequenceGapException.class);
@@ -140,7 +140,7 @@ class ProducingPageTest {
   }
 
   @Test
-  void shouldWaitForCallersWhoBlock() throws Exception {
+  void shouldAppendAndReadThroughTheBlockingApi() throws Exception {
     try (BlockingProducer producer = log.blocking().producer("orders-eu-1")) {
       long offset = producer.append(payload).offset(); // throws RaftLogException unwrapped
       log.blocking().read(offset).records().forEach(System.out::println);

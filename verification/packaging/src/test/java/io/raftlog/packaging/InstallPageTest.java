@@ -16,7 +16,7 @@ class InstallPageTest {
 
   @ParameterizedTest
   @CsvSource({"netty-handler, Netty", "slf4j-api, slf4j-api", "rocksdbjni, rocksdbjni"})
-  void shouldNameTheVersionThatRaftlogBrings(String jar, String row) throws IOException {
+  void shouldListTheActualDependencyVersion(String jar, String row) throws IOException {
     Matcher version =
         Pattern.compile(jar + "-([0-9.]+[0-9])[^:;/\\\\]*\\.jar")
             .matcher(System.getProperty("java.class.path"));

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /** Runs {@code java}, {@code javac} and other tools of the JDK that runs the tests. */
 final class JdkTools {
-  private static final long PATIENCE_SECONDS = 60;
+  private static final long TIMEOUT_SECONDS = 60;
 
   private JdkTools() {}
 
@@ -39,10 +39,10 @@ final class JdkTools {
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())
             .start();
-    boolean ended = process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    boolean ended = process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     process.destroyForcibly().onExit().join();
     String printed = Files.readString(output, StandardCharsets.UTF_8);
-    assertThat(ended).as("ended within %s s: %s", PATIENCE_SECONDS, printed).isTrue();
+    assertThat(ended).as("ended within %s s: %s", TIMEOUT_SECONDS, printed).isTrue();
     assertThat(process.exitValue()).as("exit code after: %s", printed).isZero();
     return printed;
   }

@@ -47,10 +47,10 @@ final class Expiry {
     for (long index = 1; index <= committed.lastIndex(); index++) {
       ByteBuffer bytes = committed.at(index).entry().bytes();
       EntryHeader header = EntryLayout.header(bytes);
-      forgetIdle(header.logTimeNanos());
+      expireIdle(header.logTimeNanos());
       if (header.kind() == EntryKind.RECORDS) {
         for (RunCursor run = committed.at(index).runs(); run.nextRun(); ) {
-          take(header, run);
+          apply(header, run);
         }
       }
     }
@@ -66,7 +66,7 @@ final class Expiry {
     return evicted;
   }
 
-  private void forgetIdle(long logTime) {
+  private void expireIdle(long logTime) {
     Iterator<Known> leastRecentFirst = producers.values().iterator();
     while (leastRecentFirst.hasNext()
         && logTime - leastRecentFirst.next().usedNanos >= expiryNanos) {
@@ -75,7 +75,7 @@ final class Expiry {
     }
   }
 
-  private void take(EntryHeader header, RunCursor run) {
+  private void apply(EntryHeader header, RunCursor run) {
     if (run.isControl()) {
       hasPrecedence |= run.control() instanceof ControlRun.Precedence;
       if (run.control() instanceof ControlRun.Registration registration) {
@@ -114,10 +114,10 @@ final class Expiry {
       known = new Known();
       while (producers.size() >= maxProducers) {
         long registered = producers.values().stream().filter(one -> one.registration != 0).count();
-        boolean spares = hasPrecedence && 2 * registered <= maxProducers;
+        boolean sparesRegistered = hasPrecedence && 2 * registered <= maxProducers;
         Map.Entry<String, Known> leastRecent =
             producers.entrySet().stream()
-                .filter(one -> !spares || one.getValue().registration == 0)
+                .filter(one -> !sparesRegistered || one.getValue().registration == 0)
                 .findFirst()
                 .orElseThrow();
         producers.remove(leastRecent.getKey());

@@ -84,7 +84,7 @@ public final class ForgettingTrial implements SeededRun {
   }
 
   private static Settings settings(SeededRandom random) {
-    LogSettings remembers =
+    LogSettings producerLimits =
         random.chance(0.7)
             ? new LogSettings((int) random.between(2, 4), Long.MAX_VALUE)
             : new LogSettings((int) random.between(2, 10), EXPIRY_NANOS);
@@ -104,7 +104,7 @@ public final class ForgettingTrial implements SeededRun {
             65_536,
             random.chance(0.5) ? 2_048 : 32 << 20,
             random.logUniform(256, 65_536),
-            remembers),
+            producerLimits),
         new NetworkSettings(
             MILLI / 2,
             random.logUniform(MILLI / 10, 20 * MILLI),

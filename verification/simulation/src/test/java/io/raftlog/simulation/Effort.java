@@ -8,10 +8,10 @@ public final class Effort {
   private Effort() {}
 
   /** Returns the value for the effort of this build. */
-  public static int choose(int gate, int ci, int full) {
+  public static int choose(int byDefault, int ci, int full) {
     String effort = System.getProperty("effort", "");
     return switch (effort) {
-      case "" -> gate;
+      case "" -> byDefault;
       case "ci" -> ci;
       case "full" -> full;
       default -> throw new IllegalArgumentException("effort must be ci or full, not " + effort);

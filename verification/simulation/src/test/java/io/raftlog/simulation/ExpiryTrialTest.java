@@ -16,7 +16,7 @@ class ExpiryTrialTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void shouldForgetProducersByTheRuleAloneOnAllNodesAlike(long seed) {
+  void shouldExpireAndEvictTheSameProducersOnAllNodes(long seed) {
     ExpiryTrial trial = new ExpiryTrial(seed);
 
     trial.run();

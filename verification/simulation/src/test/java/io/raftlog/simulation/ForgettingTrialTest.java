@@ -12,7 +12,7 @@ class ForgettingTrialTest {
   private static final long SECONDS = 60;
 
   @Test
-  void shouldAppendEachCallOnceAtMostWhoeverIsForgotten() {
+  void shouldAppendAtMostOnceWhileProducersAreEvicted() {
     long appended = 0;
     long begunAgain = 0;
     long evicted = 0;

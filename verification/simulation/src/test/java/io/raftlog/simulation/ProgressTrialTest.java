@@ -20,7 +20,7 @@ class ProgressTrialTest {
   }
 
   @Test
-  void shouldDoTheSameForTheSameSeed() {
+  void shouldReplayTheSameEventsForTheSameSeed() {
     assertThat(run(3).traceHash()).isEqualTo(run(3).traceHash());
   }
 

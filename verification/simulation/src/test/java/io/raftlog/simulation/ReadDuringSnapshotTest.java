@@ -25,7 +25,7 @@ class ReadDuringSnapshotTest {
   private final LogClients clients = new LogClients(world, LOG, cluster.nodes());
 
   @Test
-  void shouldHoldConfirmedReadUntilTablesOfSnapshotAreInUse() {
+  void shouldDelayALinearizableReadUntilTheSnapshotIsRestored() {
     cluster.nodes().forEach(SimulatedNode::start);
     runTimeouts(10);
     Life first = cluster.nodes().get(0).life();

@@ -12,7 +12,7 @@ class RestoredDiskTrialTest {
   private static final long SECONDS = 60;
 
   @Test
-  void shouldLoseNothingWhenTheLeaderSeesTheFollowerThatWasRestored() {
+  void shouldLoseNoRecordWhenARolledBackFollowerHearsFromTheLeader() {
     long restored = 0;
     long stopped = 0;
     for (long seed = 1; seed <= SEEDS; seed++) {

@@ -18,7 +18,7 @@ class TrimmingWorkloadTest {
 
   @Test
   @Tag("long")
-  void shouldTrimTransferAndRestartWhileRestoring() {
+  void shouldExerciseTrimsSnapshotsAndRestartsDuringRestore() {
     runUntilCounted(
         seed -> new Simulation(seed, SECONDS, null),
         "log.trims.byRetention",
@@ -33,7 +33,7 @@ class TrimmingWorkloadTest {
 
   @Test
   @Tag("slow")
-  void shouldTransferWhileProducersAreForgotten() {
+  void shouldInstallSnapshotsWhileProducersAreEvicted() {
     runUntilCounted(seed -> new ForgettingTrial(seed, SECONDS, null), "snapshot.installed");
   }
 

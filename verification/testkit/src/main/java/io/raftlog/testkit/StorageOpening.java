@@ -217,7 +217,7 @@ abstract class StorageOpening extends StorageHarness {
     // then
     assertThat(log.model().lastIndex()).isEqualTo(60);
     assertThat(census.newcomers(this::belongsToTheJvm))
-        .as("threads that a closed storage has left")
+        .as("threads leaked by a closed storage")
         .isEmpty();
   }
 }

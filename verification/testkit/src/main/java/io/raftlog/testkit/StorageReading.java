@@ -219,7 +219,8 @@ abstract class StorageReading extends StorageWriting {
     log.awaitDurable();
     patient()
         .until(
-            "much was read", () -> shared.entriesRead.get() > 10_000 || !shared.problems.isEmpty());
+            "the readers have read enough entries",
+            () -> shared.entriesRead.get() > 10_000 || !shared.problems.isEmpty());
     shared.stop.set(true);
     readers.join();
 

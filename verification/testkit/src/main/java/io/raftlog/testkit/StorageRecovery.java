@@ -99,7 +99,7 @@ abstract class StorageRecovery extends StorageReading {
 
   @Test
   void shouldHaveWhatWasDurableWhenTheProcessIsKilled() throws IOException {
-    assumeTrue(survivesTheProcess(), "the author says that nothing outlives the process");
+    assumeTrue(survivesTheProcess(), "the storage is not persistent");
     // given
     Path place = newPlace();
     NumberedWrites written = new NumberedWrites();
@@ -130,13 +130,13 @@ abstract class StorageRecovery extends StorageReading {
         // given
         long more = log.recorder().lastDurable() + 5L * failure;
         allowed.release(5 * failure + WRITES_DURING_FAILURE);
-        patient().until("more is durable", () -> log.recorder().lastDurable() > more);
+        patient().until("more writes are durable", () -> log.recorder().lastDurable() > more);
         final long durable = log.recorder().lastDurable();
 
         // when
         Optional<NodeStorage> survivor = afterPowerFailure(place);
         allowed.drainPermits();
-        assumeTrue(survivor.isPresent(), "the author provides no power failure");
+        assumeTrue(survivor.isPresent(), "afterPowerFailure is not implemented");
 
         // then
         NodeStorage opened = closedAfterTheTest(survivor.orElseThrow());
@@ -171,7 +171,7 @@ abstract class StorageRecovery extends StorageReading {
     LogStorage log = storage.openLog(LOG, recorder);
     StoredState found = log.storedState();
     long last = NumberedWrites.numberIn(found.hardState());
-    assertThat(last).as("the last write that is there").isGreaterThanOrEqualTo(durable);
+    assertThat(last).as("the last recovered write").isGreaterThanOrEqualTo(durable);
     written.skipTo(last);
     LogModel model = written.model();
     TestLog.assertSameState(found, model.state());
@@ -194,7 +194,7 @@ abstract class StorageRecovery extends StorageReading {
 
   @Test
   void shouldNoticeDamage() throws IOException {
-    assumeTrue(noticesDamage(), "the author says that damage is not noticed");
+    assumeTrue(noticesDamage(), "the storage does not detect corruption");
     Reopenable place = closedLogOfSeveralTimes();
     UUID incarnation = incarnationAt(place.place());
     FileImage image = FileImage.of(place.place());
@@ -218,7 +218,7 @@ abstract class StorageRecovery extends StorageReading {
    */
   @Test
   void shouldNoticeThatAFileIsGone() throws IOException {
-    assumeTrue(noticesDamage(), "the author says that damage is not noticed");
+    assumeTrue(noticesDamage(), "the storage does not detect corruption");
     Reopenable place = closedLogOfSeveralTimes();
     UUID incarnation = incarnationAt(place.place());
     FileImage image = FileImage.of(place.place());
@@ -277,7 +277,7 @@ abstract class StorageRecovery extends StorageReading {
     Path place = newPlace();
     AtomicBoolean failing = new AtomicBoolean();
     Optional<NodeStorage> given = failingStorageAt(place, failing::get);
-    assumeTrue(given.isPresent(), "the author provides no disk that fails");
+    assumeTrue(given.isPresent(), "failingStorageAt is not implemented");
     NodeStorage storage = closedAfterTheTest(given.orElseThrow());
     storage.open(CLUSTER, NODE);
     TestLog log = open(storage, LOG);

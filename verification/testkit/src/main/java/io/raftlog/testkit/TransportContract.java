@@ -118,7 +118,7 @@ public abstract class TransportContract extends TransportMembers {
 
   @Test
   void shouldReportALostConnection() {
-    assumeTrue(reportsDisconnects(), "the author says that lost connections are not reported");
+    assumeTrue(reportsDisconnects(), "the transport does not report lost connections");
     // given
     List<TestNode> nodes = startNodes(3);
     connect(nodes.get(0), nodes.get(1));
@@ -139,7 +139,7 @@ public abstract class TransportContract extends TransportMembers {
     // given
     List<TestNode> nodes = startNodes(2);
     Optional<Executor> lent = nodes.get(0).frameThread();
-    assumeTrue(lent.isPresent(), "the transport has no thread to lend");
+    assumeTrue(lent.isPresent(), "the transport provides no frame thread");
     Executor thread = lent.orElseThrow();
     Frame frame = TestFrames.sealed(newSeed());
     AtomicBoolean ran = new AtomicBoolean();
@@ -168,8 +168,7 @@ public abstract class TransportContract extends TransportMembers {
 
   @Test
   void shouldRefuseAnAddressThatCannotBeParsed() {
-    assumeTrue(
-        malformedAddress().isPresent(), "the author says that any text will do as an address");
+    assumeTrue(malformedAddress().isPresent(), "the transport accepts any address");
     // given
     String malformed = malformedAddress().orElseThrow();
     TransportContext context = context("n1", Map.of(new NodeId("n1"), malformed));
@@ -182,7 +181,7 @@ public abstract class TransportContract extends TransportMembers {
 
   @Test
   void shouldRefuseAnAddressThatIsTaken() {
-    assumeTrue(addressesAreExclusive(), "the author says that several may share an address");
+    assumeTrue(addressesAreExclusive(), "several transports may share an address");
     // given
     List<TestNode> nodes = startNodes(2);
     connect(nodes.get(0), nodes.get(1));
@@ -225,7 +224,7 @@ public abstract class TransportContract extends TransportMembers {
 
   private void assertNoThreadsSince(ThreadCensus census) {
     assertThat(census.newcomers(this::belongsToTheJvm))
-        .as("threads that a closed transport has left")
+        .as("threads leaked by a closed transport")
         .isEmpty();
   }
 

@@ -49,7 +49,7 @@ abstract class TransportFaults extends TransportSending {
 
   /** Starts nodes; n1 and n2 reach each other only through proxies. */
   private List<TestNode> startBehindProxies(String... names) {
-    assumeTrue(listensOnTcp(), "the author says that addresses are no TCP ports");
+    assumeTrue(listensOnTcp(), "the transport does not listen on TCP ports");
     Map<NodeId, String> members = members(names);
     List<TestNode> nodes = new ArrayList<>();
     for (String name : names) {
@@ -94,7 +94,7 @@ abstract class TransportFaults extends TransportSending {
     for (TestNode node : nodes) {
       assertThat(node.recorder().received())
           .as("frames at %s", node.id())
-          .allMatch(received -> TestFrames.isIntact(received.frame()), "is not damaged");
+          .allMatch(received -> TestFrames.isIntact(received.frame()), "is intact");
     }
   }
 
@@ -115,7 +115,7 @@ abstract class TransportFaults extends TransportSending {
     }
 
     // then
-    assertThat(flips()).as("bits changed; else this test has checked nothing").isPositive();
+    assertThat(flips()).as("bits flipped by the proxies").isPositive();
     setMode(Mode.FORWARD);
     assertConnectedAndNoneDamaged(nodes);
   }
@@ -202,7 +202,7 @@ abstract class TransportFaults extends TransportSending {
 
   @Test
   void shouldInventNoFramesFromHostileBytes() throws IOException {
-    assumeTrue(listensOnTcp(), "the author says that addresses are no TCP ports");
+    assumeTrue(listensOnTcp(), "the transport does not listen on TCP ports");
     // given
     Map<NodeId, String> members = members("n1", "n2");
     TestNode node = start("n1", members);

@@ -18,7 +18,7 @@ class StorageContractFaultsTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-  void shouldNotice(StorageFault broken) {
+  void shouldDetectTheInjectedFault(StorageFault broken) {
     // given
     fault = broken;
     // when, then

@@ -17,7 +17,7 @@ class TransportContractFaultsTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-  void shouldNotice(TransportFault broken) {
+  void shouldDetectTheInjectedFault(TransportFault broken) {
     // given
     fault = broken;
     // when, then

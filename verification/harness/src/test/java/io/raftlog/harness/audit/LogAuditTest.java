@@ -26,12 +26,12 @@ class LogAuditTest {
   }
 
   @Test
-  void shouldFindALostEnd() {
+  void shouldFindRecordsMissingAtTheEnd() {
     assertThat(audit("a0", "b0").lost()).isEqualTo(3);
   }
 
   @Test
-  void shouldFindADoubledRecord() {
+  void shouldFindADuplicateRecord() {
     Findings findings = audit("a0", "b0", "a1", "a1", "a2", "b1");
     assertThat(findings.doubled()).isEqualTo(1);
     assertThat(findings.lost()).isZero();
@@ -51,7 +51,7 @@ class LogAuditTest {
   }
 
   @Test
-  void shouldFindOtherBytes() {
+  void shouldFindAnAlteredPayload() {
     LogAudit audit = new LogAudit(List.of(b));
     audit.accept(record(0, "b", 0, "b0"));
     audit.accept(record(1, "b", 1, "something else"));
@@ -67,7 +67,7 @@ class LogAuditTest {
   }
 
   @Test
-  void shouldFindARecordThatWasAcknowledgedElsewhere() {
+  void shouldFindARecordAcknowledgedAtAnotherOffset() {
     a.acknowledged(1, 1);
     assertThat(audit("a0", "b0", "a1", "a2", "b1").misplaced()).isEqualTo(1);
   }

@@ -22,7 +22,7 @@ class FaultyStorageTest {
   private final BlockingQueue<Long> durable = new LinkedBlockingQueue<>();
 
   @Test
-  void shouldTakeLongerForEveryWriteAndKeepTheirOrder() throws InterruptedException {
+  void shouldDelayEveryWriteAndPreserveOrder() throws InterruptedException {
     FaultyStorage storage = new FaultyStorage(new MemoryStorage());
     storage.open("test", new NodeId("n1"));
     LogStorage log = storage.openLog("log", new Durable());

@@ -47,7 +47,7 @@ public final class Positions {
       Violation.unless(
           state == null
               ? claim.replaces() == 0 && of(run.subscription().group()).isEmpty()
-              : isInForce(name, state, claim.replaces()),
+              : isCurrentGeneration(name, state, claim.replaces()),
           "PositionFencing",
           () -> "entry " + index + " holds " + claim + ", in force is " + state);
       long position = state == null ? claim.position() : state.position();
@@ -58,7 +58,7 @@ public final class Positions {
     }
     if (run instanceof ControlRun.StoreBinding binding) {
       Violation.unless(
-          state != null && isInForce(name, state, binding.generation()),
+          state != null && isCurrentGeneration(name, state, binding.generation()),
           "PositionFencing",
           () -> "entry " + index + " holds " + binding + ", in force is " + state);
       return;
@@ -70,7 +70,7 @@ public final class Positions {
     Violation.unless(
         state != null
             && (run instanceof ControlRun.Removal
-                ? isInForce(name, state, generation)
+                ? isCurrentGeneration(name, state, generation)
                 : state.generation() == generation),
         "PositionFencing",
         () -> "entry " + index + " holds " + run + ", in force is " + state);
@@ -86,7 +86,7 @@ public final class Positions {
    * know which generation a seek assigns, so after a seek it accepts any nonzero value that no
    * claim has used.
    */
-  private boolean isInForce(String name, State state, long generation) {
+  private boolean isCurrentGeneration(String name, State state, long generation) {
     return state.generation() == UNOWNED
         ? generation != 0 && !began.containsKey(new Owner(name, generation))
         : generation == state.generation();

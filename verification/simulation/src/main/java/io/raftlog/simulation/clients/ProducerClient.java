@@ -58,7 +58,7 @@ final class ProducerClient {
   private long registration;
 
   /** The producer's newest registration that the client knows of. */
-  private long inForce;
+  private long newestRegistration;
 
   /** The process on which a registration has no outcome yet. */
   private @Nullable Life registeringOn;
@@ -67,7 +67,7 @@ final class ProducerClient {
   private long proven;
 
   private long next;
-  private boolean goingBack;
+  private boolean mustRewind;
   private @Nullable Life through;
   private boolean stopped;
 
@@ -94,9 +94,9 @@ final class ProducerClient {
     if (stopped) {
       return;
     }
-    forgetTheDead();
-    if (goingBack && (outstanding.isEmpty() || random.chance(settings.impatience()))) {
-      goingBack = false;
+    dropCallsOfDeadProcesses();
+    if (mustRewind && (outstanding.isEmpty() || random.chance(settings.impatience()))) {
+      mustRewind = false;
       next = proven;
       through = null;
     }
@@ -108,22 +108,22 @@ final class ProducerClient {
     if (life != null && registeringOn == null && registrar.chance(registers)) {
       register(life);
     }
-    if (!goingBack && life != null) {
+    if (!mustRewind && life != null) {
       int burst = (int) random.between(1, settings.window());
-      while (burst-- > 0 && next < proven + settings.window() && !goingBack) {
+      while (burst-- > 0 && next < proven + settings.window() && !mustRewind) {
         send(life);
       }
     }
     start();
   }
 
-  private void forgetTheDead() {
+  private void dropCallsOfDeadProcesses() {
     int before = outstanding.size();
     outstanding.removeIf(attempt -> !attempt.life().isAlive());
     if (registeringOn != null && !registeringOn.isAlive()) {
       registeringOn = null;
     }
-    goingBack |= outstanding.size() < before;
+    mustRewind |= outstanding.size() < before;
   }
 
   private void send(Life life) {
@@ -180,13 +180,15 @@ final class ProducerClient {
 
   private void register(Life life) {
     world.counters.add("client.registrations");
-    world.trace("register", life.session(), inForce, () -> name);
+    world.trace("register", life.session(), newestRegistration, () -> name);
     registeringOn = life;
     long provenBefore = proven;
     var unused =
         life.replica(log.logId())
             .appends()
-            .append(new ControlRun.Registration(id, inForce, 1 + (registrar.nextLong() >>> 1)))
+            .append(
+                new ControlRun.Registration(
+                    id, newestRegistration, 1 + (registrar.nextLong() >>> 1)))
             .whenComplete(
                 (outcome, failure) ->
                     world.watch(
@@ -199,12 +201,12 @@ final class ProducerClient {
   }
 
   private void registered(Life life, @Nullable ControlOutcome outcome, long provenBefore) {
-    world.trace("registered", life.session(), inForce, () -> name + " " + outcome);
+    world.trace("registered", life.session(), newestRegistration, () -> name + " " + outcome);
     if (outcome == null) {
       return; // the registration may still take effect
     }
-    if (outcome.currentEpoch() > inForce) {
-      inForce = outcome.currentEpoch();
+    if (outcome.currentEpoch() > newestRegistration) {
+      newestRegistration = outcome.currentEpoch();
     }
     if (!outcome.isDone()) {
       return;
@@ -215,10 +217,10 @@ final class ProducerClient {
         outcome.next() >= provenBefore,
         "NothingForgotten",
         () -> name + " registered: " + outcome + ", proven up to " + provenBefore);
-    if (outcome.currentEpoch() == inForce) {
-      registration = inForce;
+    if (outcome.currentEpoch() == newestRegistration) {
+      registration = newestRegistration;
       prove(outcome.next());
-      goingBack = true;
+      mustRewind = true;
     }
   }
 
@@ -231,38 +233,38 @@ final class ProducerClient {
       log.history().acknowledged(append, result.offset(), result.outcome().name());
       world.counters.add("client.append." + result.outcome());
       prove(first + append.count);
-    } else if (failure instanceof RaftLogException refusal) {
-      boolean definite = refusal.fate() == RaftLogException.Fate.NOT_APPENDED;
-      log.history().failed(append, definite, refusal.getClass().getSimpleName());
-      world.counters.add("client.append." + refusal.getClass().getSimpleName());
+    } else if (failure instanceof RaftLogException rejection) {
+      boolean definite = rejection.fate() == RaftLogException.Fate.NOT_APPENDED;
+      log.history().failed(append, definite, rejection.getClass().getSimpleName());
+      world.counters.add("client.append." + rejection.getClass().getSimpleName());
       if (definite) {
         for (int i = 0; i < append.count; i++) {
           possible.computeIfPresent(first + i, (sequence, calls) -> calls - 1);
         }
       }
-      onRefusal(attempt, refusal);
+      onRejection(attempt, rejection);
     } else {
       throw new Violation("Unexpected", append + " failed with " + failure);
     }
     world.trace("appended", append.session, append.invoked, append::toString);
   }
 
-  private void onRefusal(Attempt attempt, RaftLogException refusal) {
+  private void onRejection(Attempt attempt, RaftLogException rejection) {
     Append append = attempt.append();
     long before = attempt.provenBefore();
-    goingBack = true;
-    if (refusal instanceof SequenceGapException gap) {
+    mustRewind = true;
+    if (rejection instanceof SequenceGapException gap) {
       Violation.unless(
           gap.expectedSequence() >= before,
           "NothingForgotten",
           () -> append + ": expected " + gap.expectedSequence() + ", proven up to " + before);
       prove(gap.expectedSequence());
-    } else if (refusal instanceof UnknownProducerException) {
+    } else if (rejection instanceof UnknownProducerException) {
       Violation.unless(
           before == 0, "NothingForgotten", () -> append + ": unknown, proven up to " + before);
-    } else if (refusal instanceof SequenceReusedException) {
-      throw new Violation("SequenceReused", append + ": " + refusal.getMessage());
-    } else if (refusal instanceof ProducerFencedException) {
+    } else if (rejection instanceof SequenceReusedException) {
+      throw new Violation("SequenceReused", append + ": " + rejection.getMessage());
+    } else if (rejection instanceof ProducerFencedException) {
       Violation.unless(
           attempt.registration() != 0,
           "FencedByNobody",
@@ -271,7 +273,7 @@ final class ProducerClient {
         // We were fenced by our own registration, whose outcome we have not received.
         registration = 0;
       }
-    } else if (refusal instanceof BackpressureException) {
+    } else if (rejection instanceof BackpressureException) {
       through = random.chance(0.5) ? null : through;
     } else {
       through = null;

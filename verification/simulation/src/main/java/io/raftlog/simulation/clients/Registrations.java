@@ -11,7 +11,7 @@ import java.util.Map;
  * nothing, and that the outcomes that producers received match the log.
  */
 final class Registrations {
-  private final Map<String, Long> inForce = new HashMap<>();
+  private final Map<String, Long> currentRegistrations = new HashMap<>();
   private final Map<String, Long> nextSequence = new HashMap<>();
 
   /** For the index of each registration, the next sequence of its producer at that time. */
@@ -28,20 +28,27 @@ final class Registrations {
     String producer = run.producer().toString();
     long registration = run.registration();
     Violation.unless(
-        registration == 0 || registration == inForce.getOrDefault(producer, 0L),
+        registration == 0 || registration == currentRegistrations.getOrDefault(producer, 0L),
         "Fencing",
         () ->
-            "entry " + index + " of " + producer + " is under " + registration + " of " + inForce);
+            "entry "
+                + index
+                + " of "
+                + producer
+                + " is under "
+                + registration
+                + " of "
+                + currentRegistrations);
     nextSequence.put(producer, run.firstSequence() + run.count());
   }
 
   private void add(long index, ControlRun.Registration run) {
     String producer = run.producer().toString();
     Violation.unless(
-        inForce.getOrDefault(producer, 0L) == run.replaces(),
+        currentRegistrations.getOrDefault(producer, 0L) == run.replaces(),
         "Fencing",
-        () -> "entry " + index + " replaces " + run.replaces() + ", not " + inForce);
-    inForce.put(producer, index);
+        () -> "entry " + index + " replaces " + run.replaces() + ", not " + currentRegistrations);
+    currentRegistrations.put(producer, index);
     nextSequenceAt
         .computeIfAbsent(index, i -> new HashMap<>())
         .put(producer, nextSequence.getOrDefault(producer, 0L));

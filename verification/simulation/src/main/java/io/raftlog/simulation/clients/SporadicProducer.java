@@ -32,7 +32,7 @@ public final class SporadicProducer {
 
   private long registration;
   private long next;
-  private long inForce;
+  private long newestRegistration;
 
   /**
    * The process with a call in flight, or null. If the process crashes, the call never completes.
@@ -71,7 +71,7 @@ public final class SporadicProducer {
     var unused =
         life.replica(log.logId())
             .appends()
-            .append(new ControlRun.Registration(id, inForce, nonce))
+            .append(new ControlRun.Registration(id, newestRegistration, nonce))
             .whenComplete((outcome, failure) -> world.watch(() -> registered(outcome)));
   }
 
@@ -80,9 +80,9 @@ public final class SporadicProducer {
     if (outcome == null) {
       return;
     }
-    inForce = outcome.currentEpoch();
+    newestRegistration = outcome.currentEpoch();
     if (outcome.isDone()) {
-      registration = inForce;
+      registration = newestRegistration;
       next = outcome.next();
       world.counters.add("sporadic.registered");
     }

@@ -42,7 +42,7 @@ final class SubscriberClient {
    */
   private long next = UNKNOWN;
 
-  private @Nullable Stay stay;
+  private @Nullable NodeSubscriber nodeSubscriber;
   private boolean stopped;
   private boolean takesAll;
 
@@ -71,7 +71,7 @@ final class SubscriberClient {
     if (stopped) {
       return;
     }
-    Stay current = stay;
+    NodeSubscriber current = nodeSubscriber;
     if (current == null || current.isOver() || random.chance(0.05)) {
       Life life = log.anyLife(random);
       if (life != null) {
@@ -84,13 +84,13 @@ final class SubscriberClient {
   }
 
   /** Cancels the current subscription, and subscribes on another process. */
-  private Stay moveTo(Life life) {
-    Stay left = stay;
+  private NodeSubscriber moveTo(Life life) {
+    NodeSubscriber left = nodeSubscriber;
     if (left != null && !left.isOver()) {
       left.cancel();
     }
-    Stay entered = new Stay(life);
-    stay = entered;
+    NodeSubscriber entered = new NodeSubscriber(life);
+    nodeSubscriber = entered;
     world.counters.add("client.subscriptions");
     world.trace("subscribe", life.session(), next, () -> name + " at " + next);
     new LogPublisher(
@@ -115,7 +115,7 @@ final class SubscriberClient {
 
   /** Whether a subscription on this process has not been ended yet. */
   boolean waitsFor(Life life) {
-    Stay current = stay;
+    NodeSubscriber current = nodeSubscriber;
     return current != null && current.life == life && !current.over;
   }
 
@@ -153,13 +153,13 @@ final class SubscriberClient {
   }
 
   /** One subscription, on one process. */
-  private final class Stay implements Flow.Subscriber<LogRecord> {
+  private final class NodeSubscriber implements Flow.Subscriber<LogRecord> {
     private final Life life;
     private Flow.@Nullable Subscription subscription;
     private long wanted;
     private boolean over;
 
-    Stay(Life life) {
+    NodeSubscriber(Life life) {
       this.life = life;
     }
 

@@ -25,7 +25,7 @@ public final class Faults {
   private final double leaderShare;
   private final Set<Fault> kinds = EnumSet.noneOf(Fault.class);
   private final long meanIntervalNanos;
-  private final boolean waitsForFormation;
+  private final boolean waitsForBootstrap;
   private boolean ended;
 
   public Faults(World world, Cluster cluster) {
@@ -41,7 +41,7 @@ public final class Faults {
       }
     }
     meanIntervalNanos = random.logUniform(SECOND / 20, 10 * SECOND);
-    waitsForFormation = random.chance(0.7);
+    waitsForBootstrap = random.chance(0.7);
   }
 
   public boolean isCalm() {
@@ -50,12 +50,12 @@ public final class Faults {
 
   public void start() {
     if (!kinds.isEmpty()) {
-      again();
+      scheduleNextFault();
       new SnapshotFaults(world, cluster, this).start();
     }
-    if (!waitsForFormation && kinds.contains(Fault.HUNG_DISK)) {
-      crashWhileForming();
-    } else if (!waitsForFormation && kinds.contains(Fault.CRASH_AT_VOTE)) {
+    if (!waitsForBootstrap && kinds.contains(Fault.HUNG_DISK)) {
+      crashDuringBootstrap();
+    } else if (!waitsForBootstrap && kinds.contains(Fault.CRASH_AT_VOTE)) {
       strike(Fault.CRASH_AT_VOTE);
     }
     supervise();
@@ -76,23 +76,23 @@ public final class Faults {
    * Schedules the next fault. Faults are more frequent during bootstrap, which is so short that it
    * would otherwise rarely be hit.
    */
-  private void again() {
-    long mean = isForming() ? Math.min(meanIntervalNanos, SECOND / 20) : meanIntervalNanos;
+  private void scheduleNextFault() {
+    long mean = isBootstrapping() ? Math.min(meanIntervalNanos, SECOND / 20) : meanIntervalNanos;
     world.queue.after(random.exponential(mean), () -> world.watch(this::strike));
   }
 
-  private boolean isForming() {
-    return !waitsForFormation && !cluster.isFormed();
+  private boolean isBootstrapping() {
+    return !waitsForBootstrap && !cluster.isFormed();
   }
 
   private void strike() {
     if (ended) {
       return;
     }
-    if (!waitsForFormation || cluster.isFormed()) {
+    if (!waitsForBootstrap || cluster.isFormed()) {
       strike(random.pick(List.copyOf(kinds)));
     }
-    again();
+    scheduleNextFault();
   }
 
   private void strike(Fault kind) {
@@ -147,7 +147,7 @@ public final class Faults {
   }
 
   private long duration() {
-    return random.logUniform(SECOND / 1_000, isForming() ? SECOND / 2 : 10 * SECOND);
+    return random.logUniform(SECOND / 1_000, isBootstrapping() ? SECOND / 2 : 10 * SECOND);
   }
 
   private void later(Runnable repair) {
@@ -335,14 +335,14 @@ public final class Faults {
    * Crashes the first leader while it bootstraps the log. Its disk hangs before that, so that the
    * first membership is not durable, and no node receives entries meanwhile.
    */
-  private void crashWhileForming() {
+  private void crashDuringBootstrap() {
     world.atNextMilestone(
         (id, leads) -> {
           if (ended) {
             return;
           }
           if (!leads) {
-            crashWhileForming();
+            crashDuringBootstrap();
             return;
           }
           world.counters.add("fault.CRASH_WHILE_FORMING");

@@ -124,15 +124,15 @@ final class Observations {
       }
     }
     checkFates(offsets);
-    Set<Submit> takenBack = new HashSet<>();
+    Set<Submit> invalidated = new HashSet<>();
     for (Submit call : submits) {
       List<Long> records = offsets.getOrDefault(new Origin(call.command, call.node()), List.of());
       if (!(call.outcome instanceof RaftLogException.Fate)
           && !checkOutcome(call, records, models)) {
-        takenBack.add(call);
+        invalidated.add(call);
       }
     }
-    checkExpiries(takenBack);
+    checkExpiries(invalidated);
     checkOrder();
     for (Seen seen : states) {
       long reach = models.stream().mapToLong(model -> model.reach(seen.hash())).max().orElseThrow();
@@ -220,12 +220,12 @@ final class Observations {
    * Checks that request ids deduplicate retries for the whole expiry time, as the clients measure
    * it. The model covers only expiry in log time.
    */
-  private void checkExpiries(Set<Submit> takenBack) {
+  private void checkExpiries(Set<Submit> invalidated) {
     Map<Command, Long> firstCalls = new HashMap<>();
     Map<Command, Submit> firstAnswered = new HashMap<>();
     for (Submit call : submits) {
       long calledNanos = firstCalls.computeIfAbsent(call.command, command -> call.calledNanos);
-      if (call.outcome instanceof Answer answer && !takenBack.contains(call)) {
+      if (call.outcome instanceof Answer answer && !invalidated.contains(call)) {
         Submit other = firstAnswered.computeIfAbsent(call.command, command -> call);
         long offset = Math.min(answer.offset(), ((Answer) other.outcome).offset());
         long expiryNanos =

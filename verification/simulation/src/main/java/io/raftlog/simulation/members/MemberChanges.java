@@ -64,7 +64,7 @@ public final class MemberChanges {
     }
     world.counters.add("members.runs");
     world.onMembership(this::appended);
-    again();
+    scheduleStep();
   }
 
   /** Lets each empty replica begin with the same first entry, like a log created at run time. */
@@ -82,7 +82,7 @@ public final class MemberChanges {
     cluster.members().forEach(node -> node.learn(settled));
   }
 
-  private void again() {
+  private void scheduleStep() {
     world.queue.after(random.exponential(stepNanos), () -> world.watch(this::step));
   }
 
@@ -100,7 +100,7 @@ public final class MemberChanges {
     } else {
       advance();
     }
-    again();
+    scheduleStep();
   }
 
   private void maybeFound() {

@@ -58,7 +58,7 @@ final class GroupHistory {
   }
 
   /** The process and the mode of a seek, by which calls are matched with seeks in the log. */
-  private record Sought(String session, Mode mode) {}
+  private record SeekKey(String session, Mode mode) {}
 
   private final World world;
   private final Site site;
@@ -68,7 +68,7 @@ final class GroupHistory {
   private final Map<SubscriptionId, Long> confirmed = new HashMap<>();
   private final List<LogRecord> records = new ArrayList<>();
   private final Map<Claimed, Owner> owners = new LinkedHashMap<>();
-  private final Map<Sought, List<Long>> seeks = new LinkedHashMap<>();
+  private final Map<SeekKey, List<Long>> seeks = new LinkedHashMap<>();
 
   GroupHistory(World world, Site site, Group group, List<LogEntry> log) {
     this.world = world;
@@ -143,7 +143,8 @@ final class GroupHistory {
     if (run instanceof ControlRun.Seek seek && seek.group().equals(group.id)) {
       world.counters.add("consumer.log." + seek.mode());
       seeks
-          .computeIfAbsent(new Sought(sessionOf(seek.nonce()), seek.mode()), k -> new ArrayList<>())
+          .computeIfAbsent(
+              new SeekKey(sessionOf(seek.nonce()), seek.mode()), k -> new ArrayList<>())
           .add(seek.position());
     } else if (run instanceof ControlRun.Claim claim && slice.group().equals(group.id)) {
       long position = positions.of(group.id).getOrDefault(slice, -1L);
@@ -242,9 +243,9 @@ final class GroupHistory {
    * succeeded.
    */
   private void checkOrders() {
-    Map<Sought, Integer> unsure = new HashMap<>();
+    Map<SeekKey, Integer> unsure = new HashMap<>();
     for (Group.Order order : group.orders) {
-      Sought sought = new Sought(order.process().session(), order.mode());
+      SeekKey seekKey = new SeekKey(order.process().session(), order.mode());
       Throwable failure = Futures.failureOf(order.future());
       Violation.unless(
           failure == null
@@ -252,24 +253,24 @@ final class GroupHistory {
               || failure instanceof IllegalStateException
               || failure instanceof IllegalArgumentException,
           "FailsAsDocumented",
-          () -> sought + " failed with " + failure);
+          () -> seekKey + " failed with " + failure);
       // Removing an unsliced subscription writes no seek, so removals need not have one.
       if (failure != null || !order.future().isDone() || order.mode() == Mode.REMOVE) {
-        unsure.merge(sought, 1, Integer::sum);
+        unsure.merge(seekKey, 1, Integer::sum);
       } else {
         Long offset = order.future().join();
         Violation.unless(
-            seeks.getOrDefault(sought, new ArrayList<>()).remove(offset),
+            seeks.getOrDefault(seekKey, new ArrayList<>()).remove(offset),
             "SeeksApplyOnce",
-            () -> "%s: the log lacks %s to %d".formatted(group, sought, offset));
+            () -> "%s: the log lacks %s to %d".formatted(group, seekKey, offset));
       }
     }
     seeks.forEach(
-        (sought, left) ->
+        (seekKey, left) ->
             Violation.unless(
-                sought.mode().hasSlices() || left.size() <= unsure.getOrDefault(sought, 0),
+                seekKey.mode().hasSlices() || left.size() <= unsure.getOrDefault(seekKey, 0),
                 "SeeksApplyOnce",
-                () -> "%s: the log has %s too often, to %s".formatted(group, sought, left)));
+                () -> "%s: the log has %s too often, to %s".formatted(group, seekKey, left)));
   }
 
   /** Checks that a node's slices and offsets match the model's replay of the log. */

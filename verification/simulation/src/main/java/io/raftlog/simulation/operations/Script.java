@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Script {
   private static final long POLL_NANOS = 20 * Site.MILLI;
-  private static final long PATIENCE_NANOS = 40 * Site.SECOND;
+  private static final long TIMEOUT_NANOS = 40 * Site.SECOND;
 
   final SeededRandom random;
 
@@ -103,7 +103,7 @@ final class Script {
         () -> {
           if (condition.getAsBoolean()) {
             resume();
-          } else if (waited >= PATIENCE_NANOS) {
+          } else if (waited >= TIMEOUT_NANOS) {
             world.report(new Violation(rule, name + " waits in vain for " + what.get() + site));
           } else {
             poll(rule, what, condition, site.isHealed ? waited + POLL_NANOS : 0);
@@ -160,13 +160,13 @@ final class Script {
    */
   NodeProcess insist(
       String what, Supplier<List<Server>> on, Function<ClusterAgent, CompletableFuture<?>> call) {
-    long hopeNanos = world.now();
+    long waitingSinceNanos = world.now();
     Call last = begin(what, on, call);
     for (int failures = 1; !end(last); failures++) {
-      hopeNanos = site.isHealed ? hopeNanos : world.now();
+      waitingSinceNanos = site.isHealed ? waitingSinceNanos : world.now();
       // Allow at least three attempts. On a node without a statically configured log, a single call
       // may take 30 seconds.
-      if (world.now() - hopeNanos >= PATIENCE_NANOS && failures > 2) {
+      if (world.now() - waitingSinceNanos >= TIMEOUT_NANOS && failures > 2) {
         throw new Violation(
             "EveryCallCanSucceed", what + " fails with " + Futures.failureOf(last.future()) + site);
       }

@@ -45,7 +45,7 @@ class HistoryCheckersTest {
   }
 
   @Test
-  void shouldCatchARecordThatWasDefinitelyRefused() {
+  void shouldCatchARecordThatWasDefinitelyRejected() {
     history.failed(history.invoke("n1", A0, 1), true, "refused");
 
     catches("NothingInvented", List.of(A0));
@@ -74,7 +74,7 @@ class HistoryCheckersTest {
   }
 
   @Test
-  void shouldCatchAReadOfSomethingElse() {
+  void shouldCatchAReadOfTheWrongRecord() {
     append("n1", A0, 0);
     append("n1", B0, 1);
     read("n1", false, 0, List.of(B0), 2);
@@ -83,7 +83,7 @@ class HistoryCheckersTest {
   }
 
   @Test
-  void shouldCatchAReadOfWhatWasNeverCommitted() {
+  void shouldCatchAReadOfAnUncommittedRecord() {
     append("n1", A0, 0);
     read("n1", false, 1, List.of(B0), 2);
 
@@ -133,7 +133,7 @@ class HistoryCheckersTest {
   }
 
   @Test
-  void shouldCatchTheDeliveryOfSomethingElse() {
+  void shouldCatchTheDeliveryOfTheWrongRecord() {
     append("n1", A0, 0);
     history.delivered("s", 0, B0);
 
@@ -141,7 +141,7 @@ class HistoryCheckersTest {
   }
 
   @Test
-  void shouldCatchTheDeliveryOfWhatWasNeverCommitted() {
+  void shouldCatchTheDeliveryOfAnUncommittedRecord() {
     append("n1", A0, 0);
     history.delivered("s", 1, B0);
 
@@ -166,7 +166,7 @@ class HistoryCheckersTest {
   }
 
   @Test
-  void shouldCatchAReadWithoutTheOwnWrite() {
+  void shouldCatchAReadYourWritesViolation() {
     append("n1", A0, 0);
     read("n1", false, 0, List.of(), 0);
 
@@ -190,7 +190,7 @@ class HistoryCheckersTest {
   }
 
   @Test
-  void shouldCatchAppendsAgainstTheOrderInWhichTheyWereMade() {
+  void shouldCatchAppendsThatViolateRealTimeOrder() {
     append("n1", B0, 1);
     append("n2", A0, 0);
 

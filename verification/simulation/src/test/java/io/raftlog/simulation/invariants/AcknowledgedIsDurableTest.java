@@ -35,14 +35,14 @@ class AcknowledgedIsDurableTest {
   }
 
   @Test
-  void shouldAcceptWhatIsDurable() {
+  void shouldAcceptAnAckOfDurableEntries() {
     follower.durable = List.of(1L, 2L);
 
     assertThatCode(() -> rule.onSend(follower, answer(OLD_TERM, 2))).doesNotThrowAnyException();
   }
 
   @Test
-  void shouldRejectWhatIsNotDurable() {
+  void shouldRejectAnAckOfUnsyncedEntries() {
     follower.durable = List.of(1L, 2L);
 
     assertThatThrownBy(() -> rule.onSend(follower, answer(OLD_TERM, 3)))
@@ -50,7 +50,7 @@ class AcknowledgedIsDurableTest {
   }
 
   @Test
-  void shouldRejectWhatTheLeaderHasOtherwise() {
+  void shouldRejectAnAckOfEntriesThatConflictWithTheLeader() {
     follower.durable = List.of(1L, 20L);
 
     assertThatThrownBy(() -> rule.onSend(follower, answer(OLD_TERM, 2)))
@@ -62,7 +62,7 @@ class AcknowledgedIsDurableTest {
    * by seeds 5001633 and 5002834.
    */
   @Test
-  void shouldAcceptAnOldTermsAnswerThatWasTrueBeforeTheRoundsWrite() {
+  void shouldAcceptAnOldTermAckOfEntriesTruncatedInTheSameRound() {
     follower.durable = List.of(1L, 2L, 3L);
     follower.term = NEW_TERM;
     rule.onWrite(follower, write(2));
@@ -72,7 +72,7 @@ class AcknowledgedIsDurableTest {
   }
 
   @Test
-  void shouldRejectAnAnswerOfTheTermItselfThatWasTrueBeforeTheRoundsWrite() {
+  void shouldRejectACurrentTermAckOfTruncatedEntries() {
     follower.durable = List.of(1L, 2L, 3L);
     rule.onWrite(follower, write(2));
     follower.durable = List.of(1L);
@@ -82,7 +82,7 @@ class AcknowledgedIsDurableTest {
   }
 
   @Test
-  void shouldRejectAnOldTermsAnswerInALaterRound() {
+  void shouldRejectAnOldTermAckOfEntriesTruncatedInAnEarlierRound() {
     follower.durable = List.of(1L, 2L, 3L);
     follower.term = NEW_TERM;
     rule.onWrite(follower, write(2));

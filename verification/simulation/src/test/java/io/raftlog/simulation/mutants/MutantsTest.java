@@ -86,9 +86,9 @@ class MutantsTest {
   @Test
   @Tag("long")
   void shouldCompileEveryMutant() throws Exception {
-    List<String> misfits = each(ALL, MutantsTest::misfit);
+    List<String> compileErrors = each(ALL, MutantsTest::compileError);
 
-    assertThat(misfits)
+    assertThat(compileErrors)
         .hasSizeGreaterThanOrEqualTo(25)
         .allSatisfy(one -> assertThat(one).isEmpty());
   }
@@ -132,7 +132,7 @@ class MutantsTest {
   }
 
   /** Returns why a mutant no longer applies or compiles, or an empty string if it still does. */
-  private static String misfit(Mutant mutant) throws IOException {
+  private static String compileError(Mutant mutant) throws IOException {
     try {
       MutantLoader.of(mutant);
       return "";
