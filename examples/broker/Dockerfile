@@ -1,8 +1,8 @@
-# After: mvn -q package -DskipTests -pl examples/broker -am
+# Build the jars first: mvn -q package -DskipTests -pl examples/broker -am
 ARG JAVA=eclipse-temurin:17-jre
 FROM ${JAVA}
 COPY target/lib /app
-# A new volume takes the owner of the directory that it covers. Keep data out of the image: it is one node's.
+# A new volume inherits the owner of its mount point. Keep data out of the image, because each node needs its own.
 RUN mkdir -p /data && chown 1000:1000 /data
 USER 1000:1000
 ENV BROKER_DATA=/data BROKER_HTTP_HOST=0.0.0.0

@@ -1,5 +1,5 @@
 # Five nodes, Prometheus and Grafana on one machine; README.md has the commands.
-# Nothing here asks for a password, so all ports are published on the loopback address only.
+# These services have no authentication, so all ports are published on the loopback address only.
 name: raftlog-broker
 
 x-node: &node

@@ -1,4 +1,4 @@
-// Publishes and consumes on random nodes, and fails when a threshold does.
+// A load test that publishes and consumes on random nodes. It fails if a threshold is violated.
 // k6 run -e URLS=http://127.0.0.1:8081,http://127.0.0.1:8082 [-e RATE=100] [-e SECONDS=30] load.k6.js
 import { check, fail, sleep } from 'k6';
 import http from 'k6/http';
@@ -24,7 +24,7 @@ export const options = {
   },
 };
 
-/** Returns the answer, or null after a failure. */
+/** Calls a broker method. Returns the response, or null if the call fails. */
 function call(method, request) {
   const url = urls[Math.floor(Math.random() * urls.length)];
   const response = http.post(`${url}/v1/${method}`, JSON.stringify(request), { tags: { name: method } });

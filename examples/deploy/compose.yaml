@@ -12,7 +12,7 @@ x-node: &node
   restart: unless-stopped
   stop_grace_period: 75s
   mem_limit: 1g
-# The folder, since a container that has single files does not see them replaced.
+# Mount the whole directory, because a container does not see renewals of individually mounted files.
 x-secrets: &secrets
   type: bind
   source: ./secrets/node
@@ -26,7 +26,7 @@ x-environment: &environment
   RAFTLOG_TOKEN_FILE: /run/secrets/token
   ADMIN_ADDRESS: 0.0.0.0:7500
   CLIENT_RULES_FILE: /run/secrets/rules
-  # For the command line.
+  # Settings for the raftlog command-line tool.
   RAFTLOG_NODES: n1,n2,n3
   RAFTLOG_CA: /run/secrets/ca.crt
 

@@ -1,7 +1,8 @@
 #!/bin/sh
-# Makes an authority, an admin token, and the clients' token and rules, once, and each time a new certificate for all members.
-# The HOSTs are the names by which members and clients dial a member.
-# DIRECTORY/node goes to every member, and DIRECTORY/client to every client. DIRECTORY/ca.key goes to none.
+# The first run creates a certificate authority (CA), an admin token, and the clients' token and ACL.
+# Every run issues a new certificate, which all members share.
+# The HOSTs are the names that members and clients use to connect to a member.
+# Copy DIRECTORY/node to every member, and DIRECTORY/client to every client. Do not distribute DIRECTORY/ca.key.
 set -eu
 if [ $# -lt 2 ]; then
   echo "usage: $0 DIRECTORY HOST..." >&2
@@ -20,7 +21,7 @@ done
 
 mkdir -p -- "$directory/node"
 cd -- "$directory"
-# This directory keeps other users out. The files must be readable for a container's user.
+# Restrict access to the directory, because the files themselves must be readable by a container's user.
 chmod 700 .
 refuse() {
   echo "$0: $1; nothing was changed" >&2
@@ -30,7 +31,7 @@ anew="or delete $directory/ca.key and $directory/node/ca.crt for a new authority
 [ -f ca.key ] || [ ! -f node/ca.crt ] || refuse "$directory/ca.key is missing: bring it back, $anew"
 [ -f node/ca.crt ] || [ ! -f ca.key ] || refuse "$directory/node/ca.crt is missing: bring it back, $anew"
 
-# Nodes may be using the files, so the new ones are made and checked aside.
+# Running nodes may be using the files, so create and verify the new files in a temporary directory.
 new=$(mktemp -d new.XXXXXX)
 trap 'rm -rf -- "$new"' EXIT
 trap 'exit 1' HUP INT TERM

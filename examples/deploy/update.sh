@@ -1,6 +1,6 @@
 #!/bin/sh
 # Replaces the outdated pods of kubernetes.yaml, after `kubectl apply` or `kubectl rollout restart`.
-# It evicts pods and deletes none: the PodDisruptionBudget refuses an eviction while another pod is not ready.
+# It evicts pods instead of deleting them, so the PodDisruptionBudget blocks it while another pod is not ready.
 # It may be interrupted and run again.
 set -eu
 if [ $# -lt 1 ] || [ $# -gt 2 ]; then
@@ -19,7 +19,8 @@ pause() {
   echo "waiting: $1"
   sleep "${PAUSE_SECONDS:-5}"
 }
-# The budget cannot tell a pod that is of no use from one that is not ready but still votes.
+# Explains how to unblock a stuck update. The operator must decide, because the PodDisruptionBudget
+# cannot distinguish a broken pod from a pod that is not ready but still votes.
 way_out() {
   ready=$(field .status.readyReplicas)
   if [ $(($(field .spec.replicas) - ${ready:-0})) -ge 2 ]; then
@@ -29,7 +30,7 @@ way_out() {
   fi
 }
 
-# Without the budget every eviction would be granted.
+# Fail if the PodDisruptionBudget is missing, because every eviction would then be allowed.
 get poddisruptionbudget orders >/dev/null
 generation=$(field .metadata.generation)
 until [ "$(field .status.observedGeneration)" -ge "$generation" ]; do
@@ -42,10 +43,10 @@ while :; do
     -o 'jsonpath={range .items[*]}{.metadata.name},{.metadata.uid},{.metadata.deletionTimestamp}{"\n"}{end}')
   [ -n "$pods" ] || break
   outdated=$(echo "$pods" | cut -d , -f 1 | paste -s -d ' ' -)
-  # All are tried: the one that may go can be any, such as a pod that a bad version keeps from being ready.
+  # Try every outdated pod. The budget may allow only a particular pod, such as one that a bad version keeps unready.
   echo "$pods" | while IFS=, read -r pod uid terminating; do
     [ -z "$terminating" ] || continue
-    # The uid protects a replacement pod, which has the same name.
+    # The uid precondition prevents evicting the replacement pod, which has the same name.
     eviction='{"apiVersion":"policy/v1","kind":"Eviction","metadata":{"name":"'$pod'"},'
     eviction=$eviction'"deleteOptions":{"preconditions":{"uid":"'$uid'"}}}'
     if echo "$eviction" | kubectl create --raw "/api/v1/namespaces/$namespace/pods/$pod/eviction" -f - >/dev/null; then

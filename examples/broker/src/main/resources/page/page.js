@@ -1,5 +1,5 @@
-// The page asks every node for its status, so it outlives the node that served it.
-// Text from the broker enters the document only as text nodes.
+// The page polls every node for its status, so it keeps working if the node that served it fails.
+// Text from the broker is inserted only as text nodes, to prevent cross-site scripting.
 const POLL_MILLIS = 500;
 const STATUS_TIMEOUT_MILLIS = 3000;
 const CALL_TIMEOUT_MILLIS = 15000;
@@ -103,7 +103,7 @@ function nodeCard({ id, status, up }, leader) {
   return element('li', className, element('strong', '', id), ` ${role}`, ...lines.map((line) => element('small', '', line)));
 }
 
-/** Updates the rows in place, so that the keyboard's focus stays. */
+/** Updates the topic rows in place, to preserve the keyboard focus. */
 function renderTopics() {
   for (const [id, row] of topicRows) {
     if (view.topics.some((topic) => topic.topicId === id)) continue;
@@ -188,7 +188,7 @@ function messageRow({ offset, timestamp, text, data, attributes }) {
   return element('li', '', element('small', '', cut(labels.join(' · '))), element('bdi', '', cut(text ?? data ?? '')));
 }
 
-/** Repeats a call that got no answer. The page makes only calls that are safe to repeat. */
+/** Calls the broker, and retries if there is no response. All of the page's calls are safe to retry. */
 async function call(method, request) {
   for (let attempt = 0; attempt < CALL_ATTEMPTS; attempt++) {
     const options = { method: 'POST', body: JSON.stringify(request), signal: AbortSignal.timeout(CALL_TIMEOUT_MILLIS) };

@@ -11,13 +11,17 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * The addresses to which the operator allows push. Compares text, and resolves no name. Immutable.
+ * The URLs to which the operator allows the broker to push messages. URLs are compared as text,
+ * without a DNS lookup. Immutable.
  */
 public final class AllowList {
   private static final int MAX_URL_LENGTH = 1_000;
   private static final int MAX_PORT = 65_535;
 
-  /** Servers differ in how they decode other characters, and could leave the allowed path. */
+  /**
+   * The characters allowed in a path. Servers differ in how they decode other characters, so a URL
+   * that contains them could escape the allowed path.
+   */
   private static final Pattern PLAIN_PATH = Pattern.compile("[A-Za-z0-9/._~-]*");
 
   private final List<String> prefixes = new ArrayList<>();
@@ -33,7 +37,7 @@ public final class AllowList {
     }
   }
 
-  /** Returns the address that was checked, or refuses it. */
+  /** Returns the parsed URL. Throws {@link Refusal} if the URL is malformed or not allowed. */
   URI check(String url) {
     if (prefixes.isEmpty()) {
       throw new Refusal(PERMISSION_DENIED, "push is off: BROKER_PUSH_ALLOW is empty");
@@ -70,7 +74,10 @@ public final class AllowList {
     return uri;
   }
 
-  /** Ends with a slash, so that a prefix matches whole segments only. */
+  /**
+   * Normalizes a URL for comparison. The result ends with a slash, so that a prefix matches only
+   * whole path segments.
+   */
   private static String canonical(URI uri) {
     int usualPort = uri.getScheme().equals("https") ? 443 : 80;
     int port = uri.getPort() < 0 ? usualPort : uri.getPort();

@@ -26,8 +26,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The broker on one node, without a server. Thread-safe. Each topic is a log; one more log holds
- * the {@link Catalog}. The catalog's leader also pushes, and deletes the logs of deleted topics.
+ * The message broker's logic on one node, independent of any client protocol. Thread-safe.
+ *
+ * <p>Each topic is stored in its own log, and one additional log holds the {@link Catalog} of
+ * topics and subscriptions. The node that leads the catalog's log also delivers push subscriptions,
+ * and deletes the logs of deleted topics.
  */
 public final class Broker implements AutoCloseable {
   /** The name of the catalog's log. */
@@ -45,7 +48,10 @@ public final class Broker implements AutoCloseable {
   private final Budget budget;
   private final Map<String, String> urls;
 
-  /** Starts a node with the catalog's log. The URLs, by node id, are told to clients. */
+  /**
+   * Adds the catalog's log to {@code node} and starts the node. {@code urls} maps each node id to
+   * the URL that {@link #status} advertises to clients.
+   */
   public Broker(RaftLogNode.Builder node, AllowList allowed, Map<String, String> urls) {
     this(node, allowed, urls, new Budget(Runtime.getRuntime().maxMemory() / 4));
   }
@@ -80,12 +86,12 @@ public final class Broker implements AutoCloseable {
     return subscriptions;
   }
 
-  /** Returns the bytes of the batches that this node is delivering. */
+  /** Returns the number of bytes reserved for the batches that this node is delivering. */
   public int deliveryBytes() {
     return budget.takenBytes();
   }
 
-  /** Returns what this node knows, without asking another. */
+  /** Returns this node's local view of the cluster and its topics, which may be stale. */
   public NodeStatus status() {
     LogStatus log = node().log(CATALOG).status();
     Map<String, Boolean> connected = new TreeMap<>(Map.of(node().id().toString(), true));
@@ -116,7 +122,10 @@ public final class Broker implements AutoCloseable {
         .sum();
   }
 
-  /** Returns the topics of {@link #status}. Refuses if the catalog does not answer in time. */
+  /**
+   * Returns the topic statuses that {@link #status} includes. Throws {@link Refusal} if the catalog
+   * query takes longer than {@code limit}.
+   */
   public List<TopicStatus> topicStatuses(Duration limit) {
     return store.queryLocally(limit, this::describe);
   }

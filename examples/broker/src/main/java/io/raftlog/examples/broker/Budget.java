@@ -8,11 +8,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
- * Bounds the bytes of all batches that this node is delivering. Thread-safe.
+ * Limits the memory used by all batches that this node is delivering. Thread-safe.
  *
- * <p>A delivery takes its share before it reads. Once a third of the budget is taken, a share is
- * for one message. So subscribers that do not read make the batches of the others small, long
- * before they make the others wait.
+ * <p>A delivery reserves a {@link Share} of the budget before it reads from the log. Once a third
+ * of the budget is reserved, each new share covers only one message. Stalled subscribers therefore
+ * first reduce the batch size of other subscribers, and block them only much later.
  */
 final class Budget {
   /** JSON writes a control character as six bytes. */
@@ -24,12 +24,15 @@ final class Budget {
           .map(c -> c < ' ' || "\"\\<>&='".indexOf(c) >= 0 ? ESCAPE_BYTES : 1)
           .toArray();
 
-  /** What a message or an attribute takes besides its text. */
+  /** The estimated JSON size of a message or an attribute, excluding its content. */
   private static final int OVERHEAD_BYTES = 100;
 
   private static final int FIRST_MESSAGE_BYTES = ESCAPE_BYTES * Limits.MAX_MESSAGE_BYTES;
 
-  /** Longer than a client may take to read a batch. */
+  /**
+   * How long a delivery waits for memory. This exceeds the write timeout, so stalled clients
+   * release their shares before the wait ends.
+   */
   private static final int WAIT_SECONDS = 40;
 
   private final int totalBytes;
@@ -44,7 +47,10 @@ final class Budget {
     return totalBytes - free.availablePermits();
   }
 
-  /** Waits for room for one message, and adds room for more if there is plenty. */
+  /**
+   * Reserves memory for one message, waiting if necessary. Then extends the reservation up to
+   * {@code wantedMessages}, while less than a third of the budget is in use.
+   */
   Share take(int wantedMessages) throws InterruptedException {
     if (!free.tryAcquire(FIRST_MESSAGE_BYTES, WAIT_SECONDS, TimeUnit.SECONDS)) {
       throw new Refusal(RESOURCE_EXHAUSTED, "slow subscribers hold this node's memory");
@@ -79,9 +85,9 @@ final class Budget {
     return bytes;
   }
 
-  /** The room for one batch. Owned by the delivering thread. */
+  /** The memory reserved for one batch. Owned by the delivering thread. */
   final class Share implements AutoCloseable {
-    /** How many messages may be read. */
+    /** The maximum number of messages to read into the batch. */
     final int messages;
 
     private int heldBytes;
@@ -92,7 +98,10 @@ final class Budget {
       heldBytes = FIRST_MESSAGE_BYTES + (messages - 1) * Limits.MAX_MESSAGE_BYTES;
     }
 
-    /** Counts a message if it fits. The first one always does, so that every batch gets on. */
+    /**
+     * Charges a message to this share, or returns false if it does not fit. The first message is
+     * always accepted, so that an oversized message cannot block delivery.
+     */
     boolean tryAdd(Message message) {
       int bytes = usedBytes + weigh(message);
       if (usedBytes > 0 && bytes > heldBytes) {
@@ -102,7 +111,7 @@ final class Budget {
       return true;
     }
 
-    /** Keeps only the room that the messages use. */
+    /** Adjusts the reservation to the size of the added messages, releasing any unused memory. */
     void shrink() {
       free.add(heldBytes - usedBytes);
       heldBytes = usedBytes;
@@ -115,7 +124,10 @@ final class Budget {
     }
   }
 
-  /** A semaphore that can be overdrawn, by a first message with thousands of attributes. */
+  /**
+   * A semaphore whose permits can go negative. A batch's first message is always accepted, and may
+   * exceed its reservation if it has thousands of attributes.
+   */
   private static final class Bytes extends Semaphore {
     private static final long serialVersionUID = 1;
 

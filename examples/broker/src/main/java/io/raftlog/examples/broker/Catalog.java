@@ -26,14 +26,17 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The replicated state: all topics and their subscriptions. Owned by raftlog's thread for this
- * machine.
+ * The replicated state machine that holds all topics and their subscriptions. Owned by the state
+ * machine's thread.
  */
 final class Catalog extends TypedStateMachine<Command, Outcome> {
   static final int MAX_TOPICS = 100;
   static final int MAX_SUBSCRIPTIONS = 1_000;
 
-  /** A topic's id names its log. So the topic's name reaches no file, and no id is used twice. */
+  /**
+   * The prefix of a topic id, which ends with the offset of the creating command and is therefore
+   * never reused. The id is also the log's name, so client-chosen names never appear in file paths.
+   */
   static final String TOPIC_ID_PREFIX = "topic-";
 
   private record Listing(Topic topic, Map<String, Group> groups) {}
@@ -65,7 +68,8 @@ final class Catalog extends TypedStateMachine<Command, Outcome> {
       case ACK -> settled(group(command.getAck()).ack(command.getAck()));
       case NACK -> settled(group(command.getNack()).nack(command.getNack(), nowMillis));
       case SEEK -> seek(command.getSeek(), command.getTopicId());
-      // Stops this node's machine: going on without the command would give it another state.
+      // Throwing stops this node's state machine. Skipping the unknown command would make its state
+      // diverge from the other nodes.
       case KIND_NOT_SET -> throw new IllegalStateException("the command is of a newer broker");
     };
   }
@@ -118,7 +122,10 @@ final class Catalog extends TypedStateMachine<Command, Outcome> {
     return Outcome.getDefaultInstance();
   }
 
-  /** Names no values, since a push address may hold a secret. */
+  /**
+   * Returns the names of the settings that differ. The values are omitted, because a push URL may
+   * contain a secret.
+   */
   private static List<String> differences(Subscription one, Subscription other) {
     return Subscription.getDescriptor().getFields().stream()
         .filter(field -> !one.getField(field).equals(other.getField(field)))
@@ -150,7 +157,10 @@ final class Catalog extends TypedStateMachine<Command, Outcome> {
     return Outcome.newBuilder().addAllOffsets(offsets).build();
   }
 
-  /** Finds a topic. An id that is not empty must match too. */
+  /**
+   * Returns the named topic. Throws {@link Refusal} if the topic does not exist, or if {@code id}
+   * is neither empty nor the topic's id.
+   */
   Topic topic(String name, String id) {
     return listing(name, id).topic();
   }

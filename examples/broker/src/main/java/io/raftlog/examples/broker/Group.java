@@ -15,22 +15,29 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * Tracks which messages of a subscription are acknowledged, leased or due. It holds offsets, and no
- * payloads. Owned by the catalog's thread.
+ * The delivery state of one subscription's consumer group: which messages are acknowledged, leased
+ * to a consumer, or due for redelivery. It stores offsets, but no payloads. Owned by the catalog's
+ * thread.
  */
 final class Group {
-  /** With this many unacknowledged messages, only they are delivered. */
+  /** The maximum number of unacknowledged messages. At this limit, only redeliveries are leased. */
   static final int MAX_OPEN = 1_000;
 
   private static final long NO_LEASE = -1;
 
-  /** An unacknowledged message. It is due for another delivery when it has no deadline. */
+  /**
+   * A message that was leased but not yet acknowledged. The deadline is the end of its lease or
+   * nack delay; a message without a deadline is due for redelivery.
+   */
   private record Open(long lease, long deadline, int attempts) {
     boolean isDue() {
       return deadline == StateMachine.NEVER;
     }
 
-    /** Keeps the lease: a late acknowledgement counts until the message is leased again. */
+    /**
+     * Returns a copy that is due for redelivery. The copy keeps the lease id, so a late
+     * acknowledgement is accepted until the message is leased again.
+     */
     Open due() {
       return new Open(lease, StateMachine.NEVER, attempts);
     }
@@ -44,7 +51,8 @@ final class Group {
 
   private long expired;
 
-  // Derived from the open messages, because they are read after every command.
+  // These values are derived from the open messages, and cached because they are read after
+  // every command.
   private long nextDeadline = StateMachine.NEVER;
   private long firstDue = -1;
 
@@ -65,7 +73,7 @@ final class Group {
     return nextDeadline;
   }
 
-  /** Whether a lease would get a message of a topic with this end. */
+  /** Returns whether any message before {@code endOffset} can be leased now. */
   boolean hasWork(long endOffset) {
     if (settings.getOrdered() && nextDeadline != StateMachine.NEVER) {
       return false;
@@ -73,7 +81,10 @@ final class Group {
     return firstDue >= 0 ? firstDue < endOffset : next < endOffset && open.size() < MAX_OPEN;
   }
 
-  /** Leases consecutive messages before an end: the oldest due ones, or else new ones. */
+  /**
+   * Leases consecutive messages before {@code endOffset}. Starts at the oldest message that is due
+   * for redelivery, or otherwise at the first message that was never leased.
+   */
   Outcome lease(long lease, int maxMessages, long endOffset, long nowMillis) {
     if (!hasWork(endOffset)) {
       return Outcome.getDefaultInstance();
@@ -123,7 +134,7 @@ final class Group {
         .toList();
   }
 
-  /** Whether the receipt's lease still runs for one of its offsets. */
+  /** Returns whether the receipt's lease is still active for any of the receipt's offsets. */
   boolean isLeased(Receipt receipt) {
     return receipt.getOffsetsList().stream()
         .map(open::get)
@@ -140,14 +151,17 @@ final class Group {
     }
   }
 
-  /** Goes on at an offset. Earlier receipts settle nothing any more. */
+  /** Restarts delivery at {@code offset}, and invalidates all outstanding receipts. */
   void seek(long offset) {
     open.clear();
     next = offset;
     summarize();
   }
 
-  /** Gives up the messages that the topic's retention has deleted. */
+  /**
+   * Skips the messages before {@code startOffset}, which retention has deleted. Unacknowledged
+   * messages among them count as expired.
+   */
   void skipTo(long startOffset) {
     expired += unacknowledgedBefore(startOffset);
     open.headMap(startOffset).clear();

@@ -16,7 +16,7 @@ public final class Json {
 
   private Json() {}
 
-  /** Returns one line: line breaks in texts are escaped. */
+  /** Returns the message as one line of JSON. Line breaks within strings are escaped. */
   public static String print(MessageOrBuilder message) {
     try {
       return PRINTER.print(message);
@@ -25,7 +25,7 @@ public final class Json {
     }
   }
 
-  /** Fills a builder. Refuses unknown fields. */
+  /** Merges JSON into the builder. Throws {@link Refusal} for invalid JSON or unknown fields. */
   public static <B extends Message.Builder> B parse(String json, B builder) {
     try {
       JsonFormat.parser().merge(json, builder);

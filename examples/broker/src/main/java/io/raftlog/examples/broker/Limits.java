@@ -19,7 +19,7 @@ final class Limits {
   static final int MAX_MESSAGE_BYTES = 64 << 10;
   static final int MAX_PUBLISHED_MESSAGES = 1_000;
 
-  /** A batch of the largest messages stays below 4 MiB, the default limit of gRPC clients. */
+  /** Keeps a batch of maximum-size messages below 4 MiB, the default limit of gRPC clients. */
   static final int MAX_BATCH_MESSAGES = 50;
 
   static final int MAX_FOLLOWED_TOPICS = 20;
@@ -82,7 +82,10 @@ final class Limits {
     return receipt;
   }
 
-  /** Sorts the attributes, because the log recognises a repetition only by equal bytes. */
+  /**
+   * Validates a message and sorts its attributes. A retried publish must serialize to the same
+   * bytes, or the log would not accept it as a duplicate.
+   */
   static Message checked(Message given) {
     Message message =
         given.toBuilder()
@@ -110,7 +113,10 @@ final class Limits {
     }
   }
 
-  /** JSON can carry half of a surrogate pair, which UTF-8 would store as a question mark. */
+  /**
+   * Rejects unpaired surrogates. JSON can carry them, but encoding as UTF-8 would replace them with
+   * question marks.
+   */
   private static void unicode(String field, String text) {
     if (text.codePoints().anyMatch(point -> Character.getType(point) == Character.SURROGATE)) {
       throw new Refusal(INVALID_ARGUMENT, field + " has an unpaired surrogate");

@@ -16,7 +16,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Where a reader without a subscription is in a topic. Owned by the call's thread. */
+/**
+ * The next offset to read in a topic, for a Read or Follow call, which has no subscription. Owned
+ * by the call's thread.
+ */
 final class Position {
   private static final Pattern CURSOR_PART = Pattern.compile("([^:]+):([0-9]{1,18})");
 
@@ -28,14 +31,19 @@ final class Position {
     this.next = next;
   }
 
-  /** Returns a text such as {@code topic-1:40,topic-7:0}. */
+  /**
+   * Encodes positions as a cursor of topic ids and offsets, such as {@code topic-1:40,topic-7:0}.
+   */
   static String cursor(List<Position> positions) {
     return positions.stream()
         .map(position -> position.topic().getTopicId() + ":" + position.next)
         .collect(Collectors.joining(","));
   }
 
-  /** Reads a cursor, whose topics may be in another order. The function finds a topic by name. */
+  /**
+   * Restores the positions of the named topics from a cursor, which may list the topics in any
+   * order. {@code find} looks up a topic by name.
+   */
   static List<Position> resume(List<String> names, String cursor, Function<String, TopicLog> find) {
     Map<String, Long> offsets = new HashMap<>();
     String[] parts = cursor.split(",", -1);
@@ -73,7 +81,9 @@ final class Position {
     return topic.whenPublished(next, limit);
   }
 
-  /** Moves past the next messages and sends them. Returns false if there are none. */
+  /**
+   * Sends the next batch and advances this position. Returns false if there are no new messages.
+   */
   boolean trySend(int maxMessages, Budget budget, Sink sink) throws InterruptedException {
     int wanted = (int) Math.min(maxMessages, behind());
     if (wanted <= 0) {

@@ -21,15 +21,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Posts batches to the addresses of push subscriptions, with a thread for each. Owned by the
- * broker's upkeep thread. A pusher leases its batches like any consumer, so two nodes that both
- * believe to lead do not post the same batch at once.
+ * Posts batches to the URLs of push subscriptions, using one thread per subscription. Owned by the
+ * broker's maintenance thread.
+ *
+ * <p>Each push thread leases its batches like any other consumer. Even if two nodes both believe
+ * that they are the leader, they therefore do not post the same batch concurrently.
  */
 final class Pushes {
   private static final Logger LOG = LoggerFactory.getLogger(Pushes.class);
   private static final int MAX_DELAY_SECONDS = 60;
 
-  /** Loaded at the first push, because a client reads the trusted certificates. */
+  /**
+   * Defers creating the HTTP client until the first push, because doing so loads the trust store.
+   */
   private static final class Http {
     static final HttpClient CLIENT =
         HttpClient.newBuilder()
@@ -50,7 +54,9 @@ final class Pushes {
     this.threads = threads;
   }
 
-  /** Runs a pusher for each of these subscriptions, and stops the others. */
+  /**
+   * Ensures that a push task runs for each wanted subscription, and cancels all other push tasks.
+   */
   void runOnly(Set<Subscription> wanted) {
     running.forEach(
         (subscription, pusher) -> {
@@ -94,7 +100,7 @@ final class Pushes {
       }
       problem = "status " + status;
     } catch (ExecutionException e) {
-      // The exception's message may quote the receiver's answer.
+      // Log only the exception's type, because its message may quote the receiver's response.
       problem = Objects.requireNonNullElse(e.getCause(), e).getClass().getSimpleName();
     } catch (TimeoutException e) {
       problem = "no answer in time";
@@ -112,7 +118,8 @@ final class Pushes {
 
   private int post(Subscription subscription, Batch batch)
       throws InterruptedException, ExecutionException, TimeoutException {
-    // Checked again: the operator may have shortened the list since the subscription was made.
+    // Check the URL again, because the operator may have removed it from the allow list since the
+    // subscription was created.
     HttpRequest request =
         HttpRequest.newBuilder(allowed.check(subscription.getPushUrl()))
             .header("Content-Type", "application/json")
@@ -120,7 +127,7 @@ final class Pushes {
             .build();
     Future<HttpResponse<Void>> response = Http.CLIENT.sendAsync(request, BodyHandlers.discarding());
     try {
-      // Half of the lease, to leave time for the acknowledgement.
+      // Wait for at most half of the lease, to leave time for the acknowledgement.
       return response
           .get(subscription.getLeaseSeconds() * 500L, TimeUnit.MILLISECONDS)
           .statusCode();

@@ -44,7 +44,10 @@ public final class Refusal extends RuntimeException {
     this.code = code;
   }
 
-  /** Translates a failure. An unexpected one is logged, and its text is kept from the client. */
+  /**
+   * Converts any failure to an error for the client. An unexpected failure is logged, and its
+   * message is hidden from the client.
+   */
   public static Refusal of(Throwable thrown) {
     Throwable failure = Failure.of(thrown).cause();
     if (failure instanceof Refusal refusal) {
@@ -60,7 +63,10 @@ public final class Refusal extends RuntimeException {
     return new Refusal(Code.INTERNAL, "internal error; see the node's log");
   }
 
-  /** Uses words of its own, because raftlog's messages advise a Java programmer. */
+  /**
+   * Rewords a raftlog failure in terms of the broker's API, because raftlog's own messages refer to
+   * its Java API.
+   */
   private static Refusal translate(RaftLogException failure) {
     if (failure instanceof SequenceGapException gap) {
       return new Refusal(

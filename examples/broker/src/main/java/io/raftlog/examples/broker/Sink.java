@@ -3,10 +3,11 @@ package io.raftlog.examples.broker;
 import io.raftlog.examples.broker.proto.Batch;
 import java.time.Duration;
 
-/** The client's end of a stream. */
+/** The destination of the batches that a call sends to its client. */
 public interface Sink {
   /**
-   * After this time an idle stream checks that its node has a majority, and gets an empty batch.
+   * The heartbeat interval. After a stream has been idle for this long, the broker checks that it
+   * can still reach a majority, and sends an empty batch.
    */
   Duration IDLE = Duration.ofSeconds(5);
 

@@ -20,9 +20,12 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Calls raftlog, waits for the result, and turns failures into refusals. Thread-safe. */
+/**
+ * A blocking facade for the raftlog node and the catalog's state machine. Failures are thrown as
+ * {@link Refusal}. Thread-safe.
+ */
 final class Store {
-  /** Ends the calls that have no timeout of their own, such as a producer's appends. */
+  /** Bounds the wait for calls that have no timeout of their own, such as a producer's appends. */
   private static final long TIMEOUT_SECONDS = 12;
 
   private static final long SNAPSHOT_BYTES = 1 << 20;
@@ -47,7 +50,10 @@ final class Store {
     return outcome;
   }
 
-  /** Sees every change that any node has answered. Fails on a node without a majority. */
+  /**
+   * Runs a linearizable query, which sees every change that any node has acknowledged. Fails if
+   * this node cannot reach a majority.
+   */
   <T> T query(Function<Catalog, T> question) {
     return result(catalog.query(Consistency.LINEARIZABLE, question));
   }
@@ -60,18 +66,25 @@ final class Store {
     return result(catalog.query(ReadOptions.DEFAULT.withTimeout(limit), question));
   }
 
-  /** Completes when the condition holds, or the time is up. */
+  /**
+   * Returns a future that completes when the catalog satisfies the condition or the limit elapses.
+   */
   CompletableFuture<?> when(Predicate<Catalog> condition, Duration limit) {
     return catalog.await(
         state -> condition.test(state) ? Optional.of(true) : Optional.empty(), limit);
   }
 
-  /** Returns a topic's log; empty if this node does not have it yet, or any more. */
+  /**
+   * Returns a topic's log, or empty if this node has not yet created it or has already deleted it.
+   */
   Optional<RaftLog> log(String topicId) {
     return node.findLog(topicId);
   }
 
-  /** Ignores interrupts, so that a consumer that disconnects still learns which lease to return. */
+  /**
+   * Waits for a call's result, ignoring interrupts. A consumer's disconnect interrupts the thread,
+   * which still needs the result in order to release a lease that was just granted.
+   */
   static <T> T result(CompletableFuture<T> call) {
     try {
       return call.copy().orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
@@ -80,12 +93,13 @@ final class Store {
     }
   }
 
-  /** Waits for the first of some events, and cancels the others. */
+  /** Waits until any of the futures completes, and cancels the others. */
   static void awaitAny(CompletableFuture<?>... events) throws InterruptedException {
     try {
       CompletableFuture.anyOf(events).get();
     } catch (ExecutionException e) {
-      // A trim can overtake a wait for new messages. The caller's next read handles that.
+      // The awaited offset may be trimmed during the wait. The caller's next read handles this
+      // case.
       if (!(e.getCause() instanceof OffsetTrimmedException)) {
         throw Refusal.of(e);
       }

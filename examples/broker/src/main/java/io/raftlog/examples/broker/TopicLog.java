@@ -18,21 +18,28 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** A topic with the log of its messages. */
+/** A topic and the log that stores its messages. */
 record TopicLog(Topic topic, RaftLog log) {
-  /** Returns an end that includes every message that any node has confirmed. */
+  /**
+   * Returns the linearizable end offset, which covers every publish that any node has acknowledged.
+   */
   long confirmedEnd() {
     return Store.result(log.endOffset(Consistency.LINEARIZABLE));
   }
 
-  /** Returns the offset of the oldest retained message, or of the next that is published. */
+  /**
+   * Returns the oldest retained offset for {@code EARLIEST}, and the end offset for {@code LATEST}.
+   */
   long offsetOf(Start start) {
     Limits.start(start);
     long end = confirmedEnd();
     return start == Start.EARLIEST ? log.status().startOffset() : end;
   }
 
-  /** Returns an offset that is retained, or is the end. Refuses any other. */
+  /**
+   * Returns {@code offset} if it is retained or equals the end offset. Otherwise throws {@link
+   * Refusal}.
+   */
   long checked(long offset) {
     long end = confirmedEnd();
     long start = log.status().startOffset();
@@ -52,12 +59,15 @@ record TopicLog(Topic topic, RaftLog log) {
     return offset;
   }
 
-  /** Completes when there is a message at the offset, or the time is up. */
+  /** Returns a future that completes when a message exists at the offset or the limit elapses. */
   CompletableFuture<?> whenPublished(long offset, Duration limit) {
     return log.read(offset, ReadOptions.DEFAULT.withMaxRecords(1).withWaitFor(limit));
   }
 
-  /** Reads a number of messages; fewer at the end of the topic, or if the share is full. */
+  /**
+   * Reads up to {@code count} messages. Stops early at the end of the topic, or when the memory
+   * reserved by {@code share} is used up.
+   */
   Batch.Builder read(long offset, int count, Budget.Share share) {
     Batch.Builder batch = emptyBatch();
     boolean hasMore = true;
@@ -92,7 +102,10 @@ record TopicLog(Topic topic, RaftLog log) {
     return Batch.newBuilder().setTopic(topic.getTopic()).setTopicId(topic.getTopicId());
   }
 
-  /** Begins a command that tells the catalog which messages this node has. */
+  /**
+   * Returns a command builder with the topic's id and this node's start and end offsets, which the
+   * catalog cannot look up itself.
+   */
   Command.Builder command() {
     LogStatus status = log.status();
     return Command.newBuilder()

@@ -37,7 +37,7 @@ public final class Topics {
   private final Store store;
   private final Budget budget;
 
-  /** This node's producers, by topic id, for clients that name none. */
+  /** This node's producers, by topic id. They append for requests that specify no producer. */
   private final Map<String, CompletableFuture<Producer>> producers = new ConcurrentHashMap<>();
 
   Topics(Store store, Budget budget) {
@@ -95,13 +95,17 @@ public final class Topics {
       if (e.code() == RESOURCE_EXHAUSTED && !producer.isCompletedExceptionally()) {
         throw e;
       }
-      // The producer may have ended. The next request registers another, which fences this one.
+      // The producer may have failed permanently, so discard it. The next request registers a new
+      // producer, which fences the old one.
       producers.remove(log.id(), producer);
       throw new Refusal(UNAVAILABLE, e.reason());
     }
   }
 
-  /** Sends one batch, which is empty if the offset is the end and no message came in time. */
+  /**
+   * Sends one batch from the requested offset. The batch is empty if that offset is the end of the
+   * topic and no message arrives within the requested wait.
+   */
   public void read(ReadRequest given, Sink sink) throws InterruptedException {
     ReadRequest request = Limits.checked(given);
     TopicLog topic = find(request.getTopic(), request.getTopicId());
@@ -127,7 +131,7 @@ public final class Topics {
       stream(positions, request.getMaxMessages(), sink);
     } catch (Refusal e) {
       if (e.code() == NOT_FOUND) {
-        confirm(positions); // names the topic
+        confirm(positions); // Throws an error that names the deleted topic.
       }
       throw e;
     }
@@ -141,7 +145,8 @@ public final class Topics {
         isIdle &= !position.trySend(maxMessages, budget, sink);
       }
       if (isIdle && !awaitMessages(positions)) {
-        // Ends the stream on a node that is cut off, so that the client goes to another.
+        // This linearizable check fails on a partitioned node. The failure ends the stream, so that
+        // the client reconnects to another node.
         confirm(positions);
         sink.send(positions.get(0).emptyBatch());
       }
@@ -191,7 +196,10 @@ public final class Topics {
     return withLog(store.query(catalog -> catalog.topic(name, id)));
   }
 
-  /** Any request creates a missing log: the topic's creator may have crashed before it did. */
+  /**
+   * Pairs a topic with its log, and creates the log if it is missing. Every request does so,
+   * because the node that added the topic to the catalog may have crashed before creating the log.
+   */
   private TopicLog withLog(Topic topic) {
     return new TopicLog(topic, store.log(topic.getTopicId()).orElseGet(() -> createLog(topic)));
   }
@@ -202,8 +210,8 @@ public final class Topics {
   }
 
   void deleteUnlistedLogs() {
-    // The logs are listed first. A topic is in the catalog before its log exists, so a log that
-    // the later query does not name belongs to a deleted topic.
+    // List the logs before querying the catalog. A topic enters the catalog before its log is
+    // created, so a listed log that the later query does not return must belong to a deleted topic.
     Set<String> unlisted = logIds();
     store.query(Catalog::topics).forEach(topic -> unlisted.remove(topic.getTopicId()));
     unlisted.forEach(id -> Store.result(store.node.deleteLog(id)));

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Only parses: no address here is resolved or contacted. */
+/** These tests only parse URLs. No address is resolved or contacted. */
 class AllowListTest {
   private final AllowList list =
       new AllowList(List.of("https://hooks.example/shop", "http://mail.example:9000"));

@@ -52,7 +52,7 @@ class BudgetTest {
           Map.of(),
           new Budget(BUDGET_BYTES));
 
-  /** The size in JSON of each batch that is not read. */
+  /** The JSON size of each batch that a stalled subscriber is holding. */
   private final BlockingQueue<Integer> unread = new LinkedBlockingQueue<>();
 
   private void publish(Message.Builder message) {
@@ -137,7 +137,7 @@ class BudgetTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // Programs of earlier releases call it.
+  @SuppressWarnings("deprecation") // Programs written for earlier releases call this overload.
   void shouldReturnPulledBatchAndFreeItsShare() throws InterruptedException {
     publish(Message.newBuilder().setText("x"));
 

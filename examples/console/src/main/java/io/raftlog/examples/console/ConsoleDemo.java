@@ -66,7 +66,10 @@ public final class ConsoleDemo {
     node.log("reminders").consume("mails", record -> Thread.sleep(5));
   }
 
-  /** Fails on a few orders. A replayed copy has a new offset, so it succeeds. */
+  /**
+   * Bills an order, but fails at a few fixed offsets. A record replayed from the dead-letter log
+   * has a new offset, so it succeeds.
+   */
   private static void bill(LogRecord order) {
     if (UNBILLED_OFFSETS.contains(order.offset())) {
       throw new IllegalStateException(

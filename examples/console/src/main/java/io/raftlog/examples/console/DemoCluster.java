@@ -27,7 +27,10 @@ public record DemoCluster(List<Member> members, String token, String readOnlyTok
     }
   }
 
-  /** Starts the members, with their data in a new directory under the property {@code data}. */
+  /**
+   * Starts the members. They store their data in a new subdirectory of the path in the system
+   * property {@code data}.
+   */
   public static DemoCluster start(List<String> logs) throws IOException {
     Path parent = Files.createDirectories(Path.of(System.getProperty("data", "target")));
     Path data = Files.createTempDirectory(parent, "console-");

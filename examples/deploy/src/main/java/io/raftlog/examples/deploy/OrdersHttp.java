@@ -37,7 +37,10 @@ final class OrdersHttp {
   private static final String USAGE = "PUT /orders/PRODUCER/SEQUENCE or GET /orders/OFFSET";
   private static final String BODY = "order";
 
-  /** Sees every order that any instance has confirmed. A local read could miss the newest. */
+  /**
+   * Reads one page linearizably, so that it includes the orders that any instance has acknowledged.
+   * A local read could miss the newest orders.
+   */
   private static final ReadOptions PAGE =
       ReadOptions.DEFAULT.withMaxRecords(100).withConsistency(Consistency.LINEARIZABLE);
 
@@ -62,7 +65,7 @@ final class OrdersHttp {
     router.put("/orders/:producer/:sequence").handler(this::append);
     get(router, "/orders/*").method(PUT).handler(http -> http.fail(400));
     router.route().failureHandler(this::answerFailure);
-    // A path with a bad percent sign reaches no route.
+    // A path with an invalid percent escape matches no route, so it needs its own error handler.
     router.errorHandler(400, http -> answer(http, 400, USAGE + "\n"));
   }
 
@@ -96,7 +99,10 @@ final class OrdersHttp {
     return orders + "next: /orders/" + result.nextOffset() + "\n";
   }
 
-  /** A caller that got no answer sends the same again, to any instance: it is stored once. */
+  /**
+   * Appends an order. A caller that receives no response can retry on any instance, because the log
+   * deduplicates by producer and sequence number.
+   */
   private void append(RoutingContext http) {
     byte[] order = http.get(BODY);
     long sequence = Long.parseLong(http.pathParam("sequence"));
@@ -126,7 +132,7 @@ final class OrdersHttp {
   }
 
   private static String reason(Throwable cause) {
-    // For these, the library's messages advise a Java programmer.
+    // Reword these failures for HTTP callers, because raftlog's messages refer to its Java API.
     if (cause instanceof SequenceGapException gap) {
       return "the producer's next sequence is " + gap.expectedSequence();
     }
@@ -138,10 +144,14 @@ final class OrdersHttp {
     if (cause instanceof UnknownProducerException) {
       return "the producer is new or forgotten; begin with sequence 0";
     }
-    return String.valueOf(cause.getMessage()); // says whether the order may be in the log
+    // raftlog's message says whether the order may have been appended.
+    return String.valueOf(cause.getMessage());
   }
 
-  /** Callers repeat a request after 503, so a failure that lasts needs another status. */
+  /**
+   * Maps a failure to an HTTP status. Callers retry after a 503, so a permanent failure needs a
+   * different status.
+   */
   private static int statusOf(Failure failure) {
     Throwable cause = failure.cause();
     if (failure.retry() != Failure.Retry.NEVER) {

@@ -1,4 +1,4 @@
-/** A service with a node inside, as it is deployed. Start with {@link OrdersService}. */
+/** A deployable service with an embedded raftlog node. Start with {@link OrdersService}. */
 @NullMarked
 package io.raftlog.examples.deploy;
 

@@ -24,9 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * The service in a process of its own, the only member of its cluster, and in another as a client.
- */
+/** Runs the service in two processes: as the only member of a cluster, and as a client. */
 @Tag("long")
 class OrdersServiceTest {
   private static final Pattern PORT = Pattern.compile("serves HTTP at port (\\d+)");
@@ -84,7 +82,7 @@ class OrdersServiceTest {
       assertThat(put(clientUrl + "/orders/shop-1/1", "order 2"))
           .isEqualTo("APPENDED at offset 1\n");
 
-      // and: it ends as systemd and Kubernetes ask it to
+      // and: the member exits on SIGTERM, which systemd and Kubernetes send to stop it
       process.destroy();
       assertThat(process.waitFor(1, TimeUnit.MINUTES)).isTrue();
       assertThat(process.exitValue()).isEqualTo(143);

@@ -13,8 +13,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of the queues, stored in the log as JSON. The constructors check the input and fill in
- * defaults before it is submitted. So a new default does not change the meaning of old commands.
+ * A change to the queues, stored in the log as JSON. The constructors validate the input and fill
+ * in defaults before the command is submitted, so changing a default does not affect stored
+ * commands.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, property = "type")
 sealed interface Command {
@@ -26,7 +27,10 @@ sealed interface Command {
   long MAX_LEASE_MILLIS = Duration.ofDays(1).toMillis();
   long MAX_DELAY_MILLIS = Duration.ofDays(365).toMillis();
 
-  /** The answer to a command. It has no payload, because it is kept with the request's key. */
+  /**
+   * The result of a command. It omits the job's payload to save memory, because results are
+   * retained for deduplicating retries.
+   */
   record Receipt(long id, Job.State state, long at, long lease) {}
 
   Reply applyTo(Jobs jobs, long nowMillis);
@@ -133,7 +137,7 @@ sealed interface Command {
     }
   }
 
-  /** Parses the job's id in a path. */
+  /** Parses a job id from a request URL. */
   static long id(String job) {
     return number("the job's id", job, Long.MAX_VALUE);
   }

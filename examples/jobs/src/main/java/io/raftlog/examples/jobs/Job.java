@@ -3,13 +3,13 @@ package io.raftlog.examples.jobs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * A job, and its transitions. Immutable, so queries may return it.
+ * A job and its state transitions. Immutable, so queries may return it.
  *
- * @param payload empty when the job is done
- * @param at when a delay or lease ends; in other states, when the state began. Milliseconds since
- *     1970
+ * @param payload the work to do; empty once the job is done
+ * @param at the time in epoch milliseconds at which the delay or lease ends, or, in other states,
+ *     at which the state began
  * @param attempts the number of leases since the job was submitted or revived
- * @param lease the number of the last lease, or 0
+ * @param lease the number of the latest lease, or 0 if the job was never leased
  * @param note the result of a job that is done; otherwise the last error, or empty
  */
 record Job(
@@ -26,7 +26,7 @@ record Job(
   static final int MAX_NOTE_BYTES = 1024;
   static final long MAX_BACKOFF_MILLIS = 3_600_000;
 
-  /** An allowance for the record and its index entries. */
+  /** The estimated memory used by a job object and its index entries. */
   private static final int OVERHEAD_BYTES = 512;
 
   enum State {
@@ -35,11 +35,11 @@ record Job(
     READY,
     LEASED,
     DONE,
-    /** A dead letter: it has no attempt left, and waits for an operator. */
+    /** The job failed fatally or used up its attempts. It stays until it is revived or deleted. */
     DEAD
   }
 
-  /** The submitter's choices. A higher priority is leased first. */
+  /** The options chosen at submission. A job with a higher priority is leased first. */
   record Policy(long priority, long maxAttempts, long backoffMillis) {
     /** The back-off doubles with each failed attempt. */
     long backoffAfter(int attempts) {
@@ -77,7 +77,8 @@ record Job(
   }
 
   /**
-   * An expired lease counts as a failure, so a job that kills its workers becomes a dead letter.
+   * Returns the job after its delay or lease has expired. An expired lease counts as a failed
+   * attempt, so a job that crashes its workers eventually becomes {@code DEAD}.
    */
   Job timedOut() {
     return state == State.LEASED
@@ -97,7 +98,10 @@ record Job(
     return new Job(id, queue, payload, policy, next, atMillis, attempts, lease, nextNote);
   }
 
-  /** An unfinished job reserves room for its note, so a full queue never refuses a worker. */
+  /**
+   * Returns the bytes that this job counts against the memory limits. An unfinished job reserves
+   * space for the largest note, so a worker can report its outcome even when the queues are full.
+   */
   long weightBytes() {
     return OVERHEAD_BYTES
         + (state == State.DONE

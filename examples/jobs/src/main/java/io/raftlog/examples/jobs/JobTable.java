@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The jobs of all queues, with indexes that follow from them. Owned by the state machine's thread.
+ * The jobs of all queues, indexed by queue, state and time. Owned by the state machine's thread.
  */
 final class JobTable {
   static final int PAGE_SIZE = 100;
@@ -29,7 +29,7 @@ final class JobTable {
   /** The number of a queue's jobs in each state. */
   record Counts(String id, int delayed, int ready, int leased, int done, int dead) {}
 
-  /** A queue exists while it has jobs. */
+  /** The indexes of one queue. A queue exists only while it contains jobs. */
   private static final class QueueIndex {
     final Map<State, NavigableMap<Long, Job>> byState = new EnumMap<>(State.class);
     final NavigableSet<Job> ready = new TreeSet<>(BY_TURN);
@@ -46,7 +46,7 @@ final class JobTable {
   private long unfinishedBytes;
   private long doneBytes;
 
-  /** Adds a job, or replaces the one with its id. */
+  /** Adds a job, replacing any job with the same id. */
   Job put(Job job) {
     find(job.id()).ifPresent(this::remove);
     jobs.put(job.id(), job);
@@ -85,7 +85,9 @@ final class JobTable {
     }
   }
 
-  /** Forgets the jobs that were completed first, until the rest fits. */
+  /**
+   * Removes the oldest completed jobs until the remaining completed jobs fit in {@code maxBytes}.
+   */
   void trimDone(long maxBytes) {
     while (doneBytes > maxBytes) {
       remove(done.first());
@@ -127,7 +129,8 @@ final class JobTable {
   }
 
   List<Job> jobsAfter(String queue, State state, long id) {
-    // A stream of the values would count the whole tail first.
+    // Stream the keys, because a stream of the values would first traverse the whole tail map to
+    // count it.
     return queue(queue).in(state).tailMap(id, false).keySet().stream()
         .limit(PAGE_SIZE)
         .map(jobs::get)

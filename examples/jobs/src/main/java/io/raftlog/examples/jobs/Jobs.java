@@ -7,12 +7,14 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
- * The rules of the job queue, which know nothing of the log. Owned by the state machine's thread.
+ * The job queue's business logic, which is independent of raftlog. Owned by the state machine's
+ * thread.
  *
- * <p>Each method checks first and changes afterwards, so a {@link Refusal} changes nothing.
+ * <p>Each method validates before it modifies anything, so a {@link Refusal} leaves the state
+ * unchanged.
  */
 final class Jobs {
-  // Constants and not settings: all nodes must refuse and forget the same jobs.
+  // These limits are not configurable, because all nodes must reject and evict the same jobs.
   static final long MAX_UNFINISHED_BYTES = 256L << 20;
   static final long MAX_DONE_BYTES = 64L << 20;
 
@@ -26,10 +28,15 @@ final class Jobs {
   private final BiConsumer<String, Job> steps;
   private long lastId;
 
-  /** Lease numbers only grow, so another system can use them as fencing tokens. */
+  /**
+   * The latest lease number. Lease numbers only increase, so external systems can use them as
+   * fencing tokens.
+   */
   private long lastLease;
 
-  /** Tells {@code steps} the name of each step, and the job after it. */
+  /**
+   * Creates empty queues. {@code steps} receives the name of each transition and the resulting job.
+   */
   Jobs(long maxUnfinishedBytes, long maxDoneBytes, BiConsumer<String, Job> steps) {
     this.maxUnfinishedBytes = maxUnfinishedBytes;
     this.maxDoneBytes = maxDoneBytes;
@@ -46,7 +53,9 @@ final class Jobs {
     return step("submitted", job);
   }
 
-  /** Leases the ready job with the highest priority; among equals, the first that was submitted. */
+  /**
+   * Leases the ready job with the highest priority. Ties go to the job that was submitted first.
+   */
   Optional<Job> lease(String queue, long untilMillis) {
     return table.nextReady(queue).map(job -> step("leased", job.leased(++lastLease, untilMillis)));
   }
@@ -56,7 +65,8 @@ final class Jobs {
   }
 
   /**
-   * Only one lease ever completes a job. Its holder may repeat the call; the first result stays.
+   * Completes a job, which only the current lease holder may do. If that holder retries the call,
+   * the retry succeeds and the first result is kept.
    */
   Job complete(long id, long lease, String result, long nowMillis) {
     Job job = job(id);
@@ -72,7 +82,7 @@ final class Jobs {
     return step("failed", held(id, lease).failed(error, isFatal, nowMillis));
   }
 
-  /** Gives a dead letter all its attempts again. */
+  /** Makes a dead job ready again, and resets its attempt count. */
   Job revive(long id, long nowMillis) {
     Job job = job(id);
     Refusal.unless(
@@ -80,7 +90,7 @@ final class Jobs {
     return step("revived", job.revived(nowMillis));
   }
 
-  /** Removes a job in any state. Its worker learns of that at its next call. */
+  /** Removes a job in any state. If a worker holds the job, its next call fails with status 404. */
   Job delete(long id) {
     Job job = job(id);
     table.remove(job);
@@ -88,7 +98,7 @@ final class Jobs {
     return job;
   }
 
-  /** Ends the delays and leases that are due, in the order of their times. */
+  /** Expires the delays and leases that end by {@code nowMillis}, earliest first. */
   void advance(long nowMillis) {
     for (Optional<Job> next = table.nextTimer();
         next.isPresent() && next.get().at() <= nowMillis;
@@ -106,7 +116,7 @@ final class Jobs {
     return table.find(id).orElseThrow(() -> new Refusal(404, "no job " + id));
   }
 
-  /** The job, if this lease still holds it. */
+  /** Returns the job if {@code lease} still holds it, and otherwise throws {@link Refusal}. */
   Job held(long id, long lease) {
     Job job = job(id);
     Refusal.unless(

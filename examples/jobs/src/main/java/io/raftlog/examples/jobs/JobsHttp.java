@@ -13,9 +13,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** The job queue's HTTP requests. Thread-safe. */
+/** The job queue's HTTP routes. Thread-safe. */
 final class JobsHttp {
-  /** Enough for the longest payload if JSON escapes each byte with six. */
+  /** Fits the largest payload even if JSON escapes every byte as six characters. */
   static final int MAX_BODY_BYTES = 1 << 20;
 
   private static final long MAX_WAIT_MILLIS = 30_000;
@@ -53,7 +53,10 @@ final class JobsHttp {
     }
   }
 
-  /** A local query is enough: this node has just applied the lease. */
+  /**
+   * Replaces a lease's receipt with the full job, including its payload. A local query is
+   * sufficient, because this node has just applied the lease command.
+   */
   private CompletableFuture<Reply> withPayload(Reply reply) {
     if (reply.status() != 200) {
       return CompletableFuture.completedFuture(reply);
@@ -63,7 +66,10 @@ final class JobsHttp {
         Consistency.LOCAL, state -> Reply.ok(state.jobs.held(leased.id(), leased.lease())));
   }
 
-  /** An idle worker waits here, and writes nothing to the log. */
+  /**
+   * Long-polls until the queue has a ready job. Unlike polling with lease commands, this writes
+   * nothing to the log.
+   */
   private CompletableFuture<Reply> awaitJob(Request request) {
     String queue = queue(request);
     long millis = Refusal.number("millis", request.parameter("millis", "10000"), MAX_WAIT_MILLIS);

@@ -11,7 +11,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.function.Consumer;
 
-/** All the code between the domain and the log. Owned by raftlog's thread for this machine. */
+/** Adapts {@link Jobs} to raftlog's state machine API. Owned by the state machine's thread. */
 final class JobsMachine extends TypedStateMachine<Command, Reply> {
   final Jobs jobs = new Jobs(Jobs.MAX_UNFINISHED_BYTES, Jobs.MAX_DONE_BYTES, this::report);
 
@@ -19,7 +19,11 @@ final class JobsMachine extends TypedStateMachine<Command, Reply> {
   private final Consumer<String> lines;
   private long nowMillis;
 
-  /** Writes a line for each step from {@code startMillis} on, so a restart repeats no old ones. */
+  /**
+   * Creates a state machine that reports each job transition to {@code lines}. Transitions before
+   * {@code startMillis} are omitted, so replaying the log after a restart does not report them
+   * again.
+   */
   JobsMachine(long startMillis, Consumer<String> lines) {
     super(Json.codec(Command.class), Json.codec(Reply.class));
     this.startMillis = startMillis;

@@ -28,9 +28,9 @@ public record JobsService(RaftLogNode node, Replicated<?> machine, WebServer web
   private static final Logger STEPS = LoggerFactory.getLogger("jobs");
 
   /**
-   * Runs one node of a configuration file, or without a node id all of them. With the variable
-   * {@code RAFTLOG_TOKEN_FILE}, each that has an admin address also serves the command line until
-   * the process ends.
+   * Runs the given node of a configuration file, or all of its nodes if no node id is given. If
+   * {@code RAFTLOG_TOKEN_FILE} is set, each node with an admin address also starts the admin
+   * endpoint for the command-line tool.
    */
   public static void main(String[] arguments) {
     if (arguments.length < 1 || arguments.length > 2) {

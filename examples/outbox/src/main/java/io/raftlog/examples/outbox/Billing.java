@@ -22,7 +22,10 @@ public final class Billing {
     return Database.of(dataSource).consume(orders, "billing", Billing::bill);
   }
 
-  /** Needs no check for duplicates, because the same transaction stores the consumer's offset. */
+  /**
+   * Inserts the order's invoice. No duplicate check is needed, because the same transaction stores
+   * the consumer's offset.
+   */
   private static void bill(Connection connection, LogRecord order) throws SQLException {
     ByteBuffer key = Objects.requireNonNull(order.key(), "an order's key must be its id");
     try (PreparedStatement insert =

@@ -18,7 +18,10 @@ public final class OrderService implements AutoCloseable {
   private final DataSource dataSource;
   private final Outbox outbox;
 
-  /** Opens the outbox. If several instances do so, one of them relays the orders of all. */
+  /**
+   * Opens the outbox. If several instances open it, one instance relays all of their orders to the
+   * log.
+   */
   public OrderService(DataSource dataSource, RaftLog orders) {
     this.dataSource = dataSource;
     this.outbox = Database.of(dataSource).outbox(orders, "shop");

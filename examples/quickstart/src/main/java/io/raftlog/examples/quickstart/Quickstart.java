@@ -25,12 +25,18 @@ import java.util.Locale;
 public final class Quickstart {
   private static final String LOG = "lines";
 
-  /** The nodes listen on this port and the next two. Each process has its own. */
+  /**
+   * The first of the nodes' three consecutive ports. It depends on the process id, so that
+   * concurrent runs are unlikely to collide.
+   */
   private static final int PORT = 20_000 + 3 * (int) (ProcessHandle.current().pid() % 3_000);
 
   private Quickstart() {}
 
-  /** Runs it. The system properties {@code input} and {@code records} choose the lines. */
+  /**
+   * Runs the quickstart. The system property {@code input} names the file, and {@code records} sets
+   * the number of lines to publish.
+   */
   public static void main(String[] arguments) throws Exception {
     String file = System.getProperty("input", "examples/quickstart/orders.txt");
     List<byte[]> lines = Input.lines(Path.of(file), System.getProperty("records"));
@@ -40,7 +46,7 @@ public final class Quickstart {
     System.exit(verified ? 0 : 1);
   }
 
-  /** Returns whether every node has exactly these lines at the end. */
+  /** Runs the scenario, and returns whether every node's log then contains exactly these lines. */
   static boolean run(List<byte[]> lines, Path directory) throws InterruptedException {
     List<RaftLogNode> nodes = new ArrayList<>();
     try {
@@ -97,7 +103,8 @@ public final class Quickstart {
     int next = 0;
     for (int turn = 0; next < end; turn++) {
       BlockingRaftLog log = nodes.get(turn % nodes.size()).log(LOG).blocking();
-      // The log numbers the records of each producer, so it knows which line comes next.
+      // The log tracks each producer's last sequence number, which identifies the next line to
+      // publish.
       try (BlockingProducer producer = log.producer("publisher")) {
         next = (int) producer.lastSequence() + 1;
         if (next < end) {

@@ -1,5 +1,5 @@
 /**
- * Three nodes keep one log while their leader is stopped and started again: read {@link
+ * Shows that a three-node log survives a restart of its leader. Start with {@link
  * io.raftlog.examples.quickstart.Quickstart}.
  */
 @NullMarked

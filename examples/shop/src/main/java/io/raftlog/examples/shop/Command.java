@@ -10,13 +10,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of the shop. The log stores it as JSON, with the names of these records and their
- * fields. The constructors check the input: before it is submitted, and again when it is applied.
+ * A change to the shop. The log stores it as JSON, so the names of these records and their fields
+ * are part of the stored format. The constructors validate a command before it is submitted, and
+ * again when it is applied.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, property = "type")
 sealed interface Command {
 
-  /** No control characters, and no halves of surrogate pairs. */
+  /** Matches a valid product name, which has no control characters or unpaired surrogates. */
   Pattern NAME = Pattern.compile("[^\\p{Cc}\\p{Cs}]{1,200}");
 
   Reply applyTo(Shop shop, long nowMillis);

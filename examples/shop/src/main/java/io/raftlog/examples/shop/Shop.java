@@ -14,13 +14,15 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The domain, which knows nothing of the log. Owned by the state machine's thread.
+ * The shop's business logic, which is independent of raftlog. Owned by the state machine's thread.
  *
- * <p>Each method checks first and changes afterwards, so a {@link Refusal} changes nothing. Values
- * are immutable, so queries may return them. Maps are sorted, so all nodes have the same order.
+ * <p>Each method validates before it modifies anything, so a {@link Refusal} leaves the state
+ * unchanged. Values are immutable, so queries may return them. Maps are sorted, so all nodes
+ * iterate in the same order.
  */
 final class Shop {
-  // The largest total is 10^15: it fits into a long, and into a number of JavaScript.
+  // These three limits cap an order's total at 10^15 cents, which both a long and a JavaScript
+  // number represent exactly.
   static final long MAX_PRICE_CENTS = 1_000_000_000;
   static final long MAX_QUANTITY = 10_000;
   static final int MAX_ITEMS = 100;
@@ -28,12 +30,14 @@ final class Shop {
   static final long MAX_STOCK = 1_000_000_000;
   static final long MAX_HOLD_SECONDS = 86_400;
 
-  /** Of products, of carts, and of orders: the state is in memory. */
+  /**
+   * The maximum number of products, of carts and of orders. The limit bounds the in-memory state.
+   */
   static final int MAX_ENTRIES = 100_000;
 
   static final int PAGE_SIZE = 100;
 
-  /** A unit is either in stock, or reserved by a cart, or sold. */
+  /** A product and its inventory. Each unit is in stock, reserved by a cart, or sold. */
   record Product(String id, String name, long priceCents, long stock, long reserved, long sold) {}
 
   record Cart(String id, long expiresAt, SortedMap<String, Long> items) {}
@@ -51,13 +55,13 @@ final class Shop {
   private final NavigableMap<String, Cart> carts = new TreeMap<>();
   private final NavigableMap<String, Order> orders = new TreeMap<>();
 
-  /** The timers. They follow from the carts, and are not saved. */
+  /** The carts in order of expiry. This index is rebuilt from the carts, so snapshots omit it. */
   private final NavigableSet<Cart> byExpiry =
       new TreeSet<>(Comparator.comparingLong(Cart::expiresAt).thenComparing(Cart::id));
 
   private long lastId;
 
-  /** Returns whether the product is new. */
+  /** Creates or updates a product, and returns whether it is new. */
   boolean putProduct(String id, String name, long priceCents, long stock) {
     Product old = products.get(id);
     long reserved = old == null ? 0 : old.reserved();
@@ -88,7 +92,7 @@ final class Shop {
     return store(new Cart("c" + ++lastId, expiresAt, new TreeMap<>()));
   }
 
-  /** Sets the quantity of a product in a cart; 0 takes it out. */
+  /** Sets the quantity of a product in a cart. A quantity of 0 removes the product. */
   Cart reserve(String cartId, String productId, long quantity) {
     Cart cart = cart(cartId);
     long stock = product(productId).stock();
@@ -118,7 +122,7 @@ final class Shop {
             id, old.name(), old.priceCents(), stock, old.reserved() + reserved, old.sold() + sold));
   }
 
-  /** Returns the cart's items to the stock. */
+  /** Deletes a cart, and puts its items back in stock. */
   Cart deleteCart(String id) {
     Cart cart = cart(id);
     cart.items().forEach((product, quantity) -> takeFromStock(product, -quantity, 0));
@@ -137,7 +141,7 @@ final class Shop {
     }
   }
 
-  /** Turns a cart into an order, at the present prices. */
+  /** Turns a cart into an order at the current prices. */
   Order placeOrder(String cartId, long nowMillis) {
     Refusal.unless(!cart(cartId).items().isEmpty(), 409, "the cart is empty");
     Refusal.unless(orders.size() < MAX_ENTRIES, 409, "too many orders");
@@ -152,7 +156,7 @@ final class Shop {
     return order;
   }
 
-  /** Forgets an order that was shipped. Its items stay sold. */
+  /** Removes an order that was shipped. Its items still count as sold. */
   Order deleteOrder(String id) {
     Order order = order(id);
     orders.remove(id);

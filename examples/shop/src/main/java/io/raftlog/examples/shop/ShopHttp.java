@@ -5,7 +5,7 @@ import io.raftlog.Replicated;
 import io.raftlog.examples.web.Request;
 import io.raftlog.examples.web.Routes;
 
-/** The shop's HTTP requests. */
+/** The shop's HTTP routes. */
 final class ShopHttp {
   static final int MAX_BODY_BYTES = 4096;
 

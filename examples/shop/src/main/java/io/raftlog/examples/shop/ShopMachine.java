@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 
-/** All the code between the domain and the log. Owned by raftlog's thread for this machine. */
+/** Adapts {@link Shop} to raftlog's state machine API. Owned by the state machine's thread. */
 public final class ShopMachine extends TypedStateMachine<Command, Reply> {
   final Shop shop = new Shop();
 

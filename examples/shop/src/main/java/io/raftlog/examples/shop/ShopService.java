@@ -22,7 +22,7 @@ public final class ShopService implements AutoCloseable {
   private final Replicated<ShopMachine> machine;
   private final WebServer http;
 
-  /** Starts the shop on a node, which is closed with it. */
+  /** Starts the shop on a running node. Closing the service also closes the node. */
   public ShopService(RaftLogNode node, StateOptions options, InetSocketAddress address)
       throws IOException {
     this.node = node;

@@ -12,7 +12,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Makes invoices in one process at a time, and counts them in all processes. */
+/**
+ * Creates and counts invoices. One process at a time creates them, and every process counts them.
+ */
 @RestController
 class Billing {
   @RaftLogType("invoice")
@@ -26,7 +28,10 @@ class Billing {
     this.logs = logs;
   }
 
-  /** An order is done when its invoice is in the log. A blank order ends in the log "unbilled". */
+  /**
+   * Appends an invoice for an order. The order counts as processed when the append completes. A
+   * blank order goes to the dead-letter log "unbilled".
+   */
   @RaftLogListener(
       log = "orders",
       subscription = "billing",
@@ -42,7 +47,10 @@ class Billing {
             record.offset(), record.producerId(), Instant.ofEpochMilli(record.timestamp())));
   }
 
-  /** After a crash an order may be billed again. The order's offset shows the repetition. */
+  /**
+   * Counts the invoices. An order may be billed twice after a crash, so duplicates are detected by
+   * the order's offset and skipped.
+   */
   @RaftLogListener(log = "invoices", batch = true)
   void count(List<Invoice> invoices) {
     for (Invoice invoice : invoices) {

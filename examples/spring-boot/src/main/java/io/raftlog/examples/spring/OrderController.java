@@ -24,10 +24,12 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Appends and reads orders. Every process answers all requests, whichever leads the log. */
+/** Appends and reads orders. Any process can serve any request, even if it is not the leader. */
 @RestController
 class OrderController {
-  /** Whatever was acknowledged by any process before the request is in the answer. */
+  /**
+   * Reads linearizably, so that a read sees every order that any process has already acknowledged.
+   */
   private static final ReadOptions LATEST =
       ReadOptions.DEFAULT.withConsistency(Consistency.LINEARIZABLE).withMaxRecords(100);
 
@@ -38,8 +40,8 @@ class OrderController {
   }
 
   /**
-   * Appends an order. A shop numbers its orders 0, 1, 2 …, and sends one again when it gets no
-   * answer: the order is in the log once.
+   * Appends an order. Each shop numbers its orders consecutively from 0. The log deduplicates by
+   * that number, so a shop can safely retry when it receives no response.
    */
   @PostMapping(path = "/orders/{shop}/{number}", consumes = MediaType.TEXT_PLAIN_VALUE)
   CompletableFuture<AppendResult> append(
@@ -53,13 +55,15 @@ class OrderController {
     return orders.read(from, LATEST).thenApply(OrderController::texts);
   }
 
-  /** The id of the process that leads the orders, or nothing during an election. */
+  /** Returns the node id of the orders log's leader, or an empty string during an election. */
   @GetMapping("/leader")
   String leader() {
     return orders.status().leader().map(NodeId::toString).orElse("");
   }
 
-  /** Answers 409 to a request that is wrong, and 503 to one that may be sent again as it is. */
+  /**
+   * Responds with 409 to a permanent failure, and with 503 if the request may be retried unchanged.
+   */
   @ExceptionHandler({RaftLogException.class, AccessRefusedException.class})
   ResponseEntity<String> fail(RuntimeException e) {
     boolean wrong = Failure.of(e).retry() == Failure.Retry.NEVER;

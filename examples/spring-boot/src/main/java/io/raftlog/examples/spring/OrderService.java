@@ -3,10 +3,13 @@ package io.raftlog.examples.spring;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 
-/** Takes orders over HTTP. Three processes of it keep the orders; any others are clients. */
+/**
+ * Accepts orders over HTTP. Three instances are cluster members and store the orders. Any further
+ * instances are clients.
+ */
 @SpringBootApplication
 public class OrderService {
-  /** Starts one of the processes; application.yaml names its settings. */
+  /** Starts one instance. application.yaml describes its settings. */
   public static void main(String[] args) {
     SpringApplication.run(OrderService.class, args);
   }

@@ -1,5 +1,5 @@
 /**
- * A Spring Boot service with a replicated log inside: start with {@link
+ * A Spring Boot service with an embedded replicated log. Start with {@link
  * io.raftlog.examples.spring.OrderService}. The same source is built with Spring Boot 3 and 4.
  */
 @NullMarked

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three members and a client of the service; the member that leads is killed. */
+/** Runs the service as three members and one client, and kills the leader. */
 @Tag("long")
 @Tag("alone")
 class OrderServiceIT {
@@ -115,7 +115,7 @@ class OrderServiceIT {
     assertThat(service.says("/actuator/metrics/raftlog.append.records")).isTrue();
   }
 
-  /** Sends orders one after another, each to the next process. */
+  /** Sends orders sequentially, round-robin across the running processes. */
   private void append(int from, int to) throws IOException, InterruptedException {
     List<ServiceProcess> running = new ArrayList<>(services.values());
     for (int number = from; number < to; number++) {

@@ -14,7 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** A process of the service, started from the jar as users start it, and asked over HTTP. */
+/**
+ * A service instance that runs from the packaged jar in its own process, and is called over HTTP.
+ */
 final class ServiceProcess {
   private static final HttpClient HTTP =
       HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(5)).build();
@@ -29,7 +31,7 @@ final class ServiceProcess {
     this.address = address;
   }
 
-  /** Starts a member; what it logs goes to a file in the directory. */
+  /** Starts a member, and redirects its output to a file in {@code directory}. */
   static ServiceProcess member(
       String id, int port, Path directory, Map<String, String> members, String forClients)
       throws IOException {
@@ -64,7 +66,7 @@ final class ServiceProcess {
     return new ServiceProcess(process, URI.create("http://127.0.0.1:" + port));
   }
 
-  /** Answers whether the process has answered yes. */
+  /** Returns whether a GET of {@code path} succeeds with status 200. */
   boolean says(String path) throws InterruptedException {
     try {
       return get(path).statusCode() == 200;
@@ -89,7 +91,7 @@ final class ServiceProcess {
     return HTTP.send(request.timeout(Duration.ofSeconds(40)).build(), BodyHandlers.ofString());
   }
 
-  /** Kills it with SIGKILL where there is one, and waits until it is dead. */
+  /** Kills the process forcibly (with SIGKILL on Unix), and waits for it to exit. */
   void kill() {
     process.destroyForcibly().onExit().join();
   }

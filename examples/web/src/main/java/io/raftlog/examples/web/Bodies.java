@@ -6,17 +6,23 @@ import io.vertx.ext.web.RoutingContext;
 import java.util.function.Consumer;
 
 /**
- * Reads the bodies of requests and writes those of answers, within one budget for all. Vert.x's
- * {@code BodyHandler} limits only each body, so a thousand unfinished uploads could fill the heap.
+ * Reads request bodies and writes response bodies within a shared memory budget. Vert.x's {@code
+ * BodyHandler} limits only individual bodies, so a thousand unfinished uploads could fill the heap.
  * Owned by the event loop.
  *
- * <p>A body that does not fit fails the request with a {@link Refusal}, and status 413 or 503.
+ * <p>A request fails with a {@link Refusal} if its body is too large (status 413) or the budget is
+ * exhausted (status 503).
  */
 public final class Bodies {
-  /** For all requests that are not answered yet, and all answers that are not read yet. */
+  /**
+   * The memory budget for all requests in progress and all responses that clients have not yet
+   * read.
+   */
   public static final int BUDGET_BYTES = 32 << 20;
 
-  /** A body of this size is taken also when the budget is spent. */
+  /**
+   * Bodies up to this size may exceed the budget, so that large bodies cannot block small requests.
+   */
   private static final int SMALL_BYTES = 16 << 10;
 
   private static final String KEY = "body";
@@ -24,12 +30,15 @@ public final class Bodies {
   private final int maxBytes;
   private long heldBytes;
 
-  /** Takes the limit of one request. */
+  /** Creates an instance that limits each request body to {@code maxBytes}. */
   public Bodies(int maxBytes) {
     this.maxBytes = maxBytes;
   }
 
-  /** Passes the whole body on, or fails the request. */
+  /**
+   * Reads the whole request body and passes it to {@code then}, or fails the request if a limit is
+   * exceeded.
+   */
   public void read(RoutingContext http, Consumer<byte[]> then) {
     read(http, maxBytes, then);
   }
@@ -43,7 +52,10 @@ public final class Bodies {
         .endHandler(ended -> whileOpen(http, body -> whenWritable(http, body, then)));
   }
 
-  /** Otherwise a client that sends requests, and reads no answers, would fill the memory. */
+  /**
+   * Passes the body to {@code then} once the connection's write queue has space. Without this
+   * backpressure, a client that sends requests but reads no responses would fill the heap.
+   */
   private static void whenWritable(RoutingContext http, Buffer body, Consumer<byte[]> then) {
     HttpServerResponse response = http.response().drainHandler(null);
     if (response.writeQueueFull()) {
@@ -69,14 +81,17 @@ public final class Bodies {
     if (length > limitBytes) {
       http.fail(413, new Refusal(413, "the body is over " + limitBytes + " bytes"));
     } else if (heldBytes + chunk.length() > 2L * BUDGET_BYTES) {
-      // With HTTP/2, the connection limit does not bound the total size of small bodies.
+      // Small bodies need this hard limit too. HTTP/2 multiplexes requests, so the connection limit
+      // does not bound their total size.
       http.fail(503, new Refusal(503, "too many requests are in progress; retry later"));
     } else if (tryHold(http, length, chunk.length())) {
       body.appendBuffer(chunk);
     }
   }
 
-  /** Ends the answer with this body, or fails the request. */
+  /**
+   * Ends the response with this body, or fails the request if the body does not fit in the budget.
+   */
   public void write(RoutingContext http, Buffer body) {
     int length = body.length();
     if (tryHold(http, length, length)) {

@@ -18,7 +18,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Strict JSON for requests, commands, answers and snapshots. */
+/** Strict JSON encoding and decoding for requests, commands, results and snapshots. */
 public final class Json {
   public static final JsonMapper MAPPER =
       JsonMapper.builder()
@@ -37,7 +37,10 @@ public final class Json {
           .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
           .build();
 
-  /** Finds the records of a sealed interface, so that commands need no list. */
+  /**
+   * Registers the permitted subtypes of a sealed interface, so that commands need no {@code
+   * JsonSubTypes} annotation.
+   */
   private static final class SealedSubtypes extends JacksonAnnotationIntrospector {
     private static final long serialVersionUID = 1;
 
@@ -50,7 +53,10 @@ public final class Json {
 
   private Json() {}
 
-  /** For commands and answers. It refuses unknown fields, so an older release stops at them. */
+  /**
+   * Returns a codec for commands or results. It rejects unknown fields, so an older release stops
+   * its state machine instead of misreading a newer command.
+   */
   public static <T> Codec<T> codec(Class<T> type) {
     return Codec.of(MAPPER::writeValueAsBytes, json -> MAPPER.readValue(json, type));
   }
@@ -63,7 +69,10 @@ public final class Json {
     }
   }
 
-  /** Refuses a client's bad input in our own words: Jackson's messages name our classes. */
+  /**
+   * Parses client input, and throws {@link Refusal} if it is invalid. Jackson's error messages are
+   * replaced, because they expose class names.
+   */
   public static <T> T parse(byte[] json, Class<T> type) {
     try {
       T value = MAPPER.readValue(json, type);

@@ -3,7 +3,10 @@ package io.raftlog.examples.web;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses a request, before anything is changed. It becomes a {@link Reply}. */
+/**
+ * Thrown to reject a request before it has changed any state. The client receives it as an error
+ * {@link Reply}.
+ */
 public final class Refusal extends RuntimeException {
   private static final long serialVersionUID = 1;
   private static final Pattern DIGITS = Pattern.compile("[0-9]{1,18}");
@@ -33,7 +36,7 @@ public final class Refusal extends RuntimeException {
         field + " must be from " + min + " to " + max);
   }
 
-  /** Parses a number of a path or query, from 0 to {@code max}. */
+  /** Parses a path variable or query parameter as a number from 0 to {@code max}. */
   public static long number(String field, @Nullable String text, long max) {
     if (text == null || !DIGITS.matcher(text).matches()) {
       throw new Refusal(400, field + " must be 1 to 18 digits");

@@ -17,7 +17,10 @@ public record Reply(int status, Object body) {
     return error(status, String.valueOf(reason.getMessage()));
   }
 
-  /** Catches refusals only. Any other exception may have left a change half done. */
+  /**
+   * Runs an action, and converts a {@link Refusal} to an error reply. Other exceptions propagate,
+   * because they may have left a change partially applied.
+   */
   public static Reply of(Supplier<Reply> action) {
     try {
       return action.get();

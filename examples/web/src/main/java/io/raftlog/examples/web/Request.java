@@ -25,12 +25,15 @@ public final class Request {
     this.body = body;
   }
 
-  /** The part of the path at {@code {name}} in the route. */
+  /** Returns the part of the path that matches {@code {name}} in the route's template. */
   public String variable(String name) {
     return Objects.requireNonNull(variables.get(name), name);
   }
 
-  /** The value of the only query parameter. Refuses any other parameter. */
+  /**
+   * Returns the named query parameter, or {@code fallback} if it is absent. Rejects a request with
+   * any other parameter.
+   */
   public String parameter(String name, String fallback) {
     if (parameters.isEmpty()) {
       return fallback;
@@ -42,7 +45,7 @@ public final class Request {
     return parameters.get(0).getValue();
   }
 
-  /** The command with the fields of the body and the variables of the path. */
+  /** Builds a command from the JSON body's fields and the path variables. */
   <C> C command(Class<C> type) {
     ObjectNode fields =
         body.length == 0 ? Json.MAPPER.createObjectNode() : Json.parse(body, ObjectNode.class);

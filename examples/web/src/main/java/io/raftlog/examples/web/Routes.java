@@ -29,13 +29,16 @@ import java.util.regex.Pattern;
  * Turns HTTP requests into commands and queries of a state machine. Owned by the event loop after
  * the last route is added.
  *
- * @param <S> a machine that takes commands as JSON, and answers each with a {@link Reply}
+ * @param <S> a state machine that accepts JSON commands, and returns a {@link Reply} for each
  */
 public final class Routes<S extends StateMachine> {
   private static final Pattern VARIABLE = Pattern.compile("\\{(\\w+)}");
   private static final String ALLOWED = "allowed";
 
-  /** Answers a request without blocking. It may throw a {@link Refusal}, or fail with one. */
+  /**
+   * Handles a request without blocking. To reject the request, throw a {@link Refusal} or fail the
+   * future with it.
+   */
   public interface Action {
     CompletableFuture<Reply> run(Request request) throws IOException;
   }
@@ -50,7 +53,7 @@ public final class Routes<S extends StateMachine> {
   private final Replicated<S> machine;
   private final Bodies bodies;
 
-  /** Begins with {@code GET /ready}, for a readiness probe. */
+  /** Creates a route table that initially contains only the readiness probe, {@code GET /ready}. */
   public Routes(RaftLogNode node, Replicated<S> machine, int maxBodyBytes) {
     this.machine = machine;
     bodies = new Bodies(maxBodyBytes);
@@ -67,7 +70,7 @@ public final class Routes<S extends StateMachine> {
         ready ? 200 : 503, new Readiness(ready, knowsLeader, machine.status().phase()));
   }
 
-  /** Adds a route that tells who leads a log. */
+  /** Adds a GET route that reports a log's leader and term. */
   public void leader(String template, RaftLog log) {
     add("GET", template, request -> completedFuture(leader(log.status())));
   }
@@ -88,7 +91,7 @@ public final class Routes<S extends StateMachine> {
     routes.add(new Route(method, template, variables, action));
   }
 
-  /** Adds a linearizable query, which must return an immutable value. */
+  /** Adds a GET route that runs a linearizable query. The query must return an immutable value. */
   public void query(String template, BiFunction<S, Request, Object> question) {
     add(
         "GET",
@@ -98,14 +101,14 @@ public final class Routes<S extends StateMachine> {
                 Consistency.LINEARIZABLE, state -> Reply.ok(question.apply(state, request))));
   }
 
-  /** Adds a route that only calls {@link #submit}. */
+  /** Adds a route that {@linkplain #submit submits} each request as a command of the given type. */
   public void command(String method, String template, Class<?> type) {
     add(method, template, request -> submit(request, type));
   }
 
   /**
-   * Submits a command, once for each {@code Idempotency-Key}. The command is encoded anew, so a
-   * repetition may differ in white space and in the order of its fields.
+   * Submits a request as a command. Requests with the same {@code Idempotency-Key} are applied only
+   * once. The command is re-encoded, so a retry may differ in whitespace and field order.
    */
   public CompletableFuture<Reply> submit(Request request, Class<?> type) throws IOException {
     byte[] command = Json.bytes(request.command(type));
@@ -123,7 +126,7 @@ public final class Routes<S extends StateMachine> {
           .handler(http -> accept(http, route));
     }
     router.route().handler(this::refuse).failureHandler(this::sendFailure);
-    // A bad percent sign ends the search for a route, also for a failure handler.
+    // An invalid percent escape aborts routing and bypasses the failure handler, so handle it here.
     router.errorHandler(400, http -> send(http, Reply.error(400, "the address is malformed")));
   }
 
@@ -172,7 +175,8 @@ public final class Routes<S extends StateMachine> {
       send(http, Reply.error(422, "the Idempotency-Key belongs to another request; use a new one"));
       return;
     } else if (failure.retry() != Failure.Retry.NEVER) {
-      // The command may be applied all the same. The client repeats it with its key, on any node.
+      // The command may still be applied. The client can safely retry on any node with the same
+      // Idempotency-Key.
       status = 503;
     }
     send(http, Reply.error(status, failure.cause()));
@@ -181,7 +185,7 @@ public final class Routes<S extends StateMachine> {
   private void send(RoutingContext http, Reply reply) {
     HttpServerResponse response = http.response();
     if (response.ended() || response.closed()) {
-      return; // The client gets the answer when it repeats the request with its key.
+      return; // The client can get the result by retrying with the same Idempotency-Key.
     }
     if (reply.status() == 503) {
       response.putHeader("Retry-After", "1");

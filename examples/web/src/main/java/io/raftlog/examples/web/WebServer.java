@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 public final class WebServer implements AutoCloseable {
   public static final int MAX_CONNECTIONS = 1000;
 
-  /** For a request, and for a silent connection. Longer than a command may take. */
+  /** The timeout for requests and idle connections. It is longer than a command's own timeout. */
   private static final int TIMEOUT_SECONDS = 60;
 
   private static final int NOTICE_SECONDS = 1;
@@ -39,7 +39,7 @@ public final class WebServer implements AutoCloseable {
   private final HttpServer server;
   private volatile boolean isStopping;
 
-  /** Starts to serve. Port 0 takes a free port. */
+  /** Starts the server. Port 0 selects a free port. */
   public WebServer(InetSocketAddress address, Routes<?> routes) throws IOException {
     this(routes::addTo, address);
   }
@@ -55,7 +55,8 @@ public final class WebServer implements AutoCloseable {
         new HttpServerOptions()
             .setIdleTimeout(TIMEOUT_SECONDS)
             .setHandle100ContinueAutomatically(true)
-            // The handler of these two breaks a connection with over 128 pipelined requests.
+            // Disable WebSocket compression, whose handler breaks connections with more than 128
+            // pipelined requests.
             .setPerFrameWebSocketCompressionSupported(false)
             .setPerMessageWebSocketCompressionSupported(false)
             .setHttp2ClearTextEnabled(false);
@@ -67,16 +68,19 @@ public final class WebServer implements AutoCloseable {
               .listen(SocketAddress.inetSocketAddress(address))
               .await();
       port = server.actualPort();
-    } catch (Exception e) { // also a BindException, which Vert.x does not declare
+    } catch (Exception e) { // includes BindException, which Vert.x throws without declaring it
       close();
       throw new IOException("cannot serve HTTP at " + address + ": " + e.getMessage(), e);
     }
   }
 
   /**
-   * Keeps a page from making changes through a user's browser, which sends Origin with each. Equal
-   * names in Origin and Host would prove nothing: another site can point its name at this node. But
-   * a browser sends Sec-Fetch-Site only over HTTPS, or to localhost.
+   * Blocks cross-site request forgery. Browsers send Origin with every state-changing request, and
+   * such a request is accepted only if Sec-Fetch-Site marks it as same-origin.
+   *
+   * <p>Comparing Origin with Host would not stop DNS rebinding, in which another site points its
+   * name at this node. Sec-Fetch-Site does, because browsers send it only over HTTPS or to
+   * localhost.
    */
   private static void refuseOtherSites(RoutingContext http) {
     HttpServerRequest request = http.request();
@@ -101,7 +105,8 @@ public final class WebServer implements AutoCloseable {
    * finish, and then closes the node. Requests that still wait for the node get status 503.
    */
   public void shutDown(Runnable closeNode) {
-    // Closing a connection that a client is about to reuse would fail its next request.
+    // Ask clients to disconnect first. If the server closed a connection that a client was about to
+    // reuse, that client's request would fail.
     isStopping = true;
     awaitAtMost(vertx.timer(NOTICE_SECONDS, TimeUnit.SECONDS), NOTICE_SECONDS);
     Future<Void> drained = server.shutdown(TIMEOUT_SECONDS, TimeUnit.SECONDS);

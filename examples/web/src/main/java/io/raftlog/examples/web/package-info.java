@@ -1,6 +1,6 @@
 /**
- * The web server of the examples, and JSON in front of a state machine. Start at {@link
- * io.raftlog.examples.web.Routes}.
+ * The web server shared by the examples, which exposes a state machine as a JSON API. Start at
+ * {@link io.raftlog.examples.web.Routes}.
  */
 @NullMarked
 package io.raftlog.examples.web;

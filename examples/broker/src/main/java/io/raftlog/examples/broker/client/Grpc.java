@@ -33,10 +33,14 @@ final class Grpc {
 
   private Grpc() {}
 
-  /** Throws {@link IOException} if a retry can succeed, and otherwise {@link Nodes.Refused}. */
+  /**
+   * Calls a method on one node. Throws {@link IOException} for a retriable failure, and {@link
+   * Nodes.Refused} for a permanent failure.
+   */
   static Message call(URI node, String name, Message request, Message prototype)
       throws IOException, InterruptedException {
-    // The broker would answer RESOURCE_EXHAUSTED, which looks like a temporary overload.
+    // Check the size here, because the broker would respond with RESOURCE_EXHAUSTED, which the
+    // caller would retry forever as a temporary overload.
     if (request.getSerializedSize() > MAX_REQUEST_BYTES) {
       throw new Nodes.Refused(
           "a request must be at most %d bytes, but was %d"
@@ -45,7 +49,7 @@ final class Grpc {
     ServiceMethod<Message, Message> method =
         ServiceMethod.client(
             SERVICE, name, GrpcMessageEncoder.encoder(), GrpcMessageDecoder.decoder(prototype));
-    // A handler that is set from another thread could miss the response.
+    // Send on the event loop, because a handler set from another thread could miss the response.
     Future<Message> response =
         Future.future(
             result -> LOOP.runOnContext(now -> send(node, method, request).onComplete(result)));

@@ -13,9 +13,12 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
 
-/** Calls one node over HTTP or gRPC, and the next one when it fails. Owned by one thread. */
+/**
+ * A broker client for HTTP and gRPC that fails over to the next node when a call fails. Owned by
+ * one thread.
+ */
 final class Nodes {
-  /** Repeating the call does not help. */
+  /** A permanent failure, which a retry would not fix. */
   static final class Refused extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -39,7 +42,7 @@ final class Nodes {
   private final List<String> urls;
   private int current;
 
-  /** Takes the nodes' URLs, separated by commas. */
+  /** Creates a client from a comma-separated list of node URLs. */
   Nodes(String urls) {
     this.urls = List.of(urls.split(",", -1));
     if (!this.urls.stream().allMatch(url -> url.matches("https?://\\S+|grpc://[^\\s_/]+:\\d+/?"))) {
@@ -49,7 +52,10 @@ final class Nodes {
     }
   }
 
-  /** Repeats a call until a node answers it, so the call must be safe to repeat. */
+  /**
+   * Calls a method, and retries transient failures indefinitely on each node in turn. The call must
+   * therefore be safe to retry.
+   */
   <B extends Message.Builder> B call(String method, MessageOrBuilder request, B response)
       throws InterruptedException {
     Message message =

@@ -10,11 +10,11 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.util.UUID;
 
-/** Publishes each line of its input once, even while nodes fail. */
+/** Publishes each line of standard input exactly once, even if broker nodes fail. */
 public final class Publisher {
   private Publisher() {}
 
-  /** Takes the nodes' URLs and the topic. */
+  /** Runs the publisher. The arguments are the nodes' URLs and the topic. */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     boolean createTopic = arguments.length == 3 && arguments[2].equals("--create-topic");
     if (arguments.length != 2 && !createTopic) {
@@ -30,7 +30,7 @@ public final class Publisher {
 
   static void publish(Nodes nodes, String topic, BufferedReader lines)
       throws IOException, InterruptedException {
-    // By the producer and the sequence, the broker recognises a request that is repeated.
+    // The broker uses the producer id and sequence number to deduplicate retried requests.
     String producer = UUID.randomUUID().toString();
     long sequence = 0;
     for (String line = lines.readLine(); line != null; line = lines.readLine()) {

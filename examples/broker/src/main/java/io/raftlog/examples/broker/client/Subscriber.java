@@ -14,13 +14,16 @@ import java.io.PrintStream;
 import java.util.Base64;
 import java.util.function.Consumer;
 
-/** Prints each message at least once. Programs with the same subscription share the messages. */
+/**
+ * Prints each message of a topic at least once. Processes that use the same subscription form a
+ * consumer group.
+ */
 public final class Subscriber {
   private static final int WAIT_SECONDS = 10;
 
   private Subscriber() {}
 
-  /** Takes the nodes' URLs, the topic and the subscription. */
+  /** Runs the subscriber. The arguments are the nodes' URLs, the topic and the subscription. */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     boolean createTopic = arguments.length == 4 && arguments[3].equals("--create-topic");
     if (arguments.length != 3 && !createTopic) {
@@ -55,7 +58,8 @@ public final class Subscriber {
       Batch.Builder batch = nodes.call("Pull", pull, Batch.newBuilder());
       batch.getMessagesList().forEach(handler);
       if (batch.hasReceipt()) {
-        // After the work: if this program dies before, the batch is delivered again.
+        // Acknowledge only after handling the batch, so that it is redelivered if this process
+        // crashes.
         nodes.call("Ack", batch.getReceipt(), Settled.newBuilder());
       }
     }

@@ -1,4 +1,6 @@
-/** A publisher and a subscriber, to run and to copy. They need no class of raftlog. */
+/**
+ * A sample publisher and subscriber that you can run or copy. They use no raftlog library class.
+ */
 @NullMarked
 package io.raftlog.examples.broker.client;
 

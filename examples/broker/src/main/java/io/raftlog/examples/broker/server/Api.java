@@ -50,14 +50,17 @@ final class Api implements AutoCloseable {
   private static final int MAX_CALLS = 256;
   private static final int SMALL_BATCH_BYTES = 4 << 10;
 
-  /** The protocol's side of one call. Called on the event loop, except for {@link #encode}. */
+  /**
+   * Sends the responses of one call over a specific protocol. All methods except {@link #encode}
+   * are called on the event loop.
+   */
   interface Caller {
     /** Encodes a response on the call's thread. Returns the write for the event loop to run. */
     Supplier<Future<Void>> encode(Message response);
 
     void end(@Nullable Refusal failure);
 
-    /** Breaks the call off, and frees what the client has not read. */
+    /** Aborts the call, and discards buffered data that the client has not read. */
     void drop();
   }
 
@@ -74,10 +77,15 @@ final class Api implements AutoCloseable {
   final Map<String, Rpc> rpcs = new TreeMap<>();
   private final ThreadPoolExecutor calls = threads(MAX_CALLS);
 
-  /** Apart from the other calls, so that waiting subscribers cannot keep publishers out. */
+  /**
+   * Runs the calls that wait for messages. They have their own pool, so that waiting subscribers
+   * cannot starve publishers of threads.
+   */
   private final ThreadPoolExecutor subscribers;
 
-  /** Lets subscribers use half of the processors for encoding, so that publishers stay fast. */
+  /**
+   * Limits the encoding of large batches to half of the processors, so that publishing stays fast.
+   */
   private final Semaphore encoders =
       new Semaphore(Math.max(1, Runtime.getRuntime().availableProcessors() / 2), true);
 
@@ -128,7 +136,10 @@ final class Api implements AutoCloseable {
         .orElseThrow(() -> new Refusal(NOT_FOUND, "the methods are " + rpcs.keySet()));
   }
 
-  /** Starts a call from the event loop. Returns what to run when the client has gone. */
+  /**
+   * Starts a call on a worker thread. Must be called on the event loop. Returns an action that
+   * cancels the call, for use when the client disconnects.
+   */
   Runnable call(Rpc rpc, Supplier<Message> request, Caller caller) {
     Context loop = Vertx.currentContext();
     Timer.Sample began = Timer.start(meters);

@@ -30,7 +30,10 @@ import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One instance of the broker: a node, and one port for all protocols and the page. Thread-safe. */
+/**
+ * One broker instance: a raftlog node, and a server that offers all client protocols and the web
+ * page on one port. Thread-safe.
+ */
 public final class BrokerService implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BrokerService.class);
   private static final int IDLE_SECONDS = 60;
@@ -51,7 +54,8 @@ public final class BrokerService implements AutoCloseable {
     FileSystemOptions noCache = new FileSystemOptions().setClassPathResolvingEnabled(false);
     Connections connections = new Connections(settings.maxConnections);
     vertx = connections.newVertx(new VertxOptions().setFileSystemOptions(noCache));
-    // Vert.x would inflate a compressed WebSocket message before it checks the size.
+    // Disable WebSocket compression, because Vert.x decompresses a message before checking its
+    // size.
     HttpServerOptions options =
         new HttpServerOptions()
             .setIdleTimeout(IDLE_SECONDS)
@@ -84,7 +88,7 @@ public final class BrokerService implements AutoCloseable {
     }
   }
 
-  /** Starts an instance with sockets and a disk. */
+  /** Starts an instance with the Netty transport and RocksDB storage. */
   public static BrokerService start(Settings settings) {
     String id = settings.text("BROKER_NODE");
     return new BrokerService(

@@ -40,7 +40,10 @@ final class GrpcCall implements Api.Caller {
 
   private final GrpcServerResponse<Message, Message> response;
 
-  /** Limits the calls with a large decompressed message, whose size {@link Bodies} cannot see. */
+  /**
+   * Limits how many calls hold a large decompressed message. {@link Bodies} accounts only for the
+   * compressed size.
+   */
   private final Semaphore decompressions;
 
   private boolean holdsPermit;
@@ -53,7 +56,10 @@ final class GrpcCall implements Api.Caller {
     this.response = response;
   }
 
-  /** Returns the handler for all gRPC methods. Requests count against the budget of bodies. */
+  /**
+   * Returns the handler for all gRPC methods. Requests count against the memory budget of {@code
+   * bodies}.
+   */
   static Handler<RoutingContext> handler(Vertx vertx, Api api, Bodies bodies) {
     Semaphore decompressions = new Semaphore(Bodies.BUDGET_BYTES / Api.MAX_REQUEST_BYTES);
     GrpcServer server =
@@ -105,7 +111,10 @@ final class GrpcCall implements Api.Caller {
         });
   }
 
-  /** Only the first message counts, or its absence. */
+  /**
+   * Returns true on the first invocation only. The first event, either a message or the end of the
+   * request, decides the call's outcome, and later events are ignored.
+   */
   private boolean begin() {
     boolean isFirst = !begun;
     begun = true;
@@ -118,7 +127,10 @@ final class GrpcCall implements Api.Caller {
     }
   }
 
-  /** Vert.x would inflate a compressed message without a limit. */
+  /**
+   * Decompresses and parses a request within the size limit. Vert.x's own decoder would decompress
+   * it without any limit.
+   */
   private Message decode(GrpcMessage message, Api.Rpc rpc) {
     InputStream sent = new ByteArrayInputStream(message.payload().getBytes());
     try (InputStream in =

@@ -13,7 +13,10 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the pages of other sites from calling the broker through a user's browser. */
+/**
+ * Blocks cross-site request forgery and DNS rebinding, through which another site could call the
+ * broker from a user's browser.
+ */
 record Guard(Settings settings) implements Handler<RoutingContext> {
   private static final Pattern IP_ADDRESS = Pattern.compile("[0-9.]+|\\[.*]");
 
@@ -24,7 +27,8 @@ record Guard(Settings settings) implements Handler<RoutingContext> {
     http.response()
         .putHeader("Cache-Control", "no-store")
         .putHeader("X-Content-Type-Options", "nosniff");
-    // A browser names the origin of every POST, so other programs may use any name for the node.
+    // Browsers send Origin with every POST. A POST without Origin therefore comes from another kind
+    // of client, which may use any host name for this node.
     boolean mayBeBrowser = origin != null || !request.method().equals(HttpMethod.POST);
     if (mayBeBrowser && !request.path().equals("/ready") && !isOwn(request.authority())) {
       throw new Refusal(PERMISSION_DENIED, "neither BROKER_URLS nor BROKER_ORIGINS has this host");
@@ -45,8 +49,9 @@ record Guard(Settings settings) implements Handler<RoutingContext> {
   }
 
   /**
-   * Guards a GET that changes something. Over plain HTTP, another site's image tag sends a GET with
-   * neither Origin nor Sec-Fetch-Site. It cannot hide that it comes from a browser.
+   * Rejects a state-changing GET from a browser unless it comes from an allowed page. Over plain
+   * HTTP, another site's image tag sends a GET with neither Origin nor Sec-Fetch-Site, so this
+   * check detects browsers by their User-Agent.
    */
   void requireKnownPage(HttpServerRequest request) {
     String referrer = header(request, "Referer").replaceFirst("(?<=[^/])/(?!/).*", "");
@@ -58,7 +63,10 @@ record Guard(Settings settings) implements Handler<RoutingContext> {
     }
   }
 
-  /** Another site can point its own name at this node. Its Origin then equals the Host. */
+  /**
+   * Returns whether the Host header is absent, an IP address or a configured name. This check stops
+   * DNS rebinding, in which another site points its name at this node so that Origin matches Host.
+   */
   private boolean isOwn(@Nullable HostAndPort authority) {
     return authority == null
         || IP_ADDRESS.matcher(authority.host()).matches()

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/** Writes the meters of raftlog and of the broker for Prometheus. Thread-safe. */
+/** Exports raftlog's and the broker's metrics in the Prometheus format. Thread-safe. */
 final class Metrics {
   private static final Duration CATALOG_WAIT = Duration.ofSeconds(1);
 
@@ -22,8 +22,8 @@ final class Metrics {
   private final MultiGauge ends = gauge("broker.topic.end.offset");
   private final MultiGauge lags = gauge("broker.subscription.lag");
 
-  // The catalog keeps the subscriptions, so raftlog does not know them. Its dashboard and its alert
-  // for a stuck subscription read these names.
+  // The broker stores subscriptions in its catalog, so raftlog reports no metrics for them. Publish
+  // them under raftlog's metric names too, for its dashboard and its stuck-subscription alert.
   private final MultiGauge raftlogLags = gauge("raftlog.subscription.lag");
   private final MultiGauge positions = gauge("raftlog.subscription.position");
 
@@ -42,7 +42,10 @@ final class Metrics {
     return registry.scrape();
   }
 
-  /** The alerts need raftlog's meters most when the catalog does not answer. */
+  /**
+   * Returns the topic statuses, or an empty list if the catalog query fails. The scrape must still
+   * succeed then, because the alerts depend on raftlog's metrics during an outage.
+   */
   private static List<TopicStatus> topics(Broker broker) {
     try {
       return broker.topicStatuses(CATALOG_WAIT);

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /** One stream over a WebSocket. The client acknowledges a batch by sending its receipt back. */
 record SocketCall(HttpCall upgraded, ServerWebSocket socket) implements Api.Caller {
-  /** RFC 6455 leaves the close codes from here on to applications. The HTTP status is added. */
+  /**
+   * The first close code that RFC 6455 reserves for applications. A failure's close code is this
+   * base plus its HTTP status.
+   */
   private static final int CLOSE_CODES = 4_000;
 
   void serve(Api api, Api.Rpc rpc, Supplier<Message> request) {
@@ -23,7 +26,7 @@ record SocketCall(HttpCall upgraded, ServerWebSocket socket) implements Api.Call
     socket.closeHandler(closed -> cancel.run());
     socket.exceptionHandler(
         failure -> {
-          if (!(failure instanceof IOException)) { // which has closed it already
+          if (!(failure instanceof IOException)) { // An I/O error has already closed the socket.
             end(new Refusal(INVALID_ARGUMENT, "a message must be a receipt, and not compressed"));
           }
         });

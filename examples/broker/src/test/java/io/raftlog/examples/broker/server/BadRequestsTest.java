@@ -56,7 +56,7 @@ class BadRequestsTest {
     brokers.close();
   }
 
-  /** Sends a request as it is written, and returns the head of the response. */
+  /** Sends a raw HTTP request, and returns the response's status line and headers. */
   private static String head(String request, String... headers) throws IOException {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), brokers.port(0))) {
       String text = request + " HTTP/1.1\r\n" + String.join("\r\n", headers) + "\r\n\r\n";

@@ -123,7 +123,8 @@ class BrokerFailoverTest {
       webSocket.getOutputStream().write((get + upgrade + "\r\n").getBytes(UTF_8));
       assertThat(webSocket.getInputStream().read()).as("the handshake's answer").isEqualTo('H');
 
-      // Only a write shows the closing without a read: an empty line, and a pong.
+      // Reading would unblock the server, so detect the disconnect by writing harmless data: an
+      // empty line for HTTP, and a pong frame for the WebSocket.
       until(() -> isClosed(events, '\r', '\n') && isClosed(webSocket, 0x8a, 0x80, 0, 0, 0, 0));
     }
     until(() -> brokers.nodes.get(0).broker().deliveryBytes() == 0);

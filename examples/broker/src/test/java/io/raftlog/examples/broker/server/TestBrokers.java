@@ -30,7 +30,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Brokers with storage and network in memory, and real HTTP ports. Owned by the test's thread. */
+/**
+ * Test brokers with in-memory storage and replication, and real HTTP ports. Owned by the test's
+ * thread.
+ */
 public final class TestBrokers implements AutoCloseable {
   static final String HOST = "127.0.0.1";
 
@@ -67,13 +70,16 @@ public final class TestBrokers implements AutoCloseable {
     return nodes.get(node).port();
   }
 
-  /** Handlers that are set from another thread could miss the beginning of a response. */
+  /**
+   * Runs a call on the event loop and waits for its result. Handlers set from another thread could
+   * miss the beginning of a response.
+   */
   <T> T onLoop(Supplier<Future<T>> call) {
     return Future.<T>future(result -> loop.runOnContext(now -> call.get().onComplete(result)))
         .await();
   }
 
-  /** Sends a GET, or a POST if there is a body. Headers are names and values in turn. */
+  /** Sends a GET, or a POST if there is a body. {@code headers} alternates names and values. */
   Reply send(int node, String uri, String body, String... headers) {
     return onLoop(
         () ->
@@ -126,7 +132,7 @@ public final class TestBrokers implements AutoCloseable {
     return events;
   }
 
-  /** Parses a response, a WebSocket's text or a server-sent event. */
+  /** Parses a batch from an HTTP response body, a WebSocket message or a server-sent event. */
   static Batch batch(String text) {
     return Json.parse(text.substring(text.indexOf('{')), Batch.newBuilder()).build();
   }
