@@ -111,7 +111,10 @@ class AdminServerTlsTest {
     }
   }
 
-  /** Every look-up in the other JVM hangs: its hosts file is a pipe without a writer. */
+  /**
+   * Every host name lookup in the child JVM hangs, because its hosts file is a named pipe without a
+   * writer.
+   */
   @Test
   @Tag("long")
   @EnabledOnOs({OS.LINUX, OS.MAC})
@@ -138,7 +141,10 @@ class AdminServerTlsTest {
     }
   }
 
-  /** Prints its port, and serves until its input ends. */
+  /**
+   * A child process that starts an admin endpoint, prints its port, and runs until standard input
+   * is closed.
+   */
   static final class Endpoint {
     private Endpoint() {}
 

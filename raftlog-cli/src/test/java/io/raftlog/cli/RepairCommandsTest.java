@@ -300,7 +300,7 @@ class RepairCommandsTest {
     consume(ConsumeOptions.DEFAULT.withAttempts(1).withDeadLetters("failed"));
     until(() -> position() == 3);
     assertThat(records(failed, 0))
-        .hasSize(3); // the large one has its headers in a record of their own
+        .hasSize(3); // The large payload's headers are stored in a separate record.
     assertThat(shell.fails(Exit.USAGE, REPLAY + " --all-groups"))
         .contains("2 dead letters", "Every reader", "[mails]");
     assertThat(failed.subscriptions()).noneMatch(each -> each.name().startsWith("replay"));
@@ -537,7 +537,8 @@ class RepairCommandsTest {
         .join();
     shell.ok(REPLAY + " --offset 1 --yes");
     failed.removeSubscription("replay/@1/orders/mails").join();
-    // Letter 0 is only reserved, letter 1 is also appended, and letter 2 is not yet reserved.
+    // Simulate replays interrupted at three stages: dead-letter record 0 is only reserved, record 1
+    // is reserved and appended, and record 2 is not yet reserved.
     for (int offset = 0; offset < 3; offset++) {
       failed
           .subscription(
@@ -666,7 +667,8 @@ class RepairCommandsTest {
                     () -> replayWithAnyOutcome(timeout), task -> new Thread(task).start()))
         .toList()
         .forEach(CompletableFuture::join);
-    until(() -> replayWithAnyOutcome("10s") == Exit.OK.code); // a request may outlive its command
+    // Retry, because the request of a timed-out command may still be running on the server.
+    until(() -> replayWithAnyOutcome("10s") == Exit.OK.code);
 
     assertThat(records(log, 0)).map(RepairCommandsTest::text).isEqualTo(payloads);
   }

@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Runs commands in this JVM. Owned by the test's thread. */
+/** Runs raftlog CLI commands in this JVM. Owned by the test's thread. */
 final class Shell {
   static final String TOKEN = "0123456789abcdef";
   static final LogOptions QUICK =
@@ -25,14 +25,17 @@ final class Shell {
   String input = "";
   Charset inputCharset = UTF_8;
 
-  /** Returns standard output. */
+  /** Runs a command, asserts that it succeeds, and returns its standard output. */
   String ok(String words, Object... more) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     run(Exit.OK, out, words, more);
     return out.toString(UTF_8);
   }
 
-  /** Returns standard error and standard output. */
+  /**
+   * Runs a command, asserts its exit code, and returns its standard error followed by its standard
+   * output.
+   */
   String fails(Exit expected, String words, Object... more) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     return run(expected, out, words, more) + out.toString(UTF_8);

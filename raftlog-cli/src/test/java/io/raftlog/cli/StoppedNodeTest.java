@@ -92,7 +92,8 @@ class StoppedNodeTest {
   @Test
   @Tag("long")
   void shouldFindARuntimeLogByName() throws IOException {
-    String name = "a".repeat(64); // the storage's name has only a part of it
+    // The name is too long to fit in the id that the storage uses for the log.
+    String name = "a".repeat(64);
     try (RaftLogNode node = start(directory)) {
       node.createLog(name, Shell.QUICK).join();
       node.deleteLog(name).join();

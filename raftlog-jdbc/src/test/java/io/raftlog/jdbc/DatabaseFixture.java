@@ -31,7 +31,10 @@ abstract class DatabaseFixture {
       ConsumeOptions.DEFAULT.withBackoff(Duration.ofMillis(1), Duration.ofMillis(20));
   static final ConsumeOptions ONE_ATTEMPT = QUICK.withAttempts(1).withDeadLetters("failed");
 
-  /** Creates a group as earlier builds did, without confirmed offsets. */
+  /**
+   * Options for a consumer group as earlier builds created it: the log does not track which offsets
+   * the database has committed.
+   */
   static final ConsumeOptions UNTRACKED = QUICK.withStoreTracking(StoreTracking.OFF);
 
   private static final List<String> TABLES =
@@ -73,7 +76,10 @@ abstract class DatabaseFixture {
     return resource;
   }
 
-  /** Replaces the log with a new one of the same name. */
+  /**
+   * Starts a new cluster, closing any previous cluster. The new logs have the same names, but are
+   * empty.
+   */
   void startCluster(int nodes) {
     if (cluster != null) {
       cluster.close();
@@ -94,7 +100,10 @@ abstract class DatabaseFixture {
     return connection;
   }
 
-  /** Creates raftlog's tables and the bills in a second schema, and returns its name. */
+  /**
+   * Creates a second schema with raftlog's tables and the bills table, and returns the schema's
+   * name.
+   */
   String createTenant() throws SQLException {
     String schema = "Tenant of " + admin.getSchema();
     Sql.update(admin, "CREATE SCHEMA \"%s\"".formatted(schema));
@@ -165,7 +174,10 @@ abstract class DatabaseFixture {
     cluster.await(feed.stopped());
   }
 
-  /** Waits until the group has reached the log's end, and then checks the table. */
+  /**
+   * Waits until the billing group has committed the log's end offset, and then asserts that the
+   * bills table contains exactly these items.
+   */
   void assertBilled(String... items) {
     long end = cluster.await(log.endOffset(Consistency.LINEARIZABLE));
     cluster.awaitAsserted(

@@ -15,9 +15,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 
-/** A small pool with awkward defaults (serializable, no auto-commit) and injectable faults. */
+/**
+ * A small connection pool with injectable faults. Its connections default to serializable isolation
+ * without auto-commit, and the pool checks that callers restore these settings.
+ */
 final class FaultyPool implements AutoCloseable {
-  /** Runs before each call on a connection, with the statement's SQL or else the method's name. */
+  /**
+   * Runs before each call on a connection. It receives the SQL for {@code prepareStatement}, and
+   * otherwise the method's name.
+   */
   interface Hook {
     void before(String call, Connection physical) throws Exception;
   }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs the contracts on H2. */
+/** Runs the database contract tests on H2. */
 class H2Test {
   private static String newUrl() {
     return "jdbc:h2:mem:%s;LOCK_TIMEOUT=300".formatted(UUID.randomUUID());

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The behavior of a group whose log knows what the database has confirmed. */
+/**
+ * Tests how a transactional consumer detects that its database has lost commits, for example after
+ * a restore. Detection relies on the confirmed offsets that the log stores for the group.
+ */
 abstract class LostCommitsContract extends DatabaseFixture {
   private static final ConsumeOptions SLICED = QUICK.withSlices(4);
 
@@ -131,7 +134,10 @@ abstract class LostCommitsContract extends DatabaseFixture {
     assertBilled(items(0, 3));
   }
 
-  /** Returns a batch as its owner sees it after the records since an offset were skipped. */
+  /**
+   * Returns a view of the batch whose confirmed offset is {@code offset}, as if the records between
+   * that offset and the batch had been skipped.
+   */
   private static Batch withConfirmed(List<LogRecord> batch, long offset) {
     return (Batch)
         Proxy.newProxyInstance(

@@ -195,7 +195,9 @@ abstract class OutboxContract extends DatabaseFixture {
     assertThat(outbox.status().warning()).contains("trimmed offsets 1 to 1");
   }
 
-  /** The backup contains the row "b", but not the row "lost". */
+  /**
+   * Relays "a", "b" and "lost", and backs up the database while only "b" is in the outbox table.
+   */
   private Outbox relayAfterBackup() throws Exception {
     Outbox outbox = open();
     commit(outbox, "a");

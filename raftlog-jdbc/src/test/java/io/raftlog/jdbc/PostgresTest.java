@@ -21,7 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the contracts on a real PostgreSQL server, and the cases that H2 cannot produce. */
+/**
+ * Runs the database contract tests on a real PostgreSQL server, plus scenarios that H2 cannot
+ * reproduce.
+ */
 @Tag("slow")
 class PostgresTest {
   private static final AtomicInteger SCHEMAS = new AtomicInteger();
@@ -40,7 +43,7 @@ class PostgresTest {
     }
   }
 
-  /** A schema is much faster to create than a database. */
+  /** Returns the URL of a new schema, which is much faster to create than a new database. */
   private static String newUrl() throws SQLException {
     return withSchema(server.url(), "test" + SCHEMAS.incrementAndGet());
   }
@@ -189,7 +192,9 @@ class PostgresTest {
           ONE_ATTEMPT.withMaxBatch(1),
           (connection, record) -> {
             if (text(record).equals("idle")) {
-              Sql.update(admin, "SELECT * FROM raftlog_position FOR UPDATE"); // our own lock
+              // Block on this handler's own row lock, so that its transaction hits the idle
+              // timeout.
+              Sql.update(admin, "SELECT * FROM raftlog_position FOR UPDATE");
             }
             try {
               Sql.update(connection, "SELECT pg_sleep(?)", text(record).equals("slow") ? 60 : 0);
@@ -270,7 +275,8 @@ class PostgresTest {
             int call = calls.incrementAndGet();
             if (call == 1) {
               Sql.update(
-                  admin, "SELECT * FROM raftlog_position FOR UPDATE"); // waits for our own lock
+                  // blocks on this handler's lock
+                  admin, "SELECT * FROM raftlog_position FOR UPDATE");
             } else if (call == 2) {
               Sql.update(connection, "SET LOCAL statement_timeout = 0; SELECT pg_sleep(1)");
             }

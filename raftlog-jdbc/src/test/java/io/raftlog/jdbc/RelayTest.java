@@ -6,7 +6,7 @@ import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The timing of an idle relay. */
+/** Tests how often an idle outbox relay polls the database. */
 class RelayTest {
   @ParameterizedTest
   @CsvSource({"100, 1, 100", "100, 30, 600", "100, 30000, 10000", "60000, 30000, 60000"})

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The table of what follows an SQL failure. */
+/**
+ * Tests whether each SQL failure fails the delivery attempt, makes the consumer wait, or marks the
+ * instance as unfit.
+ */
 class SqlFailureTest {
   @ParameterizedTest
   @CsvSource(

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The decisions that depend on earlier failures, with a virtual clock. */
+/** Tests the retry decisions that depend on earlier SQL failures, using a virtual clock. */
 class SqlRetriesTest {
   private static Batch first;
   private static Batch second;

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Work continues when an instance lacks a connection or a permission. Waits for real timeouts. */
+/**
+ * Tests that relays and consumers fail over or recover when an instance lacks a database connection
+ * or a permission. These tests wait for real timeouts.
+ */
 @Tag("slow")
 class TakeoverTest extends DatabaseFixture {
   @Override

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * Measures how long a hundred tests take.
+ * Measures the time for a hundred tests that each start a cluster and kill its leader.
  *
  * <pre>{@code
  * mvn test -pl raftlog-junit -am -Dpace=true '-Dtest=*PaceTest' -Dsurefire.failIfNoSpecifiedTests=false

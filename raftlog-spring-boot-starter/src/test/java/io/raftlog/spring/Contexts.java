@@ -13,9 +13,10 @@ import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /**
- * Starts application contexts with the starter. A setting is {@code NAME=value} for a variable,
- * {@code -Dname=value} for a system property, {@code --name=value} for an argument, and otherwise a
- * line of the application's file. Names of properties lack the prefix "raftlog.".
+ * Starts application contexts with the starter. The form of each setting selects its property
+ * source: {@code NAME=value} is an environment variable, {@code -Dname=value} a system property,
+ * {@code --name=value} a command-line argument, and {@code name=value} a line of the configuration
+ * file. The last three forms omit the prefix "raftlog.".
  */
 public final class Contexts {
   private Contexts() {}
@@ -47,7 +48,7 @@ public final class Contexts {
         settings);
   }
 
-  /** Returns the sum of the counters with a name. */
+  /** Returns the sum of the values of all meters with the given name. */
   public static double count(AnnotationConfigApplicationContext context, String name) {
     return context.getBean(SimpleMeterRegistry.class).get(name).meters().stream()
         .mapToDouble(meter -> meter.measure().iterator().next().getValue())

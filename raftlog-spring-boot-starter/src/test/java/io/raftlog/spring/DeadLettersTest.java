@@ -173,8 +173,9 @@ class DeadLettersTest {
   }
 
   /**
-   * Takes the first steps of the second record's letter, under the names that every release stores,
-   * and restarts the node.
+   * Simulates a crash while the second record is being moved to the dead-letter log: performs the
+   * first {@code steps} steps of the move, and restarts the node. The producer and subscription
+   * names are hard-coded, because they are stored and must not change between releases.
    */
   private static void crashInSecondRecord(TestCluster cluster, int steps) {
     byte[] bad = "-2".getBytes(UTF_8);

@@ -61,7 +61,7 @@ class FailedDeliveryTest {
   private static final int EXIT_HEALTHY = 0;
   private static final int EXIT_PROBLEM = 5;
 
-  /** The record at which the handler runs the situation's fault. */
+  /** The payload of the record for which the handler triggers the injected fault. */
   private static final String BAD = "bad";
 
   private static final List<Situation> TABLE =
@@ -70,7 +70,8 @@ class FailedDeliveryTest {
           new Situation("a batch times out", inBatches(sql("57014")), t -> t.deliversSingly()),
           new Situation("any other exception", throwing(IOException::new), t -> t.usesAttempts(0)),
           new Situation("a statement timeout", sql("57014"), t -> t.usesAttempts(0)),
-          // A paused JVM causes this state too, so a record's first one is free.
+          // A JVM pause can also cause an idle timeout, so a record's first idle timeout does not
+          // count as an attempt.
           new Situation("an idle timeout", sql("25P03"), t -> t.usesAttempts(1)),
           new Situation("a transaction timeout", sql("25P04"), t -> t.usesAttempts(0)),
           new Situation("an exceeded limit", sql("53400"), t -> t.usesAttempts(0)),
@@ -183,7 +184,10 @@ class FailedDeliveryTest {
     awaitHealthy(instance);
   }
 
-  /** Without a dead-letter log the status stays the same until an operator skips the record. */
+  /**
+   * Checks that a consumer without a dead-letter log blocks on the bad record until an operator
+   * skips it.
+   */
   private void blocksUntilSkipped(ProblemKind kind) {
     append(BAD, "a");
     Instance instance = start(database, "");
@@ -403,7 +407,10 @@ class FailedDeliveryTest {
     return new Instance(client, context::close, () -> listeners.statuses().get(0));
   }
 
-  /** Throws SQL failures in the form in which a JdbcTemplate would. */
+  /**
+   * Handles a batch, and translates injected SQL failures to the exceptions that a JdbcTemplate
+   * would throw.
+   */
   private void handleInSpring(TestDatabase source, List<String> items) throws Exception {
     try {
       strike(items);

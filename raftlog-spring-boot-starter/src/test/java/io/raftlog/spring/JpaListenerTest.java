@@ -17,7 +17,10 @@ import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 
-/** Repeats the tests with Hibernate, which defers each insert until a flush or the commit. */
+/**
+ * Runs the transactional listener tests with Hibernate, which defers each insert until a flush or
+ * the commit.
+ */
 @Tag("slow")
 @RaftLogCluster(
     nodes = 1,

@@ -132,7 +132,10 @@ class LeaderOnlyTest {
         "SPRING_APPLICATION_NAME=" + application);
   }
 
-  /** The tests have the health classes of both Spring Boot versions, so either may be in use. */
+  /**
+   * Returns raftlog's health details. The test class path has the health APIs of both Spring Boot 3
+   * and 4, so the indicator may implement either.
+   */
   private static Map<String, Object> healthDetails(AnnotationConfigApplicationContext context) {
     Object indicator = context.getBean("raftlogHealthIndicator");
     return indicator instanceof org.springframework.boot.health.contributor.HealthIndicator boot4

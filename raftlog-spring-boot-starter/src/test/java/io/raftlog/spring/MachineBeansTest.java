@@ -77,7 +77,10 @@ class MachineBeansTest {
   }
 
   record User(TypedReplicated<Texts, String, String> texts, Replicated<Count> count) {
-    /** Waits for the machine's thread, which needs a bean, while Spring creates this one. */
+    /**
+     * Waits for the state machine during bean creation. This must not deadlock, although the state
+     * machine's thread needs a bean too.
+     */
     User {
       count.submit(new byte[1]).orTimeout(20, TimeUnit.SECONDS).join();
     }

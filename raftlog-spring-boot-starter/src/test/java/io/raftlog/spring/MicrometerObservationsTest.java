@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Test;
 
 @RaftLogCluster(nodes = 1)
 class MicrometerObservationsTest {
-  /** Propagates the name of the sender's parent, as a tracer does with its id. */
+  /**
+   * A fake tracer that propagates the name of the sender's parent observation in place of a trace
+   * id.
+   */
   static final class Tracer implements ObservationHandler<Observation.Context> {
     @Override
     public boolean supportsContext(Observation.Context context) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 
-/** The Actuator operation that moves an offset. */
+/** Tests the Actuator endpoint that moves a transactional listener to another offset. */
 @Timeout(60)
 class MoveEndpointTest {
   private final TestDatabase database = new TestDatabase();

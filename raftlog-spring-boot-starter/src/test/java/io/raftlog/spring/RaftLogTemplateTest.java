@@ -97,7 +97,8 @@ class RaftLogTemplateTest {
 
   @Test
   void shouldReportAnUnknownOutcomeForASentAppend() {
-    // The leader stays for an election timeout after it has lost its majority.
+    // A leader that loses its majority steps down after an election timeout. Use a long timeout, so
+    // that the append is still sent.
     LogOptions options = TestCluster.quickOptions().electionTimeout(Duration.ofSeconds(1)).build();
     try (TestCluster cluster = TestCluster.builder().nodes(2).log("test", options).start();
         RaftLogTemplate template = template(cluster.leader())) {

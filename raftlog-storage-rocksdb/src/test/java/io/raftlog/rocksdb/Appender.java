@@ -36,7 +36,10 @@ final class Appender {
     }
   }
 
-  /** Called by the writer thread only, after {@code firstIndex} was set. */
+  /**
+   * Prints the last index of each durable write. Called only by the writer thread, after {@code
+   * firstIndex} is set.
+   */
   private static final class Printer implements StorageListener {
     private final Semaphore permits;
     private volatile long firstIndex;

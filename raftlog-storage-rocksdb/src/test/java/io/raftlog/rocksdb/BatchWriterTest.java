@@ -26,9 +26,9 @@ import org.junit.jupiter.api.Test;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/** The writer thread with a disk that is a fake: what is committed together, and what fails. */
+/** Tests how the writer thread batches tasks and reports failures, using a fake disk. */
 class BatchWriterTest {
-  /** Counts what is committed; holds up the first commit until told otherwise. */
+  /** Records the size of each commit, and blocks commits until {@code go} is released. */
   private static final class FakeDisk implements Committer {
     final List<Integer> commits = new CopyOnWriteArrayList<>();
     final CountDownLatch started = new CountDownLatch(1);
@@ -165,7 +165,10 @@ class BatchWriterTest {
     writer.submit(new FakeTask(owner, name, 1, false));
   }
 
-  /** Hands over a task, and the others when the disk is busy with it. */
+  /**
+   * Queues the tasks while the writer is blocked in an earlier commit, so that it sees them all
+   * together.
+   */
   private void submitBehind(FakeTask... tasks) throws InterruptedException {
     submit(new Object(), "first");
     disk.started.await();
@@ -233,7 +236,10 @@ class BatchWriterTest {
         .hasMessageContainingAll("data-n1", "input/output error", "check the disk");
   }
 
-  /** Regression: the file alone was told, as that is all that the exception's message is. */
+  /**
+   * Regression test: the error named only the file, because a NoSuchFileException's message
+   * contains nothing else.
+   */
   @Test
   void shouldReportWhatIsWrongWithAFile() throws Exception {
     disk.failure = new NoSuchFileException("000003.wal.new");

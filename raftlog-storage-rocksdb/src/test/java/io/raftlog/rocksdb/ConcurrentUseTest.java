@@ -46,7 +46,7 @@ class ConcurrentUseTest {
     return temp.resolve("live");
   }
 
-  /** Reads everything again and again until it is told that the storage is closed. */
+  /** Reads the whole log repeatedly, until a read fails because the storage is closed. */
   private static void readUntilClosed(TestLog log, AtomicLong reads) {
     while (true) {
       try {
@@ -126,7 +126,10 @@ class ConcurrentUseTest {
     return Arrays.copyOf((TestLog.text(text) + " ").getBytes(UTF_8), 10_000);
   }
 
-  /** Reads from places near the first entry, with its thread interrupted each time. */
+  /**
+   * Repeatedly reads entries near the start of the log, setting the thread's interrupt flag before
+   * each read.
+   */
   private static void readInterrupted(TestLog log, AtomicLong first, AtomicBoolean writing) {
     for (long round = 0; writing.get(); round++) {
       long from = first.get() + round % 300;
@@ -193,8 +196,9 @@ class ConcurrentUseTest {
   }
 
   /**
-   * Keeps the writer thread busy until the latch is at zero: a disk may be so fast, and the thread
-   * that hands over so slow, that no write ever waits for the one before.
+   * Blocks the writer thread until the returned latch is released, so that writes queue up.
+   * Otherwise a fast disk could finish each write before the next arrives, and nothing would be
+   * batched.
    */
   private static CountDownLatch holdUpWriter(RocksDbStorage node) throws InterruptedException {
     CountDownLatch heldUp = new CountDownLatch(1);
@@ -224,7 +228,9 @@ class ConcurrentUseTest {
     }
   }
 
-  /** Each batch is a record of the write-ahead log, and synced once. */
+  /**
+   * Returns the number of committed batches. Each batch is one write-ahead log record and one sync.
+   */
   private static long batches(CrashImage image) throws Exception {
     try (DurableMark mark = DurableMark.open(image.directory.resolve("durable"))) {
       return mark.record();

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A copy of a data directory as a crash of the process would leave it: taken while the storage is
- * open and idle. To be changed and opened again and again.
+ * A copy of a data directory, taken while the storage is open and idle, to simulate a process
+ * crash. Tests can corrupt and reopen the copy repeatedly.
  */
 public final class CrashImage {
   public static final NodeId NODE = new NodeId("n1");
@@ -27,7 +27,10 @@ public final class CrashImage {
     this.directory = directory;
   }
 
-  /** Copies again until no file has changed meanwhile, which RocksDB's own threads may do. */
+  /**
+   * Copies a live directory. RocksDB's background threads may change files during the copy, so it
+   * retries until no file has changed.
+   */
   static CrashImage of(Path live, Path target) throws IOException {
     while (true) {
       try {
@@ -46,7 +49,7 @@ public final class CrashImage {
           return new CrashImage(target);
         }
       } catch (NoSuchFileException e) {
-        // deleted meanwhile
+        // A file was deleted during the copy, so start over.
       }
     }
   }
@@ -77,7 +80,7 @@ public final class CrashImage {
     return of(directory, target);
   }
 
-  /** RocksDB's manifest, which names a table when it is finished. */
+  /** Returns the path of RocksDB's manifest, which grows whenever a table file is completed. */
   static Path manifestOf(Path directory) throws IOException {
     Path rocks = directory.resolve("rocksdb");
     return rocks.resolve(Files.readString(rocks.resolve("CURRENT")).strip());
@@ -91,7 +94,7 @@ public final class CrashImage {
     return directory.resolve("rocksdb");
   }
 
-  /** The files of the write-ahead log, in the order in which they were begun. */
+  /** Returns the write-ahead log files, oldest first. */
   List<Path> wals() throws IOException {
     Map<Long, Path> files = new TreeMap<>();
     for (Path file : new WalDirectory(directory.resolve("wal")).files()) {
@@ -115,14 +118,13 @@ public final class CrashImage {
     Files.write(lastWal(), bytes);
   }
 
-  /** Flips one bit. */
+  /** Flips one bit of the byte at {@code position}. */
   public static void flip(Path file, long position) throws IOException {
     byte[] bytes = Files.readAllBytes(file);
     bytes[(int) position] ^= 4;
     Files.write(file, bytes);
   }
 
-  /** Opens a storage on the image. */
   RocksDbStorage open() {
     RocksDbStorage node = RocksDbStorage.builder(directory).acceptCopiedDirectory(true).build();
     try {

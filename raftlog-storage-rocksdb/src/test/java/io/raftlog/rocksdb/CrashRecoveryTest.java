@@ -32,7 +32,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Images of a live directory, damaged, and opened by a whole storage. */
+/**
+ * Corrupts copies of a live data directory, and checks that the storage either recovers or fails to
+ * open.
+ */
 @Tag("slow")
 class CrashRecoveryTest {
   @TempDir Path temp;
@@ -57,7 +60,7 @@ class CrashRecoveryTest {
     return node;
   }
 
-  /** A live storage with small files, so that it soon has several. */
+  /** Opens the live storage with small write-ahead log files, so that it soon has several. */
   private RocksDbStorage openWithSmallFiles() {
     return open(RocksDbStorage.builder(live()).logFileBytes(1 << 20).build());
   }
@@ -89,7 +92,7 @@ class CrashRecoveryTest {
       try (RocksDbStorage node = image.open()) {
         TestLog log = new TestLog(node, "orders");
 
-        // then all of the write is there or nothing
+        // then the write is recovered either completely or not at all
         if (length < to) {
           assertThat(log.stored.lastIndex()).isEqualTo(5);
           assertThat(log.read(5)).containsExactly("entry 5 term 1");
@@ -144,7 +147,7 @@ class CrashRecoveryTest {
 
   @Test
   void shouldReplaySeveralFilesAndRefuseWhenOneIsDamagedOrMissing() throws IOException {
-    // given a database that has nothing yet, and two files of the log with all there is
+    // given an empty RocksDB database, and two write-ahead log files that hold all entries
     long last = 0;
     CrashImage image;
     try (RocksDbStorage node = openWithSmallFiles()) {
@@ -226,7 +229,9 @@ class CrashRecoveryTest {
     }
   }
 
-  /** Appends until the log has the given number of files; returns the last index. */
+  /**
+   * Appends until the write-ahead log has the given number of files, and returns the last index.
+   */
   private long appendUntilThereAre(int files, TestLog log, long from) throws IOException {
     long next = from;
     while (new WalDirectory(live().resolve("wal")).files().size() < files) {
@@ -278,17 +283,18 @@ class CrashRecoveryTest {
       for (int index = 1; index <= count; index++) {
         log.append(List.of(entry(index, 1, randomBytes(index))));
         if (index % 20 == 0) {
-          log.awaitAll(); // so that it is not all one record, and there are several files
+          log.awaitAll(); // End the batch, so that the entries are spread over several files.
         }
       }
-      // then the first of them is not read when the storage is opened
+      // Wait for a RocksDB flush, so that recovery does not need to replay the first file.
       Awaitility.await()
           .atMost(Duration.ofMinutes(1))
           .until(() -> Files.size(CrashImage.manifestOf(live())) > old);
     }
     CrashImage image = imageOfLive();
     Path first = image.wals().get(0);
-    // not just anywhere: a file has zeros too, for records to come
+    // Corrupt a known entry, because an arbitrary position could be in the file's preallocated
+    // zeros.
     CrashImage.flip(first, positionOf(randomBytes(2), first));
 
     try (RocksDbStorage node = image.open()) {
@@ -359,7 +365,7 @@ class CrashRecoveryTest {
       damaged[position] ^= 4;
       Files.write(manifest, damaged);
       if (position == last + 4 || position == last + 5) {
-        continue; // a damaged length of the last record looks as if it were cut off
+        continue; // A corrupt length in the last record is indistinguishable from a torn write.
       }
       assertThatThrownBy(() -> ManifestCheck.run(image.rocks()))
           .as("byte %s", position)
@@ -380,7 +386,7 @@ class CrashRecoveryTest {
     return records.get(records.size() - 1);
   }
 
-  /** Where the records of a manifest of one block begin. */
+  /** Returns the start position of each record in a manifest that fits in one block. */
   private static List<Integer> records(Path manifest) throws IOException {
     try (RecordFile file = new RecordFile(manifest)) {
       file.load(0);
@@ -394,7 +400,7 @@ class CrashRecoveryTest {
     }
   }
 
-  /** A copy in whose manifest the bytes of some records are zeros. */
+  /** Returns a copy of the image in which the given byte range of the manifest is zeroed. */
   private CrashImage withZeros(CrashImage image, int from, int to) throws IOException {
     CrashImage copy = image.copyTo(temp.resolve("zeros"));
     byte[] bytes = Files.readAllBytes(copy.manifest());
@@ -417,12 +423,12 @@ class CrashRecoveryTest {
   }
 
   /**
-   * Writing tables adds a record to the manifest for each family, and syncs them together; a power
-   * failure before that may keep a later one and not an earlier one.
+   * A flush adds one manifest record per column family, and syncs them together. A power failure
+   * before that sync may preserve a later record but lose an earlier record.
    */
   @Test
   void shouldOpenWhenOnlyALaterOneOfTheLastManifestRecordsSurvived() throws IOException {
-    // given tables that were written once, so that the log still has all that is in them
+    // given one flush, whose data is all still in the write-ahead log
     long last = 0;
     int old;
     CrashImage image;
@@ -450,7 +456,7 @@ class CrashRecoveryTest {
 
   @Test
   void shouldNeverLoseDataToZerosInTheManifest() throws IOException {
-    // given tables that say what the log's files do not say any more
+    // given RocksDB tables with data whose write-ahead log file has been deleted
     long last;
     int old;
     try (RocksDbStorage node = openWithSmallFiles()) {
@@ -470,7 +476,7 @@ class CrashRecoveryTest {
         // when
         CrashImage damaged = withZeros(image, records.get(i), to);
 
-        // then it has everything or is refused
+        // then the storage either recovers everything or fails to open
         try {
           assertHolds(damaged, last, last);
           held.add(records.get(i));
@@ -479,7 +485,7 @@ class CrashRecoveryTest {
         }
       }
     }
-    // and is refused when the first tables are not known any more
+    // and it always fails to open if the manifest has lost the first flush
     assertThat(held).allMatch(at -> at > old);
     assertHolds(image, last, last);
   }

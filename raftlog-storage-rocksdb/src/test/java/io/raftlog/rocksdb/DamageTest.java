@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes whose files are damaged. */
+/** Tests how a three-node cluster detects and repairs corrupt or missing files. */
 @Timeout(120)
 @Tag("slow")
 class DamageTest {
@@ -103,7 +103,7 @@ class DamageTest {
 
   @Test
   void shouldStartAfterAKillThoughTheNewestFileOfAQuietNodeIsDamaged() throws IOException {
-    // An image stands for the kill, since a close writes a checkpoint.
+    // Simulate the kill by copying the live directory, because a normal close writes a checkpoint.
     log("n1").append("q", 0, payload(RECORDS)).join();
     log("n1").append("q", 1, new byte[1]).join();
     Path image = directory.resolve("image");
@@ -176,7 +176,7 @@ class DamageTest {
     nodes.put(id, builder.transport(network.transport()).storage(storage).log("log").start());
   }
 
-  /** Afterwards no record is in memory. */
+  /** Restarts all nodes to empty their caches, so that later reads go to disk. */
   private void restartAll() {
     stopAll();
     IDS.forEach(this::start);
@@ -202,7 +202,10 @@ class DamageTest {
     return "<record " + record + ">";
   }
 
-  /** Is compressed to its first half, in which the label stays legible. */
+  /**
+   * Returns a payload that is half random bytes and half zeros. Compression leaves the random half
+   * unchanged, so the label at its start can be found on disk.
+   */
   private static byte[] payload(int record) {
     byte[] random = new byte[100_000];
     new SplittableRandom(record).nextBytes(random);
@@ -212,7 +215,7 @@ class DamageTest {
 
   private record Found(Path file, int position) {}
 
-  /** Where a record's label is on the disk; null if it is not there. */
+  /** Returns the location of a record's label in the write-ahead log, or null if it is absent. */
   private Found find(String folder, int record) throws IOException {
     try (Stream<Path> files = Files.list(directory.resolve(folder).resolve("wal"))) {
       for (Path file : files.filter(name -> name.toString().endsWith(".wal")).toList()) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The process may have little direct memory, as buildpacks for containers set it. */
+/** Tests the storage under the small direct memory limit that container buildpacks set. */
 @Timeout(120)
 @Tag("jdk")
 @Tag("slow")
@@ -26,7 +26,10 @@ class DirectMemoryTest {
 
   @TempDir Path temp;
 
-  /** Three nodes, which get ten records of 1 MB at once, twice: before and after a restart. */
+  /**
+   * A child process that runs three nodes, and appends ten 1 MB records concurrently, both before
+   * and after a restart.
+   */
   static final class Cluster {
     private Cluster() {}
 

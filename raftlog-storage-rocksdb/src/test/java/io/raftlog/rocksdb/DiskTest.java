@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How much disk is used, and what happens when there is no more. */
+/** Tests that the storage reclaims disk space, and how it handles a full disk. */
 @Timeout(300)
 @Tag("slow")
 public class DiskTest {
@@ -57,7 +57,7 @@ public class DiskTest {
     return bytes;
   }
 
-  /** None when the storage has deleted it meanwhile. */
+  /** Returns a file's size, or 0 if the storage has just deleted the file. */
   private static long sizeOf(Path file) throws IOException {
     try {
       return Files.size(file);
@@ -78,7 +78,7 @@ public class DiskTest {
     try (RocksDbStorage node = open(temp)) {
       TestLog log = new TestLog(node, "orders");
       for (long from = 1; from < 2000; from += 20) {
-        append(log, from, from + 19); // not all in a batch or two
+        append(log, from, from + 19); // Small batches spread the entries over many files.
       }
       assertThat(usedBytes(temp)).isGreaterThan(20_000_000);
 

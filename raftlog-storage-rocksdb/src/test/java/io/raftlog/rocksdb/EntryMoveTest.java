@@ -16,7 +16,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Moves in a log whose entries 1 to 4 are in the files 1 to 4. Each batch has the next file. */
+/**
+ * Tests moving entries to a newer write-ahead log file. Entries 1 to 4 start in files 1 to 4, and
+ * each later commit uses the next file.
+ */
 class EntryMoveTest {
   private static final int LOG = 1;
 

@@ -4,7 +4,10 @@ import io.raftlog.rocksdb.files.DirectoryLock;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A process that locks a directory, says so, and holds the lock until its input ends. */
+/**
+ * A child process that locks a directory, prints "locked", and holds the lock until standard input
+ * is closed.
+ */
 final class LockHolder {
   private LockHolder() {}
 
@@ -13,7 +16,7 @@ final class LockHolder {
     System.out.println("locked");
     System.out.flush();
     while (System.in.read() >= 0) {
-      // until the parent closes it, or dies
+      // Wait until the parent closes the pipe or dies.
     }
     lock.close();
   }

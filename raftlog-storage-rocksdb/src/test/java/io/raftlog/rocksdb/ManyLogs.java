@@ -11,18 +11,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** A process that appends much more than its heap holds to many logs, and reads it again. */
+/** A child process that appends more data than fits in its heap to many logs, and reads it back. */
 final class ManyLogs {
   private static final int LOGS = 12;
   private static final int ROUNDS = 150;
   private static final int PAYLOAD_BYTES = 100 << 10;
 
-  /** In all logs together; about 15 MiB in each. */
+  /** The total payload size across all logs, about 15 MiB per log. */
   static final long BYTES = (long) LOGS * ROUNDS * PAYLOAD_BYTES;
 
   private ManyLogs() {}
 
-  /** Runs in the directory that is its argument, and says on its output how far it came. */
+  /** Uses the argument as the data directory, and prints the number of bytes appended and read. */
   public static void main(String[] args) {
     RaftLogNode.Builder builder =
         RaftLogNode.builder("n1")

@@ -8,10 +8,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A small service with a log for each kind of its events. */
+/** Tests a node with many logs and a small heap. */
 @Tag("long")
 class ManyLogsTest {
-  /** Regression: what each log may keep in memory by default added up to more than the heap. */
+  /**
+   * Regression test: the default memory limits of the individual logs added up to more than the
+   * heap.
+   */
   @Test
   @Timeout(120)
   void shouldFitIntoASmallHeapWithDefaultOptions(@TempDir Path directory) throws Exception {

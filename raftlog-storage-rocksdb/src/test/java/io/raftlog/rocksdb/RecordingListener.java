@@ -6,9 +6,8 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
 
-/** Remembers what a storage reports. */
+/** Records the durable writes and failures that a storage reports. */
 final class RecordingListener implements StorageListener {
-  /** A report of a failure. */
   record Failure(long writeId, Throwable cause) {}
 
   final List<Long> durable = new CopyOnWriteArrayList<>();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The directory is deleted or moved under an open storage, and may be made again by another. */
+/** Tests an open storage whose directory is deleted, moved, or recreated by another storage. */
 @Timeout(120)
 class ReplacedDirectoryTest {
   private static final byte[] LARGE = new byte[100_000];
@@ -73,7 +73,10 @@ class ReplacedDirectoryTest {
     open().close();
   }
 
-  /** The old storage writes a file of the log, tables and marks, and deletes what was trimmed. */
+  /**
+   * The old storage keeps writing and trimming, but must not modify or delete the new storage's
+   * files at the same path.
+   */
   @Test
   void shouldTouchNothingInADirectoryThatWasRecreated() throws IOException {
     try (RocksDbStorage successor = replaceUnderAnOpenStorage()) {
@@ -109,7 +112,10 @@ class ReplacedDirectoryTest {
     }
   }
 
-  /** JNI has an encoding of its own for characters beyond U+FFFF. */
+  /**
+   * The emoji matters because JNI's modified UTF-8 differs from standard UTF-8 for characters
+   * beyond U+FFFF.
+   */
   @Test
   void shouldOpenADirectoryWithAnyNameThatJavaCanWrite() {
     for (String name : List.of("größe", "日志", "logs \uD83D\uDE80")) {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a log says of entries that no write of its own can have left so. */
+/** Tests that a log reports corruption for an index state that its own writes cannot produce. */
 class RocksDbLogTest {
   @TempDir Path directory;
 

@@ -18,12 +18,12 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 
-/** The published suite for storages. */
+/** Runs the testkit's storage contract tests against the RocksDB storage. */
 @Tag("slow")
 class RocksDbStorageContractTest extends StorageContract {
   private int images;
 
-  /** With small files, so that there are many. */
+  /** Uses small write-ahead log files, so that the tests span many files. */
   @Override
   protected NodeStorage storageAt(Path place) {
     return RocksDbStorage.builder(place).acceptCopiedDirectory(true).logFileBytes(1 << 20).build();
@@ -43,16 +43,18 @@ class RocksDbStorageContractTest extends StorageContract {
   }
 
   /**
-   * Copies files that are being written to, as a crash might have kept them:
+   * Copies a directory that is being written to, in an order that yields a state that a crash could
+   * have left. Returns false if a concurrent change invalidated the copy.
    *
    * <ol>
-   *   <li>The mark comes first, so that it does not promise more than the log has.
-   *   <li>The database follows, as it was at one moment: nothing may be added to its manifest
-   *       meanwhile, which says which tables there are. Tables are never written to again.
-   *   <li>The write-ahead log comes last, so that it has everything that the database lacks, unless
-   *       a file was deleted meanwhile that the copy of the database still needs. Its files are
-   *       copied the newest first and each from its end: when a part of a record is in the copy,
-   *       everything that was written before it is there too.
+   *   <li>The durable mark is copied first, so it never names a record that the copied write-ahead
+   *       log lacks.
+   *   <li>RocksDB is copied next. Its table files are immutable, so the copy is consistent if the
+   *       manifest that lists them has not grown in the meantime.
+   *   <li>The write-ahead log is copied last, so it has everything that the RocksDB copy lacks,
+   *       unless a file was deleted in the meantime. It is copied backwards from the end of the
+   *       newest file. If the copy contains part of a record, it therefore also contains all
+   *       earlier records.
    * </ol>
    */
   private static boolean tryCopy(Path place, Path image) throws IOException {

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.WriteBatch;
 
 class TableFlushesTest {
-  /** The seconds in which tables are written, if a record is written in the given ones. */
+  /**
+   * Simulates a write in each second that {@code writes} accepts, and returns the seconds in which
+   * RocksDB is flushed.
+   */
   private static List<Integer> flushes(int seconds, IntPredicate writes) {
     TableFlushes flushes = new TableFlushes(0);
     List<Integer> flushed = new ArrayList<>();

@@ -14,7 +14,10 @@ import java.util.function.BooleanSupplier;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
-/** A log under test: numbers the writes, and makes entries whose bytes tell what they are. */
+/**
+ * A test wrapper for one log's storage. It assigns write ids, and creates entries whose payload
+ * states their index and term.
+ */
 public final class TestLog {
   final RecordingListener listener = new RecordingListener();
   public final LogStorage storage;
@@ -28,7 +31,7 @@ public final class TestLog {
     nextIndex = stored.lastIndex() + 1;
   }
 
-  /** An entry of one record, whose offset is its index less one. */
+  /** Returns an entry with one record, at offset {@code index - 1}. */
   public static StoredEntry entry(long index, long term) {
     return new StoredEntry(index, term, index - 1, 1, text("entry " + index + " term " + term));
   }
@@ -55,7 +58,7 @@ public final class TestLog {
     return new String(array, StandardCharsets.UTF_8);
   }
 
-  /** Hands over a write and does not wait. */
+  /** Submits a write without waiting for it, and returns the write's id. */
   long write(
       @Nullable ByteBuffer hardState,
       long truncateFrom,
@@ -67,7 +70,7 @@ public final class TestLog {
     return writeId;
   }
 
-  /** The index behind the last entry that was handed over, if none was truncated. */
+  /** Returns the index after the last appended entry. Truncations are not taken into account. */
   long nextIndex() {
     return nextIndex;
   }
@@ -77,7 +80,7 @@ public final class TestLog {
     return write(null, 0, entries, null, 0);
   }
 
-  /** Waits until everything that was handed over is durable. */
+  /** Waits until all submitted writes are durable. */
   public void awaitAll() {
     listener.awaitDurable(writeId);
   }
@@ -90,7 +93,7 @@ public final class TestLog {
     appendAndWait(entries(from, toInclusive, term));
   }
 
-  /** Waits until the entries are durable, or something else is so. */
+  /** Appends the entries, and waits until they are durable or {@code other} returns true. */
   public void appendAndWaitOr(List<StoredEntry> entries, BooleanSupplier other) {
     long id = append(entries);
     Awaitility.await()

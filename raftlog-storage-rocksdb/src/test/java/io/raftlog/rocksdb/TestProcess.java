@@ -8,17 +8,17 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Another JVM with the tests' class path. */
+/** A child JVM with the tests' class path. */
 public final class TestProcess implements AutoCloseable {
   final Process process;
   public final BufferedReader out;
 
-  /** Runs a class, which gets the directory as its argument. */
+  /** Runs a main class with the directory as its argument. */
   public TestProcess(Class<?> main, Path directory, String... jvmOptions) throws IOException {
     this(List.of(), main, directory, jvmOptions);
   }
 
-  /** Runs a class through other commands, such as one that sets limits. */
+  /** Runs a main class through the wrapper command {@code through}, for example to set a ulimit. */
   public TestProcess(List<String> through, Class<?> main, Path directory, String... jvmOptions)
       throws IOException {
     List<String> command = new ArrayList<>(through);
@@ -32,7 +32,7 @@ public final class TestProcess implements AutoCloseable {
         new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
   }
 
-  /** Kills it as {@code kill -9} does, and waits until it is dead. */
+  /** Kills the process as {@code kill -9} does, and waits for it to exit. */
   @Override
   public void close() {
     process.destroyForcibly().onExit().join();

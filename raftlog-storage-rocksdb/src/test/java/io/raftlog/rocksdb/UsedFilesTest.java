@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.WriteBatch;
 
-/** A log is opened only when every file that its entries are in is there, as long as it was. */
+/**
+ * Tests that a log fails to open if a write-ahead log file with its entries is missing or
+ * truncated.
+ */
 class UsedFilesTest {
   private static final int LARGE = 100_000;
 
@@ -96,7 +99,10 @@ class UsedFilesTest {
     openLogs(image());
   }
 
-  /** RocksDB may delete the table with a trim's tombstone, and keep an older one. */
+  /**
+   * A trimmed location reappears if RocksDB deletes the table with the trim's tombstone but keeps
+   * an older table.
+   */
   @Test
   void shouldIgnoreATrimmedEntryLocationThatReappears() throws Exception {
     // given

@@ -22,9 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDBException;
 
 /**
- * Power failures: of what one step has written, any pages are on the disk and the others are as
- * they were before. The log goes on from there, again and again, so that what a torn record has
- * left is behind the later ones.
+ * Simulates repeated power failures, in which a random subset of the last write's pages reaches the
+ * disk. The same write-ahead log is reused after each failure, so later recoveries also encounter
+ * the remains of earlier torn records.
  */
 class WalCrashTest {
   private static final UUID INCARNATION = new UUID(1, 2);
@@ -33,16 +33,16 @@ class WalCrashTest {
   private static final int STEPS = 120;
   private static final int PAGE_BYTES = 4096;
 
-  /** Small, so that a file is begun every few steps. */
+  /** A small file size, so that a new file is started every few steps. */
   private static final int FILE_BYTES = 40_000;
 
   @TempDir Path temp;
   private Path directory;
 
-  /** The payloads of the records that are durable, by their numbers. */
+  /** The payloads of the durable records, by record number. */
   private final TreeMap<Long, ByteBuffer> durable = new TreeMap<>();
 
-  /** Up to here the records are in tables. */
+  /** The last record that counts as flushed to RocksDB, after which recovery starts replaying. */
   private long persisted;
 
   private final TreeMap<Long, ByteBuffer> replayed = new TreeMap<>();
@@ -87,7 +87,7 @@ class WalCrashTest {
       if (full) {
         log.beginFile();
       }
-      // when the power fails while a file is begun, or while a record is written
+      // when the power fails while a file is being created or a record is being written
       if (!full || random.nextBoolean()) {
         before = full ? contents() : before;
         assertThat(log.append(record(value))).isEqualTo(last + 1);
@@ -97,7 +97,7 @@ class WalCrashTest {
       writeSomePages(before, random);
     }
 
-    // then it is there as a whole or not at all, and nothing else is missing
+    // then the record is recovered completely or not at all, and no earlier record is lost
     try (WriteAheadLog log = open(persisted, last)) {
       assertThat(log.lastRecord()).as(what).isIn(last, last + 1);
       if (log.lastRecord() > last) {
@@ -107,7 +107,10 @@ class WalCrashTest {
     assertThat(replayed).as(what).isEqualTo(durable.tailMap(persisted, false));
   }
 
-  /** Of what was written since, every other page is as it was before. */
+  /**
+   * Simulates a power failure by randomly reverting pages, file lengths and new files to their
+   * state in {@code before}.
+   */
   private void writeSomePages(Map<Path, byte[]> before, Random random) throws IOException {
     Map<Path, byte[]> after = contents();
     for (Map.Entry<Path, byte[]> file : after.entrySet()) {

@@ -32,7 +32,7 @@ final class FrameDecoderTest {
     return new EmbeddedChannel(new FrameDecoder(N2, delivery, log));
   }
 
-  /** Closing waits for what the event loop is doing. */
+  /** Closing waits for the event loop's current work, so decoding further input would delay it. */
   @Test
   void shouldIgnoreInputWhileTheTransportIsClosing() {
     // given
@@ -42,7 +42,7 @@ final class FrameDecoderTest {
     delivery.stop();
     channel.writeInbound(Unpooled.wrappedBuffer(new byte[100]));
 
-    // then: it is no packet, but the decoder has not noticed
+    // then: the invalid packet was not decoded, or the channel would be closed
     assertThat(channel.isOpen()).isTrue();
   }
 

@@ -32,7 +32,8 @@ class FrameSenderTest {
   }
 
   /**
-   * Regression: closing took seconds on a busy machine, since it came after a megabyte to encrypt.
+   * Regression test: closing took seconds on a busy machine, because the event loop first encrypted
+   * a megabyte of queued frames.
    */
   @Test
   void shouldSendNothingMoreWhenTheTransportIsClosing() {
@@ -78,7 +79,7 @@ class FrameSenderTest {
     assertThat(starved.trySend(Frames.control("first"))).isTrue();
     assertThat(starved.trySend(Frames.control("second"))).isTrue();
 
-    // then: all is sent, in time
+    // then: both frames are sent once an allocation succeeds
     assertThat(sentBytes()).isZero();
     await().until(() -> sentBytes() == 2 * PacketHeader.BYTES + "firstsecond".length());
     assertThat(refusals).hasNegativeValue();

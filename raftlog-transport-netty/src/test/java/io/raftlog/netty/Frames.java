@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Frames to send, and what is in received ones. */
+/** Creates test frames, and extracts the contents of received frames. */
 public final class Frames {
   private Frames() {}
 

@@ -28,7 +28,10 @@ final class HandshakeMessageTest {
         .isEqualTo(greeting);
   }
 
-  /** Every version of the protocol must be able to tell that it is another one. */
+  /**
+   * The layout must stay stable, so that nodes with different protocol versions can detect the
+   * mismatch.
+   */
   @Test
   void shouldKeepTheLayoutOfVersion1() {
     assertThat(HexFormat.of().formatHex(HandshakeMessage.of(Kind.HELLO, N1, N2, "").encode()))

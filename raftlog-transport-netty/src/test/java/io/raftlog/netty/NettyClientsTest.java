@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients on real sockets. */
+/** Tests client connections to a member over real sockets. */
 class NettyClientsTest {
   private static final String TOKEN = "token-of-the-tests";
   private static final Duration SOON = Duration.ofSeconds(30);

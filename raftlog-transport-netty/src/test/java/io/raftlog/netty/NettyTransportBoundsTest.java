@@ -18,30 +18,36 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a peer that does not read, or not fast enough, can make a node keep. */
+/** Tests the memory limits and timeouts for a peer that reads slowly or not at all. */
 @Tag("slow")
 class NettyTransportBoundsTest {
   private static final long LIMIT = NettyTransport.Builder.MIN_MAX_OUTBOUND_BYTES_PER_PEER;
   private static final ByteBuffer MEBIBYTE = Frames.random(1 << 20, 5);
 
-  /** More than the operating system takes for a peer that does not read: 6 MiB at most here. */
+  /**
+   * An upper bound on what the kernel buffers for a peer that does not read (at most 6 MiB in
+   * practice).
+   */
   private static final int KERNEL_BYTES = 8 << 20;
 
-  /** More than a peer can read in seconds that pauses 10 ms after each packet of 128 KiB. */
+  /**
+   * A backlog that the slow peer, which pauses 10 ms after each 128 KiB packet, cannot drain during
+   * the test.
+   */
   private static final long BACKLOG_MEBIBYTES = 100;
 
   /**
-   * In how many trials a connection must not be kept to be called lost: one that is kept may be
-   * lost once when the machine stands still, and its peer seems to be silent.
+   * The number of attempts for tests that expect a connection to stay open. A single attempt can
+   * fail if the machine stalls and makes the peer appear silent.
    */
   private static final int TRIALS = 5;
 
-  /** Plain TCP here; another test is the same with TLS. */
+  /** Configures the transport for plain TCP. The TLS subclass overrides this method. */
   NettyTransport.Builder configure(NettyTransport.Builder builder) {
     return builder;
   }
 
-  /** The same for the peer that the test plays. */
+  /** Returns the socket layer for the simulated peer. The TLS subclass overrides this method. */
   RawPeer.Wire wire() {
     return RawPeer.Wire.PLAIN;
   }
@@ -54,7 +60,7 @@ class NettyTransportBoundsTest {
         RawPeer peer = connectedPeer(cluster)) {
       TestCluster.Member node = cluster.node("n1");
 
-      // when: four times the limit
+      // when: sending four times the queue's limit
       for (int i = 0; i < 4 * (LIMIT >> 20); i++) {
         node.send("n2", Frames.bulk("entries", MEBIBYTE));
       }
@@ -63,11 +69,11 @@ class NettyTransportBoundsTest {
       assertThat(node.dialer("n2").queuedBytes()).isBetween(LIMIT / 2, LIMIT);
       assertThat(node.dialer("n2").droppedFrames()).isPositive();
       assertThat(log.linesWith("node=n1", "peer=n2", "queue is full")).hasSize(1);
-      // Two chunks: of all that waits only the next packets are in direct memory.
+      // Only the next few packets are copied to direct memory, so two pool chunks are enough.
       await().during(Duration.ofMillis(200)).until(() -> node.running().pooledBytes() <= 8 << 20);
       assertThat(node.running().pinnedBytes()).isLessThan(1 << 20);
 
-      // when: there is room for control frames still
+      // when: sending a control frame, for which the queue reserves space
       long dropped = node.dialer("n2").droppedFrames();
       node.send("n2", Frames.control("heartbeat"));
 
@@ -86,7 +92,8 @@ class NettyTransportBoundsTest {
       node.send("n2", Frames.bulk("blocks the connection", Frames.random(KERNEL_BYTES * 2, 6)));
       Frame empty = new Frame(Priority.CONTROL, ByteBuffer.allocate(0), List.of());
 
-      // when: more than fit, even if all that the operating system takes are these, which overtake
+      // when: sending enough empty frames to overflow the queue, even if they overtake the bulk
+      // frame and fill the kernel's buffers too
       long count = LIMIT / FrameCursor.OVERHEAD_BYTES + KERNEL_BYTES / PacketHeader.BYTES;
       for (long i = 0; i < count; i++) {
         node.send("n2", empty);
@@ -101,7 +108,7 @@ class NettyTransportBoundsTest {
 
   @Test
   void shouldLetControlFramesOvertakeEvenTheMiddleOfABulkFrame() throws IOException {
-    // given: one bulk frame of maximal size, which has begun and is stuck before its end
+    // given: a maximum-size bulk frame that is stuck partway through transmission
     try (TestCluster cluster = alone(TestCluster.CALM);
         RawPeer peer = connectedPeer(cluster)) {
       TestCluster.Member node = cluster.node("n1");
@@ -165,8 +172,9 @@ class NettyTransportBoundsTest {
   }
 
   private boolean keepsAPeerThatReadsSlowly() throws IOException {
-    // given: a backlog that keeps every ping waiting, and a limit within which the peer reads many
-    // times more than the operating system waits for until it takes more, which is about a megabyte
+    // given: a backlog that delays every ping, so only write progress shows that the peer is alive.
+    // The kernel accepts more data after the peer has read about 1 MB, and the peer reads many
+    // times that amount within the silence limit.
     Duration silenceLimit = Duration.ofSeconds(2);
     Timing timing =
         new Timing(
@@ -183,7 +191,7 @@ class NettyTransportBoundsTest {
         node.send("n2", Frames.bulk("entries", MEBIBYTE));
       }
 
-      // when: it reads for twice as long as silence is tolerated, and answers nothing
+      // when: the peer reads for twice the silence limit, without responding
       long end = System.nanoTime() + 2 * silenceLimit.toNanos();
       while (System.nanoTime() - end < 0 && peer.readPacket() != null) {
         LockSupport.parkNanos(10_000_000);
@@ -206,7 +214,7 @@ class NettyTransportBoundsTest {
     try (CapturedLog log = new CapturedLog();
         TestCluster cluster =
             TestCluster.of(2, builder -> configure(builder).timing(TestCluster.SILENCE_ENDS))) {
-      // when: twice as long as silence is tolerated
+      // when: the connection is idle for twice the silence limit
       LockSupport.parkNanos(TestCluster.FAST.silenceLimit().multipliedBy(2).toNanos());
 
       // then
@@ -229,7 +237,7 @@ class NettyTransportBoundsTest {
     RawPeer peer =
         RawPeer.acceptAs(RawPeer.identity("n2", UUID.randomUUID()), cluster.portOf("n2"), wire());
     TestCluster.Member node = cluster.node("n1");
-    // Or was: with a short limit of silence it may have been given up meanwhile.
+    // With a short silence limit, the connection may already have been closed again.
     await()
         .until(() -> node.dialer("n2").isConnected() || !node.listener().disconnected().isEmpty());
     return peer;

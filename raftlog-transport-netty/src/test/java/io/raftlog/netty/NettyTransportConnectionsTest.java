@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What a node says of its connections: to its status, and to its log when it starts. */
+/** Tests how a node reports its connections, in its status and in its startup log messages. */
 final class NettyTransportConnectionsTest {
   private static final NodeId N2 = new NodeId("n2");
 

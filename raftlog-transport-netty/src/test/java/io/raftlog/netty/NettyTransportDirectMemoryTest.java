@@ -16,15 +16,23 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** In a process that may have 10 MiB of direct memory, as common buildpacks configure a service. */
+/**
+ * Tests the transport in a process limited to 10 MiB of direct memory, as common buildpacks
+ * configure it.
+ */
 @Tag("long")
 final class NettyTransportDirectMemoryTest {
   private static final int FRAMES = 10;
 
-  /** A process that has just begun, on a busy machine, takes seconds for them. */
+  /**
+   * The timeout for receiving all frames, which can take seconds in a cold JVM on a busy machine.
+   */
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-  /** What the application leaves to others, such as Netty's tables for its system calls. */
+  /**
+   * The direct memory that the test leaves free for other uses, such as Netty's system call
+   * buffers.
+   */
   private static final int LEFT_BYTES = 512 << 10;
 
   @ParameterizedTest
@@ -39,7 +47,7 @@ final class NettyTransportDirectMemoryTest {
             "-Xmx256m",
             NettyTransportDirectMemoryTest.class.getName(),
             wire);
-    // The same compiler options as this JVM has.
+    // Pass this JVM's compiler and other -XX options on to the child.
     child
         .command()
         .addAll(
@@ -63,7 +71,9 @@ final class NettyTransportDirectMemoryTest {
     return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
   }
 
-  /** Three members send each other ten frames of a megabyte at once. */
+  /**
+   * Runs in the child process, where three members concurrently send each other ten 1 MiB frames.
+   */
   public static void main(String[] args) {
     TestAuthority authority = TestAuthority.named("authority");
     UnaryOperator<NettyTransport.Builder> wire =
@@ -91,7 +101,10 @@ final class NettyTransportDirectMemoryTest {
     System.exit(0);
   }
 
-  /** A second chunk for a transport is more than what is left. */
+  /**
+   * Allocates nearly all remaining direct memory, so that no transport can allocate a second pool
+   * chunk.
+   */
   private static List<ByteBuffer> takeDirectMemory() {
     ByteBuffer left = ByteBuffer.allocateDirect(LEFT_BYTES);
     List<ByteBuffer> taken = new ArrayList<>();

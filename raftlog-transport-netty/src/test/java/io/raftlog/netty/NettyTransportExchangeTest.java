@@ -95,7 +95,7 @@ final class NettyTransportExchangeTest {
 
   @Test
   void shouldCarryBuffersOfAnyKindWithoutModifyingThem() {
-    // given: an offset into an array, a read-only one, a direct one, an empty one
+    // given: a sliced, a read-only, a direct and an empty buffer
     ByteBuffer direct = ByteBuffer.allocateDirect(5).put(Frames.bytesOf("ghijk")).flip();
     ByteBuffer offset = Frames.bytesOf("..abc..").position(2).limit(5).slice();
     ByteBuffer readOnly = Frames.bytesOf("def").asReadOnlyBuffer();
@@ -247,12 +247,13 @@ final class NettyTransportExchangeTest {
   }
 
   /**
-   * Regression: Netty ran such tasks for up to a second before it looked at its connections again.
+   * Regression test: Netty ran self-resubmitting tasks for up to a second before it polled its
+   * connections again.
    */
   @ParameterizedTest
   @MethodSource("io.raftlog.netty.TestCluster#backends")
   void shouldReceiveBetweenTheTasksOfItsThread(IoBackend backend) {
-    // given: a task that asks for itself again, as a busy node does, and takes a millisecond
+    // given: a 1 ms task that keeps resubmitting itself, as a busy node's event loop does
     AtomicLong tasks = new AtomicLong();
     AtomicBoolean over = new AtomicBoolean();
     try (TestCluster cluster = TestCluster.of(2, builder -> builder.backend(backend))) {
@@ -282,7 +283,7 @@ final class NettyTransportExchangeTest {
             .until(() -> busy.listener().received().size() == count);
       }
 
-      // then: not thousands
+      // then: the frames did not each wait for a second's worth of tasks
       assertThat(tasks.get()).isLessThan(1_000);
       over.set(true);
     }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Changing members and notes, beyond what the contract suite demands. */
+/** Tests membership changes and gossip messages, beyond what the transport contract tests cover. */
 final class NettyTransportMembersTest {
   private static final NodeId N1 = new NodeId("n1");
   private static final NodeId N2 = new NodeId("n2");
@@ -84,7 +84,7 @@ final class NettyTransportMembersTest {
     }
   }
 
-  /** The byte makes the note too long, incomplete, or corrupt. */
+  /** Depending on which byte is changed, the gossip message is too long, incomplete, or corrupt. */
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 9})
   void shouldCloseOnACorruptedGossipMessage(int changedByte) throws IOException {

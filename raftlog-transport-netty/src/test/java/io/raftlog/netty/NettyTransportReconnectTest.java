@@ -72,7 +72,7 @@ final class NettyTransportReconnectTest {
 
   @Test
   void shouldDialImmediatelyAPeerThatDialedIn() {
-    // given: a peer that was never there, and a pause of at least five minutes before the next try
+    // given: a peer that has never been reachable, and a reconnect backoff of at least five minutes
     try (TestCluster cluster =
         TestCluster.alone(2, builder -> builder.timing(TestCluster.PATIENT))) {
       await().until(() -> cluster.node("n1").dialer("n2").isRetrying());

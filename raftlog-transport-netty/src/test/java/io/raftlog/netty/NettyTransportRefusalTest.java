@@ -18,7 +18,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Strangers and broken peers on the port of n1, whose peer n2 is not running. */
+/**
+ * Tests how n1 rejects unknown or misbehaving peers. Its real peer, n2, is initially not running.
+ */
 final class NettyTransportRefusalTest {
   private static final NodeId N1 = new NodeId("n1");
   private static final int ATTEMPTS = 3;
@@ -38,7 +40,7 @@ final class NettyTransportRefusalTest {
     port = cluster.portOf("n1");
   }
 
-  /** Instead of the one that waits for ever, a node that waits half a second for a greeting. */
+  /** Restarts n1 with a handshake timeout of 500 ms instead of ten minutes. */
   private void restartImpatiently() {
     cluster.close();
     start(TestCluster.FAST);
@@ -184,7 +186,7 @@ final class NettyTransportRefusalTest {
     }
     assertThat(log.linesWith("node=n1", "handshake failed", "reason=rejected")).hasSize(1);
     assertNothingDelivered();
-    // One chunk: what strangers send is not kept.
+    // Rejected input is not retained, so the buffer pool stays within one chunk.
     assertThat(cluster.node("n1").running().pooledBytes()).isLessThanOrEqualTo(4 << 20);
   }
 
@@ -192,20 +194,20 @@ final class NettyTransportRefusalTest {
     try {
       peer.write(bytes);
     } catch (IOException closedMeanwhile) {
-      // As it should be.
+      // Expected: the node may close the connection before the write completes.
     }
   }
 
   @Test
   void shouldEvictTheOldestPendingHandshakeWhenThereAreTooMany() throws IOException {
-    // given: none of them is late
+    // given: the maximum number of pending handshakes, none of which has timed out
     List<RawPeer> strangers = new ArrayList<>();
     try {
       for (int i = 0; i < PendingHandshakes.CAPACITY; i++) {
         strangers.add(RawPeer.dial(port));
       }
 
-      // when: a member comes
+      // when: a member connects
       try (RawPeer member = RawPeer.dial(port)) {
         HandshakeMessage answer = member.greet(RawPeer.identity("n2", UUID.randomUUID()), N1);
 

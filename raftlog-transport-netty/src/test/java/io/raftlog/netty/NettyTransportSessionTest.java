@@ -14,7 +14,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Several processes that say they are n2, and connections that died unnoticed. */
+/**
+ * Tests how n1 handles several processes that claim to be n2, dead connections, and invalid
+ * handshake responses.
+ */
 final class NettyTransportSessionTest {
   private static final NodeId N1 = new NodeId("n1");
 
@@ -186,7 +189,7 @@ final class NettyTransportSessionTest {
 
   @Test
   void shouldRefuseToSendToAnImpostorAtThePeersAddress() throws IOException {
-    // given: who answers at n2's address is n3
+    // given: n3 is listening at n2's address
     PeerIdentity impostor = RawPeer.identity("n3", UUID.randomUUID());
 
     // when
@@ -202,7 +205,7 @@ final class NettyTransportSessionTest {
     return RawPeer.welcomed(self, N1, cluster.portOf("n1"));
   }
 
-  /** Answers every packet with a pong until the connection or this is closed. */
+  /** Responds to every packet with a pong, until either side closes the connection. */
   private static final class Answering implements AutoCloseable {
     private final RawPeer peer;
     private final Thread thread;
@@ -220,7 +223,7 @@ final class NettyTransportSessionTest {
           peer.write(RawPeer.signal(PacketHeader.Type.PONG));
         }
       } catch (IOException closed) {
-        // By the test, or by the transport, which is what the flag tells.
+        // The test or the transport closed the connection. isOpen() reports this to the test.
       }
       open.set(false);
     }

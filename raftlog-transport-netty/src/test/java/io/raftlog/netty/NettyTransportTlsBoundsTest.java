@@ -1,6 +1,6 @@
 package io.raftlog.netty;
 
-/** The same bounds with TLS: what it keeps counts too, and what it adds is little. */
+/** Runs the memory limit tests with TLS, whose buffers must fit within the same limits. */
 final class NettyTransportTlsBoundsTest extends NettyTransportBoundsTest {
   private static final TestAuthority AUTHORITY = TestAuthority.named("authority");
 

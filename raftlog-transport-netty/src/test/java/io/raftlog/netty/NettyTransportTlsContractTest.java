@@ -4,7 +4,7 @@ import io.raftlog.spi.Transport;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 
-/** The published suite for transports, with TLS. */
+/** Runs the testkit's transport contract tests over TLS. */
 @Tag("long")
 class NettyTransportTlsContractTest extends NettyTransportContractTest {
   private static final UnaryOperator<NettyTransport.Builder> MEMBER =

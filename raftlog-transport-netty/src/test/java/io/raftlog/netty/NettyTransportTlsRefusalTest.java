@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Who gets no connection with n1, which encrypts, and what both ends say of it. */
+/** Tests which peers a TLS-enabled node rejects, and what both sides log. */
 @Tag("slow")
 final class NettyTransportTlsRefusalTest {
   private static final NodeId N1 = new NodeId("n1");
@@ -26,16 +26,19 @@ final class NettyTransportTlsRefusalTest {
   private static final TestAuthority OURS = TestAuthority.named("ours");
   private static final TestAuthority OTHERS = TestAuthority.named("others");
 
-  /** Only by its key can it be told from ours. */
+  /** A CA with the same name as the trusted CA, but a different key. */
   private static final TestAuthority IMPOSTORS = TestAuthority.named("ours");
 
-  /** What n1 says of a certificate that it does not trust. */
+  /** The message that n1 logs for an untrusted certificate. */
   private static final String UNTRUSTED = "PKIX path validation failed";
 
-  /** What n1 says of a node without one, also when that has one but not of the right authority. */
+  /**
+   * The message that n1 logs when a peer presents no certificate. A peer also presents none if its
+   * certificate is from a CA that n1 did not request.
+   */
   private static final String WITHOUT = "Empty client certificate chain";
 
-  /** What either end says when the other one has told it that it will not. */
+  /** The message that either side logs when the other side rejects the TLS handshake. */
   private static final String TOLD = "Received fatal alert";
 
   private CapturedLog log;
@@ -110,7 +113,7 @@ final class NettyTransportTlsRefusalTest {
     assertThat(cluster.node("n1").listener().disconnected()).isEmpty();
   }
 
-  /** What a stranger sends is not for the log, and least of all in full. */
+  /** Untrusted input must stay out of the log, even as a hex dump (474554 is "GET"). */
   @Test
   void shouldNotEchoOrLogBytesFromAnUnknownPeer() throws IOException {
     try (RawPeer stranger = RawPeer.dial(cluster.portOf("n1"))) {
@@ -124,7 +127,7 @@ final class NettyTransportTlsRefusalTest {
   @ParameterizedTest
   @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
   void shouldNotConnectWithANodeFromAnotherCaOfTheSameName(String protocol) {
-    // given: n2 trusts ours, but has a certificate of another one
+    // given: n2 trusts our CA, but its own certificate is from the impostor CA
     restart(OURS.member(OURS.certificate(), protocol));
 
     // when
@@ -184,7 +187,10 @@ final class NettyTransportTlsRefusalTest {
     assertNotConnected("n1", "n2");
   }
 
-  /** An application may have its reasons. The contexts of Netty 4.1 do not say so. */
+  /**
+   * An application may disable hostname verification on purpose. A Netty 4.1 context does not
+   * reveal that choice, so verification stays enabled there.
+   */
   @Test
   void shouldSkipHostnameVerificationWhenItIsDisabledOnNetty42() {
     // given
@@ -223,7 +229,10 @@ final class NettyTransportTlsRefusalTest {
     await().until(() -> log.linesWith(parts).size() == 1);
   }
 
-  /** After the log has shown that it was tried. */
+  /**
+   * Asserts that there is no connection. Call this only after the log shows a failed connection
+   * attempt.
+   */
   private void assertNotConnected(String from, String to) {
     assertThat(cluster.node(from).dialer(to).isConnected()).isFalse();
     cluster.node(from).send(to, Frames.control("dropped"));

@@ -26,7 +26,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Members that encrypt, and how they go on. Whom they refuse is in another test. */
+/**
+ * Tests TLS connections between members. {@link NettyTransportTlsRefusalTest} covers rejected
+ * peers.
+ */
 @Tag("jdk")
 final class NettyTransportTlsTest {
   private static final NodeId N1 = new NodeId("n1");
@@ -34,10 +37,13 @@ final class NettyTransportTlsTest {
   private static final TestAuthority AUTHORITY = TestAuthority.named("authority");
   private static final RawPeer.Wire WIRE = AUTHORITY.wire(AUTHORITY.certificate());
 
-  /** In MiB: more than the operating system takes for a peer that does not read, which are 6. */
+  /** A backlog that exceeds the 6 MiB that the kernel buffers for a peer that does not read. */
   private static final int BACKLOG_MEBIBYTES = 30;
 
-  /** Less than what TLS by itself waits for each time, until it gives up, which is 3 s. */
+  /**
+   * The time limit for closing. It is below the 3 s for which the TLS handler would wait to flush
+   * its close_notify alert.
+   */
   private static final Duration AT_ONCE = Duration.ofSeconds(2);
 
   @ParameterizedTest
@@ -72,12 +78,12 @@ final class NettyTransportTlsTest {
   @Test
   void shouldSendNothingInPlaintext() throws IOException {
     try (TestCluster cluster = alone(TestCluster.CALM);
-        // given: who listens at the peer's address only looks
+        // given: a plain TCP listener at n2's address, which only reads
         RawPeer peer = RawPeer.accept(cluster.portOf("n2"))) {
-      // when, then: the record of a handshake
+      // when, then: n1's first bytes are a TLS handshake record
       assertThat(peer.read(3)).startsWith(0x16, 0x03);
 
-      // when, then: the same at the node's own address, to whom an alert is said at most
+      // when, then: n1 responds to a plaintext hello with at most a 7-byte TLS alert
       try (RawPeer stranger = RawPeer.dial(cluster.portOf("n1"))) {
         stranger.write(HandshakeMessage.of(Kind.HELLO, identity(), N1, "").encode());
         assertThat(stranger.drain()).isLessThanOrEqualTo(7);
@@ -85,7 +91,7 @@ final class NettyTransportTlsTest {
     }
   }
 
-  /** Addresses by name are checked against names. */
+  /** A member that is addressed by host name is verified against its certificate's DNS names. */
   @Test
   void shouldFindTheNameOfTheMembersAddressInItsCertificate() {
     // given
@@ -116,10 +122,13 @@ final class NettyTransportTlsTest {
     return new TransportContext(TestCluster.ID, node, UUID.randomUUID(), addresses);
   }
 
-  /** What the documentation warns of. */
+  /**
+   * Confirms a documented limitation: the host name in a connecting member's certificate is not
+   * verified.
+   */
   @Test
   void shouldAcceptAnyTrustedCertificateFromAConnectingMember() throws IOException {
-    // given: one that is not for the address of any member
+    // given: a trusted certificate that matches no member's address
     RawPeer.Wire wire = AUTHORITY.wire(AUTHORITY.certificateFor("elsewhere.example.org"));
     try (TestCluster cluster = alone(TestCluster.CALM);
         RawPeer peer = RawPeer.dial(cluster.portOf("n1"), wire)) {
@@ -134,7 +143,7 @@ final class NettyTransportTlsTest {
     try (CapturedLog log = new CapturedLog();
         TestCluster cluster = alone(TestCluster.CALM);
         RawPeer peer = RawPeer.welcomed(identity(), N1, cluster.portOf("n1"), WIRE)) {
-      // when: a record of the right form, which the key does not fit
+      // when: the peer sends a well-formed TLS record that cannot be decrypted
       byte[] record = ByteBuffer.allocate(5 + 64).put(new byte[] {0x17, 3, 3, 0, 64}).array();
       peer.writeRaw(record);
 
@@ -199,7 +208,7 @@ final class NettyTransportTlsTest {
       try (RawPeer dialed = RawPeer.welcomed(identity(), N1, cluster.portOf("n1"), WIRE)) {
         dialed.write(PacketsForTest.frame("close yourself", ""));
 
-        // then: both ends see the end
+        // then: both connections are closed
         assertThat(dialed.drain()).isLessThanOrEqualTo(0);
         assertThat(accepted.drain()).isNotZero();
       }
@@ -213,7 +222,7 @@ final class NettyTransportTlsTest {
     for (int i = 0; i < BACKLOG_MEBIBYTES; i++) {
       node.send("n2", Frames.bulk("entries", mebibyte));
     }
-    // Nothing moves any more, and Netty's own buffer is full.
+    // Wait until sending has stalled and Netty's own buffer is full.
     await()
         .during(Duration.ofMillis(300))
         .until(
@@ -230,12 +239,12 @@ final class NettyTransportTlsTest {
         TestCluster cluster = alone(TestCluster.FAST);
         RawPeer stranger = RawPeer.dial(cluster.portOf("n1"));
         RawPeer silent = RawPeer.accept(cluster.portOf("n2"))) {
-      // when: nothing comes, or only the beginning of a record
+      // when: the peer sends nothing, or only the start of a TLS record
       if (begun) {
         stranger.write(new byte[] {0x16, 3, 1, 2, 0, 1});
       }
 
-      // then: neither who dialed nor who was dialed is waited for
+      // then: both the inbound and the outbound connection time out
       assertThat(stranger.drain()).isLessThanOrEqualTo(7);
       assertThat(silent.drain()).isPositive();
       String why = "no TLS handshake within 500 ms";
@@ -246,21 +255,21 @@ final class NettyTransportTlsTest {
 
   @Test
   void shouldBoundTheMemoryOfPendingHandshakes() throws IOException {
-    // given: beginnings of records of the greatest length that a record can have
+    // given: the incomplete start of a TLS record that declares the maximum length
     byte[] beginning = new byte[60_000];
     System.arraycopy(new byte[] {0x16, 3, 1, (byte) 0xff, (byte) 0xff}, 0, beginning, 0, 5);
     List<RawPeer> strangers = new ArrayList<>();
     try (TestCluster cluster = alone(TestCluster.CALM)) {
       RunningTransport node = cluster.node("n1").running();
 
-      // when: more of them than are let in at once
+      // when: twice the allowed number of pending connections send it
       for (int i = 0; i < 2 * PendingHandshakes.CAPACITY; i++) {
         RawPeer stranger = RawPeer.dial(cluster.portOf("n1"));
         strangers.add(stranger);
         stranger.write(beginning);
       }
 
-      // then: all is kept of those that are in, and nothing else
+      // then: only the input of the connections that are still pending is buffered
       await()
           .until(() -> node.pinnedBytes() >= (long) PendingHandshakes.CAPACITY * beginning.length);
       assertThat(node.pooledBytes()).isLessThanOrEqualTo(16 << 20);
@@ -298,7 +307,7 @@ final class NettyTransportTlsTest {
         .hasMessageNotContaining("tls forAccepting");
   }
 
-  /** Nothing that is left out means plain TCP. */
+  /** A null context must fail, and never silently fall back to plain TCP. */
   @Test
   void shouldRefuseAMissingContext() {
     SslContext forDialing = AUTHORITY.forDialing(null);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 final class NettyVersionTest {
   @Test
   void shouldRunWithTheNettyThatTheBuildAsksFor() {
-    // given: set for the run with another generation
+    // given: the build sets this property when it tests against Netty 4.1
     String expected = System.getProperty("raftlog.test.netty", "4.2.");
 
     // when, then

@@ -38,7 +38,7 @@ final class NodeLoggerTest {
       log.limitedWarn("key" + i, () -> "trouble");
     }
 
-    // then: and there is room again later
+    // then: the lines are capped, and new keys are accepted again after the interval
     assertThat(captured.linesWith("trouble")).hasSize(NodeLogger.MAX_KEYS);
     nanos.addAndGet(NodeLogger.INTERVAL.toNanos());
     log.limitedWarn("another key", () -> "trouble again");

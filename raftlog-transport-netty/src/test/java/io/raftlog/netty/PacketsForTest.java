@@ -7,11 +7,11 @@ import io.raftlog.spi.Frame;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
-/** Packets as bytes, correct ones and impossible ones. */
+/** Encodes valid and invalid packets as bytes. */
 final class PacketsForTest {
   private PacketsForTest() {}
 
-  /** A bulk frame in one packet. */
+  /** Encodes a bulk frame as a single packet. */
   static byte[] frame(String header, String body) {
     byte[] payload = (header + body).getBytes(StandardCharsets.UTF_8);
     return packet(Frame.Priority.BULK, header.length(), body.length(), 0, payload);
@@ -35,7 +35,7 @@ final class PacketsForTest {
     return out.array();
   }
 
-  /** A packet's header alone, with a correct checksum over whatever it says. */
+  /** Encodes only a packet header. Its checksum is correct even if the sizes are invalid. */
   static byte[] header(int headerBytes, int bodyBytes, int offset, int payloadBytes) {
     byte[] bytes = new byte[PacketHeader.BYTES];
     new PacketHeader(

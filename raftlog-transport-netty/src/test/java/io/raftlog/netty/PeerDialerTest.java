@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** One dialer by itself. */
+/** Tests a {@link PeerDialer} in isolation, without a running transport. */
 final class PeerDialerTest {
   private static final NodeId SELF = new NodeId("n1");
   private static final NodeId PEER = new NodeId("n2");

@@ -16,21 +16,27 @@ import java.util.zip.CRC32C;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** A socket that speaks as much of the protocol as a test wants it to. */
+/**
+ * A simulated peer on a blocking socket, through which a test performs or violates each step of the
+ * transport protocol.
+ */
 final class RawPeer implements AutoCloseable {
-  /** No read blocks longer: what a test waits for comes at once, or never. */
+  /**
+   * The read timeout. Expected data arrives promptly, so this only keeps a failing test from
+   * hanging.
+   */
   private static final int READ_MILLIS = 60_000;
 
   private final Socket tcp;
   private final Socket socket;
   private final DataInputStream in;
 
-  /** What is between a peer's protocol and its TCP connection. */
+  /** An optional layer, such as TLS, between the transport protocol and the TCP connection. */
   interface Wire {
-    /** Nothing. */
+    /** Uses the TCP socket directly. */
     Wire PLAIN = (tcp, dialed) -> tcp;
 
-    /** A socket to use instead; its handshake, if there is one, comes with the first use. */
+    /** Wraps the TCP socket. Any handshake takes place when the returned socket is first used. */
     Socket over(Socket tcp, boolean dialed) throws IOException;
   }
 
@@ -48,7 +54,7 @@ final class RawPeer implements AutoCloseable {
   static RawPeer dial(int port, Wire wire) throws IOException {
     Socket tcp =
         new Socket(InetAddress.getLoopbackAddress(), port) {
-          /** What is above it may have said that it ends; TCP does not say so. */
+          /** Does nothing, so that TCP stays open after the TLS layer has sent close_notify. */
           @Override
           public void shutdownOutput() {}
         };
@@ -59,7 +65,7 @@ final class RawPeer implements AutoCloseable {
     return accept(port, Wire.PLAIN);
   }
 
-  /** Accepts one connection, as a slow receiver: with a small buffer in the operating system. */
+  /** Accepts one connection, with a small kernel receive buffer to simulate a slow receiver. */
   static RawPeer accept(int port, Wire wire) throws IOException {
     try (ServerSocket server = new ServerSocket()) {
       server.setReuseAddress(true);
@@ -75,7 +81,7 @@ final class RawPeer implements AutoCloseable {
     return acceptAs(self, port, Wire.PLAIN);
   }
 
-  /** Accepts one connection and welcomes it as the node. */
+  /** Accepts one connection, and completes the handshake as {@code self}. */
   static RawPeer acceptAs(PeerIdentity self, int port, Wire wire) throws IOException {
     RawPeer peer = accept(port, wire);
     HandshakeMessage hello = peer.readGreeting();
@@ -87,7 +93,7 @@ final class RawPeer implements AutoCloseable {
     return welcomed(self, to, port, Wire.PLAIN);
   }
 
-  /** Dials, introduces itself, and is welcomed. */
+  /** Connects and completes the handshake as {@code self}. Throws if the handshake is rejected. */
   static RawPeer welcomed(PeerIdentity self, NodeId to, int port, Wire wire) throws IOException {
     RawPeer peer = dial(port, wire);
     HandshakeMessage answer = peer.greet(self, to);
@@ -134,7 +140,7 @@ final class RawPeer implements AutoCloseable {
     return in.readNBytes(bytes);
   }
 
-  /** Reads a packet's header and skips its payload; null at the end of the stream. */
+  /** Reads a packet's header and skips its payload. Returns null at the end of the stream. */
   @Nullable PacketHeader readPacket() throws IOException {
     byte[] bytes = in.readNBytes(PacketHeader.BYTES);
     if (bytes.length < PacketHeader.BYTES) {
@@ -151,18 +157,21 @@ final class RawPeer implements AutoCloseable {
     return bytes;
   }
 
-  /** Says farewell above TCP, which stays open in both directions. */
+  /** Sends a TLS close_notify alert, but leaves the TCP connection open in both directions. */
   void endOutput() throws IOException {
     socket.shutdownOutput();
   }
 
-  /** Writes below what is between the protocol and TCP. */
+  /** Writes directly to the TCP socket, bypassing TLS. */
   void writeRaw(byte[] bytes) throws IOException {
     tcp.getOutputStream().write(bytes);
     tcp.getOutputStream().flush();
   }
 
-  /** Reads until the other end closes, and returns how many bytes came. */
+  /**
+   * Reads until the other side closes. Returns the number of bytes read, or -1 after a connection
+   * reset or a TLS error.
+   */
   long drain() throws IOException {
     try {
       return in.transferTo(OutputStream.nullOutputStream());
@@ -173,7 +182,8 @@ final class RawPeer implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    // Not the one above it, which might say goodbye for as long as the other end does not read.
+    // Close the TCP socket, because closing the TLS socket could block on sending close_notify
+    // while the other side is not reading.
     tcp.close();
   }
 }

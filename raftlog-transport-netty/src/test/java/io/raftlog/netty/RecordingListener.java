@@ -9,9 +9,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Remembers what it was told, and passes it on to a test that wants to look at once. */
+/** Records a transport's callbacks, or optionally forwards each frame to the test as it arrives. */
 final class RecordingListener implements TransportListener {
-  /** A frame and who sent it. */
+  /** A frame and its sender. */
   record Received(NodeId from, Frame frame) {}
 
   private final List<Received> received = new CopyOnWriteArrayList<>();
@@ -19,7 +19,7 @@ final class RecordingListener implements TransportListener {
   private final List<NodeId> strangers = new CopyOnWriteArrayList<>();
   private volatile @Nullable BiConsumer<NodeId, Frame> instead;
 
-  /** Hands frames to the test from now on, and remembers none. */
+  /** Forwards all further frames to {@code consumer} instead of recording them. */
   void handTo(BiConsumer<NodeId, Frame> consumer) {
     instead = consumer;
   }

@@ -20,14 +20,16 @@ import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A certificate authority that a test makes, and what nodes have whose certificates are of it. No
- * certificate depends on today's date.
+ * A test certificate authority (CA) that issues certificates and builds TLS contexts that trust it.
+ * Validity periods are fixed by default, so they do not depend on the current date.
  */
 final class TestAuthority {
   private static final Instant LONG_AGO = Instant.parse("2000-01-01T00:00:00Z");
   private static final Instant NEVER = Instant.parse("9999-12-31T23:59:59Z");
 
-  /** PKCS12 derives a key from the password for each context, which takes a tenth of a second. */
+  /**
+   * JKS is used for speed. PKCS12 spends about 100 ms per context deriving a key from the password.
+   */
   private static final String KEY_STORE_TYPE = "JKS";
 
   private final X509Bundle root;
@@ -53,7 +55,7 @@ final class TestAuthority {
         .notAfter(until);
   }
 
-  /** A certificate for where the nodes of a {@link TestCluster} are. */
+  /** Issues a certificate for 127.0.0.1, where the nodes of a {@link TestCluster} listen. */
   X509Bundle certificate() {
     return certificateFor("127.0.0.1");
   }
@@ -62,7 +64,6 @@ final class TestAuthority {
     return issue(template(host, NEVER), host);
   }
 
-  /** One that was valid for some time, which is over. */
   X509Bundle expiredCertificate() {
     return issue(template("expired", LONG_AGO.plusSeconds(3_600)), "127.0.0.1");
   }
@@ -75,7 +76,9 @@ final class TestAuthority {
     return root.getCertificatePEM();
   }
 
-  /** One that its owner may not dial with. */
+  /**
+   * Issues a certificate for server authentication only, which is invalid for outgoing connections.
+   */
   X509Bundle serverCertificate() {
     return issue(template("server", NEVER).addExtendedKeyUsageServerAuth(), "127.0.0.1");
   }
@@ -90,31 +93,37 @@ final class TestAuthority {
     }
   }
 
-  /** Makes a builder's transport trust this authority, and show a certificate of it. */
+  /** Configures a transport to trust this CA, and to present a certificate issued by it. */
   UnaryOperator<NettyTransport.Builder> member() {
     return member(certificate());
   }
 
-  /** The same with another certificate, perhaps another authority's. */
+  /**
+   * Configures a transport to trust this CA, and to present the given certificate, which may be
+   * from another CA.
+   */
   UnaryOperator<NettyTransport.Builder> member(X509Bundle certificate) {
     SslContext forDialing = forDialing(certificate);
     SslContext forAccepting = forAccepting(certificate);
     return builder -> builder.tls(forDialing, forAccepting);
   }
 
-  /** The same with only one version of TLS. */
+  /**
+   * Configures a transport to trust this CA, present the given certificate, and use only the given
+   * TLS version.
+   */
   UnaryOperator<NettyTransport.Builder> member(X509Bundle certificate, String protocol) {
     SslContext forDialing = build(dialing(certificate).protocols(protocol));
     SslContext forAccepting = build(accepting(certificate).protocols(protocol));
     return builder -> builder.tls(forDialing, forAccepting);
   }
 
-  /** A client's context, without a certificate if null. */
+  /** Returns a client context, which presents no certificate if {@code certificate} is null. */
   SslContext forDialing(@Nullable X509Bundle certificate) {
     return build(dialing(certificate));
   }
 
-  /** A client's context that is told not to check for which host a certificate is. */
+  /** Returns a client context with hostname verification disabled. */
   SslContext forDialingAnyHost(X509Bundle certificate) {
     return build(dialing(certificate).endpointIdentificationAlgorithm(null));
   }
@@ -146,7 +155,10 @@ final class TestAuthority {
     }
   }
 
-  /** What a {@link RawPeer} needs that trusts this authority; without a certificate if null. */
+  /**
+   * Returns a TLS layer for a {@link RawPeer} that trusts this CA. It presents no certificate if
+   * {@code certificate} is null.
+   */
   RawPeer.Wire wire(@Nullable X509Bundle certificate) {
     SSLContext context = rawContext(certificate);
     return (tcp, dialed) -> {

@@ -22,7 +22,7 @@ import java.util.function.UnaryOperator;
 final class TestCluster implements AutoCloseable {
   static final String ID = "test-cluster";
 
-  /** Short enough for tests of silence, long enough for a busy machine. */
+  /** Timeouts that are short enough for a test to wait for, but long enough for a busy machine. */
   static final Timing FAST =
       new Timing(
           Duration.ofMillis(500),
@@ -33,9 +33,8 @@ final class TestCluster implements AutoCloseable {
           Duration.ZERO);
 
   /**
-   * Reconnects soon, and does nothing else by itself while a test runs: no ping is sent, and
-   * neither silence nor a slow handshake ends a connection. For tests of something else than time,
-   * in which a thread may stand still for as long as a busy machine lets it.
+   * Reconnects quickly, but never pings or times out during a test. Use this timing for tests that
+   * are not about timeouts, so that stalls on a busy machine cannot fail them.
    */
   static final Timing CALM =
       new Timing(
@@ -46,9 +45,7 @@ final class TestCluster implements AutoCloseable {
           Duration.ofMillis(100),
           Duration.ofMinutes(10));
 
-  /**
-   * Like {@link #CALM}, but after a failed attempt to connect the next one never comes by itself.
-   */
+  /** Like {@link #CALM}, but with a reconnect backoff that is longer than any test. */
   static final Timing PATIENT =
       new Timing(
           CALM.handshake(),
@@ -58,7 +55,7 @@ final class TestCluster implements AutoCloseable {
           Duration.ofMinutes(10),
           CALM.unreachableWarning());
 
-  /** Like {@link #CALM}, but a peer that does not answer pings is given up. */
+  /** Like {@link #CALM}, but disconnects a peer that does not respond to pings. */
   static final Timing SILENCE_ENDS =
       new Timing(
           CALM.handshake(),
@@ -69,9 +66,8 @@ final class TestCluster implements AutoCloseable {
           CALM.unreachableWarning());
 
   /**
-   * A host that does not resolve, whatever the machine's name service is: no name has a label of
-   * more than 63 characters, so no name server is asked, and none can keep a test waiting for the
-   * answer.
+   * A host name that never resolves. Its first label exceeds the DNS limit of 63 characters, so the
+   * lookup fails without waiting for a name server.
    */
   static final String UNRESOLVABLE = "x".repeat(64) + ".invalid";
 
@@ -79,7 +75,7 @@ final class TestCluster implements AutoCloseable {
   private final Map<NodeId, String> addresses;
   private final Map<NodeId, UUID> incarnations = new HashMap<>();
 
-  /** In the order of their starts, in which they are closed too. */
+  /** The running members in start order, which is also the order in which they are closed. */
   private final Map<NodeId, Member> members = new LinkedHashMap<>();
 
   /** A started transport and its listener. */
@@ -112,12 +108,15 @@ final class TestCluster implements AutoCloseable {
     return startedOnFreePorts(nodes, nodes, configuration);
   }
 
-  /** Like {@link #of}, but only n1 is started; the others are for the test to play. */
+  /** Like {@link #of}, but starts only n1. The test can start or simulate the other nodes. */
   static TestCluster alone(int nodes, UnaryOperator<NettyTransport.Builder> configuration) {
     return startedOnFreePorts(nodes, 1, configuration);
   }
 
-  /** Another process may take a port between finding and binding it: then again with others. */
+  /**
+   * Starts the nodes on free ports. Retries with new ports if another process binds a chosen port
+   * first.
+   */
   private static TestCluster startedOnFreePorts(
       int nodes, int started, UnaryOperator<NettyTransport.Builder> configuration) {
     for (int attempt = 0; ; attempt++) {
@@ -145,7 +144,7 @@ final class TestCluster implements AutoCloseable {
     return addresses;
   }
 
-  /** NIO, and epoll where there is one. */
+  /** Returns NIO, plus epoll if it is available. */
   static Set<IoBackend> backends() {
     return EnumSet.of(IoBackend.NIO, IoBackend.best());
   }
@@ -154,7 +153,7 @@ final class TestCluster implements AutoCloseable {
     return start(name, configuration);
   }
 
-  /** Starts a node that is configured differently. */
+  /** Starts a node with its own configuration instead of the cluster's. */
   Member start(String name, UnaryOperator<NettyTransport.Builder> configuration) {
     NodeId id = new NodeId(name);
     RecordingListener listener = new RecordingListener();

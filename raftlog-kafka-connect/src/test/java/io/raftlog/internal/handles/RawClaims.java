@@ -4,7 +4,10 @@ import io.raftlog.RaftLog;
 import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.format.entry.SubscriptionId;
 
-/** Writes a claim with a literal nonce, so that a test can pin the stored format. */
+/**
+ * Claims a subscription with a hard-coded nonce, so that a test can detect changes to the stored
+ * format.
+ */
 public final class RawClaims {
   private RawClaims() {}
 

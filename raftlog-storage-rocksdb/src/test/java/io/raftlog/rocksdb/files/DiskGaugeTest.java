@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Levels of free space. Sizes are in MiB. */
+/** Tests the thresholds at which a disk counts as low, full or exhausted. Sizes are in MiB. */
 class DiskGaugeTest {
   private static final class Disk extends File {
     private static final long serialVersionUID = 1;

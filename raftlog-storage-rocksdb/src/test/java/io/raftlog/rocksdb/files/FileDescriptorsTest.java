@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The process has no file descriptor left for some time. */
+/** Tests that the storage survives a temporary shortage of file descriptors. */
 @Timeout(120)
 class FileDescriptorsTest {
   private static final List<String> FEW_FILES =
@@ -34,7 +34,10 @@ class FileDescriptorsTest {
 
   @TempDir Path temp;
 
-  /** A process that takes all its file descriptors, and gives them back when the storage waits. */
+  /**
+   * A child process that exhausts its file descriptors, and releases them once the storage is
+   * waiting for a descriptor.
+   */
   static final class Hoarder {
     private static final byte[] LARGE = new byte[300_000];
 
@@ -67,7 +70,8 @@ class FileDescriptorsTest {
     }
 
     /**
-     * A class in a directory needs a descriptor to be loaded; one in a jar that is open does not.
+     * Preloads all classes from the class path directory that contains the given class, because
+     * loading them later would need a file descriptor. Classes in an open jar need no descriptor.
      */
     private static void loadClasses(Class<?> one) throws Exception {
       Path root = Path.of(one.getProtectionDomain().getCodeSource().getLocation().toURI());
@@ -126,7 +130,10 @@ class FileDescriptorsTest {
       assertThat(log.read(1)).hasSize((int) last);
     }
 
-    /** RocksDB fails in the background, and its tables lack what was written since. */
+    /**
+     * Appends until a background flush of RocksDB fails for lack of descriptors, and checks that
+     * the unflushed entries are not lost.
+     */
     private void writeTables(Path directory, TestLog log) throws IOException {
       hoard(directory);
       long next = 1;

@@ -20,7 +20,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks on every system what the storage needs to run on Windows. */
+/** Tests the behavior that the storage needs on Windows. The tests run on any operating system. */
 class PortabilityTest {
   @TempDir Path temp;
 
@@ -72,7 +72,7 @@ class PortabilityTest {
     }
   }
 
-  /** A file system that lacks the attributes of Unix, as those of Windows do. */
+  /** Returns a zip file system, which lacks Unix file attributes just as Windows does. */
   private FileSystem withoutInodes() throws IOException {
     return FileSystems.newFileSystem(temp.resolve("files.zip"), Map.of("create", "true"));
   }

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDBException;
 
-/** What the write-ahead log relies on in RocksDB: what it says about its tables, and keeps. */
+/**
+ * Tests the RocksDB behavior that the write-ahead log relies on: which records are reported as
+ * flushed, and which survive a restart.
+ */
 class DatabaseTest {
   @TempDir Path directory;
   private StorageSettings settings;
@@ -47,7 +50,10 @@ class DatabaseTest {
     return Database.open(rocks(), new DatabaseOptions(settings));
   }
 
-  /** Puts an entry, and its place, as the record of the same number. */
+  /**
+   * Indexes one entry and its offset, using {@code number} as both the entry index and the
+   * write-ahead log record number.
+   */
   private static void apply(Database database, Batch batch, long number, int bytes)
       throws IOException, RocksDBException {
     batch.putEntry(
@@ -159,7 +165,9 @@ class DatabaseTest {
     }
   }
 
-  /** A record of the write-ahead log says by these codes what it means. */
+  /**
+   * Write-ahead log records identify column families by these codes, so the codes must not change.
+   */
   @Test
   void shouldKeepTheColumnFamilyCodes() throws Exception {
     assertThat(Layout.FAMILIES).containsExactly("default", "entries", "offsets");
@@ -180,7 +188,7 @@ class DatabaseTest {
       try (Database database = open();
           Batch batch = new Batch()) {
         before = database.appliedRecord();
-        // when RocksDB writes tables by itself, whenever a family's memory is full
+        // when RocksDB flushes automatically each time a column family's memtable is full
         for (long number = before + 1; number <= before + 8_000_000 / (bytes + 400); number++) {
           apply(database, batch, number, bytes);
         }

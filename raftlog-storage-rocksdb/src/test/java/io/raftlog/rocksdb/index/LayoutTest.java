@@ -22,7 +22,10 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Golden bytes: what these say is on the disks of others, and must not change within a version. */
+/**
+ * Pins the on-disk format. Users' disks contain these bytes, so they must not change within a
+ * format version.
+ */
 class LayoutTest {
   private static String hex(byte[] bytes) {
     return HexFormat.of().formatHex(bytes);

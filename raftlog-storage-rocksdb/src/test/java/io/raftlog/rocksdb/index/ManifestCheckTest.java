@@ -17,13 +17,16 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Manifests of several blocks, each full of records of the same length. */
+/**
+ * Tests corruption detection on synthetic RocksDB manifests, which have several blocks of
+ * equal-length records.
+ */
 class ManifestCheckTest {
   private static final byte FULL = 1;
   private static final int RECORD_BYTES = 1024;
   private static final int BLOCKS = 3;
 
-  /** Where the last block begins. */
+  /** The file position of the last block. */
   private static final int LAST_BLOCK = (BLOCKS - 1) * RecordFile.BLOCK_BYTES;
 
   @TempDir Path rocks;
@@ -33,7 +36,7 @@ class ManifestCheckTest {
     Files.writeString(rocks.resolve("CURRENT"), "MANIFEST-000001\n");
   }
 
-  /** The last block has only four records. */
+  /** Returns a valid manifest whose last block has only four records. */
   private static byte[] manifest() {
     ByteBuffer bytes = ByteBuffer.allocate(LAST_BLOCK + 4 * RECORD_BYTES);
     bytes.order(ByteOrder.LITTLE_ENDIAN);
@@ -91,7 +94,7 @@ class ManifestCheckTest {
     assertRefusedWithZeros(LAST_BLOCK + 100, LAST_BLOCK + RECORD_BYTES);
   }
 
-  /** RocksDB would go on with the next block, and leave out what was between. */
+  /** RocksDB would silently skip to the next block, and lose the records in between. */
   @Test
   void shouldRefuseZerosInABlockThatIsNotTheLast() {
     assertRefusedWithZeros(0, RECORD_BYTES);

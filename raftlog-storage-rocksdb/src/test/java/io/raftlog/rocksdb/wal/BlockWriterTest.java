@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Appends to files of every length, read by the operating system's usual way. */
+/** Appends to files of random lengths, and verifies them with ordinary buffered reads. */
 @Tag("jdk")
 @Tag("slow")
 class BlockWriterTest {
@@ -50,7 +50,10 @@ class BlockWriterTest {
     }
   }
 
-  /** A piece may be larger than what is written at once, and a write may end where that ends. */
+  /**
+   * Returns a random length that is small, possibly larger than the writer's buffer, or close to
+   * the buffer's boundary.
+   */
   private static int length(Random random) {
     return switch (random.nextInt(4)) {
       case 0 -> random.nextInt(300_000);
@@ -59,7 +62,10 @@ class BlockWriterTest {
     };
   }
 
-  /** What a file has is what was there up to the position, what was appended, and zeros. */
+  /**
+   * Appends at random positions. Each file must then contain its old bytes up to that position, the
+   * appended bytes, and zero padding.
+   */
   private static void appendToFilesIn(Path directory) throws IOException {
     Random random = new Random(1);
     byte[] expected = new byte[14_000_000];

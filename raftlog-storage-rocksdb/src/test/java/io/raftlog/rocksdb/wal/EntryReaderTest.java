@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Entries of all sizes, near to each other and far apart, in several files. */
+/** Tests reading entries of various sizes, separated by various gaps, from several files. */
 class EntryReaderTest {
   private static final int FILES = 3;
   private static final int[] GAPS = {0, 40, 4 << 10, (4 << 10) + 1, 70_000};

@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** How a record of the write-ahead log is made. */
+/** Tests the encoding and memory use of a write-ahead log record. */
 class WalRecordTest {
   private static final ByteBuffer KEY = ByteBuffer.wrap(new byte[] {7});
 

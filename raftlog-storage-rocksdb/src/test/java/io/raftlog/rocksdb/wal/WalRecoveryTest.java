@@ -24,28 +24,31 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDBException;
 
-/** Every damage to a write-ahead log at every byte, judged without RocksDB. */
+/**
+ * Tests recovery of a write-ahead log that is corrupted or torn at many byte positions, without
+ * RocksDB.
+ */
 class WalRecoveryTest {
   private static final UUID INCARNATION = new UUID(1, 2);
 
-  /** The records: some small ones, one over several pages, and small ones again. */
+  /** The value size of each test record. The fourth record spans several pages. */
   private static final int[] VALUE_BYTES = {20, 40, 1, 9_000, 20, 60};
 
   private static final int LAST = VALUE_BYTES.length;
 
-  /** Small, so that a file is full after a few records. */
+  /** A small file size, so that a file is full after a few records. */
   private static final int FILE_BYTES = 64 << 10;
 
   @TempDir Path temp;
   private Path directory;
 
-  /** What was replayed: the values by the records' numbers. */
+  /** The values that the last recovery replayed, by record number. */
   private final Map<Long, byte[]> replayed = new TreeMap<>();
 
-  /** Where each record begins, and where the next one would. */
+  /** The start position of each record, followed by the end position of the log. */
   private final List<Integer> places = new ArrayList<>();
 
-  /** The only file, intact. */
+  /** The original contents of the log's only file. */
   private byte[] whole;
 
   @BeforeEach
@@ -252,7 +255,7 @@ class WalRecoveryTest {
 
       assertRefused(next - 2, 0);
       if (next > LAST) {
-        assertRefused(LAST, 0); // nothing shows where the log ends
+        assertRefused(LAST, 0); // No intact record remains to show where the log ends.
       } else {
         try (WriteAheadLog log = open(next - 1, 0)) {
           assertThat(log.lastRecord()).isEqualTo(LAST);
@@ -263,7 +266,10 @@ class WalRecoveryTest {
     }
   }
 
-  /** Whether a checksum covers it: not the last bytes of a header, nor those between records. */
+  /**
+   * Returns whether to test a bit flip at this position. Excludes the padding in and between
+   * records, which no checksum covers, and most bytes of a long payload.
+   */
   private boolean isCovered(int position) {
     int i = 1;
     while (place(i + 1) <= position) {
@@ -271,7 +277,7 @@ class WalRecoveryTest {
     }
     int inRecord = position - place(i);
     if (inRecord > 200 && inRecord % 101 != 0) {
-      return false; // of a long payload some bytes must do
+      return false; // Sample a long payload instead of testing every byte.
     }
     int end = WalFile.RECORD_HEADER_BYTES + record(value(i)).length();
     return inRecord < 20 || (inRecord >= WalFile.RECORD_HEADER_BYTES && inRecord < end);
@@ -315,7 +321,10 @@ class WalRecoveryTest {
     assertRefused(0, 0);
   }
 
-  /** See {@link WalFile#rewrite}; that it reaches the disk cannot be seen from here. */
+  /**
+   * Detects {@link WalFile#rewrite} by the file's modification time. The test cannot observe
+   * whether the write reaches the disk.
+   */
   @Test
   void shouldWriteTheLastRecordAgainBeforeItIsReliedOn() throws Exception {
     FileTime longAgo = FileTime.fromMillis(1000);
@@ -344,7 +353,9 @@ class WalRecoveryTest {
     assertThat(replayed.get((long) LAST + 1)).containsExactly(2);
   }
 
-  /** Fills files with records of 10,000 bytes, up to a record. */
+  /**
+   * Appends 10,000-byte records through record number {@code upTo}, starting new files as needed.
+   */
   private void fill(int upTo) throws Exception {
     try (WriteAheadLog log = open(0, 0)) {
       for (int i = LAST + 1; i <= upTo; i++) {
@@ -362,7 +373,7 @@ class WalRecoveryTest {
     List<Path> files = new WalDirectory(directory).files();
     assertThat(files).hasSizeGreaterThan(4);
 
-    // when what was trimmed is gone
+    // when the files before the first unflushed record are deleted
     int needed = (int) new WalDirectory(directory).fileOf(38, files.size());
     for (Path file : files.subList(0, needed - 1)) {
       Files.delete(file);
@@ -450,7 +461,7 @@ class WalRecoveryTest {
     byte[] copy = Arrays.copyOfRange(bytes, position, position + length);
     Files.write(file(1), whole);
 
-    // when a payload has them at every alignment, and is torn
+    // when a torn record's payload contains those bytes at every alignment
     assertThat(length % 2).as("so that the copies' places differ").isOne();
     ByteBuffer copies = ByteBuffer.allocate(8 * length);
     for (int shift = 0; shift < 8; shift++) {
@@ -461,26 +472,26 @@ class WalRecoveryTest {
     }
     CrashImage.flip(file(1), place(LAST + 1) + WalFile.RECORD_HEADER_BYTES);
 
-    // then they are not taken for a later record
+    // then recovery does not mistake the copies for a later record
     assertEndsAt(LAST, LAST);
   }
 
   @Test
   void shouldRefuseToOpenWhenAnotherRecordsHeaderIsBehindTheEnd() throws Exception {
-    // given a log whose last two records are written, and the first of them damaged throughout
+    // given a log whose second-to-last record is completely zeroed
     byte[] damaged = whole.clone();
     Arrays.fill(damaged, place(LAST - 1), place(LAST), (byte) 0);
-    // and the payload of the last one torn
+    // and whose last record has a torn payload
     damaged[place(LAST) + WalFile.RECORD_HEADER_BYTES] ^= 1;
     Files.write(file(1), damaged);
 
-    // then its header alone proves that the one before was durable
+    // then recovery fails, because the last header proves that the zeroed record was durable
     assertRefused(0, 0);
   }
 
   @Test
   void shouldNotMistakeOldBytesForALaterRecordWhenItsNumberIsImpossible() throws Exception {
-    // given old bytes behind the end whose checksum is right by chance
+    // given stale bytes after the log's end that happen to form a header with a valid checksum
     long position = place(LAST + 1) + 4096L;
     long impossible = 0x1234_5678_9ABC_DEF0L;
     int length = 5;
@@ -495,7 +506,7 @@ class WalRecoveryTest {
     }
     Files.write(file(1), bytes);
 
-    // then there was no room for that number of records between
+    // then the header is ignored, because that many records could not fit before it
     assertEndsAt(LAST, LAST);
   }
 }

@@ -12,9 +12,12 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Where a node listens whose own address is loopback, and what it says of it. */
+/**
+ * Tests which address a node binds, and what it warns about, when its own address resolves to
+ * loopback.
+ */
 final class ListenAddressTest {
-  /** What names lead to on a Debian host that is called vm-1. */
+  /** The simulated name resolution of a Debian host named vm-1. */
   private static final Map<String, String> HOSTS =
       Map.of(
           "vm-1", "127.0.1.1",

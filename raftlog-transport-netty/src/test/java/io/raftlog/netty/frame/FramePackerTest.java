@@ -13,7 +13,7 @@ final class FramePackerTest {
   private final OutboundQueue queue = new OutboundQueue(1L << 30);
   private final FramePacker packer = new FramePacker(queue, UnpooledByteBufAllocator.DEFAULT);
 
-  /** A slow peer's many small writes would each pin a whole buffer otherwise. */
+  /** Otherwise, each small write queued for a slow peer would pin a full-size buffer. */
   @Test
   void shouldAllocateNoLargerBufferThanQueuedFramesNeed() {
     // given
