@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The file with the rules of access, as people write and save it. */
+/** Tests parsing and reloading of the ACL file, including common typos and editor artifacts. */
 class AccessFileTest {
   private static final String TOKEN = "9f2c41d07be84a6e";
   private static final String RULES =

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
 /**
- * Appends wait for one another to become one entry, for a heartbeat interval at most. Heartbeats
- * are so rare here that such a wait shows.
+ * Tests when appends are held back to be batched into one entry. An append waits for at most one
+ * heartbeat interval, so these tests use a long interval that makes any such wait visible.
  */
 @Tag("slow")
 class AppendBatchingTest {
@@ -34,7 +34,7 @@ class AppendBatchingTest {
         LogOptions.builder()
             .electionTimeout(HEARTBEAT.multipliedBy(2).plusMillis(1))
             .heartbeatInterval(HEARTBEAT)
-            .compression(Compression.OFF) // the tests tell batches by their size on the disk
+            .compression(Compression.OFF) // the tests identify batches by their size on disk
             .build();
     cluster = TestCluster.of(3, options);
     cluster.startAll();
@@ -61,12 +61,12 @@ class AppendBatchingTest {
   }
 
   /**
-   * Regression: a leader on which followers appended all the time let its own callers wait for 100
-   * ms, since there was always something on its way to its disk.
+   * Regression: while followers kept forwarding appends, the leader always had a disk write in
+   * flight, and therefore delayed its local appends by 100 ms.
    */
   @Test
   void shouldNotWaitOnALeaderForWhatOthersAppend() {
-    // given: something of another node is on its way to the leader's disk, and stays there
+    // given: the leader's disk hangs while it writes an append from another node
     cluster.stored(leader).hang();
     get(cluster.log(cluster.other(leader)).append("other", 0, bytes("x")));
     // when
@@ -92,7 +92,7 @@ class AppendBatchingTest {
     assertThat(get(large).offset()).isEqualTo(get(first).offset() + 1);
   }
 
-  /** Then a majority has the one before, and nothing is gained by waiting for this disk too. */
+  /** The followers have committed the previous entry, so the next batch need not wait for it. */
   @Test
   void shouldNotWaitOnALeaderWhoseDiskIsTheSlowestOne() {
     cluster.stored(leader).hang();

@@ -24,10 +24,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
 /**
- * The rows of the contract's Appending table, on a cluster where nothing fails: a node that has to
- * send an append again, since it had no answer for an election timeout, can no longer tell a
- * duplicate of its own from another's, or what was refused from what was forgotten. Every test
- * appends under a producer id of its own.
+ * Tests the documented outcomes of appends on a healthy cluster. Each test uses its own producer
+ * id.
+ *
+ * <p>The election timeout is long so that no node resends an append. After a resend, a node cannot
+ * tell its own first attempt from another caller's, or a rejected append from one that the producer
+ * table no longer remembers.
  */
 class AppendContractTest {
   private static TestCluster cluster;
@@ -93,7 +95,7 @@ class AppendContractTest {
 
   @Test
   void shouldAnswerAnOldDuplicateWhoseOffsetIsNoLongerRememberedAsASuccess() {
-    // given: enough records behind it that neither its offset nor its checksum is remembered
+    // given: so many later records that the first record's offset and checksum are evicted
     get(log("n1").append(p, 0, bytes("old")));
     AppendResult last = get(log("n1").append(p, 1, bytes("last")));
     List<byte[]> list = Collections.nCopies(1_000, new byte[0]);
@@ -108,7 +110,7 @@ class AppendContractTest {
       // then
       assertThat(old.outcome()).isEqualTo(Outcome.DUPLICATE);
       assertThat(old.offset()).isEqualTo(AppendResult.OFFSET_UNKNOWN);
-      // and: of every producer the last record is remembered
+      // and: each producer's last record is always remembered
       AppendResult lastAgain = get(log(id).append(p, 1, bytes("last")));
       assertThat(lastAgain.outcome()).isEqualTo(Outcome.DUPLICATE);
       assertThat(lastAgain.offset()).isEqualTo(last.offset());
@@ -151,7 +153,7 @@ class AppendContractTest {
     assertThat(countOf(p)).isEqualTo(50);
   }
 
-  /** Regression: it was encoded in another way, so it was not the same record. */
+  /** Regression: a bare message was encoded differently, so it was not detected as a duplicate. */
   @Test
   void shouldTreatAMessageWithoutKeyAndHeadersAsAPlainPayload() {
     // given
@@ -218,7 +220,7 @@ class AppendContractTest {
       assertThat(gap.expectedSequence()).isEqualTo(1);
       assertThat(gap.fate()).isEqualTo(RaftLogException.Fate.NOT_APPENDED);
     }
-    // and resending from there works
+    // and resending from the expected sequence works
     for (int sequence = 1; sequence <= 5; sequence++) {
       AppendResult result = get(log("n2").append(p, sequence, bytes("" + sequence)));
       assertThat(result.outcome()).isEqualTo(Outcome.APPENDED);
@@ -249,7 +251,7 @@ class AppendContractTest {
           failure(log(id).append(p, 1, bytes("1")), UnknownProducerException.class);
       assertThat(unknown.fate()).isEqualTo(RaftLogException.Fate.NOT_APPENDED);
     }
-    // and sequence 0 registers it
+    // and sequence 0 creates the producer
     assertThat(get(log("n3").append(p, 0, bytes("0"))).outcome()).isEqualTo(Outcome.APPENDED);
     assertThat(get(log("n1").append(p, 1, bytes("1"))).outcome()).isEqualTo(Outcome.APPENDED);
   }
@@ -266,7 +268,7 @@ class AppendContractTest {
       assertThat(records)
           .extracting(TestCluster::text)
           .containsExactly(producer + ":0=a", producer + ":1=", producer + ":2=c");
-      // and a part of it is a duplicate, at the part's offset
+      // and resending part of the list returns a duplicate with the offset of that part
       AppendResult part = get(log("n1").append(producer, 1, List.of(bytes(""), bytes("c"))));
       assertThat(part)
           .isEqualTo(new AppendResult(result.offset() + 1, result.timestamp(), Outcome.DUPLICATE));
@@ -295,7 +297,7 @@ class AppendContractTest {
     for (int round = 0; round < 100; round++) {
       String producer = p + round;
       RaftLog log = log(cluster.members().get(round % 3));
-      // when: 2 cannot be appended, 0 can
+      // when: sequence 2 is invalid, but sequence 0 is valid
       CompletableFuture<AppendResult> early = log.append(producer, 2, bytes("2"));
       CompletableFuture<AppendResult> first = log.append(producer, 0, bytes("0"));
       // then
@@ -309,11 +311,11 @@ class AppendContractTest {
   void shouldNeverLoseAnAppendWhenCallsOfOneProducerComeInAnyOrder() {
     for (int round = 0; round < 20; round++) {
       String producer = p + round;
-      // when: 1 overtakes 0, on the same node or on another
+      // when: sequence 1 is sent before sequence 0, on the same node or on another
       CompletableFuture<AppendResult> one = log("n1").append(producer, 1, bytes("1"));
       CompletableFuture<AppendResult> zero =
           log(round % 2 == 0 ? "n1" : "n2").append(producer, 0, bytes("0"));
-      // then: 0 is in the log; 1 is too, or was definitely refused and can be sent again
+      // then: sequence 0 is appended; sequence 1 is either appended, or rejected and safe to resend
       assertThat(get(zero).outcome()).isEqualTo(Outcome.APPENDED);
       boolean refused = one.handle((result, thrown) -> thrown != null).join();
       if (refused) {
@@ -454,7 +456,7 @@ class AppendContractTest {
         assertThat(records.get(i).headers()).isEmpty();
       }
     }
-    // and: they count when a sequence is used again
+    // and: the key and headers are part of the comparison that detects a reused sequence
     assertThat(get(log.append("headers", 0, message)).outcome()).isEqualTo(Outcome.DUPLICATE);
     failure(
         log.append("headers", 0, message.withKey(bytes("other"))), SequenceReusedException.class);

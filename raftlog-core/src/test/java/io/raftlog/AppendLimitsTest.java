@@ -18,14 +18,14 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** How much may be appended at once, and what is told to who wants more. */
+/** Tests the limits on payload size, batch size and in-flight appends. */
 class AppendLimitsTest {
   private static final int MAX_PAYLOAD = 1000;
   private static final int MAX_BATCH = 4096;
   private static final int MAX_BYTES = 10_000;
   private static final int MAX_APPENDS = 50;
 
-  /** What an entry, a run and a record need beside their ids and payloads. */
+  /** The header sizes of an entry, a run and a record, excluding producer ids and payloads. */
   private static final int ENTRY_HEADER = 56;
 
   private static final int RUN_HEADER = 26;
@@ -57,7 +57,7 @@ class AppendLimitsTest {
         .hasMessageContaining("1001");
     List<LogRecord> records = get(log().read(0)).records();
     assertThat(records).extracting(r -> r.payload().remaining()).containsExactly(0, MAX_PAYLOAD);
-    // and the refused one used no sequence
+    // and the rejected append did not consume its sequence number
     assertAppended(2, get(log().append("p", 2, bytes("next"))));
   }
 
@@ -118,7 +118,7 @@ class AppendLimitsTest {
     assertThat(pressure.fate()).isEqualTo(RaftLogException.Fate.NOT_APPENDED);
     assertThat(pressure).hasMessageContaining("" + MAX_APPENDS);
     assertThat(inFlight).noneMatch(CompletableFuture::isDone);
-    // and when the disk goes on everything is appended but what was refused
+    // and when the disk resumes, all appends except the rejected one succeed
     cluster.stored("n1").resume();
     for (int i = 0; i < MAX_APPENDS; i++) {
       assertAppended(i, get(inFlight.get(i)));
@@ -139,7 +139,7 @@ class AppendLimitsTest {
     // then
     failure(last, BackpressureException.class);
     assertThat(inFlight.size() * MAX_PAYLOAD).isBetween(MAX_BYTES * 8 / 10, MAX_BYTES);
-    // and what was refused took no room: something small still fits
+    // and the rejected append reserved no memory, so a small append still fits
     CompletableFuture<AppendResult> small = log().append("q", 0, new byte[1]);
     assertThat(small).isNotDone();
     cluster.stored("n1").resume();
@@ -151,7 +151,7 @@ class AppendLimitsTest {
 
   @Test
   void shouldCountAnAppendAsInFlightUntilItsCallbackRuns() {
-    // given: a callback that blocks, so that no other outcome can be told
+    // given: a blocked callback, which keeps all later futures from completing
     CountDownLatch gate = new CountDownLatch(1);
     cluster.stored("n1").hang();
     CompletableFuture<?> blocked =
@@ -169,7 +169,7 @@ class AppendLimitsTest {
           .until(() -> log().status().endOffset() == end);
       last = log().append("p", taken, bytes("x"));
     }
-    // then: what waits for the callbacks is bounded
+    // then: the number of appends that wait for the callback thread is bounded
     assertThat(taken).isLessThanOrEqualTo(MAX_APPENDS + 1);
     failure(last, BackpressureException.class);
     gate.countDown();

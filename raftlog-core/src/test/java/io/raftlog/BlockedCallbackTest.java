@@ -9,9 +9,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** What a callback that waits for another future does to the node that calls it. */
+/** Tests that a node keeps completing futures while a callback blocks on another future. */
 class BlockedCallbackTest {
-  /** Regression: it waited for itself, and so did every other future of the node, for ever. */
+  /** Regression: the callback thread deadlocked, and no future of the node completed again. */
   @Test
   void shouldCompleteWhatACallbackJoins() {
     try (TestCluster cluster = TestCluster.started(1, TestCluster.CALM)) {
@@ -29,11 +29,11 @@ class BlockedCallbackTest {
     }
   }
 
-  /** Regression: close returned, and they were never told. */
+  /** Regression: close() returned without completing the pending futures. */
   @Test
   void shouldSettleEveryFutureWhenClosedThoughACallbackJoinsOne() {
     TestCluster cluster = TestCluster.started(1, TestCluster.CALM);
-    // given: a poll that only the close ends, and a callback that waits for it
+    // given: a long poll that ends only when the node closes, and a callback that waits for it
     RaftLog log = cluster.log("n1");
     cluster.stored("n1").hang();
     ReadOptions patient = ReadOptions.DEFAULT.withWaitFor(Duration.ofMinutes(10));

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Futures complete on an executor of the application's, whose callbacks may wait. */
+/** Tests futures that complete on the application's executor, where callbacks may block. */
 @Tag("jdk")
 class CallbackExecutorContractTest {
   private static final ReadOptions PATIENT =
@@ -41,12 +41,12 @@ class CallbackExecutorContractTest {
   }
 
   /**
-   * Regression: the outcomes of one round of the loop were one task, and the first waited for
-   * itself.
+   * Regression: one task completed all futures of an event loop round, so a callback that waited
+   * for a later future deadlocked.
    */
   @Test
   void shouldCompleteAnAppendThatAnotherCallbackWaitsFor() {
-    // given: both get their outcome at the same time
+    // given: two appends that complete at the same time
     RaftLog log = logWith(Executors.newCachedThreadPool());
     cluster.stored("n1").hang();
     CompletableFuture<AppendResult> first = log.append("p", 0, bytes("0"));
@@ -60,7 +60,7 @@ class CallbackExecutorContractTest {
 
   @Test
   void shouldCompleteAReadThatAnotherCallbackWaitsFor() {
-    // given: both wait for the same record
+    // given: several reads wait for the same record
     RaftLog log = logWith(Executors.newCachedThreadPool());
     CompletableFuture<ReadResult> first = log.read(0, PATIENT);
     CompletableFuture<ReadResult> second = log.read(0, PATIENT);
@@ -73,9 +73,7 @@ class CallbackExecutorContractTest {
     assertThat(get(third).records()).hasSize(1);
   }
 
-  /**
-   * Regression: the next commit was sent only when the callbacks of the one before it were done.
-   */
+  /** Regression: a commit was sent only after the previous commit's callbacks had returned. */
   @Test
   void shouldCompleteACommitThatAnotherCallbackWaitsFor() {
     // given
@@ -96,7 +94,7 @@ class CallbackExecutorContractTest {
     assertThat(subscription.position()).isEqualTo(3);
   }
 
-  /** Regression: two reads that waited for the same went behind one that waited for more. */
+  /** Regression: two reads of the same offset completed after a read of a later offset. */
   @Test
   void shouldCompleteReadsInTheOrderOfWhatTheyWaitFor() {
     // given
@@ -107,7 +105,7 @@ class CallbackExecutorContractTest {
       reads.add(
           log.read(end - 1, PATIENT.withAtLeast(end)).thenApply(result -> told.add("to " + end)));
     }
-    // when: one append brings both ends
+    // when: one append satisfies all three reads
     get(log.append("p", 0, List.of(bytes("0"), bytes("1"))));
     // then
     reads.forEach(TestCluster::get);

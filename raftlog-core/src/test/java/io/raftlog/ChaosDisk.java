@@ -9,9 +9,10 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * A node's disk that fails as a test wants it: it is slow, hangs, fails, corrupts, and forgets what
- * was not synced when the node crashes. Written against the SPI alone. What is durable outlives the
- * node: {@link #storage} gives the storage for its next start. Thread-safe, under one lock.
+ * An in-memory disk with fault injection. It can hang, fail, corrupt data and lose unsynced writes
+ * in a crash. Durable data survives a restart of the node.
+ *
+ * <p>This class is thread-safe, and depends only on the storage SPI.
  */
 final class ChaosDisk {
   private final Map<String, ChaosLog> logs = new TreeMap<>();
@@ -24,19 +25,19 @@ final class ChaosDisk {
     return new Handle();
   }
 
-  /** What this disk keeps of a log; a log that was never opened is empty. */
+  /** Returns the stored state of a log, which is empty if the log was never opened. */
   ChaosLog log(String logId) {
     synchronized (logs) {
       return logs.computeIfAbsent(logId, id -> new ChaosLog());
     }
   }
 
-  /** The only log of most tests. */
+  /** Returns the default log, which is the only log in most tests. */
   ChaosLog log() {
     return log(TestCluster.LOG);
   }
 
-  /** The power fails: what is not durable is lost, and the node that is running hears no more. */
+  /** Simulates a power failure: unsynced writes are lost, and the node gets no more callbacks. */
   void crash() {
     synchronized (logs) {
       logs.values().forEach(ChaosLog::crash);

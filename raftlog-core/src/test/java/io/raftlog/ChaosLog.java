@@ -20,9 +20,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * One log on a {@link ChaosDisk}. A write is synced at once, on the writer's thread, unless the
- * disk hangs or fails. The bytes are copied only when they are synced, and only synced entries are
- * ever read: both are allowed.
+ * One log on a {@link ChaosDisk}. Writes are synced immediately on the calling thread, unless the
+ * disk hangs or fails. As the SPI permits, bytes are not copied until they are synced, and reads
+ * return only synced entries.
  */
 public final class ChaosLog {
   private final TreeMap<Long, StoredEntry> entries = new TreeMap<>();
@@ -43,7 +43,7 @@ public final class ChaosLog {
   private Opened opened;
   private volatile Optional<DiskSpace> space = Optional.empty();
 
-  /** Sets what the storage says of its disk. */
+  /** Sets the disk space level that the storage reports. */
   void fillTo(DiskSpace.Level level) {
     space = Optional.of(new DiskSpace(level, 1, 100));
   }
@@ -55,7 +55,7 @@ public final class ChaosLog {
   }
 
   synchronized void close() {
-    // A real disk would make close() wait; what hangs for ever is as good as lost.
+    // A real storage would wait for pending writes. Hung writes would never finish, so drop them.
     unsynced.clear();
     opened = null;
   }
@@ -66,7 +66,7 @@ public final class ChaosLog {
     hangs = false;
   }
 
-  /** Writes are taken and never become durable until {@link #resume}. */
+  /** Keeps accepting writes, but does not make them durable until {@link #resume}. */
   synchronized void hang() {
     hangs = true;
   }
@@ -79,14 +79,14 @@ public final class ChaosLog {
   }
 
   /**
-   * The next write, and every later one, fails: an Error or an IOException is thrown, anything else
-   * is told to the listener.
+   * Makes all later writes fail. An Error or IOException is thrown from the write call; any other
+   * cause is reported to the listener.
    */
   synchronized void failWrites(Supplier<? extends Throwable> cause) {
     failure = cause;
   }
 
-  /** Reads fail in a way that the SPI does not foresee, until null is set. */
+  /** Makes reads throw {@code cause}, or succeed again if it is null. */
   synchronized void failReads(Throwable cause) {
     readFailure = cause;
   }
@@ -96,7 +96,7 @@ public final class ChaosLog {
     gateReads(gate, () -> {});
   }
 
-  /** The same; each read says that it has come to the gate. */
+  /** Makes each read run {@code whenThere} and then wait until the gate is opened. */
   synchronized void gateReads(CountDownLatch gate, Runnable whenThere) {
     readGate = gate;
     atReadGate = whenThere;
@@ -108,7 +108,7 @@ public final class ChaosLog {
     onRead = reads;
   }
 
-  /** How often this log was synced. */
+  /** Keeps the entries that later writes ask to trim. */
   synchronized void ignoreTrims() {
     ignoresTrims = true;
   }
@@ -135,7 +135,7 @@ public final class ChaosLog {
     return lastIndex;
   }
 
-  /** The durable entries, as they are. */
+  /** Returns the durable entries without verifying them. */
   synchronized List<StoredEntry> entries() {
     return List.copyOf(entries.values());
   }
@@ -181,7 +181,7 @@ public final class ChaosLog {
     return ByteBuffer.allocate(bytes.remaining()).put(bytes.duplicate()).flip();
   }
 
-  /** Languages without checked exceptions throw them from wherever they like. */
+  /** Throws a checked exception without declaring it, as other JVM languages can. */
   @SuppressWarnings("unchecked")
   private static <E extends Throwable> RuntimeException undeclared(Throwable cause) throws E {
     throw (E) cause;

@@ -22,9 +22,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.zip.CRC32C;
 
 /**
- * Connects the nodes of one JVM as badly as a test wants it: drops, delays, duplicates, reorders,
- * holds back, partitions, slows down, counts. Written against the SPI alone. Frames are copied and
- * delivered by one thread of its own, in order unless told otherwise.
+ * An in-process network with fault injection. It counts frames, and can drop, delay, duplicate,
+ * reorder, hold back and throttle them. One thread delivers copies of the frames, in order by
+ * default. This class depends only on the transport SPI.
  */
 final class ChaosNetwork implements AutoCloseable {
   /** What becomes of a frame. */
@@ -38,7 +38,7 @@ final class ChaosNetwork implements AutoCloseable {
     TWICE
   }
 
-  /** Decides about frames; called by the senders' threads. */
+  /** Chooses the fate of each frame. Called on the sender's thread. */
   @FunctionalInterface
   interface Rule {
     Fate of(NodeId from, NodeId to, Frame frame);
@@ -90,17 +90,17 @@ final class ChaosNetwork implements AutoCloseable {
     return transport(null);
   }
 
-  /** A transport that lends a thread to its node, unless that is null. */
+  /** Returns a transport that offers {@code lentThread} as its frame thread, or none if null. */
   Transport transport(Executor lentThread) {
     return new ChaosTransport(lentThread);
   }
 
-  /** From now on this decides about every frame. */
+  /** Sets the rule that chooses the fate of all later frames. */
   void rule(Rule newRule) {
     rule = newRule;
   }
 
-  /** From now on frames are lost, doubled, and delayed at random and so reordered. */
+  /** Starts to drop, duplicate and delay frames at random. The delays also reorder frames. */
   void unreliable(long seed, double loss, double duplication, Duration maxDelay) {
     Random chances = new Random(seed);
     random = new Random(seed + 1);
@@ -117,18 +117,17 @@ final class ChaosNetwork implements AutoCloseable {
         };
   }
 
-  /** What decides about every frame. */
   Rule rule() {
     return rule;
   }
 
-  /** Nothing is cut off any more; the rule stays. */
+  /** Removes all partitions, but keeps the current rule. */
   void reconnect() {
     cut.clear();
     isolated.clear();
   }
 
-  /** Everything arrives again, at once and in order. What is held stays held. */
+  /** Restores immediate, in-order delivery. Frames that are already held are not released. */
   void heal() {
     reconnect();
     maxDelayNanos = 0;
@@ -151,7 +150,7 @@ final class ChaosNetwork implements AutoCloseable {
     cut(other, one);
   }
 
-  /** From now on frames in one direction take the time that a {@link SlowLink} needs for them. */
+  /** Limits the bandwidth in one direction, using a {@link SlowLink}. */
   void slow(String from, String to, long bytesPerSecond) {
     slow.computeIfAbsent(new Link(from, to), link -> new SlowLink()).bytesPerSecond(bytesPerSecond);
   }
@@ -188,13 +187,13 @@ final class ChaosNetwork implements AutoCloseable {
     return bytes.values().stream().mapToLong(LongAdder::sum).sum();
   }
 
-  /** What one node has sent to another, whatever became of it. */
+  /** Returns the number of bytes that one node has sent to another, including dropped frames. */
   long bytes(String from, String to) {
     LongAdder sent = bytes.get(new Link(from, to));
     return sent == null ? 0 : sent.sum();
   }
 
-  /** Which promise of the SPI a node broke; empty for none. */
+  /** Describes a node's latest violation of the transport SPI, or returns an empty string. */
   String broken() {
     return broken.get();
   }
@@ -240,7 +239,7 @@ final class ChaosNetwork implements AutoCloseable {
   }
 
   private long delay() {
-    long most = maxDelayNanos; // once: a test's thread may heal the network meanwhile
+    long most = maxDelayNanos; // read once, because heal() may reset it concurrently
     if (most == 0) {
       return 0;
     }
@@ -266,7 +265,7 @@ final class ChaosNetwork implements AutoCloseable {
     LockSupport.unpark(thread);
   }
 
-  /** The receiver gets bytes of its own, as from a socket, in direct buffers cut anywhere. */
+  /** Copies a frame as a socket would, into direct buffers that ignore the sender's boundaries. */
   private static Frame copy(Frame frame) {
     ByteBuffer header = ByteBuffer.allocate(frame.header().remaining());
     header.put(frame.header().duplicate()).flip();

@@ -18,13 +18,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 
-/** An application that is deployed again in the same JVM, as in a servlet container. */
+/** Tests that undeploying an application, as a servlet container does, frees its class loader. */
 @Tag("jdk")
 class ClassUnloadingTest {
 
-  /**
-   * Regression: a thread that the JDK starts once for all had the first deployment's class loader.
-   */
+  /** Regression: a JVM-wide JDK thread retained the first deployment's class loader. */
   @Test
   void shouldBeUnloadedWithTheApplicationWhenItsNodeIsClosed() throws Exception {
     WeakReference<ClassLoader> application = deployAndStop();
@@ -42,8 +40,8 @@ class ClassUnloadingTest {
   private record Other(Object value, Other next) {}
 
   /**
-   * JDK 17 holds the types of the record whose methods were linked last, until those of another one
-   * are (JDK-8078641).
+   * JDK 17 retains the types of the most recently linked record class (JDK-8078641). Linking the
+   * methods of another record releases the application's types.
    */
   private static void replaceTypesThatTheJdkRemembers() {
     Other other = new Other("a", new Other("b", null));
@@ -53,8 +51,8 @@ class ClassUnloadingTest {
   }
 
   /**
-   * JDK 25 has method handles of the application in a cache of soft references. These are cleared
-   * before the JVM refuses an allocation.
+   * Forces an OutOfMemoryError, which clears all soft references. JDK 25 caches the application's
+   * method handles in soft references.
    */
   private static void clearSoftReferences() {
     long words = Runtime.getRuntime().maxMemory() / Long.BYTES;
@@ -62,7 +60,7 @@ class ClassUnloadingTest {
         .isThrownBy(() -> assertThat(new long[Math.toIntExact(words)]).isNotNull());
   }
 
-  /** The application has classes of its own, and a thread that knows their loader. */
+  /** Runs the application in its own class loader, which is also its context class loader. */
   private static WeakReference<ClassLoader> deployAndStop() throws Exception {
     URL[] jars =
         List.of(
@@ -97,7 +95,7 @@ class ClassUnloadingTest {
     }
   }
 
-  /** Uses what a node has threads for. */
+  /** Subscribes, appends and reads, so that the node starts its on-demand threads. */
   public static final class Application implements Runnable {
     @Override
     public void run() {

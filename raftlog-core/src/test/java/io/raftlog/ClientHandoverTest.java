@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** When a client leaves a member that still responds, and when it stays. */
+/** Tests when a client fails over from a member that still responds, and when it stays. */
 @Execution(ExecutionMode.CONCURRENT)
 class ClientHandoverTest {
   private static final byte[] COMMAND = bytes("command");

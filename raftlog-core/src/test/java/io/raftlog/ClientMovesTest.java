@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** What a client promises when it loses its member. */
+/** Tests a client's guarantees when it fails over to another member. */
 @Execution(ExecutionMode.CONCURRENT)
 class ClientMovesTest {
   private final ServedCluster cluster = new ServedCluster(TestCluster.CALM);

@@ -85,7 +85,7 @@ class ClientProducerIdsTest {
         appendAndClose(mail.log(LOG), "mail-0");
         appendAndClose(mail.log(LOG), "mail-1");
       }
-      // No endpoint has now seen the other principal.
+      // After this restart, no endpoint has seen a connection from the mail principal.
       restartEndpoints.run();
       RaftLog shop = cluster.client("shop", "token-of-the-shop-team", member).log(LOG);
 

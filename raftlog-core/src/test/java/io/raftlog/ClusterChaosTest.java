@@ -17,16 +17,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Changes logs and members at random, while nodes are cut off and restarted and changes are
- * cancelled. The simulator has replicas only; this runs the catalog and its threads. {@code
- * -Dchaos.seed} and {@code -Dchaos.rounds} make other and longer runs.
+ * Changes logs and members at random, while nodes are partitioned and restarted and changes are
+ * cancelled. Unlike the replica simulator, this test runs the catalog and its threads. Use {@code
+ * -Dchaos.seed} and {@code -Dchaos.rounds} to vary or extend the run.
  */
 @Tag("long")
 class ClusterChaosTest {
   private final SplittableRandom random = new SplittableRandom(Long.getLong("chaos.seed", 1));
   private final ElasticCluster cluster = new ElasticCluster();
 
-  /** The records that each log must have. */
+  /** The expected number of records in each log. */
   private final Map<String, Long> records = new TreeMap<>(Map.of(TestCluster.LOG, 0L));
 
   private List<String> members = List.of("a", "b", "c");
@@ -62,7 +62,8 @@ class ClusterChaosTest {
       assertThat(failure).hasMessageFindingMatch("cancelled|closed|removed");
       get(cluster.members(staying).cancel());
     }
-    get(cluster.node(staying).deleteLog("none")); // this node now knows the last roster
+    // a no-op that brings this node's member list up to date
+    get(cluster.node(staying).deleteLog("none"));
     members =
         cluster.status(staying).members().stream().map(member -> member.node().value()).toList();
     running.stream().filter(id -> !members.contains(id)).forEach(cluster::stop);
@@ -80,7 +81,7 @@ class ClusterChaosTest {
   }
 
   private void disturb(String caller, String victim) {
-    LockSupport.parkNanos(random.nextLong(150_000_000)); // to meet another step of the change
+    LockSupport.parkNanos(random.nextLong(150_000_000)); // hit a random step of the change
     String log = "t" + random.nextInt(4);
     switch (random.nextInt(10)) {
       case 0 -> get(cluster.members(caller).cancel());

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Flow;
 
-/** A subscriber that keeps everything, and requests a given number of records at once. */
+/** A subscriber that collects all records and errors, with a configurable initial demand. */
 class Collector implements Flow.Subscriber<LogRecord> {
   private final List<LogRecord> records = new CopyOnWriteArrayList<>();
   private final List<Throwable> errors = new CopyOnWriteArrayList<>();
@@ -60,7 +60,7 @@ class Collector implements Flow.Subscriber<LogRecord> {
     return new ArrayList<>(records);
   }
 
-  /** As text, in the order in which they came. */
+  /** Returns the records as text, in delivery order. */
   List<String> texts() {
     return records.stream().map(TestCluster::text).toList();
   }
@@ -75,7 +75,7 @@ class Collector implements Flow.Subscriber<LogRecord> {
     assertThat(records).hasSize(count);
   }
 
-  /** What it ended with, which must be of this type, and the only thing. */
+  /** Waits for the subscription to fail with exactly one error of this type, and returns it. */
   <X extends Throwable> X awaitError(Class<X> type) {
     await().atMost(SOON).until(() -> !errors.isEmpty());
     assertThat(errors).singleElement().isInstanceOf(type);

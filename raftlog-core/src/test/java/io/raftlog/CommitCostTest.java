@@ -20,7 +20,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the offset commits of a consumer group write to the log. */
+/** Tests the number and the encoding of the offset commits that a consumer group writes. */
 @Execution(ExecutionMode.CONCURRENT)
 class CommitCostTest {
   @ParameterizedTest

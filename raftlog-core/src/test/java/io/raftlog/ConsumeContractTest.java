@@ -24,12 +24,12 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** {@link RaftLog#consume}, and the calls that move its subscription. */
+/** Tests {@link RaftLog#consume}, and seeking and skipping in a consumer group. */
 class ConsumeContractTest {
   private static final ConsumeOptions QUICK =
       ConsumeOptions.DEFAULT.withBackoff(Duration.ofMillis(1), Duration.ofMillis(20));
 
-  /** Outlasts every test, so only an orderly handover moves a slice. */
+  /** The lease outlasts every test, so only a graceful handover can reassign a slice. */
   private static final ConsumeOptions ORDERLY = QUICK.withLease(Duration.ofMinutes(5));
 
   private static final List<String> NODES = List.of("a", "b", "c");

@@ -132,7 +132,7 @@ class CreatedLogsTest {
         .hasMessageContaining("createLog");
   }
 
-  /** This storage and this transport have none of the optional methods. */
+  /** Uses TestCluster, whose storage and transport lack the optional cluster management methods. */
   @Test
   void shouldDeleteALogWhenTheDisksAreFull() {
     try (TestCluster plain = TestCluster.started(1)) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Nodes of one cluster that are not configured alike. */
+/** Tests clusters whose nodes have different configurations. */
 @Execution(ExecutionMode.CONCURRENT)
 class DifferingNodesTest {
   private final TestCluster cluster = TestCluster.of(3, TestCluster.CALM);
@@ -25,8 +25,9 @@ class DifferingNodesTest {
   }
 
   /**
-   * Regression: it was re-admitted and voted, but could not reach all members, so one node less and
-   * no node led; its next start said MEMBERS_DIFFER.
+   * Regression: the misconfigured node was readmitted as a voter although it could not reach all
+   * members. Losing one more node then left no leader, and its next start failed with
+   * MEMBERS_DIFFER.
    */
   @Test
   void shouldStopAnWipedNodeThatIsConfiguredWithOtherMembers() {
@@ -67,12 +68,10 @@ class DifferingNodesTest {
     await().atMost(SOON).until(() -> cluster.log("n3").status().voting());
   }
 
-  /**
-   * Regression: it was sent again until its time was over, and kept all others of its node waiting.
-   */
+  /** Regression: the append was resent until it timed out, and blocked its node's other appends. */
   @Test
   void shouldReportSequenceErrorsForAppendsAboveTheLeadersInFlightLimit() {
-    // given: each leader but n3 has room for less than one such append
+    // given: the leader is n1 or n2, whose in-flight limit is smaller than one append from n3
     LogOptions small =
         TestCluster.calm()
             .maxPayloadBytes(1_024)

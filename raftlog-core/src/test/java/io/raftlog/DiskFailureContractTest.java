@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** What callers are told when disks fail, hang, lose what was not synced, or are replaced. */
+/** Tests the outcome of calls when disks fail, hang, lose unsynced writes or are replaced. */
 @Execution(ExecutionMode.CONCURRENT)
 class DiskFailureContractTest {
   private TestCluster cluster = TestCluster.started(3);
@@ -40,10 +40,7 @@ class DiskFailureContractTest {
     cluster = TestCluster.started(3, options);
   }
 
-  /**
-   * Regression: what was thrown when the failure was to be told ended the thread of all of its
-   * logs.
-   */
+  /** Regression: an exception while reporting the failure killed the event loop of all logs. */
   @Test
   void shouldStopEvenIfTheFailureCannotBeDescribed() {
     // given
@@ -55,7 +52,7 @@ class DiskFailureContractTest {
                 new IllegalStateException() {
                   @Override
                   public String getMessage() {
-                    throw this; // from then on there is nothing else to tell
+                    throw this; // describing the new exception fails in the same way
                   }
                 });
     // when, then
@@ -65,7 +62,7 @@ class DiskFailureContractTest {
     cluster.stop(failed);
   }
 
-  /** Regression: it ended the thread of all of the node's logs, and no future was completed. */
+  /** Regression: the exception killed the event loop of all logs, and no future completed. */
   @Test
   @DisplayName("a storage written in another language may throw what its methods do not declare")
   @Timeout(60)
@@ -83,15 +80,15 @@ class DiskFailureContractTest {
 
   @Test
   void shouldStopOnlyTheReplicaWhoseDiskFails() {
-    // given: on the leader, the hardest case; it must be the append that its disk fails with, not
-    // the vote of an election
+    // given: the leader's disk fails, which is the hardest case. A long election timeout ensures
+    // that the failing write is the append, rather than a vote
     restart(TestCluster.CALM);
     String failed = cluster.awaitLeader();
     get(cluster.log(failed).append("p", 0, bytes("0")));
     cluster.stored(failed).failWrites(() -> new StorageException("No space left on device", null));
     // when
     CompletableFuture<AppendResult> inFlight = cluster.log(failed).append("p", 1, bytes("1"));
-    // then: it may have reached another node, and repeating it there tells
+    // then: the outcome is unknown, and a retry on another node resolves it
     assertThat(failure(inFlight, LogFailedException.class).fate())
         .isEqualTo(RaftLogException.Fate.UNKNOWN);
     LogStatus status = cluster.log(failed).status();
@@ -101,7 +98,7 @@ class DiskFailureContractTest {
     cluster.awaitLeader(others);
     assertThat(get(cluster.log(others.get(0)).append("p", 1, bytes("1"))).offset()).isEqualTo(1);
     assertAppended(2, get(cluster.log(others.get(1)).append("p", 2, bytes("2"))));
-    // and: later calls are refused at once, with the reason
+    // and: later calls are rejected immediately, with the reason
     LogFailedException refusal =
         failure(cluster.log(failed).append("p", 3, bytes("3")), LogFailedException.class);
     assertThat(refusal.fate()).isEqualTo(RaftLogException.Fate.NOT_APPENDED);
@@ -129,7 +126,7 @@ class DiskFailureContractTest {
 
   @Test
   void shouldAcknowledgeNothingThatAMajorityHasNotSynced() {
-    // given: both followers take writes and never sync
+    // given: both followers accept writes but never sync them
     String leader = cluster.awaitLeader();
     cluster.others(leader).forEach(id -> cluster.stored(id).hang());
     // when
@@ -139,7 +136,7 @@ class DiskFailureContractTest {
         .during(Duration.ofMillis(300))
         .atMost(SOON)
         .until(() -> !append.isDone() && get(cluster.log(leader).read(0)).records().isEmpty());
-    // when: one of them
+    // when: one follower syncs
     cluster.stored(cluster.other(leader)).resume();
     // then
     assertThat(get(append).offset()).isZero();
@@ -147,7 +144,7 @@ class DiskFailureContractTest {
 
   @Test
   void shouldNotWaitForTheLeadersOwnDisk() {
-    // given: the others are a majority
+    // given: the leader's disk hangs, but the followers form a majority
     String leader = cluster.awaitLeader();
     cluster.stored(leader).hang();
     // when, then
@@ -228,20 +225,22 @@ class DiskFailureContractTest {
     cluster.wipe("n3");
     // when
     cluster.start("n3");
-    // then: it is brought up to date, and votes again
+    // then: n3 catches up and votes again
     await().atMost(SOON).until(() -> cluster.log("n3").status().voting());
-    // and: those that will be left have all of the change. A node votes as soon as it has heard of
-    // it, and until it is settled the majority that it was made with is needed too.
+    // and: n2 and n3 have stored the whole membership change. n3 votes as soon as it sees the joint
+    // membership, which still needs a majority of the old voters too
     await().atMost(SOON).until(() -> storedMemberships("n2") == 3 && storedMemberships("n3") == 3);
     cluster.awaitLevel();
     assertThat(cluster.readAll("n3")).containsExactly("p:0=0");
-    // and: counts, with one of the others gone
+    // and: n3 counts toward the quorum when n1 stops
     cluster.stop("n1");
     cluster.awaitLeader();
     assertAppended(1, get(cluster.log("n3").append("p", 1, bytes("1"))));
   }
 
-  /** The first one, the change, and the settled one, when a node was re-admitted. */
+  /**
+   * Counts stored membership entries. After a readmission there are three: initial, joint, final.
+   */
   private long storedMemberships(String id) {
     return cluster.stored(id).entries().stream()
         .filter(entry -> EntryLayout.header(entry.bytes()).kind() == EntryKind.MEMBERSHIP)
@@ -250,7 +249,7 @@ class DiskFailureContractTest {
 
   @Test
   void shouldNotBootstrapAnEmptyLogFromAMajorityOfReplacedDisks() {
-    // given: what n3 has must not be forgotten because two others have nothing
+    // given: two wiped disks, which must not cause n3's records to be discarded
     get(cluster.log("n1").append("p", 0, bytes("0")));
     cluster.awaitLevel();
     cluster.members().forEach(cluster::stop);
@@ -273,7 +272,8 @@ class DiskFailureContractTest {
 
   @Test
   void shouldDistinguishAnUnreadableDiskFromACorruptedOne() {
-    // given: entries that a start must read. After an orderly stop, a checkpoint may cover all
+    // given: entries that startup must read. Kill the node, because a graceful stop may write a
+    // checkpoint that covers all entries
     get(cluster.log("n1").append("p", 0, bytes("0")));
     await().atMost(SOON).until(() -> !cluster.stored("n2").entries().isEmpty());
     cluster.kill("n2");
@@ -282,7 +282,7 @@ class DiskFailureContractTest {
             new StorageException("Input/output error", null),
             StorageException.corrupted("block checksum mismatch", null))) {
       cluster.stored("n2").failReads(failed);
-      // when, then: the message does not advise to discard what a healthy disk may still hold
+      // when, then: an I/O error is not reported as corruption, which would suggest wiping the disk
       assertThatThrownBy(() -> cluster.start("n2"))
           .isInstanceOfSatisfying(
               NodeStartException.class,
@@ -300,7 +300,7 @@ class DiskFailureContractTest {
     // given
     get(cluster.log("n1").append("p", 0, bytes("0")));
     cluster.stop("n2");
-    // when: any bit of the term, the vote or the formation
+    // when: a bit of the stored term, vote or formation id is flipped
     for (int bit = 0; bit < cluster.stored("n2").hardStateBits(); bit += 13) {
       cluster.stored("n2").flipHardState(bit);
       // then

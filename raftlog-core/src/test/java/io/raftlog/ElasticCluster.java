@@ -22,18 +22,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Nodes in memory that come and go. A restart keeps a node's storage and its first configuration.
+ * An in-memory cluster whose members can be added and removed. A restarted node keeps its storage
+ * and its original member list.
  */
 final class ElasticCluster implements AutoCloseable {
   final MemoryNetwork network = new MemoryNetwork();
 
-  /** The builder's logs of the nodes that start from now on. */
+  /** The statically configured logs of nodes that are started from now on. */
   List<String> logs = List.of(TestCluster.LOG);
 
-  /** Whether the nodes that start from now on take their transport for a real network. */
+  /** Whether nodes that are started from now on treat their transport as a real network. */
   boolean isNetwork;
 
-  /** The nodes that lead only if they must, from their next start on. */
+  /** The nodes that are configured with {@code leadsOnlyIfItMust} at their next start. */
   Set<String> reluctant = Set.of();
 
   private final Map<String, MemoryStorage> storages = new HashMap<>();
@@ -55,7 +56,7 @@ final class ElasticCluster implements AutoCloseable {
     return start(id);
   }
 
-  /** Starts a cluster of one from a backup. */
+  /** Starts a single-node cluster from a log backup. */
   void startImported(String id, Path backup) throws IOException {
     MemoryStorage storage = new MemoryStorage();
     LogBackup.importInto(storage, "test", id, backup);
@@ -82,7 +83,7 @@ final class ElasticCluster implements AutoCloseable {
     return start(id);
   }
 
-  /** The storage of a stopped node, for one use. */
+  /** Returns a new handle to a stopped node's storage, which can be opened once. */
   MemoryStorage storage(String id) {
     return storages.get(id).reopened();
   }
@@ -122,7 +123,7 @@ final class ElasticCluster implements AutoCloseable {
     RaftLogClient client = clients.remove(id);
     if (client != null) {
       client.close();
-      // The member has to pass on that the client's consumers have left.
+      // Wait until the member has reported the departure of the client's consumers.
       soon(
           () ->
               log(id).consumers().stream().noneMatch(status -> status.node().equals(client.id())));

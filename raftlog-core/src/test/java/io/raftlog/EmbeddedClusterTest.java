@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Real nodes with their threads, in memory: the shortest path through everything. */
+/** End-to-end smoke tests of real nodes on the in-memory transport and storage. */
 class EmbeddedClusterTest {
   private final MemoryNetwork network = new MemoryNetwork();
   private final Map<String, MemoryStorage> storages = new LinkedHashMap<>();

@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Producers that are idle for longer than the expiry. */
+/** Tests producers that are idle for longer than {@code producerExpiry}. */
 @Execution(ExecutionMode.CONCURRENT)
 class ExpiryContractTest {
   /**
-   * The expiry is so long that nothing that is in use expires while a busy machine stalls. A log's
-   * time stands still without a leader, so the elections are slower than elsewhere.
+   * The expiry is long enough that an active producer survives a stall of a busy host. The long
+   * election timeout avoids elections, during which log time would stand still.
    */
   private static final LogOptions EXPIRING =
       TestCluster.calm()
@@ -41,7 +41,7 @@ class ExpiryContractTest {
 
   @Test
   void shouldExpireIdleProducersOnAllNodesUnlessTheyAreOpen() {
-    // given: an expiry that passes while others append
+    // given: a closed producer, an open producer and a plain id, which all stay idle
     Producer idle = repeated(() -> cluster.log("n1").producer("idle"));
     get(idle.append(bytes("0")));
     idle.close();
@@ -55,7 +55,7 @@ class ExpiryContractTest {
     while (System.nanoTime() - end < 0) {
       get(busy.append(bytes("" + count++)));
     }
-    // then: unknown is refused, never accepted
+    // then: the expired ids are rejected as unknown, but the open producers still work
     for (String id : cluster.members()) {
       failure(cluster.log(id).append("raw", 1, bytes("1")), UnknownProducerException.class);
       failure(cluster.log(id).append("idle", 1, bytes("1")), UnknownProducerException.class);
@@ -70,7 +70,7 @@ class ExpiryContractTest {
   @Test
   @Tag("slow")
   void shouldReregisterAProducerThatExpiredWhileTheLogWasIdle() {
-    // given: a registration that has expired by the clock, and no entry since that says so
+    // given: registrations that are past their expiry, but no later entry has recorded the time
     String leader = cluster.awaitLeader();
     for (String id : cluster.members()) {
       try (Producer producer = repeated(() -> cluster.log(id).producer("at " + id))) {
@@ -90,7 +90,7 @@ class ExpiryContractTest {
 
   @Test
   void shouldBeginAgainAfterAnExpiryWhileNobodyAppended() {
-    // given: producers without a handle that have expired by the clock, and no entry since
+    // given: plain ids that are past their expiry, but no later entry has recorded the time
     cluster.awaitLeader();
     for (String id : cluster.members()) {
       repeated(() -> cluster.log(id).append("at " + id, 0, bytes("before")));
@@ -100,10 +100,10 @@ class ExpiryContractTest {
     for (String id : cluster.members()) {
       RaftLog log = cluster.log(id);
       failure(log.append("at " + id, 2, bytes("next")), UnknownProducerException.class);
-      // when: it does as it is told
+      // when: the producer restarts at sequence 0, as the exception advises
       AppendResult first = get(log.append("at " + id, 0, bytes("before")));
       AppendResult second = get(log.append("at " + id, 1, bytes("after")));
-      // then: that is in the log, and not what was there before
+      // then: the records are appended, rather than treated as duplicates of the old records
       assertThat(first.outcome()).isEqualTo(Outcome.APPENDED);
       assertThat(second.outcome()).isEqualTo(Outcome.APPENDED);
       assertThat(second.offset()).isGreaterThan(first.offset());

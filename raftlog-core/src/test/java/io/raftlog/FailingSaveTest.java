@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** A {@code save} that throws or hangs. */
+/** Tests a state machine whose {@code save} throws or hangs. */
 @Execution(ExecutionMode.CONCURRENT)
 class FailingSaveTest {
   private static final int LINES = 10;

@@ -21,13 +21,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** What callers are told when leaders are lost with appends in flight. */
+/** Tests the outcome of in-flight appends when leaders crash or are partitioned. */
 @Execution(ExecutionMode.CONCURRENT)
 class FailureContractTest {
-  /** More than fits into a few batches, with some in every state when something happens. */
+  /** Enough appends for several batches, so that a failure hits appends at every stage. */
   private static final int COUNT = 2000;
 
-  /** Of 1,000 bytes; twice as many are more than a leader with little room takes. */
+  /**
+   * The number of 1,000-byte appends per node. Two nodes together exceed a 100 kB in-flight limit.
+   */
   private static final int LARGE = 90;
 
   private TestCluster cluster = TestCluster.started(3);
@@ -60,7 +62,7 @@ class FailureContractTest {
 
   @Test
   void shouldResolveAppendsInFlightOnALostLeader() {
-    // given: the leader's own appends go out, and it is cut off among them
+    // given: the leader is partitioned while its own appends are in flight
     String old = cluster.awaitLeader();
     List<CompletableFuture<AppendResult>> appends = appendMany(old, COUNT / 2);
     await().atMost(SOON).until(() -> cluster.log(old).status().endOffset() > 0);
@@ -70,7 +72,7 @@ class FailureContractTest {
     get(cluster.log(now).append("elsewhere", 0, bytes("x")));
     // when
     cluster.network.heal();
-    // then: found out from the next leader
+    // then: the old leader learns each outcome from the new leader
     assertInOrder(old, appends);
     cluster.awaitLevel();
     for (String id : cluster.members()) {
@@ -104,7 +106,7 @@ class FailureContractTest {
 
   @Test
   void shouldReportThatNothingWasAppendedWhenNoLeaderWasReached() {
-    // given: two of three are gone, and the third knows it
+    // given: two of three nodes are stopped, and the third has stepped down
     restart(TestCluster.fast().appendTimeout(Duration.ofMillis(700)).build());
     String survivor = cluster.awaitLeader();
     List<String> others = cluster.others(survivor);
@@ -118,7 +120,7 @@ class FailureContractTest {
     assertThat(failure(append, NoLeaderException.class).fate())
         .isEqualTo(RaftLogException.Fate.NOT_APPENDED);
     failure(list, NoLeaderException.class);
-    // and it is never in the log; who appends now has more time
+    // and the records never appear; the restarted nodes use a longer append timeout
     for (String id : others) {
       cluster.put(id, cluster.builder(id).log(TestCluster.LOG, TestCluster.FAST).start());
     }
@@ -130,7 +132,7 @@ class FailureContractTest {
 
   @Test
   void shouldReportThatTheOutcomeIsUnknownAndResolveItByARetry() {
-    // given: a leader that takes appends in and cannot commit them
+    // given: a leader that accepts appends but cannot commit them
     restart(TestCluster.calm().appendTimeout(Duration.ofMillis(500)).build());
     String old = cluster.awaitLeader();
     cluster.others(old).forEach(id -> cluster.stored(id).hang());
@@ -143,7 +145,7 @@ class FailureContractTest {
       assertThat(failure(append, AppendOutcomeUnknownException.class).fate())
           .isEqualTo(RaftLogException.Fate.UNKNOWN);
     }
-    // then: the same sequence, for as long as one likes, on any node
+    // then: retrying the same sequence is safe, repeatedly and on any node
     failure(
         cluster.log(follower).append("local", 0, bytes("x")), AppendOutcomeUnknownException.class);
     cluster.others(old).forEach(id -> cluster.stored(id).resume());
@@ -157,7 +159,7 @@ class FailureContractTest {
 
   @Test
   void shouldAppendOnceWhenRetryingALostAppendWithAnUnknownOutcome() {
-    // given: an isolated leader's append is replaced by the others
+    // given: a new leader overwrites the partitioned leader's uncommitted append
     restart(TestCluster.calm().appendTimeout(Duration.ofMillis(500)).build());
     String old = cluster.awaitLeader();
     CompletableFuture<AppendResult> lost = cluster.appendOnlyTo(old, "p", 0, bytes("x"));
@@ -177,7 +179,7 @@ class FailureContractTest {
 
   @Test
   void shouldRefuseAGapOnlyAsALeaderThatAQuorumHasConfirmed() {
-    // given: a deposed leader that does not know it; the others have what it misses
+    // given: a partitioned leader gets sequence 2, and misses sequence 1 on the new leader
     String old = cluster.awaitLeader();
     get(cluster.log(old).append("p", 0, bytes("0")));
     cluster.network.isolate(old);
@@ -187,17 +189,17 @@ class FailureContractTest {
     // when
     assertThat(two).isNotDone();
     cluster.network.heal();
-    // then: it was no gap
+    // then: sequence 2 is appended, because only the stale leader saw a gap
     assertAppended(2, get(two));
   }
 
   @Test
   void shouldContinueWhenTwoNodesAreConnectedOnlyThroughTheThird() {
-    // given: the leader and a follower are cut apart
+    // given: the link between the leader and one follower is down
     String leader = cluster.awaitLeader();
     String cutOff = cluster.other(leader);
     cluster.network.cutBoth(leader, cutOff);
-    // when, then: each node serves that can reach the present leader
+    // when, then: appends succeed on the node that can reach both
     String bridge =
         cluster.others(leader).stream().filter(id -> !id.equals(cutOff)).toList().get(0);
     for (int i = 0; i < 20; i++) {
@@ -213,7 +215,7 @@ class FailureContractTest {
     // given
     String deaf = cluster.awaitLeader();
     cluster.others(deaf).forEach(id -> cluster.network.cut(id, deaf));
-    // when: it notices that no follower answers, and others lead
+    // when: the leader steps down for lack of responses, and another node is elected
     String now = cluster.awaitLeader(cluster.others(deaf));
     // then
     assertAppended(0, get(cluster.log(now).append("p", 0, bytes("x"))));
@@ -249,7 +251,7 @@ class FailureContractTest {
 
   @Test
   void shouldNotFloodALeaderThatHasNoCapacity() {
-    // given: the leader may have little uncommitted, and commits nothing
+    // given: the leader has a small in-flight limit and cannot commit
     LogOptions small =
         TestCluster.calm()
             .maxPayloadBytes(1000)
@@ -261,7 +263,7 @@ class FailureContractTest {
     String follower = cluster.other(leader);
     cluster.others(leader).forEach(id -> cluster.stored(id).hang());
     List<CompletableFuture<AppendResult>> appends = new ArrayList<>(appendLarge(leader));
-    // half of its room is for what others forward, which is more than that too
+    // Forwarded appends may use half of that limit, and the follower sends more than half.
     await().atMost(SOON).until(() -> recordsStored(leader) > LARGE / 2);
     appends.addAll(appendLarge(follower));
     await().atMost(SOON).until(() -> recordsStored(leader) > LARGE);
@@ -271,7 +273,7 @@ class FailureContractTest {
     await().pollDelay(Duration.ofSeconds(2)).atMost(SOON).until(() -> true);
     double seconds = (System.nanoTime() - start) / 1e9;
     double perSecond = (cluster.network.bytes() - before) / seconds;
-    // then: it does not send all of it again each time that it is refused
+    // then: the follower does not resend everything after each rejection
     assertThat(perSecond).isLessThan(1_000_000);
     cluster.others(leader).forEach(id -> cluster.stored(id).resume());
     appends.forEach(append -> assertThat(get(append).offset()).isNotNegative());
@@ -336,7 +338,7 @@ class FailureContractTest {
     return append.whenComplete((result, thrown) -> count.incrementAndGet());
   }
 
-  /** Every append succeeded, at increasing offsets, once, and is there. */
+  /** Asserts that every append succeeded at an increasing offset and can be read there. */
   private void assertInOrder(String id, List<CompletableFuture<AppendResult>> appends) {
     long last = -1;
     for (int i = 0; i < appends.size(); i++) {

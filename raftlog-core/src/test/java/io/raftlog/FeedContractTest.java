@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Listeners for records and statuses, the formation id, and the log's end. */
+/** Tests record and status listeners, and that nodes agree on the formation id and end offset. */
 class FeedContractTest {
   private final TestCluster cluster = TestCluster.started(3);
   private final RaftLog log = cluster.log("n1");

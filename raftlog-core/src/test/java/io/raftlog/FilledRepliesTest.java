@@ -19,7 +19,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A client reads one slice of a stored backlog, for which its member continues the scan. */
+/**
+ * Tests a client that reads one slice of a backlog from disk. The member filters out the other
+ * slices, and keeps scanning to fill its reply.
+ */
 @Tag("slow")
 class FilledRepliesTest {
   private static final int SLICES = 8;
@@ -44,7 +47,7 @@ class FilledRepliesTest {
     cluster.close();
   }
 
-  /** Appends one entry. Records without a key belong to the slices in turn. */
+  /** Appends one entry. Records without a key are assigned to slices round-robin. */
   private void append(int records, int bytes) {
     int first = payloads.size();
     for (int i = 0; i < records; i++) {
@@ -65,7 +68,7 @@ class FilledRepliesTest {
     return client.backend().read(offset, options, null, new SliceFilter(SLICES, Map.of(0, offset)));
   }
 
-  /** Returns the offset after a result, which must have exactly the slice's records before it. */
+  /** Asserts that a result holds exactly the records of slice 0, and returns its next offset. */
   private long check(long offset, ReadResult result) {
     assertThat(result.records())
         .map(LogRecord::offset)

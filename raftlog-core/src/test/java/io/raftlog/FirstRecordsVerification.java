@@ -3,8 +3,8 @@ package io.raftlog;
 import java.util.concurrent.Flow;
 
 /**
- * A log's publisher for the tests of Reactive Streams that need an end: the test completes, and
- * cancels, after a given number of records. {@link PublisherTckTest} runs it.
+ * Adapts a log's endless publisher to the Reactive Streams TCK tests that need completion, by
+ * completing after a given number of records. {@link PublisherTckTest} runs this class.
  */
 public final class FirstRecordsVerification extends PublisherVerification {
   @Override
@@ -18,7 +18,7 @@ public final class FirstRecordsVerification extends PublisherVerification {
     return Long.MAX_VALUE - 1;
   }
 
-  /** Passes on a given number of records. */
+  /** Forwards a given number of records, then cancels the subscription and signals completion. */
   private static final class First implements Flow.Subscriber<LogRecord> {
     private final Flow.Subscriber<? super LogRecord> subscriber;
     private Flow.Subscription subscription;

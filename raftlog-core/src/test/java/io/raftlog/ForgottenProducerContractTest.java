@@ -22,8 +22,8 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * A log that remembers two producers, and a node that has not come to the entry with which one of
- * them was forgotten.
+ * Tests deduplication when a lagging follower resends an append whose producer id the leader has
+ * since evicted. The producer table holds only two ids.
  */
 @Execution(ExecutionMode.CONCURRENT)
 class ForgottenProducerContractTest {
@@ -52,7 +52,7 @@ class ForgottenProducerContractTest {
 
   @Test
   void shouldDeduplicateAResendAfterItsProducerWasEvicted() throws Exception {
-    // given: the others store what the follower has sent, and the follower hears nothing of it
+    // given: the follower's append is committed without its knowledge, and p is then evicted
     cluster.network.cut(leader, follower);
     CompletableFuture<AppendResult> append = log(follower).append("p", 0, bytes("x"));
     await().atMost(SOON).until(() -> log(leader).status().endOffset() == 1);
@@ -66,7 +66,7 @@ class ForgottenProducerContractTest {
 
   @Test
   void shouldDeduplicateAResendAfterItsProducerHasStartedOver() {
-    // given: p has had two lives since
+    // given: after the follower's append, p is evicted and restarts at sequence 0
     get(log(leader).append("p", 0, bytes("0")));
     cluster.awaitLevel();
     cluster.network.cut(leader, follower);
@@ -102,7 +102,7 @@ class ForgottenProducerContractTest {
 
   @Test
   void shouldDeduplicateAResendToARestartedLeader() {
-    // given: the leader is made of what it had stored
+    // given: the leader has rebuilt its producer table from disk
     storeUnheardOf();
     cluster.stop(leader);
     cluster.stop(third);
@@ -127,7 +127,7 @@ class ForgottenProducerContractTest {
     assertThat(cluster.readAll(leader)).containsExactly("p:0=x", "q:0=", "r:0=");
   }
 
-  /** The follower, which is alone then, has sent an append of a producer that is forgotten. */
+  /** Commits an append of p from the follower, which receives no messages, and then evicts p. */
   private void storeUnheardOf() {
     cluster.network.cut(leader, follower);
     cluster.network.cut(third, follower);
@@ -147,7 +147,7 @@ class ForgottenProducerContractTest {
     // when
     AtomicInteger requests = countRequestsOfFollower(holding);
     CompletableFuture<AppendResult> again = log(follower).append("p", 0, bytes("x"));
-    // then: its outcome is known when the follower has the record
+    // then: the retry completes only when the follower has received the record
     await().atMost(SOON).until(() -> requests.get() > 1);
     assertThat(again).isNotDone();
     release();
@@ -166,12 +166,12 @@ class ForgottenProducerContractTest {
 
   @Test
   void shouldDeduplicateAResentRegistrationAfterItsProducerWasEvicted() {
-    // given: as with records
+    // given: the follower's registration is committed without its knowledge, and p is evicted
     CompletableFuture<Producer> producer = registerUnheardOf();
     forgetRegisteredP();
     // when
     followerSendsAgainWhatItDoesNotKnowOf();
-    // then: the handle is not fenced by another registration of its own
+    // then: the producer is unknown, rather than fenced by a copy of its own registration
     failure(get(producer).append(bytes("x")), UnknownProducerException.class);
   }
 
@@ -183,12 +183,12 @@ class ForgottenProducerContractTest {
     get(log(leader).append("p", 0, bytes("plain")));
     // when
     followerSendsAgainWhatItDoesNotKnowOf();
-    // then: nor does it take over
+    // then: the resent registration does not take over the id
     failure(get(producer).append(bytes("x")), UnknownProducerException.class);
     assertThat(get(log(leader).append("p", 1, bytes("plain"))).offset()).isEqualTo(3);
   }
 
-  /** The follower has asked for the producer, and hears nothing of its leader from then on. */
+  /** Registers p on the follower, and drops all later messages from the leader to that follower. */
   private CompletableFuture<Producer> registerUnheardOf() {
     long before = cluster.stored(third).lastIndex();
     AtomicBoolean asked = new AtomicBoolean();
@@ -207,7 +207,7 @@ class ForgottenProducerContractTest {
 
   @Test
   void shouldNotAppendLaterWhatWasRefusedBehindAProducerThatIsForgottenOnlyInPart() {
-    // given: p is being forgotten, with an entry that is not committed yet, nor the one behind it
+    // given: two uncommitted entries, the first of which evicts p
     get(log(leader).append("p", 0, bytes("")));
     get(log(leader).append("q", 0, bytes("")));
     cluster.awaitLevel();
@@ -219,8 +219,7 @@ class ForgottenProducerContractTest {
             from.value().equals(leader) && frame.bodyBytes() > 0 ? Fate.HOLD : Fate.DELIVER;
     cluster.network.rule(holdingEntries);
     appendAtLeader("r", 1);
-    // given: behind a request that is not answered, another with an append of p and one of q that
-    // has to be refused
+    // given: one unanswered request, then another with an append of p and a sequence gap of q
     AtomicInteger requests =
         countRequestsOfFollower(
             (from, to, frame) ->
@@ -262,7 +261,8 @@ class ForgottenProducerContractTest {
       for (int i = 0; i < 100; i++) {
         long before = one.stored("n1").lastIndex();
         get(log.append("plain " + i, 0, bytes("")));
-        if (i % 10 == 8 && i > 10) { // a quarter of the table is new: the renewal follows
+        // the open producer renews itself whenever a quarter of the table is new
+        if (i % 10 == 8 && i > 10) {
           await().atMost(SOON).until(() -> one.stored("n1").lastIndex() > before + 1);
         }
       }
@@ -272,7 +272,7 @@ class ForgottenProducerContractTest {
     }
   }
 
-  /** Two others register and append: plain ids would not evict it. */
+  /** Evicts the registered producer p by registering two others. Plain ids could not evict it. */
   private void forgetRegisteredP() {
     for (String id : List.of("q", "r")) {
       try (Producer other = get(log(leader).producer(id))) {
@@ -281,15 +281,15 @@ class ForgottenProducerContractTest {
     }
   }
 
-  /** Two others append. */
+  /** Evicts the plain id p by appending with two other ids. */
   private void forgetP() {
     get(log(leader).append("q", 0, bytes("")));
     get(log(leader).append("r", 0, bytes("")));
   }
 
   /**
-   * The follower hears of its leader before it hears of what has happened, sends again what has no
-   * outcome, is answered, and then hears the rest.
+   * Reconnects the follower but holds back its missing entries, so that it resends its pending
+   * appends. Releases the entries after the leader has handled the resend.
    */
   private void followerSendsAgainWhatItDoesNotKnowOf() {
     await().atMost(SOON).until(() -> log(follower).status().leader().isEmpty());
@@ -301,8 +301,8 @@ class ForgottenProducerContractTest {
   }
 
   /**
-   * Counts from here on. Once more is known of the follower's requests than one, the first one was
-   * answered, or its answer was waited for in vain.
+   * Installs {@code rule} and counts the follower's append requests. A second request implies that
+   * the first has been answered or has timed out.
    */
   private AtomicInteger countRequestsOfFollower(Rule rule) {
     AtomicInteger requests = new AtomicInteger();
@@ -322,7 +322,7 @@ class ForgottenProducerContractTest {
     await().atMost(SOON).until(() -> cluster.stored(leader).lastIndex() > before);
   }
 
-  /** From any node, since another may lead meanwhile. */
+  /** Holds back entries to a node from every sender, because the leader may change. */
   private static Rule holdingEntriesTo(String node) {
     return (from, to, frame) ->
         to.value().equals(node) && frame.bodyBytes() > 0 ? Fate.HOLD : Fate.DELIVER;

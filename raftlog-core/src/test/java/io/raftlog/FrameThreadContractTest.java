@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Nodes that are lent a thread by their transports, whatever becomes of what they ask of it. */
+/**
+ * Tests that a node makes progress whether its transport's frame thread runs, rejects or drops the
+ * node's tasks.
+ */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
 class FrameThreadContractTest {
@@ -48,7 +51,7 @@ class FrameThreadContractTest {
     cluster.put(id, cluster.builder(id).transport(transport).log(LOG, TestCluster.CALM).start());
   }
 
-  /** Appends on every node, one after the other and many at once, and reads everything back. */
+  /** Appends on every node, first sequentially and then pipelined, and reads everything back. */
   private void assertGoesOn() {
     cluster.awaitLeader();
     for (String id : cluster.members()) {

@@ -20,13 +20,19 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A state machine's log on full disks. Without a retention, only the tests begin snapshots. */
+/**
+ * Tests a state machine on full disks. The log has no retention, so snapshots are written only when
+ * a test requests them.
+ */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
 class FullDiskMachineTest {
   private static final int LINES = 20;
 
-  /** No election by accident: a new leader takes records until it knows of the exhausted disks. */
+  /**
+   * Uses a long election timeout to avoid accidental elections, because a new leader accepts
+   * records until it learns of the exhausted disks.
+   */
   private final MachineCluster cluster =
       new MachineCluster(
           3,
@@ -42,7 +48,7 @@ class FullDiskMachineTest {
     cluster.close();
   }
 
-  /** Submits a state of many parts, and returns the leader. */
+  /** Submits enough commands for a multi-part snapshot, and returns the leader. */
   private String submitLines() {
     nodes.running().forEach(id -> cluster.awaitPhase(id, StateStatus.Phase.RUNNING));
     for (int i = 0; i < LINES; i++) {

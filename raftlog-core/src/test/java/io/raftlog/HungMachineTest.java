@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Calls while the application's {@code apply} is slow, or does not return. */
+/** Tests calls to a state machine whose {@code apply} is slow or never returns. */
 @Execution(ExecutionMode.CONCURRENT)
 class HungMachineTest {
   private final MachineCluster cluster =
@@ -27,7 +27,7 @@ class HungMachineTest {
   private final Replicated<Ledger> machine = cluster.on("n1");
   private final Semaphore gate = new Semaphore(0);
 
-  /** Returns the answer of the command that hangs. */
+  /** Submits a command that blocks in {@code apply}, and returns its future. */
   private CompletableFuture<Answer> hang() {
     cluster.hook =
         (node, event) -> {
@@ -134,7 +134,7 @@ class HungMachineTest {
     assertThat(thrown(machine.submit(bytes("late")))).isInstanceOf(NodeClosedException.class);
     cluster.hook = (node, event) -> {};
     cluster.startMachine("n1");
-    gate.release(); // the old thread ends, and must leave the new machine alone
+    gate.release(); // the old thread exits, and must not affect the new state machine
     cluster.submit("n1", "next");
     cluster.assertLines("hang", "next");
   }

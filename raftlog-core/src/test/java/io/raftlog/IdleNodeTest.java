@@ -18,15 +18,15 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The processor time of a node whose subscribers, readers and producers wait for records. */
+/** Tests the CPU use of a node with idle subscribers, readers and producers. */
 @Tag("jdk")
 class IdleNodeTest {
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
   private static final ReadOptions PATIENT = ReadOptions.DEFAULT.withWaitFor(SOON.multipliedBy(3));
 
   /**
-   * On JDK 17 a thread that waits with a timeout on a LinkedTransferQueue may spin (JDK-8301341).
-   * It did so for ever with 3 to 15 subscribers.
+   * On JDK 17, a timed wait on a LinkedTransferQueue may spin (JDK-8301341). With 3 to 15
+   * subscribers, a thread used to spin forever.
    */
   @Test
   void shouldUseNoProcessorWhileItWaitsForRecords() {
@@ -48,7 +48,7 @@ class IdleNodeTest {
       long start = System.nanoTime();
       await().pollDelay(Duration.ofSeconds(1)).atMost(SOON).until(() -> true);
       long elapsed = System.nanoTime() - start;
-      // then: a thread that spins takes all the processor that the machine can give it
+      // then: no thread spins, which would use far more than 10% of a CPU
       assertThat(cpuNanos())
           .isNotEmpty()
           .allSatisfy(
@@ -60,7 +60,7 @@ class IdleNodeTest {
     }
   }
 
-  /** By name, of the node's threads. */
+  /** Returns the CPU time of each of the node's threads, by thread name. */
   private static Map<String, Long> cpuNanos() {
     Map<String, Long> nanos = new TreeMap<>();
     for (ThreadInfo thread : THREADS.getThreadInfo(THREADS.getAllThreadIds())) {

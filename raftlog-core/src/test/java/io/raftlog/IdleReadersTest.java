@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What thousands of readers cost that wait for a record. */
+/** Tests the CPU and heap use of thousands of readers that wait for a record. */
 @Tag("jdk")
 class IdleReadersTest {
   private static final int READERS = 10_000;
@@ -44,13 +44,13 @@ class IdleReadersTest {
       assertThat(reads).noneMatch(CompletableFuture::isDone);
       assertThat(share).isLessThan(0.1);
       assertThat(bytesEach).isLessThan(1024);
-      // and they are woken all at once
+      // and one record wakes all readers
       get(log.append("p", 0, bytes("x")));
       reads.forEach(read -> assertThat(get(read).records()).hasSize(1));
     }
   }
 
-  /** Of all nodes' threads. */
+  /** Returns the total CPU time of all raftlog threads. */
   static long cpuNanos() {
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     long sum = 0;

@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What many subscribers cost that have seen all there is. */
+/** Tests the thread, CPU and heap use of many subscribers that have caught up with the log. */
 @Tag("jdk")
 @Tag("slow")
 class IdleSubscribersTest {
@@ -32,7 +32,7 @@ class IdleSubscribersTest {
         subscribers.add(subscriber);
       }
       subscribers.forEach(subscriber -> subscriber.awaitCount(1));
-      // when: the threads that delivered have had nothing to do for a while
+      // when: the idle delivery threads have exited
       await().atMost(SOON).until(() -> deliveryThreads() == 0);
       // then
       long bytesEach = (IdleReadersTest.usedMemory() - memoryBefore) / SUBSCRIBERS;

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
 /**
- * The rows of the contract's Appending table about appends in flight, when frames are lost, late or
- * doubled. The elections are slow, so that no node loses the leader meanwhile.
+ * Tests in-flight appends when frames are lost, delayed or duplicated. A long election timeout
+ * keeps the leader stable.
  */
 @Tag("slow")
 class InFlightContractTest {
@@ -70,7 +70,7 @@ class InFlightContractTest {
 
   @Test
   void shouldJoinWhatIsInFlightAndAcknowledgeOnlyWhenItIsCommitted() {
-    // given: only the leader can make it durable
+    // given: an append that is durable only on the leader
     cluster.stored(follower).hang();
     cluster.stored(third).hang();
     CompletableFuture<AppendResult> original = appendedButNotCommitted(bytes("x"));
@@ -99,7 +99,7 @@ class InFlightContractTest {
     // when
     CompletableFuture<AppendResult> other = log(follower).append(p, 0, bytes("that"));
     CompletableFuture<AppendResult> same = log(third).append(p, 0, bytes("this"));
-    // then: nothing is told before it is sure
+    // then: no future completes until the original record is committed
     await()
         .during(Duration.ofMillis(300))
         .atMost(SOON)
@@ -120,7 +120,7 @@ class InFlightContractTest {
     // when
     CompletableFuture<AppendResult> again = log(follower).append(p, 0, bytes("x"));
     CompletableFuture<AppendResult> other = log(follower).append(p, 0, bytes("y"));
-    // then: it is told when a read there sees it
+    // then: the calls complete only when the record is readable on the follower
     await()
         .during(Duration.ofMillis(200))
         .atMost(SOON)
@@ -137,7 +137,7 @@ class InFlightContractTest {
 
   @Test
   void shouldNotAppendTheDelayedCopyOfARequestThatWasRefused() {
-    // given: the forwarded 5 is refused, and a copy of the frame is still under way
+    // given: forwarded sequence 5 is rejected, and a copy of its frame is still in flight
     get(log(follower).append(p, 0, bytes("0")));
     cluster.network.rule(
         (from, to, frame) ->
@@ -150,7 +150,7 @@ class InFlightContractTest {
     for (int i = 1; i < 5; i++) {
       get(log(follower).append(p, i, bytes("" + i)));
     }
-    // when: it would be next now
+    // when: the copy arrives, now that 5 is the expected sequence
     cluster.network.releaseHeld();
     // then
     AppendResult marker = get(log(follower).append(p + "marker", 0, bytes("")));
@@ -160,7 +160,7 @@ class InFlightContractTest {
 
   @Test
   void shouldNotAppendADelayedCopyAfterTheLeaderChangedThereAndBack() {
-    // given: as before, but the frame is released in a later term
+    // given: a copy of a rejected request is delayed until the same node leads in a later term
     get(log(follower).append(p, 0, bytes("0")));
     cluster.network.rule(
         (from, to, frame) ->
@@ -190,7 +190,7 @@ class InFlightContractTest {
 
   @Test
   void shouldReportAGapEvenIfTheFirstResponsesAreLost() throws Exception {
-    // given: the leader's answers do not arrive until it has made up its mind
+    // given: the leader's first responses with the rejection are lost
     get(log(follower).append(p, 0, bytes("0")));
     AtomicBoolean asked = new AtomicBoolean();
     AtomicInteger answers = new AtomicInteger();
@@ -207,15 +207,15 @@ class InFlightContractTest {
     await().atMost(SOON).until(() -> cluster.network.heldCount() >= 6);
     cluster.network.forgetHeld();
     cluster.network.heal();
-    // then: it is asked for again; no append waits for the deadline of 30 s
+    // then: the follower resends the request, well before the append timeout of 30 s
     Throwable told = gap.handle((result, thrown) -> thrown).get(15, TimeUnit.SECONDS);
     assertThat(told).isInstanceOf(SequenceGapException.class);
   }
 
-  /** More verdicts than fit into one message, and each message of the answer comes twice. */
+  /** The leader's response is too large for one message, and each of its messages arrives twice. */
   @Test
   void shouldReportOneOfTwoIdenticalCallsAsAppendedDespiteSplitAndDuplicateResponses() {
-    // given: a first request stays out, so that the next ones become one batch
+    // given: the first request is held back, so that the following appends form one batch
     AtomicBoolean first = new AtomicBoolean(true);
     cluster.network.rule(
         (from, to, frame) -> {
@@ -243,8 +243,8 @@ class InFlightContractTest {
 
   @Test
   void shouldSucceedAtTheDeadlineWhenTheRecordIsThereAndOnlyTheAnswerWasLost() {
-    // given: entries reach the follower, answers do not; the time is for all that is to happen
-    // before the deadline, and answers must not be found missing before it
+    // given: entries reach the follower, but responses do not. The append timeout is long enough
+    // for the steps below, but expires before the follower would resend
     LogOptions options =
         TestCluster.fast()
             .electionTimeout(Duration.ofSeconds(5))
@@ -264,7 +264,7 @@ class InFlightContractTest {
       await().atMost(SOON).until(() -> impatient.log(from).status().endOffset() == 1);
       get(impatient.log(from).append("q", 0, bytes("carries the commit index")));
       await().atMost(SOON).until(() -> impatient.log(to).status().endOffset() >= 1);
-      // then: a read here sees it, so it is known
+      // then: the append succeeds, because the record is readable on its node
       assertThat(get(append).offset()).isZero();
     } finally {
       impatient.close();
@@ -321,7 +321,7 @@ class InFlightContractTest {
                 : Fate.DELIVER);
   }
 
-  /** Only appends travel with a body from a follower to the leader. */
+  /** Detects forwarded appends, which are the only follower-to-leader frames with a body. */
   private boolean isForward(NodeId from, NodeId to, Frame frame) {
     return from.value().equals(follower) && to.value().equals(leader) && frame.bodyBytes() > 0;
   }

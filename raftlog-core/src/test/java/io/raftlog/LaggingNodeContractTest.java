@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** What a node may do to others that knows its leader, but has yet to catch up with the log. */
+/** Tests that a lagging node does not fence a producer or subscription until it has caught up. */
 @Execution(ExecutionMode.CONCURRENT)
 class LaggingNodeContractTest {
   private static final Duration A_WHILE = Duration.ofMillis(300);
@@ -35,7 +35,7 @@ class LaggingNodeContractTest {
     lagging = cluster.log(behind);
   }
 
-  /** It hears its leader's heartbeats, but no entries. */
+  /** Makes a follower lag by dropping its entries, but not its heartbeats. */
   private void lag() {
     cluster.awaitLevel();
     String behind = cluster.other(leading.status().leader().orElseThrow().value());
@@ -50,7 +50,9 @@ class LaggingNodeContractTest {
     cluster.close();
   }
 
-  /** Regression: the owner was fenced at once, and the new one of no use until it had caught up. */
+  /**
+   * Regression: the old owner was fenced immediately, while the new owner still had to catch up.
+   */
   @Test
   void shouldTakeNoSubscriptionOverBeforeItCanUseIt() {
     // given

@@ -17,7 +17,8 @@ final class Ledger implements StateMachine {
   private long alarm = NEVER;
 
   /**
-   * The hook gets each command after its effect, and "save" and "load" for each line of a snapshot.
+   * Creates a ledger that calls {@code hook} with each command after applying it, and with "save"
+   * or "load" for each line of a snapshot.
    */
   Ledger(Consumer<String> hook) {
     this.hook = hook;

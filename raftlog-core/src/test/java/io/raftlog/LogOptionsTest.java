@@ -8,7 +8,7 @@ class LogOptionsTest {
   private static final long MIB = 1 << 20;
 
   /**
-   * Regression: with 256 MiB of heap and callers who took all that was allowed, replicas stopped.
+   * Regression: with a 256 MiB heap, replicas stopped when callers used the full default limits.
    */
   @Test
   void shouldHaveDefaultsThatASmallHeapCanHold() {

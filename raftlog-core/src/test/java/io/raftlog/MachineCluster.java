@@ -20,7 +20,7 @@ import org.awaitility.Awaitility;
 final class MachineCluster implements AutoCloseable {
   final TestCluster nodes;
 
-  /** Gets the node's id and what its ledger does. */
+  /** Called with a node id and its ledger's event: a command, "save" or "load". */
   volatile BiConsumer<String, String> hook = (node, event) -> {};
 
   private final StateOptions options;
@@ -52,7 +52,7 @@ final class MachineCluster implements AutoCloseable {
     startMachine(id);
   }
 
-  /** Makes these nodes' ledgers, and no others, throw at a command, "save" or "load". */
+  /** Makes only the given nodes' ledgers throw at an event: a command, "save" or "load". */
   void throwAt(String event, String... ids) {
     hook =
         (node, seen) -> {

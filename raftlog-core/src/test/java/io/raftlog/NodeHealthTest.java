@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** The two questions of an orchestrator: is the node alive, is it ready. */
+/** Tests the liveness and readiness checks that an orchestrator such as Kubernetes uses. */
 @Execution(ExecutionMode.CONCURRENT)
 class NodeHealthTest {
   private final TestCluster cluster = TestCluster.of(3, TestCluster.CALM);
@@ -29,7 +29,9 @@ class NodeHealthTest {
         .until(() -> cluster.running().stream().allMatch(id -> cluster.node(id).isReady()));
   }
 
-  /** All nodes may be ready while one of several logs is not formed yet. */
+  /**
+   * Waits for one log on all nodes, because a node can be ready before that log has bootstrapped.
+   */
   private void awaitReady(String log) {
     for (String id : cluster.running()) {
       await().atMost(SOON).until(() -> cluster.node(id).log(log).status().isReady());
@@ -64,7 +66,7 @@ class NodeHealthTest {
     // when
     cluster.stop("n2");
     cluster.stop("n3");
-    // then: a restart would not bring the others back
+    // then: n1 is unready but alive, because restarting it would not restore the quorum
     await().atMost(SOON).until(() -> !cluster.node("n1").isReady());
     assertThat(cluster.node("n1").isAlive()).isTrue();
   }
@@ -95,7 +97,7 @@ class NodeHealthTest {
             .start());
   }
 
-  /** A rolling update stops the next node only when this one is ready. */
+  /** A rolling update would stall otherwise, because it waits for each node to become ready. */
   @Test
   void shouldBeReadyWhileALogIsAddedNodeByNode() {
     // given

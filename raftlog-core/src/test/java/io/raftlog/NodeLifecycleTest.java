@@ -34,11 +34,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Starting and closing nodes, in good order and in the middle of everything. */
+/** Tests starting and closing nodes, including with calls in flight. */
 @Tag("slow")
 class NodeLifecycleTest {
 
-  /** A read that waits, so that what follows it runs where the node completes futures. */
+  /** A long poll, which ensures that dependent callbacks run on the node's callback thread. */
   private static final ReadOptions PATIENT = ReadOptions.DEFAULT.withWaitFor(SOON.multipliedBy(3));
 
   private final TestCluster cluster = TestCluster.of(3, TestCluster.FAST);
@@ -75,7 +75,7 @@ class NodeLifecycleTest {
   void shouldReportWhatBootstrapIsWaitingFor() {
     LogOptions impatient = TestCluster.fast().appendTimeout(Duration.ofSeconds(1)).build();
     try (TestCluster cluster = TestCluster.of(3, impatient)) {
-      // given: one of three was not started yet
+      // given: one of three nodes has not started yet
       cluster.start("n1");
       cluster.start("n2");
       // when, then
@@ -115,7 +115,7 @@ class NodeLifecycleTest {
         .hasMessageContaining("heartbeat interval");
   }
 
-  /** Regression: from 2^61 on four times as much was negative, and no append was taken. */
+  /** Regression: four times the limit overflowed from 2^61 upward, so no append was accepted. */
   @Test
   void shouldAcceptTheMaximumInFlightBytesAndRejectMore() {
     long most = 1L << 40;
@@ -141,7 +141,7 @@ class NodeLifecycleTest {
       Thread other = new Thread(node::close, "test-other-closer");
       other.start();
       node.close();
-      // then: it can be opened again at once
+      // then: the node can be restarted immediately
       cluster.start("n1");
       cluster.stop("n1");
       other.join();
@@ -168,7 +168,7 @@ class NodeLifecycleTest {
       long start = System.nanoTime();
       calm.stop(leader);
       calm.awaitLeader();
-      // then: before an election was due
+      // then: there is a new leader before the election timeout
       assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(electionTimeout);
       assertAppended(0, get(calm.log(calm.other(leader)).append("p", 0, bytes("x"))));
     }
@@ -223,7 +223,7 @@ class NodeLifecycleTest {
     // then
     futures.forEach(future -> failure(future, RaftLogException.class));
     await().atMost(SOON).until(() -> outcomes.get() == 2000);
-    // and: later calls
+    // and: later calls are rejected
     assertThat(failure(log.append("p", 0, bytes("x")), NodeClosedException.class).fate())
         .isEqualTo(RaftLogException.Fate.NOT_APPENDED);
     failure(log.read(0), NodeClosedException.class);
@@ -231,10 +231,10 @@ class NodeLifecycleTest {
     assertThat(log.status().role()).isEqualTo(LogStatus.Role.CLOSED);
   }
 
-  /** Regression: close returned while they waited for the one before them to be told. */
+  /** Regression: close() returned while futures were still queued behind a slow callback. */
   @Test
   void shouldCompleteAllFuturesBeforeCloseReturnsDespiteASlowCallback() {
-    // given: no majority can commit an append, and a callback that takes its time
+    // given: appends that cannot be committed, the first of which has a slow callback
     cluster.startAll();
     String leader = cluster.awaitLeader();
     cluster.others(leader).forEach(id -> cluster.network.isolate(id));
@@ -253,8 +253,8 @@ class NodeLifecycleTest {
   }
 
   /**
-   * Regression: reads that waited for a thread went on after close, found the executor shut down,
-   * and completed elsewhere.
+   * Regression: queued disk reads outlived close(), found the executor shut down, and completed on
+   * a foreign thread.
    */
   @Test
   void shouldHaveEndedReadsOfTheStorageWhenClosed() {
@@ -341,7 +341,7 @@ class NodeLifecycleTest {
     assertThat(returned.getCount()).isOne();
     // when
     cluster.stop("n1");
-    // then: also for one that asks later
+    // then: the waiting call returns, and so does a later call
     assertThat(returned.await(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
     node.awaitClosed();
   }
@@ -378,7 +378,7 @@ class NodeLifecycleTest {
     CountDownLatch gate = new CountDownLatch(1);
     var unused = cluster.log("n1").read(0, PATIENT).thenRun(() -> awaitGate(gate));
     assertAppended(0, get(cluster.log("n2").append("p", 0, bytes("0"))));
-    // when, then: others are not held up, and the blocked node goes on replicating
+    // when, then: other nodes are not delayed, and the blocked node keeps replicating
     for (int i = 1; i < 20; i++) {
       assertThat(get(cluster.log("n2").append("p", i, bytes("" + i))).offset()).isEqualTo(i);
     }
@@ -430,9 +430,7 @@ class NodeLifecycleTest {
     assertAppended(0, get(cluster.log("n1").append("p", 0, bytes("x"))));
   }
 
-  /**
-   * Regression: the second one closed what it could not open, and with it what the first one used.
-   */
+  /** Regression: the second node's failed start closed the first node's storage and transport. */
   @Test
   void shouldLeaveANodeItsStorageAndTransportWhenAnotherIsGivenThemToo() {
     // given
@@ -485,7 +483,7 @@ class NodeLifecycleTest {
       for (int i = 0; i < 200; i++) {
         assertAppended(i, get(single.log("n1").append("p", i, bytes("" + i))));
       }
-      // then: no append waits for a heartbeat, of which 200 take 200 seconds
+      // then: waiting for a heartbeat at each append would have taken 200 seconds
       assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(100));
     }
   }

@@ -13,7 +13,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What observers are told, and that they cannot harm a node. */
+/** Tests the events that observers receive, and that a failing observer cannot harm the node. */
 class ObserverContractTest {
   private final TestCluster cluster = TestCluster.started(3);
   private final RaftLogNode node = cluster.node("n1");

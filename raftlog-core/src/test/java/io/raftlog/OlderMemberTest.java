@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** A member goes back to a version that is too old for entries that it lacks. */
+/** Tests a cluster in which a member is downgraded to a lower feature level. */
 @Execution(ExecutionMode.CONCURRENT)
 class OlderMemberTest {
   private volatile String older = "";
@@ -158,7 +158,7 @@ class OlderMemberTest {
     cluster.put(id, cluster.builder(id).transport(transport).log(LOG, TestCluster.CALM).start());
   }
 
-  /** Gives the older member's messages its level, and drops the entries that it would get. */
+  /** Simulates an older member: lowers the level in its messages, and drops entries sent to it. */
   private final class Versioned implements Transport {
     private final WireCodec codec = new WireCodec();
     private final String id;

@@ -16,19 +16,20 @@ import org.junit.jupiter.api.extension.BeforeTestExecutionCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Runs a class of contract tests on clients: {@link TestCluster#log} then returns the log of a
- * client that only this member serves. A JVM runs one class at a time.
+ * A JUnit extension that reruns a contract test class through clients. {@link TestCluster#log} then
+ * returns the log of a client that is connected only to the given member. The switch is static, so
+ * a JVM must run one test class at a time.
  */
 final class OnClients implements BeforeAllCallback, AfterAllCallback, BeforeTestExecutionCallback {
-  /** Marks a test of something that is different on a client. */
+  /** Skips a test on clients, because clients behave differently. */
   @java.lang.annotation.Retention(RetentionPolicy.RUNTIME)
   @Target(ElementType.METHOD)
   @interface MembersOnly {
-    /** What is different. */
+    /** Explains how clients differ. */
     String value();
   }
 
-  /** Tests arrange a cluster with these, so they stay the member's. */
+  /** The methods that still go to the member, because tests use them to set up the cluster. */
   private static final Set<String> OF_MEMBER =
       Set.of("status", "transferLeadership", "changeRetention", "consumers");
 
@@ -38,7 +39,7 @@ final class OnClients implements BeforeAllCallback, AfterAllCallback, BeforeTest
     return IS_ON.get();
   }
 
-  /** Lets a node serve a client of the same name. */
+  /** Starts a client that has the node's id and connects only to that node. */
   static RaftLogClient clientOf(RaftLogNode node) {
     MemoryNetwork network = new MemoryNetwork();
     node.serveClients(
@@ -78,7 +79,10 @@ final class OnClients implements BeforeAllCallback, AfterAllCallback, BeforeTest
     IS_ON.set(false);
   }
 
-  /** Not a condition: the cluster in a field of a disabled test would never be closed. */
+  /**
+   * Aborts members-only tests. An ExecutionCondition would skip their teardown, and leak a cluster
+   * that a field initializer has started.
+   */
   @Override
   public void beforeTestExecution(ExtensionContext context) {
     MembersOnly only = context.getRequiredTestMethod().getAnnotation(MembersOnly.class);

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Lost disks, outdated lists and releases form no second cluster, and stop no healthy node. */
+/**
+ * Tests that wiped disks, outdated member lists and configuration changes neither cause a split
+ * brain nor stop a healthy node.
+ */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
 class OneClusterTest {

@@ -16,13 +16,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Callers who append until they are refused. */
+/** Tests that a node that floods the leader with appends cannot starve the other nodes. */
 @Execution(ExecutionMode.CONCURRENT)
 class OverloadContractTest {
   private static final int PAYLOAD = 10_000;
   private static final int MAX_BYTES = 1 << 20;
 
-  /** Longer than what is refused waits before it is sent again. */
+  /** Longer than the backoff before a rejected append is resent. */
   private static final Duration STILL = Duration.ofMillis(500);
 
   private final TestCluster cluster =
@@ -39,7 +39,7 @@ class OverloadContractTest {
     cluster.close();
   }
 
-  /** Appends on a node until it takes no more. */
+  /** Appends on a node until it signals backpressure, and returns the accepted appends. */
   private List<CompletableFuture<AppendResult>> flood(String node) {
     List<CompletableFuture<AppendResult>> taken = new ArrayList<>();
     CompletableFuture<AppendResult> next = cluster.log(node).append(node, 0, new byte[PAYLOAD]);
@@ -51,7 +51,7 @@ class OverloadContractTest {
     return taken;
   }
 
-  /** Regression: with busy callers on the leader's node, others' appends had 3 % of theirs. */
+  /** Regression: forwarded appends got only 3% of the throughput of a busy leader's own appends. */
   @Test
   void shouldReserveLeaderCapacityForForwardedAppends() {
     String leader = cluster.awaitLeader();
@@ -65,7 +65,7 @@ class OverloadContractTest {
   }
 
   private void shouldTakeAnAppendOf(String node, String leader, String flooding) {
-    // given: nothing can be committed, and callers somewhere append as much as is taken
+    // given: nothing can be committed, and one node appends up to its limit
     cluster.others(leader).forEach(id -> cluster.stored(id).hang());
     List<CompletableFuture<AppendResult>> flood = flood(flooding);
     long taken = awaitNoMoreTaken(leader);
@@ -78,9 +78,9 @@ class OverloadContractTest {
     assertAppended(flood.size(), get(flood.get(flood.size() - 1)));
   }
 
-  /** Returns the leader's last index when it has stood still for a while. */
+  /** Waits until the leader's last index stops growing, and returns it. */
   private long awaitNoMoreTaken(String leader) {
-    long[] last = {0, 0}; // index, and since when
+    long[] last = {0, 0}; // the last index, and the time when it changed
     await()
         .atMost(SOON)
         .until(

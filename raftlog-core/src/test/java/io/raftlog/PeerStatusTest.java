@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a log's status says of the other members. */
+/** Tests the lag and connection state that a log's status reports for the other members. */
 class PeerStatusTest {
   private static PeerStatus peer(RaftLog log, String id) {
     return log.status().peers().stream()

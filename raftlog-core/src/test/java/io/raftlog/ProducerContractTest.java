@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** What a producer handle promises. */
+/** Tests a {@link Producer}'s sequence numbering, retries, fencing and limits. */
 @Execution(ExecutionMode.CONCURRENT)
 class ProducerContractTest {
   private TestCluster cluster = TestCluster.started(3);
@@ -133,7 +133,7 @@ class ProducerContractTest {
     assertThat(fenced.fate()).isEqualTo(RaftLogException.Fate.NOT_APPENDED);
     failure(old.append(bytes("never")), ProducerFencedException.class);
     assertAppended(1, get(current.append(bytes("1"))));
-    // and: a third fences the second
+    // and: a third registration fences the second
     Producer third = get(cluster.log("n1").producer("p"));
     failure(current.append(bytes("never")), ProducerFencedException.class);
     assertAppended(2, get(third.append(bytes("2"))));
@@ -144,7 +144,7 @@ class ProducerContractTest {
   @Test
   @OnClients.MembersOnly("a client leaves a member that is cut off, so the outcome is unknown")
   void shouldFenceAppendsInFlight() {
-    // given: the old one is cut off with appends that no leader has seen
+    // given: the old producer is partitioned, with appends that no leader has seen
     String old = cluster.other(cluster.awaitLeader());
     Producer fenced = get(cluster.log(old).producer("p"));
     get(fenced.append(bytes("0")));
@@ -291,7 +291,7 @@ class ProducerContractTest {
 
   @Test
   void shouldNotReportAnUnknownOutcomeAsNotAppendedWhenFenced() {
-    // given: an append that its leader took, and of which nothing was heard for too long
+    // given: an append that the leader has accepted but cannot replicate
     restart(TestCluster.calm().appendTimeout(Duration.ofMillis(400)).build());
     String home = cluster.awaitLeader();
     Producer fenced = repeated(() -> cluster.log(home).producer("p"));
@@ -300,7 +300,7 @@ class ProducerContractTest {
         (from, to, frame) ->
             from.value().equals(home) && frame.bodyBytes() > 0 ? Fate.DROP : Fate.DELIVER);
     CompletableFuture<AppendResult> doubtful = fenced.append(bytes("1"));
-    // what was called after it has had no outcome in time, so neither had the first attempt
+    // Once a later append has timed out, the producer's first attempt must have timed out too.
     failure(cluster.log(home).append("later", 0, bytes("x")), AppendOutcomeUnknownException.class);
     List<String> others = cluster.others(home);
     cluster.network.isolate(home);
@@ -316,7 +316,7 @@ class ProducerContractTest {
 
   @Test
   void shouldBoundTheBytesThatWaitToBeRetried() {
-    // given: nothing is committed, and others take all the room in the log
+    // given: nothing is committed, and other appends use up the log's in-flight limit
     int limit = 1 << 20;
     byte[] payload = new byte[limit / 10];
     restart(
@@ -365,7 +365,7 @@ class ProducerContractTest {
 
   @Test
   void shouldReadRecordsThatShareAnEntryWithRegistrations() {
-    // given: many of both at the same time
+    // given: interleaved registrations and appends
     List<CompletableFuture<?>> calls = new ArrayList<>();
     List<String> expected = new ArrayList<>();
     for (int i = 0; i < 200; i++) {

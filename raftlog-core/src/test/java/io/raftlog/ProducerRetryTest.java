@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** A producer whose appends time out and find no room when they are to be sent again. */
+/** Tests a producer whose appends time out, and whose retries then meet backpressure. */
 @Execution(ExecutionMode.CONCURRENT)
 class ProducerRetryTest {
   private static final int MAX_APPENDS = 100;
@@ -53,8 +53,8 @@ class ProducerRetryTest {
   }
 
   /**
-   * A producer with more appends than there is room for: when they time out, new ones take the room
-   * of some that are to be sent again.
+   * Returns a producer with twice as many pending appends as the in-flight limit. As appends time
+   * out, new appends take the capacity that their retries need.
    */
   private Producer crowded(String home) {
     Producer producer = repeated(() -> cluster.log(home).producer("p"));
@@ -70,7 +70,7 @@ class ProducerRetryTest {
     return producer;
   }
 
-  /** Regression: each refusal scheduled one more retry, which was refused and scheduled another. */
+  /** Regression: each rejection scheduled an additional retry, so the retries multiplied. */
   @Test
   void shouldHaveOneRetryAtATimeHoweverManyAppendsWait() {
     // given
@@ -85,13 +85,13 @@ class ProducerRetryTest {
     await().pollDelay(Duration.ofSeconds(2)).atMost(SOON).until(() -> true);
     double count = tasks.get() - before;
     double seconds = (System.nanoTime() - begin) / 1e9;
-    // then: 20 retries a second, and the outcomes of 100 appends every 400 ms, which come together
+    // then: the only tasks are 20 retries per second, and 100 timeouts every 400 ms
     assertThat(count / seconds).isLessThan(500);
     cluster.others(home).forEach(id -> cluster.stored(id).resume());
     appends.forEach(TestCluster::get);
   }
 
-  /** Regression: they failed on the thread that closed the producer. */
+  /** Regression: pending appends failed on the thread that closed the producer. */
   @Test
   void shouldFailPendingAppendsOnTheCallbackThread() {
     // given
@@ -111,7 +111,7 @@ class ProducerRetryTest {
     assertThat(threads).allMatch(name -> name.startsWith("raftlog-" + home + "-callbacks"));
   }
 
-  /** Regression: they failed up to 50 ms after close had returned. */
+  /** Regression: pending appends failed up to 50 ms after close() had returned. */
   @Test
   void shouldFailPendingAppendsBeforeTheNodeIsClosed() {
     // given
@@ -128,12 +128,12 @@ class ProducerRetryTest {
   }
 
   /**
-   * Regression: it was told of the other one's SequenceReusedException, which says that it is not
-   * in the log, although it was.
+   * Regression: a stored append failed with the previous append's SequenceReusedException, which
+   * wrongly implied that it was not in the log.
    */
   @Test
   void shouldNotReportAnotherAppendsSequenceReuseForAnUnknownOutcome() throws Exception {
-    // given: a callback that blocks, so that both are called before either has an outcome
+    // given: a blocked callback, so that both appends are issued before either completes
     cluster.startAll();
     String home = cluster.awaitLeader();
     RaftLog log = cluster.log(home);
@@ -157,7 +157,7 @@ class ProducerRetryTest {
     failure(producer.append(bytes("2")), SequenceReusedException.class);
   }
 
-  /** Regression: it was told what the one before it was told, which may be in the log. */
+  /** Regression: an unsent append inherited the previous append's unknown outcome. */
   @Test
   void shouldReportUnsentAppendsAsNotAppended() {
     // given

@@ -9,12 +9,12 @@ import org.testng.ITestListener;
 import org.testng.ITestResult;
 import org.testng.TestNG;
 
-/** Subscriptions obey Reactive Streams. Its tests are TestNG's, so they run within ours. */
+/** Runs the Reactive Streams TCK, which is written for TestNG, from JUnit. */
 class PublisherTckTest {
-  /** What the kit names without testing it, on whatever publisher. */
+  /** The skip reason for rules that the TCK lists but never tests. */
   private static final String UNTESTED = "Not verified by this TCK";
 
-  /** A log does not complete, so what is about completing does not apply to it. */
+  /** The skip reason for rules about completion, which do not apply to an endless log. */
   private static final String ABOUT_COMPLETING = "requires an onComplete signal";
 
   @Test

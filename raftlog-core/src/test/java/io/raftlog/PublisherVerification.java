@@ -16,31 +16,31 @@ import org.testng.annotations.BeforeClass;
 import org.testng.annotations.Test;
 
 /**
- * A log's publisher for the tests of Reactive Streams, as it is: without an end. {@link
- * PublisherTckTest} runs it.
+ * Runs the Reactive Streams TCK against a log's unmodified publisher, which never completes. {@link
+ * PublisherTckTest} runs this class.
  */
 public class PublisherVerification extends FlowPublisherVerification<LogRecord> {
-  /** How long what must happen may take. */
+  /** How long the TCK waits for an expected signal. */
   private static final long TIMEOUT_MILLIS = 20_000;
 
-  /** How long is waited for what must not happen. */
+  /** How long the TCK waits to verify that no signal arrives. */
   private static final long NO_SIGNAL_MILLIS = 50;
 
   private static final long POLL_MILLIS = 20;
 
-  /** How long the kit waits for a delivery that is under way before it looks who is referred to. */
+  /** How long the TCK lets a delivery finish before it checks that the subscriber is released. */
   private static final long DROPPED_MILLIS = 1_000;
 
   private static final int DROPPED_TRIALS = 5;
 
-  /** More than any of the tests takes. */
+  /** More records than any TCK test consumes. */
   private static final int RECORDS = 10_000;
 
   private final PatientEnvironment environment;
   private RaftLogNode node;
   private RaftLogNode closed;
 
-  /** Made by TestNG. */
+  /** Called by TestNG. */
   public PublisherVerification() {
     this(new PatientEnvironment());
   }
@@ -51,9 +51,9 @@ public class PublisherVerification extends FlowPublisherVerification<LogRecord> 
   }
 
   /**
-   * The kit means to wait for an error that it expects until the timeout, but looks for it once,
-   * after the first poll. So an error that comes later fails that test, and if it is an optional
-   * one, the next. Here it asks how long to poll only when the error has come.
+   * Works around a race in the TCK, which checks for an expected error only once, after the first
+   * poll. A late error would fail that test, or the next test if the first is optional. This
+   * environment blocks the lookup of the poll interval until the error has arrived.
    */
   private static final class PatientEnvironment extends TestEnvironment {
     private final AtomicBoolean failed = new AtomicBoolean();
@@ -107,7 +107,7 @@ public class PublisherVerification extends FlowPublisherVerification<LogRecord> 
         .start();
   }
 
-  /** Closes what was started. */
+  /** Closes the running node. */
   @AfterClass
   public void close() {
     node.close();
@@ -124,8 +124,8 @@ public class PublisherVerification extends FlowPublisherVerification<LogRecord> 
   }
 
   /**
-   * Once is enough: the kit gives the collector a tenth of a second, which a thread may not have. A
-   * reference that is kept is kept each time.
+   * Retries this TCK test, which allows only 100 ms for garbage collection and can fail on a busy
+   * host. A real leak fails every attempt.
    */
   @Override
   @Test

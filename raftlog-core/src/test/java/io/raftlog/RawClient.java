@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Speaks client.proto by hand, also as no client of ours does. */
+/** A low-level client that can send any client.proto message, including invalid ones. */
 final class RawClient implements ClientChannel.Receiver, AutoCloseable {
   static final int LOG = 1;
 
@@ -22,7 +22,7 @@ final class RawClient implements ClientChannel.Receiver, AutoCloseable {
   private volatile boolean isClosed;
   private long lastId;
 
-  /** Connects to n1, greets it, and attaches to the log. */
+  /** Connects to n1, performs the handshake, and attaches to the log. */
   RawClient(ServedCluster cluster, String token) {
     dialer = cluster.network.dial("n1");
     dialer.start(new NodeId("raw"));
@@ -52,7 +52,7 @@ final class RawClient implements ClientChannel.Receiver, AutoCloseable {
     return lastId;
   }
 
-  /** Returns an empty reply if the connection is closed instead. */
+  /** Sends a request and returns its reply, or an empty reply if the connection is closed. */
   Reply call(Request.Builder request) {
     return awaitReply(send(request));
   }

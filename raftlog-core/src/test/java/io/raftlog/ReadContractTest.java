@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
-/** The rows of the contract's Reading table. Every test appends under a producer of its own. */
+/** Tests the documented outcomes of reads. Each test uses its own producer id. */
 class ReadContractTest {
   private static final ReadOptions LINEARIZABLE =
       ReadOptions.DEFAULT.withConsistency(Consistency.LINEARIZABLE);
@@ -71,7 +71,7 @@ class ReadContractTest {
         .hasMessage("waitFor must not be null");
   }
 
-  /** Null, for callers whose compiler does not check. */
+  /** Returns null in a way that static null checks cannot detect. */
   private static <T> T nothing(Class<T> type) {
     return type.cast(new AtomicReference<T>().get());
   }
@@ -195,7 +195,7 @@ class ReadContractTest {
     }
     // when
     ReadResult result = get(log("n1").read(end, Integer.MAX_VALUE));
-    // then: 4 MiB, and each record counts with what it takes in the log
+    // then: the result is limited to 4 MiB, including each record's header
     assertThat(result.records().size()).isBetween(perList, 5 * perList);
     assertThat(result.nextOffset()).isEqualTo(end + result.records().size());
   }
@@ -237,7 +237,7 @@ class ReadContractTest {
 
   @Test
   void shouldNotReadStaleOnAnyPartitionedNodeWhenLinearizable() {
-    // given: two nodes cannot hear the third, be it leader or follower
+    // given: one partitioned node, first the leader and then a follower
     appendAll(1);
     for (boolean cutLeader : new boolean[] {true, false}) {
       String leader = cluster.awaitLeader();
@@ -253,7 +253,7 @@ class ReadContractTest {
       // then
       failure(late, NoLeaderException.class);
       failure(early, NoLeaderException.class);
-      // and as soon as the network is well it sees all
+      // and once the partition heals, the node returns the missed record
       cluster.network.heal();
       ReadResult result = get(log(cutOff).read(end, LINEARIZABLE));
       assertThat(result.records()).extracting(LogRecord::producerId).contains(p + cutLeader);
@@ -277,7 +277,7 @@ class ReadContractTest {
 
   @Test
   void shouldNeverShowAnUncommittedRecord() {
-    // given: a leader alone
+    // given: a record that only the leader has stored
     appendAll(1);
     String leader = cluster.awaitLeader();
     CompletableFuture<AppendResult> uncommitted =
@@ -294,7 +294,7 @@ class ReadContractTest {
               return local.records().size() == 1 && local.endOffset() == end + 1;
             });
     assertThat(uncommitted).isNotDone();
-    // and when it is committed, after all, every node shows it
+    // and once the record is committed, every node returns it
     cluster.network.heal();
     long offset = get(uncommitted).offset();
     for (String id : cluster.members()) {
@@ -355,7 +355,7 @@ class ReadContractTest {
 
   @Test
   void shouldFindTheFirstOffsetAtOrAfterATime() {
-    // given: records of some different milliseconds
+    // given: records with several different timestamps
     for (int i = 0; i < 100; i++) {
       get(log("n1").append(p, i, bytes("x")));
     }

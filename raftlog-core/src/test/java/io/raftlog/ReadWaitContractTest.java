@@ -20,10 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** The rows of the contract's Reading table that let a read wait. */
+/** Tests reads that wait: long polls, minimum offsets, bounded staleness and linearizable reads. */
 @Execution(ExecutionMode.CONCURRENT)
 class ReadWaitContractTest {
-  /** Heartbeats so rare that whatever comes at once did not come with one. */
+  /** A long heartbeat interval, which makes any wait for a heartbeat visible. */
   private static final LogOptions RARE_HEARTBEATS =
       TestCluster.fast()
           .heartbeatInterval(Duration.ofSeconds(1))
@@ -38,7 +38,7 @@ class ReadWaitContractTest {
 
   @AfterEach
   void close() {
-    if (cluster != null) { // null if the test is not for clients
+    if (cluster != null) { // null if a members-only test was skipped
       cluster.close();
     }
   }
@@ -121,13 +121,13 @@ class ReadWaitContractTest {
     String leader = cluster.awaitLeader();
     String follower = cluster.other(leader);
     long start = System.nanoTime();
-    // when: it waits again as soon as it is told, as a consumer does
+    // when: the follower polls again after each record, as a consumer does
     for (int i = 0; i < 20; i++) {
       CompletableFuture<ReadResult> read = log(follower).read(i, PATIENT);
       get(log(leader).append("p", i, bytes("" + i)));
       assertThat(get(read).records()).hasSize(1);
     }
-    // then: else it took 20 seconds
+    // then: waiting for heartbeats would have taken 20 seconds
     assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(10));
   }
 
@@ -151,7 +151,7 @@ class ReadWaitContractTest {
       // then
       assertThat(result.records()).hasSize(1);
     }
-    // else it took 20 seconds
+    // Waiting for heartbeats would have taken 20 seconds.
     assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(10));
   }
 
@@ -195,7 +195,7 @@ class ReadWaitContractTest {
     CompletableFuture<ReadResult> known = log(failing).read(0, PATIENT.withAtLeast(9));
     // when
     cluster.stored(failing).failWrites(() -> new IllegalStateException("the disk is broken"));
-    var unused = log("n1").producer("p"); // others may commit it, but it is no record
+    var unused = log("n1").producer("p"); // causes a write without adding a record
     // then
     failure(record, LogFailedException.class);
     failure(known, LogFailedException.class);
@@ -214,7 +214,7 @@ class ReadWaitContractTest {
     failure(log("n1").read(0, PATIENT), BackpressureException.class);
     failure(log("n1").read(0, LINEARIZABLE), BackpressureException.class);
     assertThat(log("n1").read(0)).isCompleted();
-    // and a read that ends makes room
+    // and cancelling a read frees its slot
     reads.remove(0).cancel(false);
     CompletableFuture<ReadResult> another = log("n1").read(0, PATIENT);
     assertThat(another).isNotDone();
@@ -224,9 +224,7 @@ class ReadWaitContractTest {
     await().atMost(SOON).until(() -> log("n1").read(1, PATIENT).cancel(false));
   }
 
-  /**
-   * Regression: a poll gave its place back only after its callbacks, and the next one was refused.
-   */
+  /** Regression: a poll freed its slot only after its callbacks, so the next poll was rejected. */
   @Test
   void shouldHaveCapacityForAReadIssuedFromItsOwnCallback() {
     // given
@@ -266,7 +264,7 @@ class ReadWaitContractTest {
     String cutOff = cluster.other(cluster.awaitLeader());
     cluster.network.isolate(cutOff);
     ReadOptions atLeastOne = ReadOptions.DEFAULT.withAtLeast(1);
-    // when, then: for as long as an append may take, or for as long as it says
+    // when, then: the read waits for the append timeout, or for waitFor if that is set
     assertThat(failure(log(cutOff).read(0, atLeastOne), StaleReadException.class).endOffset())
         .isZero();
     ReadOptions brief = atLeastOne.withWaitFor(Duration.ofMillis(1));
@@ -283,7 +281,7 @@ class ReadWaitContractTest {
   @Test
   @OnClients.MembersOnly("a client always asks its member")
   void shouldFailInsteadOfLaggingMoreThanMaxStaleness() {
-    // given: a follower that does not know that it is cut off
+    // given: a follower that does not yet know that it is partitioned
     cluster = TestCluster.started(3, RARE_HEARTBEATS);
     String leader = cluster.awaitLeader();
     String follower = cluster.other(leader);
@@ -294,11 +292,11 @@ class ReadWaitContractTest {
     get(log(follower).read(0, fresh.withTimeout(SOON)));
     cluster.network.isolate(follower);
     get(log(leader).append("p", 0, bytes("unseen")));
-    // when, then: it is served at once until it may be too old, and then it fails
+    // when, then: reads complete immediately until maxStaleness has passed, and then fail
     await().atMost(SOON).until(() -> !log(follower).read(0, fresh).isDone());
     failure(log(follower).read(0, fresh), StaleReadException.class);
     assertThat(get(log(follower).read(0)).records()).isEmpty();
-    // and sees it when it is well again
+    // and the follower returns the record once the partition heals
     cluster.network.heal();
     assertThat(get(log(follower).read(0, fresh.withTimeout(SOON))).records()).hasSize(1);
   }
@@ -319,7 +317,7 @@ class ReadWaitContractTest {
 
   @Test
   void shouldShareOneRoundAmongConcurrentLinearizableReads() {
-    // given: the first question of a follower is on its way
+    // given: the confirmation round for a first read is in flight
     cluster = TestCluster.started(3, RARE_HEARTBEATS);
     String leader = cluster.awaitLeader();
     get(log(leader).append("p", 0, bytes("x")));
@@ -339,7 +337,8 @@ class ReadWaitContractTest {
       cluster.network.releaseHeld();
       // then
       reads.forEach(read -> assertThat(get(read).records()).hasSize(1));
-      // two rounds of a question, two heartbeats and the answers: 12; and what else is sent
+      // Two rounds need 12 frames: a request, two heartbeats and their responses per round. The
+      // bound allows for unrelated traffic.
       assertThat(cluster.network.frames() - before).isLessThan(100);
     }
   }

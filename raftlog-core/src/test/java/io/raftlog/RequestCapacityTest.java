@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The room for request ids. */
+/** Tests the default size of the request-id table, and how expiry frees its capacity. */
 class RequestCapacityTest {
   @Test
   void shouldFitTheDefaultLimitsIntoAnEighthOfTheHeap() {

@@ -14,7 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
-/** Where a log begins. */
+/** Tests explicit trims and retention policies, and their effect on readers. */
 class RetentionContractTest {
   @Test
   void shouldTrimOnAllNodesAndStillKnowDuplicatesAfterARestart() {

@@ -6,7 +6,7 @@ import io.raftlog.RaftLogException.Fate;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Exceptions that were made on another thread, for the thread that rethrows them. */
+/** Tests copying an exception from another thread, to rethrow it with the caller's stack trace. */
 class RethrownExceptionTest {
   private static List<RaftLogException> oneOfEach() {
     Throwable cause = new IllegalStateException("cause");

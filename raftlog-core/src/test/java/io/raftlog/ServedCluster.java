@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
-/** Three members in memory that serve clients, and their clients. */
+/** An in-memory cluster of three members that serve clients. It also creates and closes clients. */
 final class ServedCluster implements AutoCloseable {
   static final String TOKEN = "token-of-the-tests";
   static final String LOG = "orders";
@@ -26,7 +26,7 @@ final class ServedCluster implements AutoCloseable {
 
   final MemoryNetwork network = new MemoryNetwork();
 
-  /** The rights of each token; may be changed at any time. */
+  /** The permissions of each token. Tests may change them at any time. */
   final Map<String, ClientRights> rights = new ConcurrentHashMap<>();
 
   private final Map<String, RaftLogNode> nodes = new LinkedHashMap<>();
@@ -80,7 +80,7 @@ final class ServedCluster implements AutoCloseable {
     return nodes.get(id);
   }
 
-  /** A client that begins with n1, and goes on with n2 and n3. */
+  /** Starts a client that connects to n1, and fails over to n2 and n3. */
   RaftLogClient client(String id) {
     return client(id, TOKEN, "n1", "n2", "n3");
   }
@@ -98,7 +98,7 @@ final class ServedCluster implements AutoCloseable {
     return client;
   }
 
-  /** The payloads of all records, as a member has them. */
+  /** Returns the payloads of all records, using a linearizable read on the given member. */
   List<String> payloads(String member) {
     ReadOptions all =
         ReadOptions.DEFAULT.withConsistency(Consistency.LINEARIZABLE).withMaxRecords(100_000);

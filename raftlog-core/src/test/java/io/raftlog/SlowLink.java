@@ -7,9 +7,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * One direction between two nodes that carries a limited number of bytes a second, as an SPI
- * transport should: control frames go between the pieces of a bulk frame, and when too much waits,
- * bulk frames are dropped. Nothing else is lost. One thread of its own.
+ * A one-way link with limited bandwidth and its own thread. As in a real transport, control frames
+ * overtake the remaining pieces of a bulk frame, and bulk frames are dropped when the queue is
+ * full. No other frames are lost.
  */
 final class SlowLink implements AutoCloseable {
   private static final int PIECE_BYTES = 64 << 10;
@@ -24,7 +24,7 @@ final class SlowLink implements AutoCloseable {
   private volatile long bytesPerSecond = Long.MAX_VALUE;
   private volatile boolean closed;
 
-  /** When the link has carried everything so far; the thread's alone. */
+  /** The time at which the current transmission ends. Used only by the link's thread. */
   private long freeNanos;
 
   SlowLink() {
@@ -36,7 +36,7 @@ final class SlowLink implements AutoCloseable {
     bytesPerSecond = newBytesPerSecond;
   }
 
-  /** Calls back, from its thread, when the frame is through. */
+  /** Queues a frame, and runs {@code arrival} on the link's thread once it has been transmitted. */
   void send(Frame frame, Runnable arrival) {
     Sent sent = new Sent(frame.header().remaining() + frame.bodyBytes(), arrival);
     if (frame.priority() == Frame.Priority.CONTROL) {
@@ -82,7 +82,7 @@ final class SlowLink implements AutoCloseable {
     }
   }
 
-  /** Time that the thread has slept for too long is made up for. */
+  /** Sleeps for the transmission time of {@code bytes}, compensating for earlier oversleeping. */
   private void carry(int bytes) {
     freeNanos += bytes * 1_000_000_000L / bytesPerSecond;
     long wait;

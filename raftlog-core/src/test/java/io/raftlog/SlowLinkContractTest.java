@@ -14,13 +14,13 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * What takes longer to be sent than an election timeout: it is neither taken for lost, nor does it
- * cost a leader. Bytes are counted where nodes send them, before a link may drop them.
+ * Tests that transfers that outlast an election timeout cause neither repeated resends nor repeated
+ * elections. Bytes are counted at the sender, before a link can drop them.
  */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
 class SlowLinkContractTest {
-  /** Three times and more what each of these needs when nothing is sent twice. */
+  /** At least three times as long as each test takes without resends. */
   private static final Duration LONG = Duration.ofSeconds(30);
 
   private static final int KIB = 1 << 10;
@@ -73,7 +73,7 @@ class SlowLinkContractTest {
 
   @Test
   void shouldCatchUpOverASlowLink() {
-    // given: what a follower lacks is not in its leader's memory, and each 1 MiB takes 700 ms
+    // given: a follower must catch up from the leader's disk, at 700 ms per MiB
     cluster = TestCluster.started(3, plain().cacheBytes(MIB).build());
     String leader = cluster.awaitLeader();
     String follower = cluster.other(leader);
@@ -110,12 +110,12 @@ class SlowLinkContractTest {
     appends.forEach(TestCluster::get);
   }
 
-  /** How many leaders there were since a term: each may be sent everything anew. */
+  /** Returns the number of terms from {@code since} on. Each new term may resend everything. */
   private long elections(long since) {
     return term() - since + 1;
   }
 
-  /** The highest of all nodes. */
+  /** Returns the highest term on any running node. */
   private long term() {
     return cluster.running().stream()
         .mapToLong(id -> cluster.log(id).status().term())
@@ -123,7 +123,7 @@ class SlowLinkContractTest {
         .orElseThrow();
   }
 
-  /** The payloads are zeros, and have to fill the link. */
+  /** Disables compression, because the all-zero payloads must saturate the link. */
   private static LogOptions.Builder plain() {
     return LogOptions.builder().compression(Compression.OFF);
   }

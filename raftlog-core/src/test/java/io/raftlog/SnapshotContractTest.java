@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** A node that is behind the beginning of the log. */
+/** Tests a follower that needs a snapshot, because the entries that it lacks have been trimmed. */
 class SnapshotContractTest {
   @Test
   void shouldBringUpAnEmptyDiskWithProducersAndPositions() {
@@ -56,7 +56,8 @@ class SnapshotContractTest {
 
       cluster.nodes.network.heal();
 
-      failure(append, AppendOutcomeUnknownException.class); // not "fenced, and not in the log"
+      // a fencing error would imply that it was not stored
+      failure(append, AppendOutcomeUnknownException.class);
     }
   }
 

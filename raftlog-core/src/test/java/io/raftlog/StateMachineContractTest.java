@@ -21,7 +21,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
-/** Commands, requests, queries and timers. */
+/** Tests the commands, request ids, queries and timers of replicated state machines. */
 class StateMachineContractTest {
   @Test
   void shouldAnswerEachSubmitterOnEveryNodeInTheOrderOfItsCalls() {

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Exceptions of the application's code, and states that differ. */
+/** Tests state machines that throw exceptions, or whose state diverges between nodes. */
 class StateMachineFailureTest {
   private static long stoppedAt(CompletableFuture<?> call) {
     assertThat(thrown(call))

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** The way back from a bad snapshot. */
+/** Tests rebuilding a state machine's state to recover from a bad snapshot. */
 @Execution(ExecutionMode.CONCURRENT)
 class StateRebuildTest {
   /** Makes n1 write a snapshot with a line that no command has added. */
@@ -31,7 +31,7 @@ class StateRebuildTest {
       cluster.submit("n1", "c");
       cluster.nodes.members().forEach(cluster::restartMachine);
       cluster.assertLines("a", "b", "wrong", "c");
-      cluster.throwAt("a", "n1", "n2", "n3"); // a command that was dropped long ago
+      cluster.throwAt("a", "n1", "n2", "n3"); // replaying from before the good snapshot would fail
 
       assertThat(get(cluster.on("n2").rebuildFrom(bad - 1))).isGreaterThan(bad);
 

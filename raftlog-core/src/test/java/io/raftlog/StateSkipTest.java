@@ -16,7 +16,10 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A skip takes back no answer, unless an operator overrules a member. */
+/**
+ * Tests skipping a failing command. A command that any member has applied cannot be skipped, unless
+ * an operator overrules that member.
+ */
 @Execution(ExecutionMode.CONCURRENT)
 class StateSkipTest {
   private static final Set<String> N3 = Set.of("n3");

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a machine begins with, and the removal of a machine. */
+/** Tests how a state machine recovers its state at startup, and how it is removed. */
 @Execution(ExecutionMode.CONCURRENT)
 class StateStartTest {
   @ParameterizedTest

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Commands that their node repeats by itself. */
+/** Tests commands that the node retries automatically until they have a result. */
 @Execution(ExecutionMode.CONCURRENT)
 class SubmitUntilAnsweredTest {
   private static LogOptions.Builder impatient() {

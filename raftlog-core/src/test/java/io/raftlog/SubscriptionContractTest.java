@@ -21,13 +21,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a subscriber may rely on, with real nodes and threads. */
+/** Tests delivery order, demand and termination for subscribers, with real nodes and threads. */
 class SubscriptionContractTest {
   private TestCluster cluster;
 
   @AfterEach
   void close() {
-    if (cluster != null) { // null if the test is not for clients
+    if (cluster != null) { // null if a members-only test was skipped
       cluster.close();
     }
   }
@@ -187,7 +187,7 @@ class SubscriptionContractTest {
   private static final class Blocked extends Collector {
     private final CountDownLatch gate;
 
-    /** Zero as soon as it is being called. */
+    /** Released when {@code onNext} is first called. */
     final CountDownLatch called = new CountDownLatch(1);
 
     Blocked(CountDownLatch gate) {
@@ -224,7 +224,7 @@ class SubscriptionContractTest {
             });
     // when
     idle.subscription.cancel();
-    // then: as soon as the thread that was about to call the subscriber has seen that it is over
+    // then: the slot is freed once the delivery thread has noticed the cancellation
     List<CompletableFuture<ReadResult>> others = new ArrayList<>();
     await()
         .atMost(SOON)
@@ -267,7 +267,7 @@ class SubscriptionContractTest {
 
   @Test
   void shouldWaitForANodeThatHasNotYetSeenTheStart() {
-    // given: a reader got up to 5 elsewhere, and goes on where it is not known
+    // given: a partitioned node that has not yet reached offset 5
     cluster = TestCluster.started(3);
     String behind = cluster.other(cluster.awaitLeader());
     cluster.awaitLevel();
@@ -288,7 +288,7 @@ class SubscriptionContractTest {
   @Test
   @Timeout(60)
   void shouldEndEverySubscriptionOnceWhenTheNodeIsClosed() throws InterruptedException {
-    // given: one that waits for records, for demand, and one that is busy
+    // given: an idle subscriber, a subscriber without demand, and a blocked subscriber
     cluster = TestCluster.started(1);
     append(0, 3);
     CountDownLatch gate = new CountDownLatch(1);
@@ -308,7 +308,7 @@ class SubscriptionContractTest {
     assertThat(busy.errors()).isEmpty();
     gate.countDown();
     busy.awaitError(NodeClosedException.class);
-    // and: a later one
+    // and: a subscriber that arrives after the close fails too
     Collector late = new Collector();
     log.subscribe(StartAt.latest()).subscribe(late);
     late.awaitError(NodeClosedException.class);

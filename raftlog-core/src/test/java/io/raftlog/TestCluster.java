@@ -23,17 +23,18 @@ import java.util.function.Supplier;
 final class TestCluster implements AutoCloseable {
   static final String LOG = "orders";
 
-  /** Elections are quick, and calm enough for a busy machine. */
+  /** Options with a short election timeout that a busy host can usually still meet. */
   static final LogOptions FAST = fast().build();
 
   /**
-   * For what must not be disturbed by an election, which a busy machine causes with {@link #FAST}:
-   * a leader stays one, and an answer that is late is not taken for lost. The first election is
-   * quick all the same.
+   * Options with a long election timeout, for tests that need a stable leader and no resends. With
+   * {@link #FAST}, a busy host can cause elections. The first election is still quick.
    */
   static final LogOptions CALM = calm().build();
 
-  /** How long anything may take that should happen at once: long, since machines are busy. */
+  /**
+   * The timeout for anything that should happen promptly. It is generous to allow for busy hosts.
+   */
   static final Duration SOON = Duration.ofSeconds(20);
 
   final ChaosNetwork network = new ChaosNetwork();
@@ -51,12 +52,12 @@ final class TestCluster implements AutoCloseable {
     }
   }
 
-  /** A cluster of which no node is started. */
+  /** Creates a cluster without starting its nodes. */
   static TestCluster of(int size, LogOptions options) {
     return new TestCluster(size, options);
   }
 
-  /** A cluster with all nodes started and a leader that all of them know. */
+  /** Starts a cluster and waits until all nodes agree on the leader. */
   static TestCluster started(int size, LogOptions options) {
     TestCluster cluster = of(size, options);
     cluster.startAll();
@@ -131,13 +132,16 @@ final class TestCluster implements AutoCloseable {
     }
   }
 
-  /** Closes a node in good order. */
+  /** Closes a node gracefully. */
   void stop(String id) {
     closeClient(id);
     nodes.remove(id).close();
   }
 
-  /** Ends a node as a power failure would: nothing gets out, and what was not synced is lost. */
+  /**
+   * Simulates a power failure. Unsynced writes are lost, and the node stays partitioned until the
+   * network is healed.
+   */
   void kill(String id) {
     network.isolate(id);
     disk(id).crash();
@@ -172,7 +176,7 @@ final class TestCluster implements AutoCloseable {
     return List.copyOf(nodes.keySet());
   }
 
-  /** The leader that all running nodes agree on. */
+  /** Waits until all running nodes agree on a leader, and returns it. */
   String awaitLeader() {
     return awaitLeader(running());
   }
@@ -202,7 +206,7 @@ final class TestCluster implements AutoCloseable {
     return found[0];
   }
 
-  /** A running node that is not this one. */
+  /** Returns a running node other than the given node. */
   String other(String than) {
     return running().stream().filter(id -> !id.equals(than)).findFirst().orElseThrow();
   }
@@ -211,7 +215,7 @@ final class TestCluster implements AutoCloseable {
     return running().stream().filter(id -> !id.equals(than)).toList();
   }
 
-  /** Waits until all running nodes know everything that one of them knows to be committed. */
+  /** Waits until all running nodes have the same end offset. */
   void awaitLevel() {
     await()
         .atMost(SOON)
@@ -222,10 +226,10 @@ final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * Appends to a leader what no other node gets, and returns when it is on the leader's disk. Until
-   * the network is healed the entries that it sends are lost, but not its heartbeats, so that it
-   * leads for as long as the test needs; a leader that is cut off first may step down before it has
-   * taken in what comes next.
+   * Appends a record that only the leader stores, and returns once it is on the leader's disk.
+   *
+   * <p>The leader's entries are dropped until the network is healed. Its heartbeats still arrive,
+   * because a fully partitioned leader could step down before it accepts the append.
    */
   CompletableFuture<AppendResult> appendOnlyTo(
       String leader, String producer, long sequence, byte[] payload) {
@@ -238,7 +242,7 @@ final class TestCluster implements AutoCloseable {
     return append;
   }
 
-  /** Everything that a node has, as text: "producer:sequence=payload". */
+  /** Returns all records of a node, each formatted as "producer:sequence=payload". */
   List<String> readAll(String id) {
     List<String> all = new ArrayList<>();
     ReadResult result;
@@ -266,7 +270,7 @@ final class TestCluster implements AutoCloseable {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** A future's value, which must come soon. */
+  /** Returns a future's value, and fails the test if it does not succeed within {@link #SOON}. */
   static <T> T get(CompletableFuture<T> future) {
     try {
       return future.get(SOON.toMillis(), TimeUnit.MILLISECONDS);
@@ -276,8 +280,8 @@ final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * The value of a call that is repeated while it has none in time, as an application would repeat
-   * it: for tests with an append timeout so short that any call may run into it.
+   * Retries a call after each timeout, as an application would, and returns its value. Use this
+   * when the append timeout is so short that any call may exceed it.
    */
   static <T> T repeated(Supplier<CompletableFuture<T>> call) {
     AtomicReference<T> value = new AtomicReference<>();
@@ -298,7 +302,7 @@ final class TestCluster implements AutoCloseable {
     return value.get();
   }
 
-  /** What a future fails with, which it must do soon and directly, not wrapped. */
+  /** Asserts that a future fails with an unwrapped exception of this type, and returns it. */
   static <X extends RaftLogException> X failure(CompletableFuture<?> future, Class<X> type) {
     Throwable thrown = get(future.handle((value, failure) -> failure));
     assertThat(thrown).isInstanceOf(type);

@@ -13,7 +13,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-/** A {@link TestCluster} with a retention, and one producer whose records say their offsets. */
+/** A {@link TestCluster} for retention tests, in which each payload contains its own offset. */
 final class TrimmedCluster implements AutoCloseable {
   static final int RECORD_BYTES = 1000;
 
@@ -47,7 +47,7 @@ final class TrimmedCluster implements AutoCloseable {
     return nodes.other(nodes.awaitLeader());
   }
 
-  /** Appends records, an entry each. */
+  /** Appends records one at a time, so that each gets its own entry. */
   void append(RaftLog log, int count) {
     for (int i = 0; i < count; i++) {
       assertThat(get(log.append("p", appended, payload(appended))).offset()).isEqualTo(appended);
@@ -55,7 +55,7 @@ final class TrimmedCluster implements AutoCloseable {
     }
   }
 
-  /** Waits until the storages of some nodes have at most this many records. */
+  /** Waits until each of the given nodes stores at most this many records. */
   void awaitStored(List<String> ids, long records) {
     for (String id : ids) {
       until(
@@ -65,7 +65,7 @@ final class TrimmedCluster implements AutoCloseable {
     }
   }
 
-  /** Waits until all running nodes begin at an offset, and reads their records. */
+  /** Waits until all running nodes have this start offset, and verifies their remaining records. */
   void assertAllBeginAt(long start) {
     for (String id : nodes.running()) {
       RaftLog log = nodes.log(id);

@@ -20,7 +20,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Callers that wait while too much is in flight. */
+/** Tests {@code whenRoom}, which blocks a caller until the log has capacity for its append. */
 class WaitForRoomTest {
   private static final LogOptions NARROW = TestCluster.calm().maxInFlightAppends(10).build();
 
@@ -32,7 +32,7 @@ class WaitForRoomTest {
     cluster.close();
   }
 
-  /** Runs a call on a thread of its own, which waits by then. */
+  /** Runs a call on a new thread, and returns once that thread is blocked. */
   private static <T> FutureTask<T> waiting(Callable<T> call) {
     FutureTask<T> task = new FutureTask<>(call);
     Thread thread = new Thread(task, "test-caller");
@@ -156,7 +156,7 @@ class WaitForRoomTest {
   void shouldEndTheWaitWhenTheNodeCloses() throws Exception {
     LogOptions narrow = TestCluster.fast().maxInFlightAppends(1).build();
     try (TestCluster three = TestCluster.started(3, narrow)) {
-      // given: no majority to commit what is in flight
+      // given: an in-flight append that cannot be committed
       String leader = three.awaitLeader();
       RaftLog cutOff = three.log(leader);
       three.others(leader).forEach(three.network::isolate);
@@ -184,7 +184,8 @@ class WaitForRoomTest {
     assertThatThrownBy(() -> log.whenRoom(() -> log.append("p", 10, bytes("10"))))
         .isInstanceOf(InterruptedException.class);
     cluster.stored("n1").resume();
-    get(log.whenRoom(() -> log.append("p", 9, bytes("9")))); // a duplicate, behind all others
+    // a duplicate, to wait for the earlier appends
+    get(log.whenRoom(() -> log.append("p", 9, bytes("9"))));
     assertThat(log.status().endOffset()).isEqualTo(10);
   }
 

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** What is dropped, and until when. */
+/** Tests partitions and connection status in the in-memory network. */
 class MemoryNetworkTest {
   private static final NodeId A = new NodeId("a");
   private static final NodeId B = new NodeId("b");
@@ -25,7 +25,7 @@ class MemoryNetworkTest {
 
   private final MemoryNetwork network = new MemoryNetwork();
 
-  /** What arrived, as "from>to". */
+  /** The delivered frames, each recorded as its sender and receiver. */
   private final List<String> arrived = new ArrayList<>();
 
   private Transport start(NodeId self) {
@@ -65,13 +65,13 @@ class MemoryNetworkTest {
     c.send(A, FRAME);
     c.send(B, FRAME);
     assertThat(arrived).containsExactly("c>b");
-    // and: also when it starts again
+    // and: the node stays isolated after a restart
     a.close();
     a = start(A);
     a.send(C, FRAME);
     c.send(A, FRAME);
     assertThat(arrived).containsExactly("c>b");
-    // and
+    // and: healing reconnects it
     network.heal();
     a.send(C, FRAME);
     c.send(A, FRAME);

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 class StateMachineCheckTest {
   private static final AtomicLong SHARED = new AtomicLong();
 
-  /** A correct machine: a set of words, which is emptied a second after the last command. */
+  /** A correct state machine: a set of words that is cleared one second after the last command. */
   static class Words implements StateMachine {
     final Set<String> words;
     long due = NEVER;
@@ -315,7 +315,7 @@ class StateMachineCheckTest {
     for (int i = 0; i < words; i++) {
       check.command(("w" + i).getBytes(UTF_8));
     }
-    // A table of 16 buckets has "p" before "a"; one of 64 has "a" first.
+    // Exposes HashSet ordering: "p" precedes "a" with 16 buckets, but follows it with 64.
     return check.pass(Duration.ofSeconds(1)).command(new byte[] {'a'}).command(new byte[] {'p'});
   }
 

@@ -28,18 +28,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A file that a node of commit 47b19e3 has exported. It has that node's random ids and times, so it
- * cannot be made again.
+ * Tests that a backup exported by commit 47b19e3 can still be read and restored. The file contains
+ * random ids and timestamps, so it cannot be regenerated.
  *
- * <p>The log is that of a {@link Journal}, with {@code Retention.NEEDED} and comparisons. Its
- * history: "a" as request r1, a snapshot, a trim, "b" as r2, "remind" and its timer, "bad" as r3
- * and its skip, a snapshot that was given up, "c", and a commit of position 3 by the subscription
- * "audit".
+ * <p>The log belongs to a {@link Journal}, with {@code Retention.NEEDED} and state comparisons. Its
+ * history is: "a" as request r1, a snapshot, a trim, "b" as r2, "remind" and its timer, "bad" as r3
+ * and its skip, an abandoned snapshot, "c", and a commit of offset 3 by the subscription "audit".
  */
 class BackupGoldenTest {
   private static final byte[] GOLDEN = GoldenBytes.read("backup/machine");
 
-  /** Notes its commands and timers, and answers with all notes. */
+  /** A state machine that records its commands and timers, and returns the whole history. */
   static final class Journal implements StateMachine {
     String notes = "";
     private long wakeAt = NEVER;

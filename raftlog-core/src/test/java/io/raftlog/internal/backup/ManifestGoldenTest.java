@@ -19,11 +19,11 @@ import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The exact bytes of a manifest, and the names in a cluster's backup. */
+/** Pins the byte format of the manifest and the file names in a cluster backup. */
 class ManifestGoldenTest {
   private static final String GOLDEN = "backup/manifest";
 
-  /** That of the golden file {@code backup/machine}. */
+  /** The checksum of the golden file {@code backup/machine}. */
   private static final String CHECKSUM =
       "45e03904e8fe444fc76d792ef0a3210ad3eda923e7d8efc8c7c2003c7e573363";
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The exact bytes of one note a kind. */
+/** Pins the byte format of each kind of gossip message. */
 class GossipGoldenTest {
   private static final String WHEN_CHANGED =
       "The format of notes changed: released nodes do not understand this any more. A new field"

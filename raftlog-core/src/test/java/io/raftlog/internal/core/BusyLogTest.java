@@ -7,7 +7,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The messages that a leader saves while its log commits in quick succession. */
+/**
+ * Tests that the leader of a busy log saves messages by batching entries for the slower follower,
+ * without delaying commits.
+ */
 final class BusyLogTest {
   private final CoreCluster cluster = CoreCluster.of(3);
   private Server leader;

@@ -37,7 +37,7 @@ final class CheckQuorumTest {
   @DisplayName("design: a leader without a quorum also stops its heartbeats")
   void shouldSendNoMoreHeartbeatsWhenItHasSteppedDown() {
     CoreCluster cluster = ledByN1(3);
-    // n2 and n3 hear n1, and are not heard.
+    // n2 and n3 receive n1's messages, but their responses are lost.
     cluster.network().cut("n2", "n1");
     cluster.network().cut("n3", "n1");
     cluster.run(700);

@@ -17,8 +17,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What must hold whatever happens: Raft's properties (figure 3) and what the core promises about
- * durability. It sees all servers at once, also those that are gone for good.
+ * Checks Raft's safety properties (figure 3 of the paper) and the core's durability guarantees. The
+ * checks span all servers of a cluster, including servers that a disk wipe has replaced.
  */
 final class Checks {
   private record VoteKey(Member voter, long term) {}
@@ -40,19 +40,21 @@ final class Checks {
     this.disks = disks;
   }
 
-  /** The test itself plays the other nodes: their disks and commits cannot be looked at. */
+  /**
+   * Disables the checks of other nodes' disks and commits, because the test scripts those nodes.
+   */
   void othersArePlayed() {
     othersArePlayed = true;
   }
 
-  /** Entries that were committed before the test begins. */
+  /** Registers entries that were committed before the test began. */
   void preset(List<Entry> entries) {
     for (Entry entry : entries) {
       record(entry, entry.extent().term());
     }
   }
 
-  /** How many entries are known to be committed anywhere. */
+  /** Returns the highest index that any server has committed. */
   long committedIndex() {
     return committed.size();
   }
@@ -62,7 +64,9 @@ final class Checks {
     return committedMembership;
   }
 
-  /** All that are in force on some server, or that a message under way might bring there. */
+  /**
+   * Returns each membership that is current on a server, or that a delayed message could install.
+   */
   List<Membership> possibleMemberships() {
     List<Membership> possible = new ArrayList<>();
     if (committedMembership != null) {
@@ -78,7 +82,7 @@ final class Checks {
     return committed.get((int) index - 1).entry();
   }
 
-  /** Log matching: the same index and term means the same entry, and the same ones before it. */
+  /** Checks log matching: entries with the same index and term have identical log prefixes. */
   void onAppend(Server server, Entry entry) {
     long key = entry.extent().index() << 24 | entry.extent().term();
     Long known = hashes.putIfAbsent(key, entry.hash());
@@ -89,7 +93,7 @@ final class Checks {
         known == null || known == entry.hash(), server, "log matching violated at", entry.extent());
   }
 
-  /** A committed entry stays; a leader's own entries stay while its term lasts. */
+  /** Checks that a truncated entry is neither committed nor from the current term. */
   void onTruncate(Server server, Entry entry, long term) {
     long index = entry.extent().index();
     check(
@@ -104,7 +108,7 @@ final class Checks {
         entry.extent());
   }
 
-  /** Election safety, and leader completeness. */
+  /** Checks election safety and leader completeness. */
   void onLeader(Server server, long term) {
     Member other = leaders.putIfAbsent(term, server.member());
     check(other == null || other.equals(server.member()), server, "a second leader in term", term);
@@ -119,7 +123,9 @@ final class Checks {
         index);
   }
 
-  /** A control entry is about to be proposed: one membership change at a time. */
+  /**
+   * Checks that no other membership is uncommitted, and that the leader has committed in its term.
+   */
   void onMembershipProposed(Server server, long term) {
     long commit = server.core().commitIndex();
     for (Entry entry : server.log()) {
@@ -136,7 +142,7 @@ final class Checks {
         commit);
   }
 
-  /** The commit index of a server has grown. */
+  /** Checks that a server's newly committed entries match what other servers have committed. */
   void onCommit(Server server, long from, long to) {
     check(to >= from, server, "commit decreased to", to);
     for (long index = from + 1; index <= to; index++) {
@@ -190,7 +196,7 @@ final class Checks {
             == 1;
   }
 
-  /** What a message promises must be durable when it leaves. */
+  /** Checks that votes and acknowledgements are durable before they are sent. */
   void onSend(Server server, Envelope envelope) {
     switch (envelope.message().kind()) {
       case VOTE_REQUEST -> {
@@ -209,7 +215,9 @@ final class Checks {
     }
   }
 
-  /** One vote per term, across restarts, and durable before a peer hears of it. */
+  /**
+   * Checks that a server votes once per term, even across restarts, and that the vote is durable.
+   */
   private void onVote(Server server, long term, Member candidate) {
     Member other = votes.putIfAbsent(new VoteKey(server.member(), term), candidate);
     check(other == null || other.equals(candidate), server, "a second vote in term", term);
@@ -239,7 +247,7 @@ final class Checks {
         response);
   }
 
-  /** A linearizable read sees everything that was committed when it was asked. */
+  /** Checks that a linearizable read sees everything that was committed before it was requested. */
   void onReadGranted(Server server, long committedWhenAsked, long readIndex) {
     check(readIndex >= committedWhenAsked, server, "a stale read at", readIndex);
     check(readIndex <= committedIndex(), server, "a read of uncommitted entries at", readIndex);

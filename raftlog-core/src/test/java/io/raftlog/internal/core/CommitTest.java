@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** When an entry is committed (§5.3, §5.4.2), with the paper's figures 7 and 8. */
+/** Tests Raft's commit rules (§5.3, §5.4.2), including figures 7 and 8 of the paper. */
 final class CommitTest {
   @Test
   @DisplayName("§5.3: an entry is committed when a majority has it on disk")
@@ -95,7 +95,7 @@ final class CommitTest {
   })
   void shouldRepairFollowersLogOfFigureSeven(String name, String log) {
     String own = "1 1 1 4 4 5 5 6 6 6";
-    // A majority whose logs are those of the figure's leader elects it; log is the third node's.
+    // n1 and n2 have the log of the figure's leader and elect n1. n3 has the log under test.
     CoreCluster cluster = CoreCluster.withLogs(own, own, log).holdTimers();
     for (NodeId id : cluster.ids()) {
       Disk disk = cluster.server(id.value()).disk();
@@ -139,8 +139,8 @@ final class CommitTest {
   }
 
   /**
-   * Up to (c) of figure 8: S1 leads term 4 and has brought its entry of term 2, the second, to a
-   * majority; its own entry of term 4 has reached no follower. The first entry is the membership.
+   * Sets up the state just before step (c) of figure 8: n1 and n2 have entry 2 from term 2, and the
+   * crashed n5 has a conflicting entry from term 3. Entry 1 is the membership.
    */
   private static CoreCluster figureEight() {
     CoreCluster cluster = CoreCluster.withLogs("1 2", "1 2", "1", "1", "1 3").holdTimers();
@@ -159,7 +159,7 @@ final class CommitTest {
   @DisplayName("§5.4.2, figure 8 (c), (d): an old entry on a majority may still be replaced")
   void shouldNotCommitOldEntryOfFigureEightWhenItIsOnlyOnAMajority() {
     CoreCluster cluster = figureEight();
-    // (c) n1 is elected in term 4; its entry of that term, the third, reaches no follower.
+    // (c) n1 is elected in term 4, but its new entry at index 3 reaches no follower.
     cluster
         .network()
         .drop(
@@ -178,7 +178,7 @@ final class CommitTest {
     cluster.network().heal();
     cluster.run(10);
     cluster.restart("n5");
-    // The first time it only learns that term 4 has begun.
+    // n5's first attempt fails, and only teaches it that term 4 has begun.
     assertThat(cluster.elect("n5")).isFalse();
     assertThat(cluster.elect("n5")).isTrue();
     cluster.settle();

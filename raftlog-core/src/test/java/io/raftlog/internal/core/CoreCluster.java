@@ -20,8 +20,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster of {@link RaftCore}s in virtual time, with disks and a network that do as they are
- * told. After every event {@link Checks} are made. Everything is determined by the seed.
+ * A deterministic cluster of {@link RaftCore}s in virtual time, with simulated disks and network.
+ * {@link Checks} verifies the invariants after every event, and the seed determines the whole run.
  */
 final class CoreCluster {
   static final UUID FORMATION = new UUID(7, 7);
@@ -37,10 +37,10 @@ final class CoreCluster {
   private final Trace trace;
   private final Checks checks;
 
-  /** All servers that ever were, by who they are. */
+  /** Every server ever created, by node id and incarnation. */
   private final Map<Member, Server> servers = new LinkedHashMap<>();
 
-  /** By node, the servers that can be reached under its name: one, or two in a bad case. */
+  /** The servers reachable under each node id: one, unless a test runs duplicates of the node. */
   private final Map<NodeId, List<Server>> at = new LinkedHashMap<>();
 
   private final Map<NodeId, Integer> incarnations = new HashMap<>();
@@ -51,7 +51,7 @@ final class CoreCluster {
 
   private DiskTimes diskTimes = new DiskTimes(100_000, 100_000);
 
-  /** Of nodes whose disks differ from the others. */
+  /** Per-node overrides of the disk latency. */
   private final Map<NodeId, DiskTimes> ownDiskTimes = new HashMap<>();
 
   private long maxFlushLagNanos;
@@ -68,7 +68,7 @@ final class CoreCluster {
     }
   }
 
-  // ---- making one
+  // ---- setup
 
   /** Nodes n1, n2 … with empty disks, not started. */
   static CoreCluster of(int nodes, long seed) {
@@ -81,7 +81,9 @@ final class CoreCluster {
     return of(nodes, 1);
   }
 
-  /** A cluster that was formed long ago, with these logs: of each entry its term, {@code 1 1 2}. */
+  /**
+   * Creates a bootstrapped cluster. Each string lists one node's entry terms, as in {@code 1 1 2}.
+   */
   static CoreCluster withLogs(String... logs) {
     return withLogs(1, logs);
   }
@@ -100,7 +102,7 @@ final class CoreCluster {
     server(id).disk().preset(new HardState(term, null, FORMATION), extents(1, terms), 0);
   }
 
-  /** Entries of these terms; the very first one says the first membership. */
+  /** Creates entries with the given terms. The entry at index 1 holds the initial membership. */
   List<Extent> extents(long fromIndex, String terms) {
     List<Extent> extents = new ArrayList<>();
     for (String term : terms.isEmpty() ? new String[0] : terms.split(" ", -1)) {
@@ -111,19 +113,21 @@ final class CoreCluster {
     return extents;
   }
 
-  /** The membership of the first incarnations. */
+  /** Returns the initial membership, which consists of each node's first incarnation. */
   Membership firstMembership() {
     List<Member> voters = new ArrayList<>();
     ids.forEach(id -> voters.add(new Member(id, incarnation(id.value(), 1))));
     return new Membership(voters, List.of(), SETTINGS);
   }
 
-  /** The storage that a node has been given as its first, second, … */
+  /** Returns the incarnation id of a node's first, second or later disk. */
   static UUID incarnation(String id, int number) {
     return new UUID(id.hashCode(), number);
   }
 
-  /** Before it is added or wiped: a node is configured with other members than its id's peers. */
+  /**
+   * Recreates a stopped node with its own member list and an empty disk of the same incarnation.
+   */
   void configure(String id, String... members) {
     List<NodeId> list = new ArrayList<>();
     for (String member : members) {
@@ -151,7 +155,7 @@ final class CoreCluster {
             64 << 20,
             SETTINGS,
             false);
-    // Clocks that are near their overflow show comparisons that should be differences.
+    // Start the clocks near overflow, to expose code that compares times instead of differences.
     long clockOffset = Long.MAX_VALUE - random.nextLong(millis(20_000));
     Server server = new Server(this, config, new SeededRandom(random.nextLong()), clockOffset);
     servers.put(server.member(), server);
@@ -168,22 +172,22 @@ final class CoreCluster {
     diskTimes = new DiskTimes(millis(min), millis(max));
   }
 
-  /** Of one node's disk, whatever those of the others take. */
+  /** Sets the write latency of one node's disk, overriding the cluster-wide latency. */
   void diskMillis(String id, long min, long max) {
     ownDiskTimes.put(new NodeId(id), new DiskTimes(millis(min), millis(max)));
   }
 
-  /** Effects are carried out up to so much later than the inputs came. */
+  /** Sets the maximum delay between an input to a core and the execution of its effects. */
   void flushLagMicros(long max) {
     maxFlushLagNanos = max * 1000;
   }
 
-  /** Sets how many of the newest entries the shells keep in memory. */
+  /** Sets how many of the newest entries each server keeps in memory. */
   void keepTail(int entries) {
     tailEntries = entries;
   }
 
-  /** For servers that are added from now on. */
+  /** Sets the size limit of an append request, and recreates all servers with empty disks. */
   void maxAppendBytes(int bytes) {
     maxAppendBytes = bytes;
     for (NodeId id : ids) {
@@ -205,7 +209,7 @@ final class CoreCluster {
     runUntil(() -> false, millis);
   }
 
-  /** Runs until something holds, but no longer than that; whether it holds. */
+  /** Runs until the condition holds or the time has passed, and returns whether it holds. */
   boolean runUntil(BooleanSupplier condition, long millis) {
     long end = nanos + millis(millis);
     int events = 0;
@@ -238,7 +242,7 @@ final class CoreCluster {
     return next;
   }
 
-  /** One event: a write that became durable, a message, a timer, effects that are late. */
+  /** Processes one due event: a completed write, delayed effects, a message or a timer. */
   private void doNext() {
     for (List<Server> reachable : at.values()) {
       for (Server server : reachable) {
@@ -274,7 +278,7 @@ final class CoreCluster {
     }
   }
 
-  // ---- what the servers ask of it
+  // ---- called by the servers
 
   void send(Server from, Envelope envelope) {
     if (envelope.to().equals(from.id())) {
@@ -307,7 +311,7 @@ final class CoreCluster {
     server(id).start();
   }
 
-  /** The node comes back with an empty disk; the server that it was stays as it is, and is down. */
+  /** Restarts a node on an empty disk. Its previous server is stopped, but keeps its disk. */
   Server wipe(String id) {
     Server fresh = replace(id);
     fresh.start();
@@ -324,7 +328,7 @@ final class CoreCluster {
     return addServer(new NodeId(id));
   }
 
-  /** The server is what runs under the node's name from now on, on the disk that it had. */
+  /** Stops the node's current server, and restarts the given earlier server on its old disk. */
   void swapIn(Server server) {
     for (Server other : at.get(server.id())) {
       if (other.isUp()) {
@@ -335,13 +339,15 @@ final class CoreCluster {
     server.start();
   }
 
-  /** The server runs besides the one that runs already; a message may reach either. */
+  /**
+   * Starts a duplicate server under the same node id. Each message reaches one of them at random.
+   */
   void runBesides(Server server) {
     at.get(server.id()).add(server);
     server.start();
   }
 
-  /** Only one server keeps running under the node's name. */
+  /** Stops all other servers that have this server's node id. */
   void keepOnly(Server server) {
     for (Server other : at.get(server.id())) {
       if (other != server && other.isUp()) {
@@ -360,7 +366,7 @@ final class CoreCluster {
     }
   }
 
-  /** Cuts all links between the nodes of a side and the others. */
+  /** Cuts all links between the given nodes and the rest of the cluster. */
   void partition(Collection<String> side) {
     for (NodeId a : ids) {
       for (NodeId b : ids) {
@@ -371,33 +377,32 @@ final class CoreCluster {
     }
   }
 
-  // ---- what can be seen, and shorthands
+  // ---- accessors and helpers
 
   List<NodeId> ids() {
     return ids;
   }
 
-  /** The server that goes by a node's name, the first if there are two. */
+  /** Returns the server with this node id, or the first if there are duplicates. */
   Server server(String id) {
     return at.get(new NodeId(id)).get(0);
   }
 
-  /** Whether only one server goes by a node's name. */
+  /** Returns whether exactly one server uses this node id. */
   boolean isAlone(NodeId id) {
     return at.get(id).size() == 1;
   }
 
-  /** All that run under a node's name. */
+  /** Returns the running servers with this node id. */
   List<Server> runningAt(NodeId id) {
     return at.get(id).stream().filter(Server::isUp).toList();
   }
 
-  /** All that run. */
   List<Server> running() {
     return at.values().stream().flatMap(List::stream).filter(Server::isUp).toList();
   }
 
-  /** All servers that ever were. */
+  /** Returns every server ever created, including stopped and replaced servers. */
   Collection<Server> allServers() {
     return servers.values();
   }
@@ -451,15 +456,15 @@ final class CoreCluster {
     return leader;
   }
 
-  /** From now on, elections begin only when the test calls one. */
+  /** Suspends the election timers, so that only the test starts elections. */
   CoreCluster holdTimers() {
     servers.values().forEach(Server::holdTimer);
     return this;
   }
 
   /**
-   * Lets a node call an election once no node believes in another leader any more, and runs until
-   * it is won or lost; whether it is won. Timers must be held.
+   * Waits out the previous leader's election timeout, starts an election on the given node, and
+   * returns whether the node wins. Call {@link #holdTimers} first.
    */
   boolean elect(String id) {
     run(ELECTION_TIMEOUT_MILLIS);

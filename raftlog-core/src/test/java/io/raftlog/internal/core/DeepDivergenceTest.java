@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** A deeply diverged log is repaired in a round trip per term. */
+/** Tests that a deeply diverged log is repaired with one round trip per term. */
 final class DeepDivergenceTest {
   private static final int ENTRIES = 100_000;
   private static final int TERMS = 300;
 
-  /** One entry of term 1, then a given number of entries of even, or of odd, terms. */
+  /** Creates a long log whose terms after the first entry are all even or all odd. */
   private static List<Extent> log(CoreCluster cluster, int parity) {
     StringBuilder terms = new StringBuilder("1");
     for (int i = 0; i < ENTRIES; i++) {

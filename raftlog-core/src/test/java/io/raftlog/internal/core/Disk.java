@@ -13,8 +13,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server's disk: writes become durable in order, some time after they were asked for; each is
- * atomic, and a crash loses those that are not durable yet.
+ * A simulated disk. Writes become durable atomically and in order, after a delay. A crash loses
+ * pending writes.
  */
 final class Disk {
   /** An entry, and a hash over it and everything before it. */
@@ -39,12 +39,12 @@ final class Disk {
   private long commitIndex;
   private boolean stalled;
 
-  /** Asks for a write; the commit index travels with it, as a checkpoint does. */
+  /** Queues a write. The commit index is stored with it, as a checkpoint would store it. */
   void submit(Effects.Write write, List<Entry> entries, long commitIndex, long dueNanos) {
     pending.add(new Pending(write, List.copyOf(entries), commitIndex, dueNanos));
   }
 
-  /** Nothing becomes durable by itself until resumed. */
+  /** Stops completing writes automatically until {@link #resume} is called. */
   void stall() {
     stalled = true;
   }
@@ -53,7 +53,7 @@ final class Disk {
     stalled = false;
   }
 
-  /** When the next write becomes durable by itself, on the cluster's clock. */
+  /** Returns the cluster time at which the next write becomes durable. */
   long dueNanos() {
     Pending next = pending.peek();
     return stalled || next == null ? Long.MAX_VALUE : next.dueNanos();
@@ -63,7 +63,7 @@ final class Disk {
     return pending.size();
   }
 
-  /** Makes durable what is due by now; returns the last write's id. */
+  /** Completes all writes that are due, and returns the id of the last, or 0 if none is due. */
   long complete(long nowNanos) {
     long last = 0;
     while (!pending.isEmpty() && pending.peek().dueNanos() <= nowNanos) {
@@ -72,7 +72,7 @@ final class Disk {
     return last;
   }
 
-  /** Makes the oldest pending write durable, whenever it is due; returns its id. */
+  /** Completes the oldest pending write even if it is not due, and returns its id. */
   long completeOne() {
     Pending next = pending.remove();
     apply(next);
@@ -112,7 +112,7 @@ final class Disk {
     }
   }
 
-  /** Power is lost: of what is not durable, the first few writes happen to survive. */
+  /** Simulates a power failure that only the first {@code survivors} pending writes survive. */
   void crash(int survivors) {
     for (int i = 0; i < survivors && !pending.isEmpty(); i++) {
       completeOne();
@@ -147,7 +147,7 @@ final class Disk {
     return index == 0 || (index <= log.size() && log.get((int) index - 1).hash() == hash);
   }
 
-  /** What a replica finds when it is started on this disk. */
+  /** Returns the state that a replica recovers from this disk at startup. */
   Recovered recover() {
     List<TermStart> terms = new ArrayList<>();
     List<EntryLog.MembershipAt> memberships = new ArrayList<>();

@@ -7,12 +7,12 @@ import io.raftlog.internal.format.message.AppendRequest;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** How many messages three nodes exchange (MIT 6.5840). */
+/** Bounds the number of messages that three nodes exchange, as the MIT 6.5840 labs do. */
 final class EfficiencyTest {
   private static CoreCluster settled() {
     CoreCluster cluster = CoreCluster.of(3).start();
     cluster.settle();
-    // Just after a heartbeat.
+    // Start counting just after a heartbeat.
     int sent = cluster.network().sent();
     assertThat(cluster.runUntil(() -> cluster.network().sent() > sent, 200)).isTrue();
     cluster.run(5);

@@ -9,9 +9,9 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A follower whose round trip is longer than a heartbeat interval, in a log that is never idle. */
+/** Tests a follower of a busy log whose round-trip time exceeds the heartbeat interval. */
 final class FarFollowerTest {
-  /** Ten entries fit into a request, so one request for each round trip is less than the load. */
+  /** Ten entries fit into a request, so one request per round trip cannot keep up with the load. */
   private static final int ENTRY_BYTES = 100_000;
 
   private final CoreCluster cluster = CoreCluster.withLogs("1", "1", "1");

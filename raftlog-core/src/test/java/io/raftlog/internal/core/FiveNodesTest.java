@@ -7,7 +7,7 @@ import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** A cluster of five nodes, and the even sizes beside it. */
+/** Tests quorums in clusters of five nodes, and of two and four nodes. */
 final class FiveNodesTest {
   private static CoreCluster five() {
     CoreCluster cluster = CoreCluster.of(5).start();

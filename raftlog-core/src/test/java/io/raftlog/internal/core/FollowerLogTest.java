@@ -9,7 +9,7 @@ import io.raftlog.internal.format.message.Envelope;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What a follower does with append requests (§5.3), and what others got wrong about it. */
+/** Tests how a follower handles append requests (§5.3), including bugs of other Raft libraries. */
 final class FollowerLogTest {
   private static AppendResponse success(long term, long requestId, long match) {
     return LoneCore.acknowledgement(term, requestId, match);
@@ -34,7 +34,7 @@ final class FollowerLogTest {
 
     lone.receive("n2", lone.append(2, 1, 1, 1, 0, "2 2"));
     lone.advance(400);
-    // That the logs agree up to here is worth telling at once: the leader may pipeline from there.
+    // The follower confirms the matching prefix immediately, so the leader can start pipelining.
     assertAnswers(lone, success(2, 1, 1));
 
     lone.server().completeOneWrite();
@@ -223,7 +223,8 @@ final class FollowerLogTest {
     lone.receive("n3", lone.append(3, 1, 2, 2, 0, "3 3"));
     lone.sent();
 
-    // The first write completes: that says something of entry 2 only. And term 3 is not durable.
+    // The first write completes, but only its entry 2 is still valid, and term 3 is not durable
+    // yet.
     lone.server().completeOneWrite();
     assertThat(lone.core().durableIndex()).isEqualTo(2);
     assertThat(lone.sent(AppendResponse.class)).isEmpty();
@@ -243,7 +244,7 @@ final class FollowerLogTest {
     lone.receive("n3", lone.append(3, 2, 1, 1, 0, "3 3"));
     lone.sent();
 
-    // Two writes: entries of term 2, and term 3.
+    // Complete two writes: the entries of term 2, and the hard state of term 3.
     lone.server().completeOneWrite();
     lone.server().completeOneWrite();
     assertThat(lone.sent(AppendResponse.class)).containsExactly(success(3, 2, 1));

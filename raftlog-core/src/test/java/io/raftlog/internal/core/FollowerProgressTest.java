@@ -17,12 +17,12 @@ final class FollowerProgressTest {
   private static final UUID FIRST = new UUID(0, 1);
   private static final UUID SECOND = new UUID(0, 2);
 
-  /** Nothing in memory begins before this index. */
+  /** The first index that the leader keeps in memory. */
   private static final long TAIL = 100;
 
   private static final int MAX_BYTES = 1 << 20;
 
-  /** The request that a probe is sent with. */
+  /** The request id of the probe. */
   private static final long PROBE = 7;
 
   private static final CoreConfig CONFIG =
@@ -97,7 +97,7 @@ final class FollowerProgressTest {
     assertThat(progress.awaitsProbe(1, 500)).isTrue();
     assertThat(progress.nextIndex()).isEqualTo(53);
 
-    progress.matched(52, PROBE, TAIL); // it carried no more than those had
+    progress.matched(52, PROBE, TAIL); // the probe carried no entries beyond the earlier requests
     assertThat(progress.awaitsProbe(1, 500)).isFalse();
   }
 

@@ -9,9 +9,12 @@ import io.raftlog.internal.format.message.AppendResponse;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A storage was replaced by an older copy of itself; the leader knows what was acknowledged. */
+/**
+ * Tests a follower whose storage was rolled back to an older copy. It must stop when the leader
+ * shows that it has lost acknowledged entries.
+ */
 final class ForgottenEntriesTest {
-  /** A heartbeat in a term, behind an entry, to a follower that has acknowledged so much. */
+  /** Creates a heartbeat for a follower that has acknowledged entries up to the given index. */
   private static AppendRequest heartbeat(
       long term, long prevIndex, long prevTerm, long acknowledged) {
     return new AppendRequest(term, 1, prevIndex, prevTerm, 0, false, acknowledged, List.of());
@@ -91,7 +94,7 @@ final class ForgottenEntriesTest {
   }
 
   /**
-   * All volumes were restored, from snapshots of different moments; the newest one is among them.
+   * All disks are restored from snapshots of different ages, and the newest must win the election.
    */
   @Test
   void shouldContinueWhenAllNodesWereRestoredFromDifferentMoments() {

@@ -14,8 +14,8 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /**
- * What whole clusters say and write, event by event, so that a change of the protocol's behaviour
- * is a diff to be read. With {@code -Dgolden.update=true} the traces are written anew.
+ * Compares every message and write of a cluster with a recorded trace, so that a protocol change
+ * shows up as a diff. Run with {@code -Dgolden.update=true} to regenerate the traces.
  */
 final class GoldenTraceTest {
   private static CoreCluster ledByN1(String... logs) {

@@ -13,7 +13,7 @@ final class HeartbeatTest {
   private static final long INTERVAL_NANOS =
       TimeUnit.MILLISECONDS.toNanos(CoreCluster.HEARTBEAT_MILLIS);
 
-  /** Runs until something is sent, and says when that was. */
+  /** Runs until a message is sent, and returns the time of sending. */
   private static long nextMessage(CoreCluster cluster) {
     int sent = cluster.network().sent();
     assertThat(
@@ -44,7 +44,9 @@ final class HeartbeatTest {
     }
   }
 
-  /** n1 leads three nodes in term 2; all have its no-op, and n2 and n3 have heard of its commit. */
+  /**
+   * Returns the leader of three nodes in term 2, after it has announced the commit of its no-op.
+   */
   private static LoneCore idleLeader() {
     LoneCore lone = LoneCore.leader(3, 2, "1");
     long last = lone.only(AppendRequest.class).requestId();

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
-/** Node n1 under test; the test itself plays n2, n3 … and sees everything that n1 says. */
+/** Runs only n1's core. The test scripts the other nodes and inspects every message from n1. */
 final class LoneCore {
   private final CoreCluster cluster;
   private final Server server;
@@ -28,19 +28,19 @@ final class LoneCore {
     server.start();
   }
 
-  /** One of a given number of voters, in a cluster formed long ago. */
+  /** Starts n1 as a voter of a bootstrapped cluster, with entries of the given terms. */
   static LoneCore voter(int nodes, long term, String terms) {
     CoreCluster cluster = CoreCluster.of(nodes);
     cluster.preset("n1", term, terms);
     return new LoneCore(cluster);
   }
 
-  /** A node with an empty disk. */
+  /** Starts n1 with an empty disk. */
   static LoneCore unformed(int nodes) {
     return new LoneCore(CoreCluster.of(nodes));
   }
 
-  /** A voter that has just been elected by all voters, its no-op durable at n1 alone. */
+  /** Starts n1 as a newly elected leader whose no-op entry is durable only on its own disk. */
   static LoneCore leader(int nodes, long term, String terms) {
     LoneCore lone = voter(nodes, term - 1, terms);
     lone.becomeCandidate();
@@ -64,14 +64,14 @@ final class LoneCore {
     sent(VoteRequest.class);
   }
 
-  // ---- what it is told
+  // ---- inputs to n1
 
-  /** A message of a node that knows n1, in this incarnation, as a voter. */
+  /** Delivers a message from a bootstrapped peer that knows n1's current incarnation. */
   void receive(String from, RaftMessage message) {
     receive(envelope(from, CoreCluster.FORMATION, 1, 1, message));
   }
 
-  /** A message of a node that belongs to no formation. */
+  /** Delivers a message from a peer that has not been bootstrapped. */
   void receiveUnformed(String from, RaftMessage message) {
     receive(envelope(from, Envelope.UNFORMED, 1, 1, message));
   }
@@ -80,7 +80,7 @@ final class LoneCore {
     cluster.deliver(envelope);
   }
 
-  /** A message to n1 from an incarnation of a node that knows some incarnation of n1. */
+  /** Wraps a message to n1, with the given incarnation numbers of its sender and of n1. */
   static Envelope envelope(
       String from, UUID formation, int incarnation, int toIncarnation, RaftMessage message) {
     return new Envelope(
@@ -92,7 +92,7 @@ final class LoneCore {
         message);
   }
 
-  /** A leader's entries of these terms, after prevIndex. */
+  /** Creates an append request with entries of the given terms after {@code prevIndex}. */
   AppendRequest append(
       long term, long requestId, long prevIndex, long prevTerm, long commit, String terms) {
     return new AppendRequest(
@@ -107,9 +107,9 @@ final class LoneCore {
     cluster.run(millis);
   }
 
-  // ---- what it says
+  // ---- outputs of n1
 
-  /** Everything that it has sent since the last look. */
+  /** Removes and returns all messages that n1 has sent. */
   List<Envelope> sent() {
     List<Envelope> all = new ArrayList<>(inbox);
     inbox.clear();
@@ -117,7 +117,7 @@ final class LoneCore {
     return all;
   }
 
-  /** The messages of a kind that it has sent since the last look; others stay to be looked at. */
+  /** Removes and returns n1's sent messages of one type, and keeps the other messages. */
   <M extends RaftMessage> List<M> sent(Class<M> kind) {
     return sentTo(null, kind);
   }
@@ -138,7 +138,7 @@ final class LoneCore {
     return found;
   }
 
-  /** The newest message of a kind, of which there must be one. */
+  /** Removes n1's sent messages of one type and returns the newest. Fails if there is none. */
   <M extends RaftMessage> M only(Class<M> kind) {
     List<M> all = sent(kind);
     if (all.isEmpty()) {

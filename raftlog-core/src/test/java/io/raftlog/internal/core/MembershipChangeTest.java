@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** A leader changes the voters to match a plan (§6, thesis chapter 4). */
+/** Tests membership changes by joint consensus (§6, thesis chapter 4). */
 final class MembershipChangeTest {
   private final CoreCluster cluster =
       CoreCluster.withLogs("1", "1", "1", "1", "1").holdTimers().start();
@@ -32,7 +32,7 @@ final class MembershipChangeTest {
     cluster.partition(List.of("n1", "n5"));
     long committed = cluster.checks().committedIndex();
 
-    // when: n2 shall remove n1, and reaches a majority of only the new voters
+    // when: n2 tries to remove n1, but reaches only a majority of the new voters
     assertThat(cluster.elect("n2")).isTrue();
     cluster.isolate("n4");
     plan("n2", "n3", "n4");
@@ -106,7 +106,7 @@ final class MembershipChangeTest {
     // when
     cluster.crash("n2");
 
-    // then: majorities of the old and the new voters run
+    // then: the change completes, because majorities of the old and the new voters are running
     healAndAwaitVoters("n1", "n2", "n4");
   }
 

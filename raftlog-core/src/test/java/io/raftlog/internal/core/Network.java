@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** The network between the servers: it may delay, reorder, lose, duplicate and hold back. */
+/** A simulated network that can delay, reorder, drop, duplicate and hold back messages. */
 final class Network {
   private record Link(NodeId from, NodeId to) {}
 
@@ -45,7 +45,6 @@ final class Network {
     this.random = random;
   }
 
-  /** Takes a message from its sender. */
   void send(Envelope envelope, long nowNanos) {
     sent++;
     tap.accept(envelope);
@@ -78,12 +77,12 @@ final class Network {
     return next == null ? Long.MAX_VALUE : next.dueNanos();
   }
 
-  /** The next message, whether it arrives or not. */
+  /** Removes and returns the next message. The caller must check whether its link has been cut. */
   Envelope next() {
     return packets.remove().envelope();
   }
 
-  /** Whether a message that was under way is lost because the link was cut. */
+  /** Returns whether a message's link is cut, which also drops messages already in flight. */
   boolean isCut(Envelope envelope) {
     return cut.contains(link(envelope));
   }
@@ -92,7 +91,7 @@ final class Network {
     return new Link(envelope.from(), envelope.to());
   }
 
-  /** Shows everything that is sent from now on. */
+  /** Passes every later message to the listener, including messages that are then dropped. */
   void tap(Consumer<Envelope> listener) {
     tap = listener;
   }
@@ -113,7 +112,7 @@ final class Network {
     return this;
   }
 
-  /** Each message from or to a node takes this much longer. */
+  /** Adds latency to every message from or to a node. */
   void farAway(String node, long millis) {
     farNanos.put(new NodeId(node), CoreCluster.millis(millis));
   }
@@ -130,7 +129,7 @@ final class Network {
     inOrder = !allowed;
   }
 
-  /** Messages from one node to another are lost, also those that are under way. */
+  /** Drops messages in one direction, including messages already in flight. */
   void cut(String from, String to) {
     cut.add(new Link(new NodeId(from), new NodeId(to)));
   }
@@ -149,14 +148,14 @@ final class Network {
     mend(b, a);
   }
 
-  /** Mends all links and loses nothing more; what is held back stays so. */
+  /** Restores all links and stops dropping messages. Held messages are not released. */
   void heal() {
     cut.clear();
     drops = e -> false;
     lossPercent = 0;
   }
 
-  /** From now on such messages are lost. */
+  /** Drops all later messages that match the predicate. */
   void drop(Predicate<Envelope> which) {
     drops = which;
   }
@@ -165,7 +164,7 @@ final class Network {
     drop(e -> e.message().kind() == kind);
   }
 
-  /** From now on such messages are held back. */
+  /** Holds back all later messages that match the predicate. */
   void hold(Predicate<Envelope> which) {
     holds = which;
   }
@@ -174,7 +173,7 @@ final class Network {
     hold(e -> e.message().kind() == kind);
   }
 
-  /** Takes what was held back so far. */
+  /** Removes and returns the held messages. */
   List<Envelope> takeHeld() {
     List<Envelope> taken = List.copyOf(held);
     held.clear();
@@ -185,7 +184,7 @@ final class Network {
     return held.size();
   }
 
-  /** Sends what was held back so far, and holds nothing back any more. */
+  /** Sends the held messages, and stops holding messages back. */
   void release(long nowNanos) {
     holds = e -> false;
     for (Envelope envelope : takeHeld()) {
@@ -193,7 +192,7 @@ final class Network {
     }
   }
 
-  /** Loses everything that is under way. */
+  /** Drops all in-flight and held messages. */
   void clear() {
     packets.clear();
     held.clear();

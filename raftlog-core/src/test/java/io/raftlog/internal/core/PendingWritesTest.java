@@ -50,7 +50,7 @@ final class PendingWritesTest {
     writes.persisted(2);
     assertThat(writes.durableIndex()).isEqualTo(7);
 
-    // Reported late or twice, it takes nothing back.
+    // A late or duplicate completion does not lower the durable index.
     writes.persisted(1);
     writes.persisted(2);
     assertThat(writes.durableIndex()).isEqualTo(7);

@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Pre-votes (thesis §9.6) and servers that would disturb a leader (thesis §4.2.3). */
+/** Tests pre-votes (thesis §9.6) and protection against disruptive servers (thesis §4.2.3). */
 final class PreVoteTest {
   private static final HardState IN_TERM_ONE = new HardState(1, null, CoreCluster.FORMATION);
 

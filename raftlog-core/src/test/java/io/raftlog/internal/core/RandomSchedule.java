@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * One random run: some dozen faults and calls, then everything heals, and the cluster must find a
- * leader and commit. Disks are wiped only as long as every membership that might be in force keeps
- * a majority; beyond that nothing can be promised.
+ * One randomized run of dozens of faults and calls. All faults are then healed, and the cluster
+ * must elect a leader and commit. A disk is wiped only if every possibly current membership keeps a
+ * majority, because Raft guarantees nothing otherwise.
  */
 final class RandomSchedule {
   private static final int[] SIZES = {3, 3, 3, 3, 5, 5, 5, 1, 2, 4};
@@ -23,7 +23,7 @@ final class RandomSchedule {
   private final CoreCluster cluster;
   private final int actions;
 
-  /** How often each kind of thing really happened, for the tests of this test. */
+  /** Event counters, with which the test verifies that the schedules exercise each case. */
   int appended;
 
   int wiped;
@@ -55,7 +55,7 @@ final class RandomSchedule {
     for (int i = 0; i < actions; i++) {
       cluster.run(random.percent(80) ? random.nextLong(150) : random.nextLong(1500));
       if (random.percent(20)) {
-        // Faults that only pile up leave no leader to get into trouble.
+        // Heal occasionally, or the accumulated faults would leave no leader to test.
         breathe();
       }
       act();
@@ -64,7 +64,7 @@ final class RandomSchedule {
     recover();
   }
 
-  /** How fast, and how unruly, network, disks and shells are in this run. */
+  /** Picks random latencies, fault rates and cache sizes for the network, disks and servers. */
   private void choosePace() {
     long[] delays = {1, 1, 5, 5, 30, 30, 150, 400};
     long max = delays[random.nextInt(delays.length)];
@@ -104,7 +104,7 @@ final class RandomSchedule {
     }
   }
 
-  /** Mends what is broken and lets the cluster work for a while. */
+  /** Heals the network, resumes the disks, restarts most stopped nodes, and runs for a while. */
   private void breathe() {
     cluster.network().heal();
     cluster.ids().forEach(id -> restart(id.value()));
@@ -167,7 +167,7 @@ final class RandomSchedule {
     cluster.network().hold(e -> byKind ? e.message().kind() == kind : e.from().value().equals(id));
   }
 
-  /** The leader is cut off, and the others are told; it may believe in itself for a while. */
+  /** Partitions the leader and notifies its peers, so that two leaders may briefly coexist. */
   private void usurp() {
     Server old = cluster.leader();
     if (old != null) {
@@ -180,9 +180,7 @@ final class RandomSchedule {
     }
   }
 
-  /**
-   * A node misses something; then one of those that have it loses its disk, and the leader fails.
-   */
+  /** Makes one node miss some entries, then wipes a random node and crashes the leader. */
   private void forget(String lagging) {
     Server leader = cluster.leader();
     if (leader != null) {
@@ -212,7 +210,7 @@ final class RandomSchedule {
     }
   }
 
-  /** An earlier disk of the node is put back in. */
+  /** Restarts a node on one of its earlier disks. */
   private void swapIn(Server server) {
     if (isAlternative(server) && mayLose(server.id())) {
       cluster.swapIn(server);
@@ -220,7 +218,7 @@ final class RandomSchedule {
     }
   }
 
-  /** Starts a copy of the node on its earlier disk, while it runs. */
+  /** Starts a duplicate of a node on one of its earlier disks. */
   private void runBesides(Server server) {
     if (isAlternative(server) && mayLose(server.id())) {
       cluster.runBesides(server);
@@ -232,7 +230,7 @@ final class RandomSchedule {
     return !server.isUp() && server != cluster.server(server.id().value());
   }
 
-  /** Whether all would still be well if the node had neither of its disks. */
+  /** Returns whether every possibly current membership keeps a quorum without this node. */
   private boolean mayLose(NodeId id) {
     Set<Member> present = new HashSet<>();
     for (NodeId other : cluster.ids()) {
@@ -252,7 +250,7 @@ final class RandomSchedule {
             .allMatch(m -> m.quorumMatch(member -> present.contains(member) ? 1 : 0) == 1);
   }
 
-  /** A leader may be about to re-admit a server that was there a moment ago. */
+  /** Adds the memberships that a leader may be about to propose to readmit a follower. */
   private static void aboutToReadmit(Server server, List<Membership> to) {
     Membership membership = server.core().membership();
     if (membership != null && server.core().role() instanceof Leader leader) {
@@ -264,7 +262,7 @@ final class RandomSchedule {
     }
   }
 
-  /** The newest committed membership and those after it. */
+  /** Adds the log's newest committed membership and all later memberships. */
   private static void inForce(List<Entry> log, long commitIndex, List<Membership> to) {
     for (int i = log.size() - 1; i >= 0; i--) {
       Membership membership = log.get(i).extent().membership();
@@ -277,7 +275,7 @@ final class RandomSchedule {
     }
   }
 
-  // ---- the end
+  // ---- final recovery
 
   private void recover() {
     cluster.network().heal();
@@ -315,7 +313,7 @@ final class RandomSchedule {
     }
   }
 
-  /** One leader, and every node votes and has all entries. */
+  /** Returns whether there is a leader, and every node votes and has committed all entries. */
   private boolean isWell() {
     Server leader = cluster.leader();
     return leader != null

@@ -6,11 +6,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Covers what the simulator lacks: two running copies of one node, and an earlier disk that comes
- * back after a wipe.
+ * Runs random fault schedules that include two cases that the simulator lacks: two running copies
+ * of one node, and an earlier disk that returns after a wipe.
  *
- * <p>Thousands of random schedules on request: {@code -Draftlog.core.seeds=20000}, from {@code
- * -Draftlog.core.firstSeed=1}. A failure says its seed.
+ * <p>For a longer run, set {@code -Draftlog.core.seeds=20000} and optionally {@code
+ * -Draftlog.core.firstSeed}. A failure reports its seed.
  */
 @Tag("slow")
 final class RandomScheduleTest {

@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Linearizable reads (§8, thesis §6.4), and what others got wrong about them. */
+/** Tests linearizable reads (§8, thesis §6.4), including bugs of other Raft libraries. */
 final class ReadIndexTest {
   /** n1 leads three nodes in term 2 with its no-op, entry 2, committed. */
   private static LoneCore settledLeader() {

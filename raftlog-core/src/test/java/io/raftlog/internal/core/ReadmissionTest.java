@@ -53,7 +53,7 @@ final class ReadmissionTest {
   @DisplayName("a node that may not stand hears nothing of its leader any more, and says so")
   void shouldForgetASilentLeaderWhileItAwaitsReadmission() {
     CoreCluster cluster = ledByN1();
-    cluster.crash("n2"); // without a majority no node can be re-admitted
+    cluster.crash("n2"); // prevents readmission, which needs a majority
     Server fresh = cluster.wipe("n3");
     NodeId n1 = new NodeId("n1");
     assertThat(cluster.runUntil(() -> n1.equals(fresh.core().role().leader()), 5_000)).isTrue();
@@ -143,7 +143,7 @@ final class ReadmissionTest {
     assertThat(fresh.core().standing()).isEqualTo(Standing.VOTER);
     assertThat(fresh.terms()).isEqualTo(cluster.server("n1").terms());
 
-    // Now it is as good as any other.
+    // The readmitted node counts toward the quorum, and can be elected.
     cluster.crash("n2");
     cluster.appendAndCommit(cluster.server("n1"), 1);
     cluster.crash("n1");
@@ -175,7 +175,7 @@ final class ReadmissionTest {
   @DisplayName("shipped elsewhere: an empty disk voted under an old id")
   void shouldNotLetEmptyDiskVote() {
     CoreCluster cluster = ledByN1();
-    // n2 lacks what n1 and n3 have committed. If n3 forgot it and voted for n2, it would be lost.
+    // n2 misses entries that n1 and n3 commit. They would be lost if the wiped n3 voted for n2.
     cluster.isolate("n2");
     cluster.appendAndCommit(cluster.server("n1"), 3);
     cluster.crash("n1");
@@ -245,7 +245,7 @@ final class ReadmissionTest {
     Server n4 = cluster.wipe("n4");
     Server n5 = cluster.wipe("n5");
 
-    // That there is never more than one uncommitted change is checked at every proposal.
+    // At every proposal, Checks verifies that no other membership change is uncommitted.
     assertThat(cluster.runUntil(() -> votes(cluster, n4) && votes(cluster, n5), 10_000)).isTrue();
     cluster.settle();
   }
@@ -303,7 +303,7 @@ final class ReadmissionTest {
     cluster.settle();
   }
 
-  /** Three nodes, all of which have the joint membership as second entry, of term 2. */
+  /** Starts three nodes whose entry 2, of term 2, is a joint membership that readmits a node. */
   private static CoreCluster amidReadmissionOf(String id, int committed) {
     CoreCluster cluster = CoreCluster.withLogs("1", "1", "1").holdTimers();
     List<Extent> extents = new ArrayList<>(cluster.extents(1, "1"));
@@ -365,7 +365,7 @@ final class ReadmissionTest {
     assertThat(lone.core().membership()).isEqualTo(lone.cluster().firstMembership());
   }
 
-  /** How far the re-admission of the wiped n3 has got. */
+  /** The stages of the readmission of the wiped node n3. */
   private enum Stage {
     STARTED,
     CATCHING_UP,
@@ -400,7 +400,7 @@ final class ReadmissionTest {
     cluster.swapIn(old);
     cluster.allServers().forEach(Server::freeTimer);
 
-    // A change that was under way is finished first. Then whichever disk is there votes again.
+    // The pending membership change finishes first, and the old disk is then readmitted.
     cluster.run(5_000);
     assertThat(cluster.runUntil(() -> votes(cluster, old), 20_000)).isTrue();
     cluster.appendAndSettle(1);
@@ -446,7 +446,7 @@ final class ReadmissionTest {
         .containsExactly(Notice.Kind.AWAITING_READMISSION);
   }
 
-  /** Regression: the leader took no notice of it, for ever, since it belonged to no formation. */
+  /** Regression: the leader permanently ignored the node, because it had no formation id. */
   @Test
   @DisplayName("it has heard of a later term, in a late message of a log that was lost")
   void shouldVoteAgainWhenItsTermIsLaterThanTheLeaders() {

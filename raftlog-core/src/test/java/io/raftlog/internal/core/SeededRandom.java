@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Random numbers that a seed determines on every Java version, so that seeds and golden traces keep
- * their meaning (SplitMix64).
+ * A SplitMix64 generator. It yields the same sequence on every Java version, which keeps seeds and
+ * golden traces reproducible.
  */
 public final class SeededRandom implements RandomGenerator {
   private long state;

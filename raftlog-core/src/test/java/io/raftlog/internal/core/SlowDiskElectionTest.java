@@ -9,7 +9,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Elections where a write takes longer than an election timeout. */
 final class SlowDiskElectionTest {
-  /** A vote takes two writes, one after the other; a few elections may be lost to chance. */
+  /**
+   * The time limit, as a multiple of the disk latency. An election needs two sequential writes, and
+   * a few elections may fail by chance.
+   */
   private static final long MILLIS_PER_DISK_MILLI = 30;
 
   @ParameterizedTest
@@ -21,8 +24,8 @@ final class SlowDiskElectionTest {
   }
 
   /**
-   * Regression: a candidate with a quick disk asked for the next term before the votes for this one
-   * were durable, was told that it would get them, and so made them worthless, for ever.
+   * Regression: a candidate with a fast disk won the pre-vote for the next term before the slow
+   * votes for its current term were durable. That invalidated those votes, in an endless loop.
    */
   @ParameterizedTest
   @ValueSource(longs = {600, 1_100, 3_000, 10_000})
@@ -64,13 +67,11 @@ final class SlowDiskElectionTest {
     }
   }
 
-  /**
-   * Regression: the one that could win waited twice as long as its disk had hung, whatever came.
-   */
+  /** Regression: the only electable node then backed off for twice as long as its disk had hung. */
   @Test
   void shouldElectALeaderSoonAfterADiskHasHung() {
     for (int seed = 1; seed <= 10; seed++) {
-      // given: n1 alone can win, and its disk hangs while it stands
+      // given: only n1 can win, and its disk hangs while it is a candidate
       CoreCluster cluster = CoreCluster.withLogs(seed, "1 1 1", "1 1", "1 1").start();
       cluster.crash("n3");
       Server longest = cluster.server("n1");
@@ -78,7 +79,7 @@ final class SlowDiskElectionTest {
       assertThat(cluster.runUntil(() -> longest.core().role() instanceof Candidate, 30_000))
           .isTrue();
       cluster.run(50_000);
-      // when: it goes on, and what it sent is lost
+      // when: the disk resumes, but the vote requests are lost
       cluster.isolate("n1");
       longest.disk().resume();
       cluster.run(500);

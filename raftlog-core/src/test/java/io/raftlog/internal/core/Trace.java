@@ -20,7 +20,7 @@ import java.util.Locale;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** What happened in a cluster, one line an event, to be read by people and compared by tests. */
+/** Records a cluster's events as readable lines, which the golden tests compare. */
 final class Trace {
   private final LongSupplier nanos;
   private final List<String> lines = new ArrayList<>();
@@ -42,7 +42,7 @@ final class Trace {
     return lines;
   }
 
-  /** What the test itself did. */
+  /** Adds a line that describes an action of the test. */
   void note(String what) {
     line("---", what);
   }

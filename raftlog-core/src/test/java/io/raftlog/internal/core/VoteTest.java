@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Terms and votes (§5.1, §5.2, §5.4.1), and what others got wrong about them. */
+/** Tests terms and votes (§5.1, §5.2, §5.4.1), including bugs of other Raft libraries. */
 final class VoteTest {
   private static VoteRequest request(long term, long lastIndex, long lastTerm) {
     return new VoteRequest(term, lastIndex, lastTerm, false, List.of());
@@ -349,7 +349,7 @@ final class VoteTest {
       CoreCluster cluster = CoreCluster.withLogs(seed, "1", "1", "1");
       cluster.start().crash("n3");
 
-      // Each has voted for itself before it hears of the other.
+      // Both nodes vote for themselves before they receive the other's request.
       cluster.server("n1").expireTimer();
       cluster.server("n2").expireTimer();
       assertThat(

@@ -23,12 +23,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Holds the stored formats of state machines to their documentation. */
+/** Pins the stored formats of state machines to their documented layout. */
 class MachineGoldenTest {
   private static final String SNAPSHOT =
       "01 00000001 0001 72 0000000000000007 ba7816bf8f01cfea 000000000000000c 00000001 2a ff";
 
-  /** An answered request, and a skipped one. Its id is in Java's modified UTF-8. */
+  /**
+   * A snapshot with an applied and a skipped request. The second id is in Java's modified UTF-8.
+   */
   private static final String SNAPSHOT_WITH_SKIP =
       """
       01 00000002

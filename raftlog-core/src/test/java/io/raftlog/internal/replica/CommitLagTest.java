@@ -19,9 +19,9 @@ class CommitLagTest {
   void shouldNotHaveCaughtUpWhenItComesBackFarBehind() {
     assertThat(lag.measure(false, 0, 5, 0)).isFalse();
     assertThat(lag.measure(true, 1000, 5, 1)).isFalse();
-    // when: it reaches what was committed at first, after long, and there is more by then
+    // when: the node slowly reaches the first commit index, which has advanced meanwhile
     assertThat(lag.measure(true, 2000, 1000, 10 * PATIENCE)).isFalse();
-    // then: the next part takes less than the time it has
+    // then: it is caught up once it reaches the next commit index within the time limit
     assertThat(lag.measure(true, 2100, 1999, 11 * PATIENCE - 2)).isFalse();
     assertThat(lag.measure(true, 2100, 2000, 11 * PATIENCE - 1)).isTrue();
   }

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Readers that hold their records share one budget. */
+/** Tests the memory budget that all readers share for the records that they hold. */
 class ManyReadersTest {
   private static final int BUDGET_BYTES = 2 << 20;
   private static final int RECORDS = 200;
@@ -202,7 +202,7 @@ class ManyReadersTest {
     assertThat(memory.reads().heldBytes()).isZero();
   }
 
-  /** Readers of a large record each, who do not give it back. */
+  /** Starts readers that each request a different large record and never release it. */
   private List<Reader> blockedReaders() {
     appendLarge();
     return IntStream.range(0, LARGE_RECORDS).mapToObj(i -> reader(RECORDS + i)).toList();

@@ -28,7 +28,7 @@ class OverlappingRequestTest {
     assertThat(trim).isCompletedWithValue(5L);
     int follower = (cluster.loops().indexOf(cluster.leader()) + 1) % 3;
     cluster.kill(cluster.loops().get(follower));
-    cluster.startEmpty(follower + 1); // after a snapshot it knows no term before its base
+    cluster.startEmpty(follower + 1); // after a snapshot, it knows no terms of trimmed entries
     cluster.run(10 * Configs.ELECTION_NANOS);
     overlaps = true;
 

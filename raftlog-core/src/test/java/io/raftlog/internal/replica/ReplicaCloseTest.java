@@ -27,8 +27,8 @@ class ReplicaCloseTest {
   private long nowNanos;
 
   /**
-   * Regression: a leader that was cut off with appends in flight took up to twice as long to close,
-   * since its loop slept until the next election was due.
+   * Regression: a partitioned leader with in-flight appends took up to twice as long to close,
+   * because its event loop slept until the next election timeout.
    */
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
@@ -71,7 +71,7 @@ class ReplicaCloseTest {
       append.join();
     }
 
-    // when: the read's own outcome overtakes the failure from the closing
+    // when: the replica closes during the read, and its failure callback is delayed
     stored.watch(
         write -> {},
         entry -> {

@@ -23,7 +23,7 @@ import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
 class ReplicaFailureTest {
-  /** Has no memory until it is given some. */
+  /** An executor that throws OutOfMemoryError while {@code enough} is false. */
   private static final class ShortOfMemory implements Executor {
     boolean enough = true;
 
@@ -57,8 +57,8 @@ class ReplicaFailureTest {
   }
 
   /**
-   * Regression: it counted as closed before all calls had failed, and the loop did not run it
-   * again.
+   * Regression: the replica was marked closed before it had failed all calls, so the event loop
+   * never ran it again to fail the rest.
    */
   @Test
   void shouldNotifyAllCallersEvenWithoutMemoryToClose() {
@@ -88,7 +88,7 @@ class ReplicaFailureTest {
    */
   @Test
   void shouldNotifyAllCallersOfTheStopOnceMemoryIsAvailable() {
-    // given: one append waits for a leader, one for the loop, and so do two reads
+    // given: an append and a read wait for a leader, and another pair waits for the event loop
     replica.doWork(0);
     CompletableFuture<AppendResult> waiting = append(0);
     CompletableFuture<ReadResult> read =
@@ -97,7 +97,7 @@ class ReplicaFailureTest {
     CompletableFuture<AppendResult> added = append(1);
     CompletableFuture<ReadResult> asked =
         replica.reader().read(0, ReadOptions.DEFAULT.withConsistency(Consistency.LINEARIZABLE), 1);
-    // when: the disk fails, and there is no memory to tell that
+    // when: the disk fails, and reporting the failure runs out of memory
     listener.get(0).onFailure(1, new StorageException("Input/output error", null));
     callbacks.enough = false;
     assertThatThrownBy(() -> replica.doWork(2)).isInstanceOf(OutOfMemoryError.class);

@@ -6,7 +6,7 @@ import io.raftlog.LogStatus;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** How often replicas' loops come round when nothing is appended or read. */
+/** Tests how often the event loops of idle replicas wake up. */
 class ReplicaIdleTest {
   private static final long BEATS = 100;
 

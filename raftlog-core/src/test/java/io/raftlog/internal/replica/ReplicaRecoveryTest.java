@@ -54,8 +54,8 @@ class ReplicaRecoveryTest {
   }
 
   /**
-   * Regression: a node with many logs ran out of memory each time that it was started after a
-   * crash, since each log kept all that it had replayed until the last one was open.
+   * Regression: a node with many logs ran out of memory at every start after a crash, because each
+   * log kept its replayed entries in memory until all logs were open.
    */
   @Test
   void shouldLimitReplayedEntriesInMemoryToTheCacheSize() {
@@ -77,10 +77,12 @@ class ReplicaRecoveryTest {
               System.gc();
               return bytesInUse() <= 4 * RECORD_BYTES;
             });
-    assertThat(recovered.isClosed()).isFalse(); // and so it is still in use
+    assertThat(recovered.isClosed()).isFalse(); // keeps the replica reachable during the GC
   }
 
-  /** Storages may keep old checkpoints for as long as entries that were written beside them. */
+  /**
+   * Checkpoints cost disk space: a storage may keep each until the adjacent entries are trimmed.
+   */
   @Test
   void shouldWriteFewCheckpointsWhenTheyAreLarge() {
     // given: a table of producers as large as the entries between two checkpoints
@@ -178,7 +180,7 @@ class ReplicaRecoveryTest {
     }
   }
 
-  /** Appends a record, and returns what time it is then. */
+  /** Appends a record, and returns the virtual time at which the append completed. */
   private static long append(
       Replica replica, long start, String producer, long sequence, int bytes) {
     long now = start;

@@ -5,12 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlog.internal.replica.VirtualNodes.Loop;
 import org.junit.jupiter.api.Test;
 
-/** What the status says of a node whose storage was emptied. */
+/** Tests when the status of a node with a wiped disk reports that it votes again. */
 class ReplicaVotingTest {
   /**
-   * Regression: a re-admitted node was shown as voting when the change began. Until its end a
-   * majority of the old voters is needed too, and of those there were two of three, the leader
-   * among them.
+   * Regression: a readmitted node was shown as voting as soon as the joint membership began. That
+   * membership still needs both remaining old voters, so the cluster could not yet lose its leader.
    */
   @Test
   void shouldReportVotingOnlyOnceTheClusterCanSurviveLosingTheLeader() {

@@ -15,18 +15,18 @@ import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
-/** Replicas by themselves, which the test's thread drives. */
+/** Creates replicas that can reach no peer, and that the test's thread drives. */
 final class Replicas {
   private Replicas() {}
 
-  /** A new one that can reach no peer, with memory storage, started at time 0. */
+  /** Creates an isolated replica on empty in-memory storage, started at time 0. */
   static Replica lonely(ReplicaConfig config, SplittableRandom random) {
     MemoryStorage storage = new MemoryStorage();
     storage.open("cluster", config.core().self());
     return lonely(config, random, listener -> storage.openLog(config.logId(), listener));
   }
 
-  /** One that can reach no peer, and has what its storage has. */
+  /** Creates an isolated replica that recovers from the given storage. */
   static Replica lonely(
       ReplicaConfig config,
       SplittableRandom random,
@@ -34,7 +34,7 @@ final class Replicas {
     return lonely(config, random, openedStorage, Callbacks.onOneThread(Runnable::run));
   }
 
-  /** The same, with futures that complete elsewhere. */
+  /** Creates an isolated replica that completes futures through {@code callbacks}. */
   static Replica lonely(
       ReplicaConfig config,
       SplittableRandom random,
@@ -43,7 +43,7 @@ final class Replicas {
     return lonely(config, random, openedStorage, callbacks, () -> 1);
   }
 
-  /** The same, with a wall clock that can be set. */
+  /** Creates an isolated replica with the given wall clock. */
   static Replica lonely(
       ReplicaConfig config,
       SplittableRandom random,
@@ -53,7 +53,7 @@ final class Replicas {
     return lonely(config, random, openedStorage, callbacks, wallMillis, MemoryBudget.unlimited());
   }
 
-  /** The same, within a node's memory. */
+  /** Creates an isolated replica with the given wall clock and memory budget. */
   static Replica lonely(
       ReplicaConfig config,
       SplittableRandom random,

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** What the status says of a storage that hangs. */
+/** Tests that a replica's status reports a hung storage. */
 class StatusBoardTest {
   private final MemoryStorage storage = new MemoryStorage();
   private final Replica replica =

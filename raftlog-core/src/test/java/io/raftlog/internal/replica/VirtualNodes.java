@@ -23,7 +23,7 @@ import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.UUID;
 
-/** Replicas that talk to each other in virtual time, each with a loop that sleeps and is woken. */
+/** A cluster of replicas in virtual time, each with a simulated event loop. */
 final class VirtualNodes {
   private static final long HOP_NANOS = 1_000;
 
@@ -103,7 +103,7 @@ final class VirtualNodes {
         .orElseThrow();
   }
 
-  /** Ends a node; what is sent to it is lost. */
+  /** Stops a node. Messages to it are dropped. */
   void kill(Loop loop) {
     loop.dueNanos = Long.MAX_VALUE;
     loops.set(loops.indexOf(loop), null);
@@ -156,7 +156,7 @@ final class VirtualNodes {
         });
   }
 
-  /** Runs all loops and the network for so long. */
+  /** Runs all event loops and the network for the given duration. */
   void run(long nanos) {
     long end = now + nanos;
     while (now < end) {
@@ -164,7 +164,9 @@ final class VirtualNodes {
     }
   }
 
-  /** Goes on to the next round of a loop, and lets what was sent arrive. */
+  /**
+   * Advances to the next due event loop round, runs it, and delivers the messages that it sends.
+   */
   void step(long end) {
     Loop next =
         loops.stream()

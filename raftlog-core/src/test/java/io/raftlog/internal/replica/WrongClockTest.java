@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/** What a wall clock that was wrong for a while leaves in the log. */
+/** Tests record timestamps and lookups by time when the wall clock is temporarily wrong. */
 class WrongClockTest {
   private static final long NOON = Instant.parse("2026-07-01T12:00:00Z").toEpochMilli();
   private static final long MINUTE = Duration.ofMinutes(1).toMillis();
@@ -44,7 +44,7 @@ class WrongClockTest {
         () -> wallMillis);
   }
 
-  /** Stops the replica, in order or not, and starts it again. */
+  /** Restarts the replica, after a graceful close or as after a crash. */
   private void restart(boolean inOrder) {
     if (inOrder) {
       replica.beginClose();
@@ -64,7 +64,7 @@ class WrongClockTest {
     now = Math.max(now + 1, Math.min(replica.nextDeadlineNanos(now), now + 1_000));
   }
 
-  /** Appends a record at a time by the leader's clock, and returns what it is stamped with. */
+  /** Sets the wall clock, appends a record, and returns the record's timestamp. */
   private long appendAt(long millis) {
     wallMillis = millis;
     RecordBodies record = RecordBodies.of(List.of(new byte[10]));
@@ -81,7 +81,7 @@ class WrongClockTest {
     return replica.reader().offsetAt(millis).join();
   }
 
-  /** Regression: one start with a clock in the future, and all later records had that time. */
+  /** Regression: after one start with a clock in the future, all later records kept that time. */
   @Test
   void shouldUseCorrectTimestampsOnceTheClockIsCorrected() {
     assertThat(appendAt(NOON + TEN_YEARS)).isEqualTo(NOON + TEN_YEARS);
@@ -105,7 +105,7 @@ class WrongClockTest {
     assertThat(appendAt(NOON + 1)).isEqualTo(NOON + 1);
   }
 
-  /** A machine without a battery for its clock begins in 1970, until NTP has been asked. */
+  /** A host without a clock battery starts in 1970 until it has synchronized with NTP. */
   @Test
   void shouldNotBelieveAClockThatWasNeverSet() {
     appendAt(NOON);
@@ -129,12 +129,12 @@ class WrongClockTest {
     assertThat(offsetAt(NOON + TEN_YEARS)).isEqualTo(5);
   }
 
-  /** A read from a time on must not miss records because other records have wrong times. */
+  /** A read from a timestamp must not miss records because other records have wrong timestamps. */
   @Test
   void shouldNotMissRecordsByTimeWhenAClockWasBehindForAWhile() {
     appendAt(NOON); // 0
     appendAt(NOON + HOUR); // 1
-    appendAt(NOON - 5 * HOUR); // 2: a machine starts with its local time, and asks NTP later
+    appendAt(NOON - 5 * HOUR); // 2: the host boots with local time, before NTP corrects it
     appendAt(NOON + 2 * HOUR); // 3
 
     assertThat(offsetAt(NOON + 1)).isEqualTo(1);
@@ -156,7 +156,7 @@ class WrongClockTest {
     assertThat(offsetAt(NOON + MINUTE * 7)).isEqualTo(7);
   }
 
-  /** Producers grow old by log time, which no wall clock moves. */
+  /** Producer expiry uses the log's monotonic time, which does not depend on the wall clock. */
   @Test
   void shouldExpireNoProducerWhenTheClockJumps() {
     appendAt(NOON);
@@ -167,9 +167,7 @@ class WrongClockTest {
     assertThat(appendAt(NOON + TEN_YEARS)).isEqualTo(NOON + TEN_YEARS);
   }
 
-  /**
-   * Clocks are wrong at any time, by anything: what {@code RaftLog.offsetAt} says of its result.
-   */
+  /** Checks the guarantee of {@code RaftLog.offsetAt} under random clock errors. */
   @Test
   void shouldMissNoRecordByTimeHoweverWrongClocksWere() {
     SplittableRandom random = new SplittableRandom(7);

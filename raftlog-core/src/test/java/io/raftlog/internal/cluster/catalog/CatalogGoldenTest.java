@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The exact bytes of the catalog's commands, its state and a log's template. */
+/** Pins the byte format of the catalog's commands, its state and its log templates. */
 class CatalogGoldenTest {
   private static final String WHEN_CHANGED =
       "The catalog's format changed: stored catalogs cannot be read any more, and released nodes do"

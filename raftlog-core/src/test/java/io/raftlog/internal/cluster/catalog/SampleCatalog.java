@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 
-/** Values of the catalog, always the same. */
+/** Fixed catalog values for the golden tests. */
 public final class SampleCatalog {
   public static final NodeId N1 = new NodeId("n1");
   public static final NodeId N2 = new NodeId("n2");
@@ -25,7 +25,7 @@ public final class SampleCatalog {
   /** No option has its default, and no two have the same value. */
   static final LogOptions OPTIONS = options().build();
 
-  /** Has the two defaults that depend on the heap, which each node fills in for itself. */
+  /** Leaves the two heap-dependent options at their defaults, which each node computes itself. */
   static final LogOptions OWN_DEFAULTS =
       options()
           .maxInFlightBytes(LogOptions.DEFAULT_MAX_IN_FLIGHT_BYTES)
@@ -55,7 +55,7 @@ public final class SampleCatalog {
     return LogTemplate.of(options, new Membership(voters, List.of(), new LogSettings(1, 1), 2));
   }
 
-  /** Has each role, a node that has not reported its incarnation, and a former member. */
+  /** Returns a roster with every role, a node of unknown incarnation, and a former member. */
   public static Roster roster(Roster.Phase phase) {
     return new Roster(
         ORIGIN,
@@ -69,7 +69,7 @@ public final class SampleCatalog {
         List.of(new RosterMember(N2, "old:7002", INCARNATION_2, LEARNER, NONE)));
   }
 
-  /** Has three logs, of which two share a template. */
+  /** Returns a catalog state with three logs, two of which share a template. */
   public static CatalogState state(Roster.Phase phase) {
     return new CatalogState(
         9,

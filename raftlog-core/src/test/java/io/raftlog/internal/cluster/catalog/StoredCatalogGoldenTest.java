@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The exact bytes of a node's copy of the catalog. */
+/** Pins the byte format of the catalog copy that each node stores. */
 class StoredCatalogGoldenTest {
   private static final String WHEN_CHANGED =
       "The stored copy of the catalog changed: nodes do not start on their directories any more. If"

@@ -57,7 +57,7 @@ class CompressedEntryTest {
     }
   }
 
-  /** The JVM checks no access of the compressor that is used, but each of the other one. */
+  /** The production compressor may use Unsafe, so compare it with the bounds-checked compressor. */
   @Test
   void shouldWriteTheBlocksOfThePlainJavaCompressor() {
     SplittableRandom random = new SplittableRandom(2);
@@ -130,7 +130,7 @@ class CompressedEntryTest {
         .isInstanceOf(MalformedEntryException.class);
   }
 
-  /** Damage before the checksum was computed, as a faulty leader would make it. */
+  /** Simulates a faulty leader, which corrupts an entry before it computes the checksum. */
   @Test
   void shouldNeverDecompressToDifferentBytesEvenIfTheChecksumMatches() {
     SplittableRandom random = new SplittableRandom(1);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The exact bytes of one entry a kind. */
+/** Pins the byte format of each kind of entry. */
 class EntryGoldenTest {
   private static final String WHEN_CHANGED =
       "The entry format changed: what is on disks cannot be read any more. If that is meant, raise"
@@ -107,7 +107,7 @@ class EntryGoldenTest {
     }
   }
 
-  /** A new version of the codec may write another block. Then keep reading this file too. */
+  /** A new LZ4 version may write different bytes. If so, keep this file as a test of reading. */
   @Test
   void shouldWriteAndDecompressTheGoldenBytesOfACompressedEntry() {
     ByteBuffer plain = SampleEntries.repetitiveRecords();

@@ -12,19 +12,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 
-/** Compares bytes with a file of hexadecimal digits, in which white space means nothing. */
+/** Compares bytes with a golden file of hexadecimal digits. Whitespace in the file is ignored. */
 public final class GoldenBytes {
   private static final int BYTES_A_LINE = 32;
 
   private GoldenBytes() {}
 
   /**
-   * Fails unless the bytes are the file's. With {@code -Dgolden.update=true} the file is written
-   * instead, for a change that is meant; look at the difference before you commit it.
+   * Asserts that the bytes match a golden file. After an intended change, run with {@code
+   * -Dgolden.update=true} to rewrite the file, and review the diff before you commit it.
    *
    * @param resource the file below golden/, without .hex
-   * @param actual the bytes
-   * @param whenChanged what a difference means, as part of the failure's message
+   * @param actual the bytes to check
+   * @param whenChanged the consequence of a difference, for the failure message
    */
   public static void assertGolden(String resource, byte[] actual, String whenChanged) {
     if (Boolean.getBoolean("golden.update")) {
@@ -36,16 +36,15 @@ public final class GoldenBytes {
         .isEqualTo(hex(read(resource)));
   }
 
-  /** The same for the remaining bytes of a buffer. */
+  /** Asserts that the remaining bytes of a buffer match a golden file. */
   public static void assertGolden(String resource, ByteBuffer actual, String whenChanged) {
     assertGolden(resource, SampleEntries.bytes(actual), whenChanged);
   }
 
   /**
-   * The bytes in a file.
+   * Returns the bytes of a golden file.
    *
    * @param resource the file below golden/, without .hex
-   * @return the bytes
    */
   public static byte[] read(String resource) {
     String path = "/golden/" + resource + ".hex";
@@ -68,7 +67,7 @@ public final class GoldenBytes {
     }
   }
 
-  /** As in the file, so that it can be pasted there once the change is meant. */
+  /** Formats bytes as in a golden file, so that a failure's output can be pasted into the file. */
   private static String hex(byte[] bytes) {
     StringBuilder lines = new StringBuilder();
     for (int from = 0; from < bytes.length; from += BYTES_A_LINE) {

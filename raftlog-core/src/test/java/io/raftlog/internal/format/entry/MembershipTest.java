@@ -135,7 +135,7 @@ class MembershipTest {
     }
   }
 
-  /** The definition, word by word: the highest number that more than half have reached. */
+  /** A naive reference implementation: returns the highest index that a majority has reached. */
   private static long highest(List<Member> members, Map<Member, Long> reached) {
     long number = 0;
     while (reachedBy(members, reached, number + 1) * 2 > members.size()) {

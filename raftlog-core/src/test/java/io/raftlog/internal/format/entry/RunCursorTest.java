@@ -105,7 +105,7 @@ class RunCursorTest {
         .isEqualTo(new ControlRun.Registration(SampleEntries.ORDERS, 17, 0x7172737475767778L));
     assertThat(cursor.count()).isZero();
 
-    // and: a record with everything, and one with nothing but that it might have
+    // and: a record with a key and headers, then a structured record with neither
     assertThat(cursor.nextRun()).isTrue();
     assertThat(cursor.isControl()).isFalse();
     assertThat(cursor.registration()).isEqualTo(18);
@@ -121,7 +121,7 @@ class RunCursorTest {
     assertThat(bare.headers()).isEmpty();
     assertThat(text(bare.payload())).isEmpty();
 
-    // and: a run under no registration
+    // and: a run of records without a registration
     assertThat(cursor.nextRun()).isTrue();
     assertThat(cursor.registration()).isZero();
     assertThat(cursor.nextRun()).isFalse();

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** One whole entry a kind, always the same. */
+/** Fixed sample entries of each kind, for the format tests. */
 final class SampleEntries {
   static final ProducerId ORDERS = ProducerId.of("orders-é");
   static final ProducerId BILLING = ProducerId.of("billing");
@@ -49,7 +49,9 @@ final class SampleEntries {
     return bytes;
   }
 
-  /** Two runs: a single record and a list of two that continues it, then another producer's. */
+  /**
+   * Returns an entry with two runs: one producer's record and list of two, then another's record.
+   */
   private static ByteBuffer records() {
     EntryDraft draft = new EntryDraft(0);
     append(draft, ORDERS, 42, "one");
@@ -58,7 +60,7 @@ final class SampleEntries {
     return sealed(draft);
   }
 
-  /** Records that shrink, of two producers and of a commit, between runs without records. */
+  /** Returns a compressible entry that mixes control runs, records and a commit with results. */
   static ByteBuffer repetitiveRecords() {
     String text = "GET /orders HTTP/1.1\n".repeat(20);
     EntryDraft draft = new EntryDraft(0);
@@ -89,7 +91,7 @@ final class SampleEntries {
     return entry;
   }
 
-  /** A registration, records under it with key and headers, and one under none. */
+  /** Returns an entry with a registration, two structured records and one unregistered record. */
   static ByteBuffer structuredRecords() {
     EntryDraft draft = new EntryDraft(0);
     draft.append(new ControlRun.Registration(ORDERS, 17, 0x7172737475767778L));
@@ -99,7 +101,8 @@ final class SampleEntries {
             .withHeader("a", utf8("1"))
             .withHeader("漢", utf8(""))
             .withHeader("a", utf8("2"));
-    // Both structured, as what was stored before is: today the second one would not be.
+    // Force the structured encoding for both records, as older versions stored them. The current
+    // version would store the second as a plain payload.
     List<byte[]> bodies =
         List.of(StructuredBody.encode(message), StructuredBody.encode(Message.of(utf8(""))));
     int first =
@@ -111,7 +114,7 @@ final class SampleEntries {
     return entry;
   }
 
-  /** One control run of each kind. */
+  /** Returns an entry with a registration, a claim, an offset commit and a removal. */
   static ByteBuffer controlRuns() {
     return controlRuns(CONTROL_RUNS);
   }

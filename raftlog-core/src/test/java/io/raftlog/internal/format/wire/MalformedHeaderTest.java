@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** One malformed header for everything that the decoder checks. */
+/** Tests each validation in the header decoder with a malformed header. */
 class MalformedHeaderTest {
   private final WireCodec codec = new WireCodec();
 
@@ -103,7 +103,7 @@ class MalformedHeaderTest {
 
   @Test
   void shouldRefuseWhenGroupsAreNestedWithoutEnd() {
-    // given: the start of a group with number 100, over and over
+    // given: the start tag of protobuf group 100, repeated without an end tag
     ByteBuffer header = ByteBuffer.allocate(60_000);
     while (header.hasRemaining()) {
       header.put((byte) 0xa3).put((byte) 0x06);
@@ -121,7 +121,7 @@ class MalformedHeaderTest {
     verdicts.getForwardResponseBuilder().addAllVerdicts(Collections.nCopies(32_000, nothing));
     Header.Builder members = Header.newBuilder();
     members.getVoteRequestBuilder().addAllMembers(Collections.nCopies(32_000, ""));
-    // A log id, a verdict list and an unknown field that say to have 2^31-1 bytes.
+    // A log id, a verdict list and an unknown field that each declare a length of 2^31-1 bytes.
     byte[] longString = {0x12, -1, -1, -1, -1, 0x07};
     byte[] longMessage = {0x72, -1, -1, -1, -1, 0x07};
     byte[] longUnknown = {(byte) 0xa2, 0x06, -1, -1, -1, -1, 0x07};
@@ -165,7 +165,7 @@ class MalformedHeaderTest {
     header.getPreVoteRequestBuilder().addAllMembers(Collections.nCopies(times, id));
   }
 
-  /** A valid verdict, to be made invalid. */
+  /** Adds a valid verdict to the header, and returns its builder for the test to invalidate. */
   private static Header.Verdict.Builder verdict(Header.Builder header) {
     return header
         .getForwardResponseBuilder()

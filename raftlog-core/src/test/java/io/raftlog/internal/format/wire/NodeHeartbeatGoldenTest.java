@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The exact bytes of a heartbeat between nodes. Released nodes send and expect these. */
+/** Pins the byte format of the node heartbeat, which released nodes send and expect. */
 class NodeHeartbeatGoldenTest {
   private static final OptionalLong NONE = OptionalLong.empty();
   private static final long DIGEST = 0x0102030405060708L;

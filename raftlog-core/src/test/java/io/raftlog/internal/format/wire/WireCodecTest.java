@@ -66,7 +66,7 @@ class WireCodecTest {
     assertThat(codec.decode(header).envelope().message()).isEqualTo(empty);
   }
 
-  /** A node that does not know the field reads the request as it always was, and the reverse. */
+  /** The acknowledged index is an optional field, so old and new nodes understand each other. */
   @Test
   void shouldAddNothingToARequestButAFieldThatOlderNodesIgnore() throws Exception {
     // given

@@ -13,9 +13,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Hostile bytes: whatever they are, they are either a header or a {@link MalformedFrameException}.
- */
+/** Fuzzes the header decoder, which may throw nothing but {@link MalformedFrameException}. */
 @Tag("slow")
 class WireFuzzTest {
   private static final long SEED = 42;
@@ -67,7 +65,7 @@ class WireFuzzTest {
     return valid;
   }
 
-  /** Whether the bytes are a header; what they say must then survive another round trip. */
+  /** Returns whether the bytes decode, and verifies that a decoded header survives a round trip. */
   private boolean decodes(byte[] bytes) {
     Addressed addressed;
     try {

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The exact bytes of one header a kind. */
+/** Pins the byte format of each kind of message header. */
 class WireGoldenTest {
   private static final String WHEN_CHANGED =
       "The wire format changed: nodes of the released version do not understand this any more. If"

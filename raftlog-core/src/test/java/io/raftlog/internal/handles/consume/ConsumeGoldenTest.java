@@ -19,7 +19,9 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
-/** What consumers send, and what their stored positions depend on. */
+/**
+ * Pins the formats of consumer heartbeats and attempt markers, and the mapping of keys to slices.
+ */
 class ConsumeGoldenTest {
   @Test
   void shouldWriteAndReadTheGoldenBytesOfAReport() {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The table of what follows a failed handler call. */
+/** Tests the decision table that chooses a consumer's next step after its handler fails. */
 class FailureRuleTest {
   @ParameterizedTest
   @CsvSource(

@@ -12,9 +12,9 @@ import java.time.Duration;
 import java.util.BitSet;
 import org.junit.jupiter.api.Test;
 
-/** Which grants a consumer follows. */
+/** Tests which slice assignments a consumer accepts. */
 class GroupConsumerTest {
-  /** Reports name a log by its name, so the leader of a deleted log answers them too. */
+  /** Heartbeats identify a log by name, so the leader of a deleted namesake may also respond. */
   @Test
   void shouldFollowItsLeaderAfterAnAssignmentFromADeletedLogWithAHigherTerm() {
     try (RaftLogNode node =

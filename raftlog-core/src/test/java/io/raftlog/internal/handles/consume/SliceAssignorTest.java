@@ -20,7 +20,9 @@ class SliceAssignorTest {
     return new GroupMember(id, "log", "g", slices, 1, true, bits);
   }
 
-  /** The log has the subscription with four slices. */
+  /**
+   * Returns each consumer's assigned slices as text, for a group that is stored with four slices.
+   */
   private String grants(boolean knowsAll, GroupMember... live) {
     SliceAssignor.Shares shares =
         plan.assign(List.of(live), slices -> slices == 4, knowsAll, nowNanos);

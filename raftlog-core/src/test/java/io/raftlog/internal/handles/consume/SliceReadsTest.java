@@ -35,7 +35,9 @@ class SliceReadsTest {
     assertThat(slice.isRetired).isTrue();
   }
 
-  /** The end offset is requested between the selection of a slice and the start of its read. */
+  /**
+   * Retires all slices in {@code endOffset}, which runs between selecting a slice and reading it.
+   */
   private LogPort logThatRetiresSlices() {
     return (LogPort)
         Proxy.newProxyInstance(

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** How a batch handler gets its records when the previous owner ended before its first commit. */
+/** Tests a batch handler's batch sizes after the previous owner crashed before its first commit. */
 class SuspectRecordsTest {
   private static final int RECORDS = 256;
   private static final SubscriptionId GROUP = SubscriptionId.of("billing");

@@ -14,14 +14,14 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** A log whose records are its offsets, and that fails as it is told. */
+/** A fake log of empty records, with injectable failures. */
 final class FakeSource implements RecordSource {
-  /** What the next calls fail with, one each. */
+  /** The failures for the next calls. Each call consumes one. */
   final Deque<Throwable> failures = new ArrayDeque<>();
 
   final List<ReadOptions> reads = new ArrayList<>();
 
-  /** Counts a byte for each read. */
+  /** Each read reserves one byte, so the held bytes equal the number of unreleased reads. */
   final ReadBudget budget = new ReadBudget(Long.MAX_VALUE);
 
   final List<ReadLease> leases = new ArrayList<>();
@@ -70,7 +70,7 @@ final class FakeSource implements RecordSource {
     return CompletableFuture.completedFuture(result(offset, options.maxRecords()));
   }
 
-  /** The read that waits at the end, or waited there last. */
+  /** Returns the latest read that had to wait at the end of the log. */
   CompletableFuture<ReadResult> waiting() {
     return waiting;
   }

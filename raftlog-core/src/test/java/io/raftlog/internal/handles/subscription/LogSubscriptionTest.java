@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** One subscription, step by step. */
+/** Tests a subscription against a fake log, running its delivery tasks step by step. */
 class LogSubscriptionTest {
   private final NodeClosedException closed = new NodeClosedException("closed by the test");
 
@@ -250,7 +250,7 @@ class LogSubscriptionTest {
 
   @Test
   void shouldSignalOnceThatTheNodeIsClosed() {
-    // given: one that waits for records, one that waits for demand
+    // given: one subscriber waits for records, and another has no demand
     FakeSource source = new FakeSource(0, 0);
     subscribe(source);
     request(1);
@@ -303,7 +303,7 @@ class LogSubscriptionTest {
     FakeSource source = new FakeSource(9, 20);
     OffsetOutOfRangeException beyond = new OffsetOutOfRangeException(9, 0, 5);
     subscribe(source);
-    // when: this node lags, and the leader knows more
+    // when: the offset is beyond this lagging node's end, but not beyond the leader's
     source.failures.add(beyond);
     request(1);
     // then
@@ -312,7 +312,7 @@ class LogSubscriptionTest {
     assertThat(recorder.offsets).containsExactly(9L);
     request(1);
     assertThat(source.lastReadWasLinearizable()).isFalse();
-    // when: the leader knows no more
+    // when: the offset is beyond the leader's end too
     source.failures.add(beyond);
     source.failures.add(beyond);
     request(1);
@@ -322,7 +322,7 @@ class LogSubscriptionTest {
 
   @Test
   void shouldBackOffExponentiallyOnTransientFailures() {
-    // given: the start, and then the reads, cannot be found for a while
+    // given: the lookup of the start offset fails once, and eight more calls fail after it
     FakeSource source = new FakeSource(3, 5);
     source.failures.add(new BackpressureException("test"));
     subscribe(source);
@@ -341,7 +341,7 @@ class LogSubscriptionTest {
     assertThat(threads.delays)
         .extracting(TimeUnit.NANOSECONDS::toMillis)
         .containsExactly(50L, 100L, 200L, 400L, 800L, 1600L, 1600L, 1600L, 1600L);
-    // and the next time it begins anew
+    // and a success resets the backoff
     source.failures.add(new BackpressureException("test"));
     request(1);
     assertThat(threads.delays.get(9)).isEqualTo(threads.delays.get(0));
@@ -434,7 +434,7 @@ class LogSubscriptionTest {
         .subscribe(recorder);
     threads.runAll();
     recorder.subscription.request(Long.MAX_VALUE);
-    // when, then: the first turn reads, each later one delivers
+    // when, then: the first task only reads, and each later task delivers one batch
     for (int delivered : new int[] {0, 10, 20, 30}) {
       threads.runOne();
       assertThat(recorder.offsets).hasSize(delivered);

@@ -5,7 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Runs what it is given when the test says so. */
+/** An executor and timer that queues tasks until the test runs them. */
 final class ManualThreads implements DeliveryThreads, TaskTimer {
   final List<Long> delays = new ArrayList<>();
   boolean shortOfThreads;
@@ -49,7 +49,7 @@ final class ManualThreads implements DeliveryThreads, TaskTimer {
     return nowNanos;
   }
 
-  /** How many tasks it took. */
+  /** Runs tasks until none is left, and returns how many ran. */
   int runAll() {
     int count = 0;
     for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
@@ -63,7 +63,7 @@ final class ManualThreads implements DeliveryThreads, TaskTimer {
     tasks.remove().run();
   }
 
-  /** The delay of what is to be run later is over. */
+  /** Runs the oldest delayed task, and then all immediate tasks. */
   void runLater() {
     later.remove().run();
     runAll();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** How many threads subscribers get. */
+/** Tests the thread pool that calls subscribers. */
 @Tag("jdk")
 class PooledDeliveriesTest {
   private static final Duration SOON = Duration.ofSeconds(20);
@@ -84,8 +84,8 @@ class PooledDeliveriesTest {
   /** Regression: a subscriber was never called again when a thread could not be started once. */
   @Test
   void shouldTryAgainWhenNoThreadCanBeStarted() {
-    // given: the first three cannot. The pool takes it alike whether its factory throws or a
-    // thread's start does, and JDK 25's pool starts threads by a way that cannot be overridden.
+    // given: creating a thread fails three times. The factory throws, because JDK 25's pool
+    // bypasses an overridden Thread.start(), and the pool handles both failures alike
     AtomicInteger tries = new AtomicInteger();
     PooledDeliveries unlucky =
         new PooledDeliveries(
@@ -125,10 +125,7 @@ class PooledDeliveriesTest {
     return threads.stream().allMatch(thread -> thread.getState() == Thread.State.TIMED_WAITING);
   }
 
-  /**
-   * Seen on JDK 17: threads that waited for a task spun for ever, which began in the first moments
-   * of a pool, in one of ten.
-   */
+  /** Regression: on JDK 17, idle threads spun forever in about one of ten newly started pools. */
   @Test
   void shouldUseNoProcessorWhileIdle() {
     // given

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Flow;
 
-/** Writes down what it is told. On one thread. */
+/** A subscriber that records every signal. It is not thread-safe. */
 class Recorder implements Flow.Subscriber<LogRecord> {
   final List<Long> offsets = new ArrayList<>();
   final List<Throwable> errors = new ArrayList<>();

@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What callers read. */
+/** Tests the exception messages of failed appends and control operations. */
 class AppendFailuresTest {
   private static final List<NodeId> MEMBERS = List.of(new NodeId("n1"), new NodeId("n2"));
   private static final SubscriptionId S = SubscriptionId.of("s");
 
-  /** What is asked for, and what it is called. */
+  /** Each operation, and the words that its error message must use for its subject. */
   private static final Map<ControlRun, String> CALLS =
       Map.of(
           new ControlRun.Registration(ProducerId.of("p"), 7, 8), "producer \"p\"",

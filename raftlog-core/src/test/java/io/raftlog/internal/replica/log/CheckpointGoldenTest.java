@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Holds checkpoints to their documented layout. */
+/** Pins the byte format of checkpoints to their documented layout. */
 class CheckpointGoldenTest {
   @ParameterizedTest
   @ValueSource(longs = {Long.MAX_VALUE, 60})

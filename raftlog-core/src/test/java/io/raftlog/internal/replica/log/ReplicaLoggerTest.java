@@ -39,7 +39,7 @@ class ReplicaLoggerTest {
         bytes
             .toString(StandardCharsets.UTF_8)
             .lines()
-            .filter(line -> line.contains(" log=log ")) // the others are of other tests' threads
+            .filter(line -> line.contains(" log=log ")) // ignore other tests' threads
             .toList();
     bytes.reset();
     return lines;
@@ -62,7 +62,7 @@ class ReplicaLoggerTest {
         .matches(line -> line.contains("role=FOLLOWER term=1 leader=n2 standing=VOTER"));
   }
 
-  /** Regression: two lines with every heartbeat, for ever. */
+  /** Regression: a flapping leader caused two log lines per heartbeat, indefinitely. */
   @Test
   void shouldLogAFlappingLeaderLessOften() {
     for (int second = 0; second < 600; second++) {
@@ -97,7 +97,7 @@ class ReplicaLoggerTest {
         .matches(line -> line.contains("role=PRE_CANDIDATE term=1 leader=null"));
   }
 
-  /** Regression: those of months were counted together, and the next one was not told. */
+  /** Regression: leader losses were counted over months, so even a rare loss was suppressed. */
   @Test
   void shouldLogEveryInfrequentLeaderLoss() {
     for (int i = 0; i < 100; i++) {

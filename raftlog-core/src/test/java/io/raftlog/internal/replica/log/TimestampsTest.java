@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What is logged of clocks that differ. */
+/** Tests the warnings about clock skew between nodes. */
 class TimestampsTest {
   private static final long NOW = 1_800_000_000_000L;
   private static final long HOUR = TimeUnit.HOURS.toMillis(1);

@@ -8,7 +8,10 @@ import io.raftlog.internal.replica.memory.MemoryBudget;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
-/** How much a cache of 32 MiB keeps, with entries of one record and 1 MiB. */
+/**
+ * Tests that a 32 MiB tail cache shrinks while no reader needs it, and grows again on a miss. Each
+ * entry holds one record and occupies 1 MiB.
+ */
 class UnreadCacheTest {
   private final ByteBuffer body = ByteBuffer.allocate(1 << 20);
   private TailCache cache = new TailCache(32 << 20, MemoryBudget.unlimited().newest(), 1);

@@ -21,7 +21,7 @@ class InFlightShareTest {
   void shouldLendAllSharedCapacityToOneLog() {
     assertThat(busy.admits(4 * PIECE)).isTrue();
     assertThat(busy.admits(4 * PIECE + 1)).isFalse();
-    // and: the other log has its own part
+    // and: the other log keeps its reserved share
     assertThat(quiet.admits(PIECE)).isTrue();
     assertThat(quiet.admits(PIECE + 1)).isFalse();
   }
@@ -32,7 +32,7 @@ class InFlightShareTest {
     assertThat(busy.admits(4 * PIECE)).isTrue();
     // when
     busy.giveBack(new AtomicLong(2 * PIECE));
-    // then: a piece is kept for what comes next
+    // then: the busy log keeps one spare piece for its next appends
     assertThat(quiet.admits(2 * PIECE)).isTrue();
     assertThat(quiet.admits(2 * PIECE + 1)).isFalse();
     // when
@@ -45,7 +45,7 @@ class InFlightShareTest {
   @Test
   @Timeout(60)
   void shouldNeverExceedTheTotalInFlightCapacity() {
-    // given: callers of two logs, and a loop that gives back all the time
+    // given: threads reserve capacity in two logs, while the test keeps returning unused capacity
     AtomicLong[] inFlight = {new AtomicLong(), new AtomicLong()};
     InFlightShare[] shares = {busy, quiet};
     AtomicLong admitted = new AtomicLong();

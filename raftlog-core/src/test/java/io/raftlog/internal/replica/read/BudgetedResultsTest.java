@@ -12,7 +12,7 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a result counts in the readers' budget, in addition to its entries. */
+/** Tests how a read result's decoded records and headers count against the read budget. */
 class BudgetedResultsTest {
   private final ByteBuffer empty = ByteBuffer.allocate(0);
   private final List<Header> headers = Collections.nCopies(8, new Header("h", empty));

@@ -9,7 +9,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What each run does to the confirmed offsets and the store id of a group with two slices. */
+/** Tests how commits and seeks change the confirmed offsets and store id of a two-slice group. */
 class ConfirmedOffsetsTest {
   private static final SubscriptionId GROUP = SubscriptionId.of("billing");
   private static final SubscriptionId FIRST = GROUP.slice(0, 2);

@@ -17,7 +17,7 @@ class TrimProposerTest {
 
   @Test
   void shouldRetainTheConfiguredAmountAndAtMostASixteenthMore() {
-    // given: one record an entry, with bursts, pauses and very different sizes
+    // given: one record per entry, with bursts, pauses and widely varying sizes
     SplittableRandom random = new SplittableRandom(1);
     SparseIndex marks = new SparseIndex();
     long[] bytes = new long[ENTRIES + 1];

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A callback that blocks, in virtual time. */
+/** Tests that another thread takes over when a callback blocks. The watchdog uses virtual time. */
 @Tag("jdk")
 class CallbackQueueTest {
   private static final Duration SOON = Duration.ofSeconds(20);
@@ -52,7 +52,7 @@ class CallbackQueueTest {
     return IntStream.range(0, count).boxed().toList();
   }
 
-  /** Lets virtual time pass while a callback joins. */
+  /** Advances the watchdog's virtual time while a callback is blocked in {@code join}. */
   private void pass(long nanos) {
     await().atMost(SOON).until(() -> blocking.getCount() == 0 && isJoining());
     for (long end = nowNanos + nanos; nowNanos < end; ) {
@@ -70,7 +70,7 @@ class CallbackQueueTest {
 
   @Test
   void shouldLetTheOthersPassInOrderWhenACallbackWaitsForOneOfThem() {
-    // given: it waits for what is told behind it, of the same batch and of a later one
+    // given: the first callback waits for the last, which is queued in a later batch
     List<Runnable> tasks = new ArrayList<>();
     tasks.add(this::join);
     tasks.addAll(tasks(0, 5));
@@ -152,7 +152,7 @@ class CallbackQueueTest {
     await().atMost(SOON).until(() -> done.get() == count);
   }
 
-  /** It ends without them, and callbacks may rely on running one at a time. */
+  /** A busy callback finishes without help, and callbacks may rely on running one at a time. */
   @Test
   void shouldNotOvertakeACallbackThatComputes() {
     // given
@@ -185,7 +185,7 @@ class CallbackQueueTest {
     // given
     callbacks.execute(this::join);
     pass(100 * CallbackQueue.MAX_BLOCK_NANOS);
-    // when: that one is not told before the others' time has come
+    // when: a callback is queued behind the blocked one, it waits for the next watchdog tick
     callbacks.execute(() -> ran.add(0));
     assertThat(ran).isEmpty();
     pass(TICK);

@@ -37,7 +37,7 @@ class NodeThreadsTest {
   }
 
   /**
-   * Regression: a leader stopped for good since no thread could be started to read for a follower.
+   * Regression: a leader failed permanently when it could not start a thread for catch-up reads.
    */
   @Test
   void shouldRejectATaskWhenNoThreadIsAvailable() {
@@ -46,7 +46,7 @@ class NodeThreadsTest {
         .hasCauseInstanceOf(OutOfMemoryError.class);
   }
 
-  /** Regression: every read was refused as long as a second thread could not be started. */
+  /** Regression: every read was rejected as long as a second thread could not be started. */
   @Test
   void shouldContinueWithTheExistingThreads() {
     // given

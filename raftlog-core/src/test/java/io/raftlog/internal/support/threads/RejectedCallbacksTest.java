@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class RejectedCallbacksTest {
   private final AtomicInteger ran = new AtomicInteger();
 
-  /** Regression: what an executor has kept it ran later, after it had been run elsewhere. */
+  /** Regression: a task ran twice if the executor both queued it and threw an exception. */
   @Test
   void shouldRunOnceWhatAnExecutorKeepsAndThrowsFor() {
     // given
@@ -36,7 +36,7 @@ class RejectedCallbacksTest {
     assertThat(ran).hasValue(1);
   }
 
-  /** Regression: on a small machine 1,500 callbacks that waited had a thread each. */
+  /** Regression: on a small host, 1,500 blocked callbacks each got their own thread. */
   @Test
   void shouldNotStartAThreadForEachTaskThatIsRefused() {
     // given

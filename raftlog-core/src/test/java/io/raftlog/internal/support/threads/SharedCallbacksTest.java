@@ -38,7 +38,7 @@ class SharedCallbacksTest {
 
   @Test
   void shouldKeepTheOrderAcrossBatchesOnOneThread() {
-    // given: nothing is run yet
+    // given: an executor that only queues its tasks
     Queue<Runnable> given = new ArrayDeque<>();
     SharedCallbacks callbacks = on(given::add);
     // when
@@ -73,7 +73,7 @@ class SharedCallbacksTest {
     await().atMost(SOON).until(() -> done.get() == 1_000);
   }
 
-  /** Regression: they stayed in the queue, were given once more, and made room twice. */
+  /** Regression: the callbacks stayed queued, were submitted again, and released capacity twice. */
   @Test
   void shouldRunEverythingOnceThoughThereIsNoMemoryToHandItOver() {
     // given
@@ -93,10 +93,12 @@ class SharedCallbacksTest {
     assertThat(ran).containsExactlyInAnyOrderElementsOf(numbers(10));
   }
 
-  /** Regression: each call added a turn that never ended while there was something to do. */
+  /**
+   * Regression: each call added an executor task that lived for as long as any callback was queued.
+   */
   @Test
   void shouldGiveTheExecutorNoMoreTurnsThanThereAreTasks() {
-    // given: there is always something that waits
+    // given: a permanent backlog of callbacks
     int backlog = 10;
     Queue<Runnable> given = new ArrayDeque<>();
     SharedCallbacks callbacks = on(given::add);
@@ -109,7 +111,9 @@ class SharedCallbacksTest {
     }
   }
 
-  /** As one whose only thread waits for a future that is completed behind it. */
+  /**
+   * This happens when the executor's only thread waits for a future that a queued task completes.
+   */
   @Test
   void shouldLogThatTheExecutorRunsNothing() {
     try (ErrorOutput log = new ErrorOutput()) {
@@ -129,7 +133,7 @@ class SharedCallbacksTest {
 
   @Test
   void shouldRunWhatAnExecutorDroppedThatWasShutDown() {
-    // given: it has taken them, and will run none
+    // given: the executor has accepted callbacks, but will never run them
     AtomicBoolean shutDown = new AtomicBoolean();
     SharedCallbacks callbacks =
         on(
