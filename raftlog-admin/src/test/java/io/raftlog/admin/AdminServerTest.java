@@ -47,7 +47,7 @@ class AdminServerTest {
   }
 
   @Test
-  void shouldNotStartUnprotected() {
+  void shouldRejectInsecureOrInvalidSettings() {
     assertThatThrownBy(() -> AdminServer.builder(node).address("127.0.0.1:0").start())
         .hasMessageContaining("needs a token");
     assertThatThrownBy(() -> builder().token("secret"))
@@ -80,7 +80,7 @@ class AdminServerTest {
   }
 
   @Test
-  void shouldRefuseChangesWhenReadOnly() throws IOException {
+  void shouldRejectChangesWhenReadOnly() throws IOException {
     try (AdminServer readOnly = builder().readOnly(true).start()) {
       assertThat(call(readOnly, TOKEN, "POST /v1/transfer?log=orders", ""))
           .startsWith("HTTP/1.1 403");
@@ -133,7 +133,7 @@ class AdminServerTest {
   }
 
   @Test
-  void shouldShortenTextBetweenCharacters() throws IOException {
+  void shouldTruncateTextAtACharacterBoundary() throws IOException {
     post("{'payloads':[{'text':'a\\u20acb'}]}");
 
     assertThat(get("records?log=orders&shorten=3")).contains("{\"text\":\"a\",\"size\":5}");
@@ -160,7 +160,7 @@ class AdminServerTest {
   }
 
   @Test
-  void shouldRefuseBadAndOversizedRequests() throws IOException {
+  void shouldRejectBadAndOversizedRequests() throws IOException {
     for (String body : List.of("", "{", "{}", "[]", "{'payloads':[null]}", payloads(1_001))) {
       assertThat(post(body)).as(body).startsWith("HTTP/1.1 400");
     }
@@ -175,12 +175,12 @@ class AdminServerTest {
   }
 
   @Test
-  void shouldAppendMoreThanMayBeInFlight() throws IOException {
+  void shouldAppendMoreRecordsThanTheInFlightLimit() throws IOException {
     assertThat(post(payloads(50))).contains("\"offset\":49").doesNotContain("problem");
   }
 
   @Test
-  void shouldAppendNothingAfterARefusedRecord() throws IOException {
+  void shouldAppendNothingAfterARejectedRecord() throws IOException {
     assertThat(post("{'payloads':[{'text':'a'},{'text':'" + "b".repeat(101) + "'},{'text':'c'}]}"))
         .contains("maxPayloadBytes");
     assertThat(post(payloads(1))).contains("\"offset\":1");

@@ -69,7 +69,7 @@ class AdminServerTlsTest {
   }
 
   @Test
-  void shouldPassLongBodiesAndLogTheCallersOwnAddress() throws Exception {
+  void shouldRelayLargeBodiesAndLogTheClientsRealAddress() throws Exception {
     String text = "x".repeat(500_000);
     try (AdminServer server = builder(node).tls(read(folder)).start();
         Socket writer = connect(server.address().getPort(), own)) {

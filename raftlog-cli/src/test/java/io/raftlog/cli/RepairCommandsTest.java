@@ -124,7 +124,7 @@ class RepairCommandsTest {
   }
 
   @Test
-  void shouldFindNoProblemBetweenTheAttemptsBeforeADeadLetter() {
+  void shouldReportHealthyDuringBackoffWhenADeadLetterLogIsConfigured() {
     shell.ok("append orders bad");
     Duration hour = Duration.ofHours(1);
     ConsumerFeed feed =
@@ -222,7 +222,7 @@ class RepairCommandsTest {
   }
 
   @Test
-  void shouldRemoveTheHoldsOfDeadLettersWithTheirSubscriptionOrLog() {
+  void shouldRemoveDeadLetterRetentionHoldsWithTheirSubscriptionOrLog() {
     shell.ok("logs create topic");
     log.subscription("mails").join().close();
     for (String hold :
@@ -239,7 +239,7 @@ class RepairCommandsTest {
   }
 
   @Test
-  void shouldNameAHoldOfDeadLettersThatNoConsumerWillSettle() {
+  void shouldReportAnOrphanedDeadLetterRetentionHold() {
     failed.subscription("dead-letters/orders/mails").join().close();
     assertThat(shell.fails(Exit.PROBLEM_FOUND, "status"))
         .contains("raftlog subscriptions remove failed dead-letters/orders/mails --yes");
@@ -281,7 +281,7 @@ class RepairCommandsTest {
   }
 
   @Test
-  void shouldRefuseASmallSizeWithoutAUnit() {
+  void shouldRejectASmallSizeWithoutAUnit() {
     for (String command :
         List.of(
             "logs create a --max-size",
@@ -405,7 +405,7 @@ class RepairCommandsTest {
   }
 
   @Test
-  void shouldReplayARecordThatASecondSeekHasPassed() {
+  void shouldReplayARecordThatASecondSeekHasSkipped() {
     shell.ok("append orders bad");
     failed.append("p", 0, letterAt(0, "bad")).join();
     log.subscription("mails").join().close();
@@ -567,7 +567,7 @@ class RepairCommandsTest {
   }
 
   @Test
-  void shouldNotAdviseDroppingValidDeadLettersTogetherWithStrays() {
+  void shouldNotAdviseDroppingValidDeadLettersAlongWithThoseOfADeletedLog() {
     shell.ok("append orders new");
     failed.appendMessages("p", 0, List.of(letterAt(0, "new"), letterAt(7, "old"))).join();
 
@@ -617,7 +617,7 @@ class RepairCommandsTest {
   }
 
   @Test
-  void shouldReplayOnlyItsOwnDeadLettersAndFindHeadersBeyondAWindow() {
+  void shouldReplayOnlyTheGroupsDeadLettersAndFindHeadersAcrossReadBatches() {
     List<Message> letters = new ArrayList<>();
     IntStream.range(0, 99).forEach(i -> letters.add(letter("other", "no")));
     letters.addAll(
@@ -681,7 +681,7 @@ class RepairCommandsTest {
   }
 
   @Test
-  void shouldSkipTheCommandOfAMachineAndWriteASnapshot() {
+  void shouldSkipAFailingStateMachineCommandAndWriteASnapshot() {
     Replicated<Counter> machine = node.replicated("orders", Counter::new);
     machine.submit("a".getBytes(UTF_8)).join();
     shell.ok("append orders bad b");
@@ -707,7 +707,7 @@ class RepairCommandsTest {
   }
 
   @Test
-  void shouldOnlyPlanOnAReadOnlyEndpoint() {
+  void shouldOnlyPreviewChangesOnAReadOnlyEndpoint() {
     shell.ok("append orders a");
     log.subscription("mails").join().close();
     failed.append("p", 0, letter("mails", "a")).join();

@@ -165,7 +165,7 @@ abstract class ConsumerContract extends DatabaseFixture {
   }
 
   @Test
-  void shouldUseNoAttemptForAnOutageMissingTablesOrADeadlock() throws Exception {
+  void shouldNotCountOutagesMissingTablesOrDeadlocksAsAttempts() throws Exception {
     Sql.update(admin, "DROP TABLE raftlog_position");
     pool.isDown = true;
     append("a");

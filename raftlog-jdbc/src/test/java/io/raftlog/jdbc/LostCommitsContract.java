@@ -212,7 +212,7 @@ abstract class LostCommitsContract extends DatabaseFixture {
   }
 
   @Test
-  void shouldLeaveTheSlicesToTheFirstDatabase() throws Exception {
+  void shouldAssignNoSlicesToAConsumerWithAnotherDatabase() throws Exception {
     ConsumerFeed first = startBilling(SLICED);
     appendAndAwait(0, 10);
     Database other = Database.of(closeLater(new FaultyPool(createOtherDatabase(), 1)).dataSource());

@@ -85,7 +85,7 @@ class PostgresTest {
     }
 
     @Test
-    void shouldCommitDurablyOnlyTheTransactionsThatAdd() throws SQLException {
+    void shouldForceSynchronousCommitOnlyForTransactionsThatAddMessages() throws SQLException {
       Sql.update(admin, "SET synchronous_commit = off");
       admin.setAutoCommit(false);
 
@@ -182,7 +182,7 @@ class PostgresTest {
     }
 
     @Test
-    void shouldDeadLetterARecordThatIsAlwaysIdleOrSlowEvenIfItHidesTheCause() {
+    void shouldDeadLetterARecordThatAlwaysTimesOutEvenIfTheHandlerHidesTheCause() {
       append("idle", "slow", "a");
       db = db.withIdleTimeout(Duration.ofSeconds(1));
 

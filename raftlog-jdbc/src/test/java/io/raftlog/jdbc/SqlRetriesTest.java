@@ -43,7 +43,7 @@ class SqlRetriesTest {
   }
 
   @Test
-  void shouldForgiveOnlyTheFirstIdleTimeoutOfEachRecord() {
+  void shouldExemptOnlyARecordsFirstIdleTimeoutFromItsAttempts() {
     assertThat(fail(first, "25P03")).isExactlyInstanceOf(RetryLaterException.class);
     assertThat(fail(first, "25P03")).isInstanceOf(SQLException.class);
     assertThat(fail(second, "25P03")).isExactlyInstanceOf(RetryLaterException.class);

@@ -83,7 +83,7 @@ class RaftLogClusterTest {
 
   @Test
   @RaftLogCluster(nodes = 1)
-  void shouldKeepTheDiskUnlessToldOtherwise(TestCluster cluster) {
+  void shouldKeepDataOnRestartButNotOnRestartEmpty(TestCluster cluster) {
     List<RaftLogNode> started = new ArrayList<>();
     cluster.onStart(started::add);
 

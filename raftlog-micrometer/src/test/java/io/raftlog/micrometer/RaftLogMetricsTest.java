@@ -72,7 +72,7 @@ class RaftLogMetricsTest {
 
   @Test
   void shouldReportNoLagForAReplayBookmark() throws Exception {
-    RaftLogNode member = observed(1);
+    RaftLogNode member = startWithMetrics(1);
     member.log("orders").subscription("replay/events/mails").get();
     member.log("orders").subscription("shipping").get();
 
@@ -86,7 +86,7 @@ class RaftLogMetricsTest {
 
   @Test
   void shouldCountEveryAppendAndRead() throws Exception {
-    RaftLog log = observed(1).log("orders");
+    RaftLog log = startWithMetrics(1).log("orders");
     Producer producer = log.producer("p").get();
     for (int i = 0; i < 3000; i++) {
       var unused = producer.append(List.of(new byte[50], new byte[50]));
@@ -105,9 +105,9 @@ class RaftLogMetricsTest {
   }
 
   @Test
-  void shouldShowOnlyWhatAClientKnows() throws Exception {
+  void shouldExposeOnlyClientSideMetersOnAClient() throws Exception {
     // given
-    RaftLogNode member = observed(1);
+    RaftLogNode member = startWithMetrics(1);
     member.log("orders").subscription("billing").get();
     SimpleMeterRegistry own = new SimpleMeterRegistry();
     String token = "0123456789abcdef";
@@ -146,7 +146,7 @@ class RaftLogMetricsTest {
 
   @Test
   void shouldShowConnectedClientsAndTheirQuotas() throws Exception {
-    RaftLogNode member = observed(1);
+    RaftLogNode member = startWithMetrics(1);
     try (RaftLogClient client = clientOf(member)) {
       client.log("orders").append("p", 0, new byte[1]).get();
 
@@ -169,8 +169,8 @@ class RaftLogMetricsTest {
   }
 
   @Test
-  void shouldShowWhatCompressionSaves() throws Exception {
-    observed(1).log("orders").append("p", 0, new byte[100_000]).get();
+  void shouldReportCompressedAndUncompressedSizes() throws Exception {
+    startWithMetrics(1).log("orders").append("p", 0, new byte[100_000]).get();
 
     assertThat(count("raftlog.stored.uncompressed")).isBetween(1e5, 1.01e5);
     assertThat(count("raftlog.stored.size")).isBetween(400.0, 1_000.0);
@@ -178,7 +178,7 @@ class RaftLogMetricsTest {
 
   @Test
   void shouldShowThatATrimShrinksTheLog() throws Exception {
-    RaftLog log = observed(1).log("orders");
+    RaftLog log = startWithMetrics(1).log("orders");
     byte[] random = new byte[100_000];
     new SplittableRandom(1).nextBytes(random);
     for (int i = 0; i < 10; i++) {
@@ -196,7 +196,7 @@ class RaftLogMetricsTest {
   @Test
   @Tag("long")
   void shouldCountEachRejectionOfAProducerOnce() throws Exception {
-    RaftLogNode node = observed(3);
+    RaftLogNode node = startWithMetrics(3);
     Producer producer = node.log("orders").producer("p").get();
     network.isolate(node.id());
 
@@ -220,7 +220,7 @@ class RaftLogMetricsTest {
 
   @Test
   void shouldShowABlockedConsumerUntilItsRecordIsSkipped() throws Exception {
-    RaftLog log = observed(1).log("orders");
+    RaftLog log = startWithMetrics(1).log("orders");
     log.append("p", 0, new byte[1]).get();
     String gauge = "(?s).*raftlog_subscription_blocked\\{[^}]*} ";
 
@@ -237,7 +237,7 @@ class RaftLogMetricsTest {
 
   @Test
   void shouldAddAndRemoveTheMetersOfASubscription() throws Exception {
-    RaftLog log = observed(1).log("orders");
+    RaftLog log = startWithMetrics(1).log("orders");
     log.append("p", 0, new byte[1]).get();
 
     Subscription subscription = log.subscription("a\"b}").get();
@@ -249,7 +249,7 @@ class RaftLogMetricsTest {
 
   @Test
   void shouldShowWhenTheCertificateExpires() throws Exception {
-    observed(1);
+    startWithMetrics(1);
 
     assertThat(registry.scrape())
         .contains("raftlog_certificate_expiry_seconds{member=\"n1\"} 4.0E9")
@@ -263,7 +263,7 @@ class RaftLogMetricsTest {
 
   @Test
   void shouldShowAStoppedStateMachineUntilItIsClosed() throws Exception {
-    RaftLogNode node = observed(1);
+    RaftLogNode node = startWithMetrics(1);
     try (var machine = node.replicated("orders", Broken::new)) {
       until(() -> registry.find("raftlog.state.delay").gauge() != null && node.isReady());
       assertThat(gauge("raftlog.state.stopped")).isZero();
@@ -279,7 +279,7 @@ class RaftLogMetricsTest {
 
   @Test
   void shouldAddAndRemoveTheMetersOfALog() throws Exception {
-    RaftLogNode node = observed(1);
+    RaftLogNode node = startWithMetrics(1);
     int before = registry.getMeters().size();
 
     for (int life = 0; life < 2; life++) {
@@ -293,7 +293,7 @@ class RaftLogMetricsTest {
   @Test
   @Tag("long")
   void shouldFollowAChangeOfLeader() {
-    RaftLogNode old = observed(3);
+    RaftLogNode old = startWithMetrics(3);
     String id = old.id().toString();
     until(() -> registry.find("raftlog.follower.lag").gauges().size() == 2);
 
@@ -340,7 +340,7 @@ class RaftLogMetricsTest {
 
   @Test
   void shouldAgreeWithDocsDashboardAndAlerts() throws Exception {
-    RaftLogNode leader = observed(2);
+    RaftLogNode leader = startWithMetrics(2);
     leader.log("orders").subscription("s").get();
     failTwoRecords(leader);
     try (RaftLogClient client = clientOf(leader)) {
@@ -371,7 +371,7 @@ class RaftLogMetricsTest {
 
   @Test
   void shouldShowDeadLettersPausesAndLagBySliceAndTime() throws Exception {
-    RaftLogNode node = observed(1);
+    RaftLogNode node = startWithMetrics(1);
     RaftLog log = failTwoRecords(node);
     log.pause("mails").get();
     log.append("p", 2, new byte[1]).get();
@@ -413,7 +413,7 @@ class RaftLogMetricsTest {
   }
 
   /** Starts a cluster with metrics, and returns its leader. */
-  private RaftLogNode observed(int size) {
+  private RaftLogNode startWithMetrics(int size) {
     start(size);
     nodes.forEach(node -> new RaftLogMetrics(node).bindTo(registry));
     until(() -> nodes.stream().allMatch(RaftLogNode::isReady));

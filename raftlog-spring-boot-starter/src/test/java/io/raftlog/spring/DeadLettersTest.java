@@ -106,7 +106,7 @@ class DeadLettersTest {
 
   @Test
   @Tag("long")
-  void shouldProtectAnUnsettledDeadLetterFromRetention(TestCluster cluster) {
+  void shouldRetainADeadLetterUntilItsSourceOffsetIsCommitted(TestCluster cluster) {
     cluster.await(cluster.log("dead").append("other", 0, new byte[100_000]));
     crashInSecondRecord(cluster, 3);
     cluster.await(cluster.log("dead").changeRetention(Retention.NEEDED));
@@ -118,7 +118,7 @@ class DeadLettersTest {
   }
 
   @Test
-  void shouldDeliverADeadRecordAgainToANewSubscription(TestCluster cluster) {
+  void shouldRedeliverADeadLetteredRecordToANewSubscription(TestCluster cluster) {
     consume(cluster, -1);
     cluster.await(cluster.log().subscription("billing").thenCompose(Subscription::remove));
 

@@ -90,7 +90,7 @@ class ListenerFeaturesTest {
   }
 
   @Test
-  void shouldPutNoNullIntoABatch(TestCluster cluster) {
+  void shouldDeadLetterANullPayloadInsteadOfAddingItToABatch(TestCluster cluster) {
     append(cluster, "1", "null", "3");
     Object bean =
         new Object() {
@@ -128,21 +128,21 @@ class ListenerFeaturesTest {
 
   @Test
   void shouldRejectInvalidBatchListeners(TestCluster cluster) {
-    assertRefused(
+    assertRejected(
         cluster,
         "each parameter is a List",
         new Object() {
           @RaftLogListener(log = "test", batch = true)
           void take(String text) {}
         });
-    assertRefused(
+    assertRejected(
         cluster,
         "set batch = true",
         new Object() {
           @RaftLogListener(log = "test")
           void take(List<LogRecord> records) {}
         });
-    assertRefused(
+    assertRejected(
         cluster,
         "maxBatch must be from 1 to 1024",
         new Object() {
@@ -155,13 +155,13 @@ class ListenerFeaturesTest {
   @RaftLogCluster(nodes = 2)
   void shouldShareRecordsByKeyOverInstancesAndThreads(TestCluster cluster) {
     Map<Byte, List<Integer>> byKey = new ConcurrentHashMap<>();
-    CountDownLatch atOnce = new CountDownLatch(4);
+    CountDownLatch allRunning = new CountDownLatch(4);
     Object bean =
         new Object() {
           @RaftLogListener(log = "test", subscription = "s", concurrency = "${threads:4}")
           void take(int number) throws InterruptedException {
-            atOnce.countDown();
-            atOnce.await();
+            allRunning.countDown();
+            allRunning.await();
             byKey
                 .computeIfAbsent((byte) (number % 16), key -> new CopyOnWriteArrayList<>())
                 .add(number);
@@ -190,14 +190,14 @@ class ListenerFeaturesTest {
 
   @Test
   void shouldRejectAnInvalidConcurrency(TestCluster cluster) {
-    assertRefused(
+    assertRejected(
         cluster,
         "concurrency needs a subscription",
         new Object() {
           @RaftLogListener(log = "test", concurrency = "2")
           void take(String text) {}
         });
-    assertRefused(
+    assertRejected(
         cluster,
         "from 1 to 256, but was 3-10",
         new Object() {
@@ -243,7 +243,7 @@ class ListenerFeaturesTest {
 
   @Test
   void shouldRejectAKeyTypeThatCannotBeConvertedFromText(TestCluster cluster) {
-    assertRefused(
+    assertRejected(
         cluster,
         "the key cannot be converted to java.lang.Runnable",
         new Object() {
@@ -282,8 +282,8 @@ class ListenerFeaturesTest {
   }
 
   @Test
-  void shouldRefuseARetryRuleWithoutDeadLetters(TestCluster cluster) {
-    assertRefused(
+  void shouldRejectARetryRuleWithoutDeadLetters(TestCluster cluster) {
+    assertRejected(
         cluster,
         "needs a deadLetterLog",
         new Object() {
@@ -336,7 +336,7 @@ class ListenerFeaturesTest {
     }
   }
 
-  private static void assertRefused(TestCluster cluster, String reason, Object bean) {
+  private static void assertRejected(TestCluster cluster, String reason, Object bean) {
     assertThatThrownBy(() -> new Application(cluster.leader(), bean)).hasMessageContaining(reason);
   }
 }

@@ -30,7 +30,7 @@ class MoveEndpointTest {
   }
 
   @Test
-  void shouldStayOffIfAllEndpointsAreOpened() {
+  void shouldStayDisabledEvenIfDefaultEndpointAccessIsUnrestricted() {
     try (var context = start("MANAGEMENT_ENDPOINTS_ACCESS_DEFAULT=unrestricted")) {
       assertThat(context.getBeansOfType(RaftLogMoveEndpoint.class)).isEmpty();
     }

@@ -40,7 +40,7 @@ class RaftLogTemplateTest {
   private record Order(int number) {}
 
   @Test
-  void shouldKeepTheBytesOfAMessageAndNameTheTypeOnlyInATypedOne() {
+  void shouldAddTheTypeHeaderOnlyToTypedMessages() {
     try (TestCluster cluster = TestCluster.builder().nodes(1).start();
         RaftLogTemplate template =
             new RaftLogTemplate(
@@ -54,7 +54,7 @@ class RaftLogTemplateTest {
   }
 
   @Test
-  void shouldOutlastTheAppendTimeoutWithoutALeader() {
+  void shouldKeepWaitingForALeaderBeyondTheAppendTimeout() {
     LogOptions options = TestCluster.quickOptions().appendTimeout(Duration.ofMillis(200)).build();
     try (TestCluster cluster = TestCluster.builder().nodes(2).log("test", options).start();
         RaftLogTemplate template = template(cluster.node("n1"))) {
@@ -117,7 +117,7 @@ class RaftLogTemplateTest {
 
   @Test
   @RaftLogCluster(nodes = 1)
-  void shouldYieldItsIdAlsoWhenItWasFencedWhileRepliesWereLost(TestCluster cluster) {
+  void shouldSwitchProducerIdEvenIfFencedDuringAPartition(TestCluster cluster) {
     RaftLogClient client = cluster.addClient();
     try (RaftLogTemplate template =
         new RaftLogTemplate(
@@ -147,7 +147,7 @@ class RaftLogTemplateTest {
 
   @Test
   @RaftLogCluster(nodes = 1)
-  void shouldNotWaitAtTheCloseForAnAppendThatWasWithdrawn(TestCluster cluster) {
+  void shouldNotWaitOnCloseForAnAppendThatTimedOutUnsent(TestCluster cluster) {
     RaftLogClient client = cluster.addClient();
     cluster.kill(cluster.node("n1"));
     LazyProducer producer =

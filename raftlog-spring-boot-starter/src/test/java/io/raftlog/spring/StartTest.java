@@ -147,7 +147,7 @@ class StartTest {
   }
 
   @Test
-  void shouldLeaveTheStackTraceOfTheApplicationsOwnFailure() {
+  void shouldNotAnalyzeFailuresOfApplicationCode() {
     RaftLogNodeCustomizer faulty =
         builder -> {
           throw new IllegalArgumentException("a bug");

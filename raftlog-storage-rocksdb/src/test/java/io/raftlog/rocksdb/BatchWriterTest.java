@@ -115,7 +115,7 @@ class BatchWriterTest {
     @Override
     public void durable() {
       if (Thread.currentThread().isInterrupted()) {
-        toldWhileInterrupted.incrementAndGet();
+        notifiedWhileInterrupted.incrementAndGet();
       }
       reports.add("durable " + name);
       if (name.startsWith("thrower")) {
@@ -136,7 +136,7 @@ class BatchWriterTest {
   private final FakeDisk disk = new FakeDisk();
   private final List<String> reports = new CopyOnWriteArrayList<>();
   private final List<Throwable> causes = new CopyOnWriteArrayList<>();
-  private final AtomicInteger toldWhileInterrupted = new AtomicInteger();
+  private final AtomicInteger notifiedWhileInterrupted = new AtomicInteger();
   private final Object a = new Object();
   private final Object b = new Object();
   private BatchWriter writer;
@@ -169,7 +169,7 @@ class BatchWriterTest {
    * Queues the tasks while the writer is blocked in an earlier commit, so that it sees them all
    * together.
    */
-  private void submitBehind(FakeTask... tasks) throws InterruptedException {
+  private void submitWhileBusy(FakeTask... tasks) throws InterruptedException {
     submit(new Object(), "first");
     disk.started.await();
     for (FakeTask task : tasks) {
@@ -184,7 +184,7 @@ class BatchWriterTest {
 
   @Test
   void shouldBatchQueuedWritesIntoOneCommitAndNotifyEachLogOnce() throws Exception {
-    submitBehind(
+    submitWhileBusy(
         new FakeTask(a, "a1", 1, false),
         new FakeTask(b, "b1", 1, false),
         new FakeTask(a, "a2", 1, false),
@@ -197,7 +197,7 @@ class BatchWriterTest {
 
   @Test
   void shouldCommitEarlierWritesBeforeATaskThatReads() throws Exception {
-    submitBehind(
+    submitWhileBusy(
         new FakeTask(a, "a1", 1, false),
         new FakeTask(a, "a2", 1, true),
         new FakeTask(a, "a3", 1, false));
@@ -208,9 +208,9 @@ class BatchWriterTest {
   }
 
   @Test
-  void shouldEndABatchThatIsLargeEnough() throws Exception {
+  void shouldCommitABatchAtTheSizeLimit() throws Exception {
     long half = WalRecord.MAX_BATCH_BYTES / 2;
-    submitBehind(
+    submitWhileBusy(
         new FakeTask(a, "a1", half, false),
         new FakeTask(a, "a2", half, false),
         new FakeTask(a, "a3", half, false));
@@ -222,7 +222,7 @@ class BatchWriterTest {
   @Test
   void shouldFailEverythingAfterTheFirstFailureAndNeverTouchTheDiskAgain() throws Exception {
     disk.failure = new IOException("input/output error");
-    submitBehind(new FakeTask(a, "a1", 1, false), new FakeTask(b, "b1", 1, true));
+    submitWhileBusy(new FakeTask(a, "a1", 1, false), new FakeTask(b, "b1", 1, true));
     awaitReports(3);
 
     disk.failure = null;
@@ -243,7 +243,7 @@ class BatchWriterTest {
   @Test
   void shouldReportWhatIsWrongWithAFile() throws Exception {
     disk.failure = new NoSuchFileException("000003.wal.new");
-    submitBehind();
+    submitWhileBusy();
     awaitReports(1);
 
     assertThat(causes.get(0)).hasMessageContainingAll("000003.wal.new", "NoSuchFile");
@@ -253,7 +253,7 @@ class BatchWriterTest {
   void shouldFailATaskWhenThePrecedingCommitFails() throws Exception {
     disk.failure = new IOException("input/output error");
     disk.commitsBeforeFailure = 1;
-    submitBehind(new FakeTask(a, "a1", 1, false), new FakeTask(b, "b1", 1, true));
+    submitWhileBusy(new FakeTask(a, "a1", 1, false), new FakeTask(b, "b1", 1, true));
     awaitReports(3);
 
     assertThat(reports).containsExactly("durable first", "failed a1", "failed b1");
@@ -265,7 +265,7 @@ class BatchWriterTest {
         new RocksDBException(
             "No space left on device",
             new Status(Status.Code.IOError, Status.SubCode.NoSpace, "No space left on device"));
-    submitBehind();
+    submitWhileBusy();
     awaitReports(1);
 
     assertThat(causes.get(0))
@@ -274,7 +274,7 @@ class BatchWriterTest {
 
   @Test
   void shouldNotBlameTheDiskWhenMemoryRunsOut() throws Exception {
-    submitBehind(
+    submitWhileBusy(
         new FakeTask(a, "a1", 1, false) {
           @Override
           public void addTo(Batch batch) {
@@ -301,7 +301,7 @@ class BatchWriterTest {
           }
         };
     disk.commitsBeforeFailure = 1;
-    submitBehind(new FakeTask(a, "a1", 1, false), new FakeTask(b, "b1", 1, true));
+    submitWhileBusy(new FakeTask(a, "a1", 1, false), new FakeTask(b, "b1", 1, true));
     thread.join();
 
     assertThat(reports).containsExactly("durable first", "failed a1", "failed b1", "ended");
@@ -310,7 +310,7 @@ class BatchWriterTest {
 
   @Test
   void shouldSurviveListenersThatThrow() throws Exception {
-    submitBehind(new FakeTask(a, "thrower1", 1, false), new FakeTask(b, "b1", 1, false));
+    submitWhileBusy(new FakeTask(a, "thrower1", 1, false), new FakeTask(b, "b1", 1, false));
     awaitReports(3);
     disk.failure = new IOException("input/output error");
     submit(a, "thrower2");
@@ -323,8 +323,8 @@ class BatchWriterTest {
   }
 
   @Test
-  void shouldSyncTheMarkWhenIdle() throws Exception {
-    submitBehind();
+  void shouldSyncTheDurableMarkWhenIdle() throws Exception {
+    submitWhileBusy();
     Awaitility.await().until(() -> disk.markSyncs.get() == 1);
 
     assertThat(disk.markDirty).isFalse();
@@ -357,6 +357,6 @@ class BatchWriterTest {
     }
 
     assertThat(reports).hasSize(500).allMatch(report -> report.startsWith("durable "));
-    assertThat(toldWhileInterrupted).hasValue(0);
+    assertThat(notifiedWhileInterrupted).hasValue(0);
   }
 }

@@ -177,7 +177,7 @@ class ConcurrentUseTest {
     try (RocksDbStorage node = open()) {
       List<TestLog> logs = List.of(new TestLog(node, "a"), new TestLog(node, "b"));
       CrashImage before = CrashImage.of(live(), temp.resolve("before"));
-      CountDownLatch handedOver = holdUpWriter(node);
+      CountDownLatch submitted = blockWriter(node);
       try {
         for (int i = 1; i <= writes; i++) {
           for (TestLog log : logs) {
@@ -185,7 +185,7 @@ class ConcurrentUseTest {
           }
         }
       } finally {
-        handedOver.countDown();
+        submitted.countDown();
       }
       logs.forEach(TestLog::awaitAll);
       CrashImage after = CrashImage.of(live(), temp.resolve("after"));
@@ -200,7 +200,7 @@ class ConcurrentUseTest {
    * Otherwise a fast disk could finish each write before the next arrives, and nothing would be
    * batched.
    */
-  private static CountDownLatch holdUpWriter(RocksDbStorage node) throws InterruptedException {
+  private static CountDownLatch blockWriter(RocksDbStorage node) throws InterruptedException {
     CountDownLatch heldUp = new CountDownLatch(1);
     CountDownLatch released = new CountDownLatch(1);
     StorageListener listener =
@@ -242,7 +242,7 @@ class ConcurrentUseTest {
     for (int round = 0; round < 4; round++) {
       RocksDbStorage node = open();
       TestLog log = new TestLog(node, "log" + round);
-      AtomicInteger handedOver = new AtomicInteger();
+      AtomicInteger submitted = new AtomicInteger();
       ExecutorService appender = Executors.newSingleThreadExecutor();
       Future<?> done =
           appender.submit(
@@ -250,7 +250,7 @@ class ConcurrentUseTest {
                 try {
                   for (int i = 1; i < 10_000; i++) {
                     log.append(entries(i, i, 1));
-                    handedOver.set(i);
+                    submitted.set(i);
                   }
                 } catch (IllegalStateException e) {
                   assertThat(e).hasMessageContaining("closed");
@@ -262,7 +262,7 @@ class ConcurrentUseTest {
       done.get(30, TimeUnit.SECONDS);
       appender.shutdown();
 
-      assertThat(log.listener.lastDurable()).isEqualTo(durableAtClose).isEqualTo(handedOver.get());
+      assertThat(log.listener.lastDurable()).isEqualTo(durableAtClose).isEqualTo(submitted.get());
     }
   }
 

@@ -48,7 +48,7 @@ class CrashRecoveryTest {
     return CrashImage.of(live(), temp.resolve("image"));
   }
 
-  private static void assertRefused(CrashImage image) {
+  private static void assertRejected(CrashImage image) {
     assertThatThrownBy(image::open)
         .isInstanceOfSatisfying(
             NodeStartException.class,
@@ -118,7 +118,7 @@ class CrashRecoveryTest {
   }
 
   @Test
-  void shouldRefuseWhenTheLastDurableWriteIsDamagedOrMissing() throws IOException {
+  void shouldFailToOpenWhenTheLastDurableWriteIsCorruptedOrMissing() throws IOException {
     try (RocksDbStorage node = open(RocksDbStorage.at(live()))) {
       TestLog log = new TestLog(node, "orders");
       log.appendAndWait(1, 5, 1);
@@ -134,19 +134,19 @@ class CrashRecoveryTest {
         byte[] damaged = whole.clone();
         damaged[position] ^= 4;
         Files.write(wal, damaged);
-        assertRefused(image);
+        assertRejected(image);
       }
       for (int length : new int[] {0, 1, from - 1, from, from + 1, last}) {
         Files.write(wal, Arrays.copyOf(whole, length));
-        assertRefused(image);
+        assertRejected(image);
       }
       Files.delete(wal);
-      assertRefused(image);
+      assertRejected(image);
     }
   }
 
   @Test
-  void shouldReplaySeveralFilesAndRefuseWhenOneIsDamagedOrMissing() throws IOException {
+  void shouldReplaySeveralFilesAndFailIfAnyIsCorruptedOrMissing() throws IOException {
     // given an empty RocksDB database, and two write-ahead log files that hold all entries
     long last = 0;
     CrashImage image;
@@ -164,11 +164,11 @@ class CrashRecoveryTest {
 
     for (Path wal : image.wals()) {
       CrashImage.flip(wal, 5000);
-      assertRefused(image);
+      assertRejected(image);
       CrashImage.flip(wal, 5000);
       byte[] bytes = Files.readAllBytes(wal);
       Files.delete(wal);
-      assertRefused(image);
+      assertRejected(image);
       Files.write(wal, bytes);
     }
     assertHolds(image, last);
@@ -193,7 +193,7 @@ class CrashRecoveryTest {
   }
 
   @Test
-  void shouldRefuseAWriteAheadLogThatIsOlderThanTheMark() throws IOException {
+  void shouldRejectAWriteAheadLogThatIsOlderThanTheMark() throws IOException {
     try (RocksDbStorage node = open(RocksDbStorage.at(live()))) {
       TestLog log = new TestLog(node, "orders");
       log.appendAndWait(1, 5, 1);
@@ -204,7 +204,7 @@ class CrashRecoveryTest {
       for (String folder : List.of("wal", "rocksdb")) {
         DurableFiles.deleteRecursively(image.directory.resolve(folder));
         Files.move(old.directory.resolve(folder), image.directory.resolve(folder));
-        assertRefused(image);
+        assertRejected(image);
       }
     }
   }
@@ -225,7 +225,7 @@ class CrashRecoveryTest {
       image = imageOfLive();
       DurableFiles.deleteRecursively(image.rocks());
       Files.move(old.rocks(), image.rocks());
-      assertRefused(image);
+      assertRejected(image);
     }
   }
 
@@ -248,7 +248,7 @@ class CrashRecoveryTest {
   }
 
   @Test
-  void shouldRefuseADatabaseOfAnotherDirectory() throws IOException {
+  void shouldRejectADatabaseOfAnotherDirectory() throws IOException {
     Path other = temp.resolve("other");
     for (Path directory : List.of(live(), other)) {
       open(RocksDbStorage.at(directory)).close();
@@ -256,11 +256,11 @@ class CrashRecoveryTest {
     DurableFiles.deleteRecursively(live().resolve("rocksdb"));
     Files.move(other.resolve("rocksdb"), live().resolve("rocksdb"));
 
-    assertRefused(imageOfLive());
+    assertRejected(imageOfLive());
   }
 
   @Test
-  void shouldRefuseWhenTheMarkIsMissingOrDamaged() throws IOException {
+  void shouldFailToOpenWhenTheDurableMarkIsMissingOrCorrupted() throws IOException {
     open(RocksDbStorage.at(live())).close();
     CrashImage image = imageOfLive();
     Path mark = image.directory.resolve("durable");
@@ -269,9 +269,9 @@ class CrashRecoveryTest {
     image.open().close();
     CrashImage.flip(mark, 20);
     CrashImage.flip(mark, 4096 + 20);
-    assertRefused(image);
+    assertRejected(image);
     Files.delete(mark);
-    assertRefused(image);
+    assertRejected(image);
   }
 
   @Test
@@ -347,13 +347,13 @@ class CrashRecoveryTest {
         byte[] damaged = bytes.clone();
         damaged[position] ^= 4;
         Files.write(wal, damaged);
-        assertRefused(image);
+        assertRejected(image);
       }
     }
   }
 
   @Test
-  void shouldRefuseAFlippedBitAnywhereInTheManifest() throws IOException {
+  void shouldRejectAFlippedBitAnywhereInTheManifest() throws IOException {
     open(RocksDbStorage.at(live())).close();
     CrashImage image = imageOfLive();
     Path current = image.rocks().resolve("CURRENT");
@@ -427,7 +427,7 @@ class CrashRecoveryTest {
    * before that sync may preserve a later record but lose an earlier record.
    */
   @Test
-  void shouldOpenWhenOnlyALaterOneOfTheLastManifestRecordsSurvived() throws IOException {
+  void shouldOpenWhenTheLastManifestRecordsWerePersistedOutOfOrder() throws IOException {
     // given one flush, whose data is all still in the write-ahead log
     long last = 0;
     int old;
@@ -491,7 +491,7 @@ class CrashRecoveryTest {
   }
 
   @Test
-  void shouldRefuseANewerLayout() throws Exception {
+  void shouldRejectANewerLayout() throws Exception {
     StorageSettings settings =
         new StorageSettings(
             live(), false, 1 << 20, 1 << 20, RocksDbStorage.Builder.DEFAULT_MAX_OPEN_FILES);
@@ -514,7 +514,7 @@ class CrashRecoveryTest {
   }
 
   @Test
-  void shouldRefuseWhenAFileOfTheDatabaseIsMissing() throws IOException {
+  void shouldFailToOpenWhenAFileOfTheDatabaseIsMissing() throws IOException {
     try (RocksDbStorage node = openWithSmallFiles()) {
       new TestLog(node, "orders").appendAndWait(1, 1, 1);
     }
@@ -527,7 +527,7 @@ class CrashRecoveryTest {
       if (name.matches(".*\\.sst|MANIFEST.*|CURRENT")) {
         CrashImage image = imageOfLive();
         Files.delete(image.rocks().resolve(name));
-        assertRefused(image);
+        assertRejected(image);
       }
     }
   }

@@ -48,7 +48,7 @@ class DamageTest {
     for (int i = 0; i < RECORDS; i++) {
       log("n1").append("p", i, payload(i)).join();
     }
-    IDS.forEach(this::awaitWhole);
+    IDS.forEach(this::awaitCaughtUp);
   }
 
   @AfterEach
@@ -102,7 +102,7 @@ class DamageTest {
   }
 
   @Test
-  void shouldStartAfterAKillThoughTheNewestFileOfAQuietNodeIsDamaged() throws IOException {
+  void shouldStartAfterAKillEvenIfAnIdleNodesNewestFileIsCorrupted() throws IOException {
     // Simulate the kill by copying the live directory, because a normal close writes a checkpoint.
     log("n1").append("q", 0, payload(RECORDS)).join();
     log("n1").append("q", 1, new byte[1]).join();
@@ -144,7 +144,7 @@ class DamageTest {
 
     start("n3");
 
-    awaitWhole("n3");
+    awaitCaughtUp("n3");
     assertAllRecords("n3");
     assertThat(find("n3/damaged", RECORDS - 1)).isNotNull();
     nodes.get("n3").close();
@@ -186,7 +186,7 @@ class DamageTest {
     return nodes.get(id).log("log");
   }
 
-  private void awaitWhole(String id) {
+  private void awaitCaughtUp(String id) {
     await()
         .atMost(SOON)
         .until(() -> log(id).status().voting() && log(id).status().endOffset() == RECORDS);

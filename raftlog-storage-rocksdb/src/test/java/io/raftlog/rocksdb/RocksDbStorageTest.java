@@ -266,7 +266,7 @@ class RocksDbStorageTest {
   }
 
   @Test
-  void shouldRefuseWritesThatDoNotFitTheLog() {
+  void shouldRejectAWriteThatLeavesAnIndexGap() {
     log.appendAndWait(1, 3, 2);
 
     assertThatThrownBy(() -> log.append(entries(5, 5, 2)))

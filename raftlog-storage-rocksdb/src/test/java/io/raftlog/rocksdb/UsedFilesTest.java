@@ -64,7 +64,7 @@ class UsedFilesTest {
     }
   }
 
-  private static void assertRefused(CrashImage image) {
+  private static void assertRejected(CrashImage image) {
     assertThatThrownBy(() -> openLogs(image))
         .isInstanceOfSatisfying(
             NodeStartException.class,
@@ -72,18 +72,18 @@ class UsedFilesTest {
   }
 
   @Test
-  void shouldRefuseWhenAFileWithEntriesIsMissing() throws IOException {
+  void shouldFailToOpenWhenAFileWithEntriesIsMissing() throws IOException {
     List<Path> files = image().wals();
     assertThat(files).hasSize(5);
     for (Path file : files) {
       CrashImage image = image();
       Files.delete(file);
-      assertRefused(image);
+      assertRejected(image);
     }
   }
 
   @Test
-  void shouldRefuseWhenAFileIsTooShortForItsLastEntry() throws IOException {
+  void shouldFailToOpenWhenAFileIsTooShortForItsLastEntry() throws IOException {
     for (Path file : image().wals()) {
       CrashImage image = image();
       byte[] bytes = Files.readAllBytes(file);
@@ -94,7 +94,7 @@ class UsedFilesTest {
       try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
         channel.truncate(end - LARGE / 2);
       }
-      assertRefused(image);
+      assertRejected(image);
     }
     openLogs(image());
   }

@@ -28,7 +28,7 @@ import org.rocksdb.RocksDBException;
  */
 class WalCrashTest {
   private static final UUID INCARNATION = new UUID(1, 2);
-  private static final int GATE_SEEDS = 2;
+  private static final int QUICK_SEEDS = 2;
   private static final int SEEDS = 6;
   private static final int STEPS = 120;
   private static final int PAGE_BYTES = 4096;
@@ -49,13 +49,13 @@ class WalCrashTest {
 
   @Test
   void shouldRecoverDurableDataWhicheverPagesOfTheNextStepAreWritten() throws Exception {
-    runSeeds(0, GATE_SEEDS);
+    runSeeds(0, QUICK_SEEDS);
   }
 
   @Test
   @Tag("long")
   void shouldRecoverDurableDataWithFurtherSeeds() throws Exception {
-    runSeeds(GATE_SEEDS, SEEDS);
+    runSeeds(QUICK_SEEDS, SEEDS);
   }
 
   private void runSeeds(int from, int to) throws Exception {

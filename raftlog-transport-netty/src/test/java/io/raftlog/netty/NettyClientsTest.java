@@ -132,7 +132,7 @@ class NettyClientsTest {
   }
 
   @Test
-  void shouldRefusePlainTextBeyondLoopbackBeforeItOpensASocket() {
+  void shouldRejectPlainTextBeyondLoopbackBeforeItOpensASocket() {
     assertThatThrownBy(() -> serve(NettyClients.listen("0.0.0.0:0")))
         .hasMessageContaining("plain text");
     assertThatThrownBy(() -> NettyClients.dial("orders.invalid:7600").start(new NodeId("c1")))

@@ -27,7 +27,7 @@ final class NettyTransportDirectMemoryTest {
   /**
    * The timeout for receiving all frames, which can take seconds in a cold JVM on a busy machine.
    */
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   /**
    * The direct memory that the test leaves free for other uses, such as Netty's system call
@@ -92,7 +92,7 @@ final class NettyTransportDirectMemoryTest {
       }
       for (String member : members) {
         RecordingListener listener = cluster.node(member).listener();
-        await().atMost(PATIENCE).until(() -> listener.received().size() == 2 * FRAMES);
+        await().atMost(TIMEOUT).until(() -> listener.received().size() == 2 * FRAMES);
         assertThat(listener.disconnected()).isEmpty();
       }
       assertThat(taken).isNotEmpty();

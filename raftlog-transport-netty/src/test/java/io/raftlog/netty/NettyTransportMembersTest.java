@@ -45,7 +45,7 @@ final class NettyTransportMembersTest {
   }
 
   @Test
-  void shouldDialAgainWhenTheMemberDialsBeforeItsRefusalArrives() throws IOException {
+  void shouldReconnectWhenAPeerConnectsBeforeItsRejectionArrives() throws IOException {
     try (TestCluster cluster = TestCluster.alone(2, b -> b.timing(TestCluster.PATIENT));
         ServerSocket server = listen()) {
       // given

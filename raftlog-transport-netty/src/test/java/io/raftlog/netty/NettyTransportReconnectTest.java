@@ -71,7 +71,7 @@ final class NettyTransportReconnectTest {
   }
 
   @Test
-  void shouldDialImmediatelyAPeerThatDialedIn() {
+  void shouldSkipTheBackoffWhenThePeerConnects() {
     // given: a peer that has never been reachable, and a reconnect backoff of at least five minutes
     try (TestCluster cluster =
         TestCluster.alone(2, builder -> builder.timing(TestCluster.PATIENT))) {
@@ -86,7 +86,7 @@ final class NettyTransportReconnectTest {
   }
 
   @Test
-  void shouldReportNoLossWhenItClosesItself() {
+  void shouldNotReportDisconnectsCausedByItsOwnClose() {
     // given
     TestCluster cluster = TestCluster.of(2);
     RecordingListener closing = cluster.node("n1").listener();

@@ -41,7 +41,7 @@ final class NettyTransportRefusalTest {
   }
 
   /** Restarts n1 with a handshake timeout of 500 ms instead of ten minutes. */
-  private void restartImpatiently() {
+  private void restartWithShortTimeouts() {
     cluster.close();
     start(TestCluster.FAST);
   }
@@ -53,27 +53,27 @@ final class NettyTransportRefusalTest {
   }
 
   @Test
-  void shouldRefuseANodeOfAnotherCluster() throws IOException {
+  void shouldRejectANodeOfAnotherCluster() throws IOException {
     PeerIdentity foreign =
         new PeerIdentity("other", new NodeId("n2"), UUID.randomUUID(), UUID.randomUUID());
 
-    assertRefused(foreign, N1, Kind.WRONG_CLUSTER, "\"other\"", "\"" + TestCluster.ID + "\"");
+    assertRejected(foreign, N1, Kind.WRONG_CLUSTER, "\"other\"", "\"" + TestCluster.ID + "\"");
   }
 
   @Test
-  void shouldRefuseAnUnknownNode() throws IOException {
-    assertRefused(RawPeer.identity("n9", UUID.randomUUID()), N1, Kind.UNKNOWN_NODE, "node n9");
+  void shouldRejectAnUnknownNode() throws IOException {
+    assertRejected(RawPeer.identity("n9", UUID.randomUUID()), N1, Kind.UNKNOWN_NODE, "node n9");
   }
 
   @Test
-  void shouldRefuseANodeThatClaimsItsOwnId() throws IOException {
-    assertRefused(
+  void shouldRejectANodeThatClaimsItsOwnId() throws IOException {
+    assertRejected(
         RawPeer.identity("n1", cluster.incarnationOf("n1")), N1, Kind.UNKNOWN_NODE, "this one");
   }
 
   @Test
   void shouldRejectAHandshakeAddressedToAnotherNode() throws IOException {
-    assertRefused(
+    assertRejected(
         RawPeer.identity("n2", UUID.randomUUID()),
         new NodeId("n7"),
         Kind.WRONG_TARGET,
@@ -81,7 +81,7 @@ final class NettyTransportRefusalTest {
         "this is n1");
   }
 
-  private void assertRefused(PeerIdentity self, NodeId to, Kind kind, String... logged)
+  private void assertRejected(PeerIdentity self, NodeId to, Kind kind, String... logged)
       throws IOException {
     for (int i = 0; i < ATTEMPTS; i++) {
       try (RawPeer peer = RawPeer.dial(port)) {
@@ -160,14 +160,14 @@ final class NettyTransportRefusalTest {
 
   @Test
   void shouldCloseASilentConnectionAfterTheHandshakeTimeout() throws IOException {
-    restartImpatiently();
+    restartWithShortTimeouts();
 
     assertClosedWithoutAnswer(new byte[0]);
   }
 
   @Test
   void shouldCloseAConnectionThatTricklesItsHandshake() throws IOException {
-    restartImpatiently();
+    restartWithShortTimeouts();
     byte[] hello =
         HandshakeMessage.of(Kind.HELLO, RawPeer.identity("n2", UUID.randomUUID()), N1, "").encode();
 

@@ -46,7 +46,7 @@ final class NettyTransportSessionTest {
   }
 
   @Test
-  void shouldRefuseASecondProcessWhileTheFirstOneLives() throws IOException {
+  void shouldRejectASecondProcessWhileTheFirstOneLives() throws IOException {
     // given
     UUID incarnation = UUID.randomUUID();
     try (RawPeer first = welcomed(RawPeer.identity("n2", incarnation));
@@ -67,7 +67,7 @@ final class NettyTransportSessionTest {
   }
 
   @Test
-  void shouldLetASuccessorInOnceTheFirstProcessIsSilent() throws IOException {
+  void shouldAcceptANewProcessOnceTheOldConnectionTimesOut() throws IOException {
     // given: a process that answers no ping, as if its host had lost power
     restart(TestCluster.SILENCE_ENDS);
     UUID incarnation = UUID.randomUUID();

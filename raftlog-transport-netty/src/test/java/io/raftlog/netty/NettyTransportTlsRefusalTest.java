@@ -36,10 +36,10 @@ final class NettyTransportTlsRefusalTest {
    * The message that n1 logs when a peer presents no certificate. A peer also presents none if its
    * certificate is from a CA that n1 did not request.
    */
-  private static final String WITHOUT = "Empty client certificate chain";
+  private static final String NO_CERTIFICATE = "Empty client certificate chain";
 
   /** The message that either side logs when the other side rejects the TLS handshake. */
-  private static final String TOLD = "Received fatal alert";
+  private static final String ALERT_RECEIVED = "Received fatal alert";
 
   private CapturedLog log;
   private TestCluster cluster;
@@ -68,35 +68,35 @@ final class NettyTransportTlsRefusalTest {
 
   @Test
   void shouldRejectAPeerWithoutACertificate() {
-    assertNeverGreeted(OURS.wire(null), WITHOUT);
+    assertHandshakeFails(OURS.wire(null), NO_CERTIFICATE);
   }
 
   @Test
   void shouldRejectAPeerWithACertificateFromAnotherCa() {
-    assertNeverGreeted(OURS.wire(OTHERS.certificate()), WITHOUT);
+    assertHandshakeFails(OURS.wire(OTHERS.certificate()), NO_CERTIFICATE);
   }
 
   @Test
   void shouldRejectAPeerWithACertificateFromAnotherCaOfTheSameName() {
-    assertNeverGreeted(OURS.wire(IMPOSTORS.certificate()), UNTRUSTED);
+    assertHandshakeFails(OURS.wire(IMPOSTORS.certificate()), UNTRUSTED);
   }
 
   @Test
   void shouldRejectAPeerWithAnExpiredCertificate() {
-    assertNeverGreeted(OURS.wire(OURS.expiredCertificate()), "validity check failed");
+    assertHandshakeFails(OURS.wire(OURS.expiredCertificate()), "validity check failed");
   }
 
   @Test
   void shouldRejectAPeerWhoseCertificateIsForServersOnly() {
-    assertNeverGreeted(OURS.wire(OURS.serverCertificate()), "Extended key usage does not permit");
+    assertHandshakeFails(OURS.wire(OURS.serverCertificate()), "Extended key usage does not permit");
   }
 
   @Test
   void shouldRejectAPlaintextPeer() {
-    assertNeverGreeted(RawPeer.Wire.PLAIN, "does not speak TLS");
+    assertHandshakeFails(RawPeer.Wire.PLAIN, "does not speak TLS");
   }
 
-  private void assertNeverGreeted(RawPeer.Wire wire, String why) {
+  private void assertHandshakeFails(RawPeer.Wire wire, String why) {
     PeerIdentity self = RawPeer.identity("n2", UUID.randomUUID());
     for (int i = 0; i < ATTEMPTS; i++) {
       // when, then
@@ -135,9 +135,9 @@ final class NettyTransportTlsRefusalTest {
 
     // then
     awaitLine("node=n1", "host=127.0.0.1", "reason=TLS", UNTRUSTED);
-    awaitLine("node=n2", "peer=n1", "reason=TLS", TOLD);
+    awaitLine("node=n2", "peer=n1", "reason=TLS", ALERT_RECEIVED);
     awaitLine("node=n1", "peer=n2", "reason=TLS", UNTRUSTED);
-    awaitLine("node=n2", "host=127.0.0.1", "reason=TLS", TOLD);
+    awaitLine("node=n2", "host=127.0.0.1", "reason=TLS", ALERT_RECEIVED);
     assertNotConnected("n1", "n2");
     assertNotConnected("n2", "n1");
   }
@@ -148,10 +148,10 @@ final class NettyTransportTlsRefusalTest {
     cluster.start("n2", OURS.member(OTHERS.certificate()));
 
     // then
-    awaitLine("node=n1", "host=127.0.0.1", "reason=TLS", WITHOUT);
-    awaitLine("node=n2", "peer=n1", "reason=TLS", TOLD);
+    awaitLine("node=n1", "host=127.0.0.1", "reason=TLS", NO_CERTIFICATE);
+    awaitLine("node=n2", "peer=n1", "reason=TLS", ALERT_RECEIVED);
     awaitLine("node=n1", "peer=n2", "reason=TLS", "unable to find valid certification path");
-    awaitLine("node=n2", "host=127.0.0.1", "reason=TLS", TOLD);
+    awaitLine("node=n2", "host=127.0.0.1", "reason=TLS", ALERT_RECEIVED);
     assertNotConnected("n1", "n2");
     assertNotConnected("n2", "n1");
   }
@@ -168,8 +168,8 @@ final class NettyTransportTlsRefusalTest {
     cluster.start("n2", builder -> builder.tls(forDialing, forAccepting));
 
     // then
-    awaitLine("node=n1", "host=127.0.0.1", "reason=TLS", WITHOUT);
-    awaitLine("node=n2", "peer=n1", "reason=TLS", TOLD);
+    awaitLine("node=n1", "host=127.0.0.1", "reason=TLS", NO_CERTIFICATE);
+    awaitLine("node=n2", "peer=n1", "reason=TLS", ALERT_RECEIVED);
     assertNotConnected("n2", "n1");
   }
 
@@ -183,7 +183,7 @@ final class NettyTransportTlsRefusalTest {
 
     // then
     awaitLine("node=n1", "peer=n2", "reason=TLS", "No subject alternative names", "127.0.0.1");
-    awaitLine("node=n2", "host=127.0.0.1", "reason=TLS", TOLD);
+    awaitLine("node=n2", "host=127.0.0.1", "reason=TLS", ALERT_RECEIVED);
     assertNotConnected("n1", "n2");
   }
 

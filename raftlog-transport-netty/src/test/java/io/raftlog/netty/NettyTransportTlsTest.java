@@ -44,7 +44,7 @@ final class NettyTransportTlsTest {
    * The time limit for closing. It is below the 3 s for which the TLS handler would wait to flush
    * its close_notify alert.
    */
-  private static final Duration AT_ONCE = Duration.ofSeconds(2);
+  private static final Duration MAX_CLOSE_TIME = Duration.ofSeconds(2);
 
   @ParameterizedTest
   @MethodSource("io.raftlog.netty.TestCluster#backends")
@@ -175,7 +175,7 @@ final class NettyTransportTlsTest {
       // given
       TestCluster cluster = alone(TestCluster.CALM);
       try (RawPeer peer = RawPeer.acceptAs(identity(), cluster.portOf("n2"), WIRE)) {
-        blockWith(cluster);
+        fillSendBuffers(cluster);
 
         // when
         long before = System.nanoTime();
@@ -185,8 +185,8 @@ final class NettyTransportTlsTest {
         took.add(Duration.ofNanos(System.nanoTime() - before));
         assertThat(peer.drain()).isNotZero();
       }
-    } while (Collections.min(took).compareTo(AT_ONCE) > 0 && took.size() < 5);
-    assertThat(Collections.min(took)).as("the shortest of %s", took).isLessThan(AT_ONCE);
+    } while (Collections.min(took).compareTo(MAX_CLOSE_TIME) > 0 && took.size() < 5);
+    assertThat(Collections.min(took)).as("the shortest of %s", took).isLessThan(MAX_CLOSE_TIME);
   }
 
   @ParameterizedTest
@@ -200,7 +200,7 @@ final class NettyTransportTlsTest {
                 builder ->
                     AUTHORITY.member().apply(builder).timing(TestCluster.CALM).backend(backend));
         RawPeer accepted = RawPeer.acceptAs(identity(), cluster.portOf("n2"), WIRE)) {
-      blockWith(cluster);
+      fillSendBuffers(cluster);
       TestCluster.Member node = cluster.node("n1");
       node.listener().handTo((from, frame) -> node.transport().close());
 
@@ -215,7 +215,7 @@ final class NettyTransportTlsTest {
     }
   }
 
-  private static void blockWith(TestCluster cluster) {
+  private static void fillSendBuffers(TestCluster cluster) {
     TestCluster.Member node = cluster.node("n1");
     await().until(() -> node.dialer("n2").isConnected());
     ByteBuffer mebibyte = Frames.random(1 << 20, 2);
@@ -284,7 +284,7 @@ final class NettyTransportTlsTest {
   }
 
   @Test
-  void shouldNameContextsOfTheWrongSide() {
+  void shouldRejectSwappedClientAndServerContexts() {
     X509Bundle certificate = AUTHORITY.certificate();
     SslContext forDialing = AUTHORITY.forDialing(certificate);
     SslContext forAccepting = AUTHORITY.forAccepting(certificate);
@@ -309,7 +309,7 @@ final class NettyTransportTlsTest {
 
   /** A null context must fail, and never silently fall back to plain TCP. */
   @Test
-  void shouldRefuseAMissingContext() {
+  void shouldRejectAMissingContext() {
     SslContext forDialing = AUTHORITY.forDialing(null);
 
     assertThatThrownBy(() -> NettyTransport.builder().tls(forDialing, null))

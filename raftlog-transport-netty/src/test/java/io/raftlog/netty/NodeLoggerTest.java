@@ -46,7 +46,7 @@ final class NodeLoggerTest {
   }
 
   @Test
-  void shouldLogAPeerThatComesAndGoesTenTimes() {
+  void shouldLogAtMostTenStateChangesOfAFlappingPeer() {
     for (int i = 0; i < 30; i++) {
       log.peerChange(new NodeId("n2"), "connected");
     }

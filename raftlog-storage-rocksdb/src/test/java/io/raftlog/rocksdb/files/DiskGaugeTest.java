@@ -48,7 +48,8 @@ class DiskGaugeTest {
 
   @ParameterizedTest
   @CsvSource({"256,96,64,8", "2048,384,256,64", "20480,2048,1024,64", "1048576,20480,2048,64"})
-  void shouldFitTheDefaultsToTheDisk(long total, long warning, long reserve, long file) {
+  void shouldScaleTheDefaultThresholdsWithTheDiskSize(
+      long total, long warning, long reserve, long file) {
     disk.total = total;
 
     assertThat(levelAt(warning)).isEqualTo(Level.OK);

@@ -25,7 +25,7 @@ class PortabilityTest {
   @TempDir Path temp;
 
   @Test
-  void shouldOpenADirectoryWhoseNameIsNoRegularExpression() {
+  void shouldOpenADirectoryWhoseNameContainsRegexMetacharacters() {
     Path directory = temp.resolve("a [b ($1\\proc");
 
     assertThat(open(directory)).isEqualTo(open(directory));

@@ -182,7 +182,7 @@ class DatabaseTest {
   }
 
   @Test
-  void shouldKeepAllFamiliesUpToTheSameRecordWhereverItStops() throws Exception {
+  void shouldFlushAllColumnFamiliesAtomically() throws Exception {
     for (int bytes : List.of(10, 3_000, 100_000)) {
       long before;
       try (Database database = open();

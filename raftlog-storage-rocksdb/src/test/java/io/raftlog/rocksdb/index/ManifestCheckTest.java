@@ -63,7 +63,7 @@ class ManifestCheckTest {
     check(manifest);
   }
 
-  private void assertRefusedWithZeros(int from, int to) {
+  private void assertRejectedWithZeros(int from, int to) {
     assertThatThrownBy(() -> checkWithZeros(from, to))
         .isInstanceOfSatisfying(
             NodeStartException.class, e -> assertThat(e.reason()).isEqualTo(Reason.CORRUPTED));
@@ -88,19 +88,19 @@ class ManifestCheckTest {
   }
 
   @Test
-  void shouldRefuseZerosInTheLastBlockThatAreNoWholeHeader() {
-    assertRefusedWithZeros(LAST_BLOCK, LAST_BLOCK + RecordFile.HEADER_BYTES - 1);
-    assertRefusedWithZeros(LAST_BLOCK + 1, LAST_BLOCK + RECORD_BYTES);
-    assertRefusedWithZeros(LAST_BLOCK + 100, LAST_BLOCK + RECORD_BYTES);
+  void shouldRejectZerosInTheLastBlockThatDoNotCoverAWholeHeader() {
+    assertRejectedWithZeros(LAST_BLOCK, LAST_BLOCK + RecordFile.HEADER_BYTES - 1);
+    assertRejectedWithZeros(LAST_BLOCK + 1, LAST_BLOCK + RECORD_BYTES);
+    assertRejectedWithZeros(LAST_BLOCK + 100, LAST_BLOCK + RECORD_BYTES);
   }
 
   /** RocksDB would silently skip to the next block, and lose the records in between. */
   @Test
-  void shouldRefuseZerosInABlockThatIsNotTheLast() {
-    assertRefusedWithZeros(0, RECORD_BYTES);
-    assertRefusedWithZeros(RecordFile.BLOCK_BYTES, RecordFile.BLOCK_BYTES + RECORD_BYTES);
-    assertRefusedWithZeros(LAST_BLOCK - RECORD_BYTES, LAST_BLOCK);
-    assertRefusedWithZeros(LAST_BLOCK - RECORD_BYTES, LAST_BLOCK + RECORD_BYTES);
+  void shouldRejectZerosInABlockThatIsNotTheLast() {
+    assertRejectedWithZeros(0, RECORD_BYTES);
+    assertRejectedWithZeros(RecordFile.BLOCK_BYTES, RecordFile.BLOCK_BYTES + RECORD_BYTES);
+    assertRejectedWithZeros(LAST_BLOCK - RECORD_BYTES, LAST_BLOCK);
+    assertRejectedWithZeros(LAST_BLOCK - RECORD_BYTES, LAST_BLOCK + RECORD_BYTES);
   }
 
   @Test

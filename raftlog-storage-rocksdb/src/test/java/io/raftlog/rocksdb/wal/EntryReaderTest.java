@@ -24,7 +24,7 @@ class EntryReaderTest {
 
   @TempDir Path temp;
   private WalDirectory directory;
-  private final List<EntryLocation> places = new ArrayList<>();
+  private final List<EntryLocation> locations = new ArrayList<>();
   private final List<ByteBuffer> entries = new ArrayList<>();
 
   @BeforeEach
@@ -44,7 +44,7 @@ class EntryReaderTest {
         }
         ByteBuffer entry = ByteBuffer.wrap(bytes, position, length);
         entries.add(entry);
-        places.add(EntryLocation.of(file, position, entry));
+        locations.add(EntryLocation.of(file, position, entry));
         position += length;
       }
     }
@@ -52,7 +52,7 @@ class EntryReaderTest {
 
   private List<ByteBuffer> read(int from) {
     try (EntryReader reader = new EntryReader("log orders", directory)) {
-      return reader.read(places.subList(from, places.size()));
+      return reader.read(locations.subList(from, locations.size()));
     }
   }
 
@@ -64,10 +64,10 @@ class EntryReaderTest {
 
   @Test
   void shouldReadUpToTheFirstEntryThatIsNotThere() throws IOException {
-    int last = places.size() - 1;
+    int last = locations.size() - 1;
     Path file = directory.file(FILES);
     byte[] bytes = Files.readAllBytes(file);
-    Files.write(file, Arrays.copyOf(bytes, (int) places.get(last).position()));
+    Files.write(file, Arrays.copyOf(bytes, (int) locations.get(last).position()));
 
     assertThat(read(0)).isEqualTo(entries.subList(0, last));
     assertThatThrownBy(() -> read(last))

@@ -46,10 +46,10 @@ class WalRecoveryTest {
   private final Map<Long, byte[]> replayed = new TreeMap<>();
 
   /** The start position of each record, followed by the end position of the log. */
-  private final List<Integer> places = new ArrayList<>();
+  private final List<Integer> recordStarts = new ArrayList<>();
 
   /** The original contents of the log's only file. */
-  private byte[] whole;
+  private byte[] intact;
 
   @BeforeEach
   void write() throws Exception {
@@ -58,14 +58,14 @@ class WalRecoveryTest {
     try (WriteAheadLog log = open(0, 0)) {
       long position = WalFile.FIRST_RECORD;
       for (int i = 1; i <= LAST; i++) {
-        places.add((int) position);
+        recordStarts.add((int) position);
         WalRecord record = record(value(i));
         position = WalFile.end(position, record.length());
         assertThat(log.append(record)).isEqualTo(i);
       }
-      places.add((int) position);
+      recordStarts.add((int) position);
     }
-    whole = Files.readAllBytes(file(1));
+    intact = Files.readAllBytes(file(1));
   }
 
   private static byte[] value(int record) {
@@ -126,7 +126,7 @@ class WalRecoveryTest {
         });
   }
 
-  private void assertRefused(long applied, long durable) throws IOException {
+  private void assertRejected(long applied, long durable) throws IOException {
     Map<Path, byte[]> before = contents();
     assertCorrupted(() -> open(applied, durable).close());
     Map<Path, byte[]> after = contents();
@@ -157,14 +157,14 @@ class WalRecoveryTest {
     replayed.forEach((number, value) -> assertThat(value).isEqualTo(value(number.intValue())));
   }
 
-  private int place(int record) {
-    return places.get(record - 1);
+  private int startOf(int record) {
+    return recordStarts.get(record - 1);
   }
 
   @Test
   void shouldReplayAnIntactLog() throws Exception {
     assertEndsAt(LAST, LAST);
-    assertThat(Files.readAllBytes(file(1))).isEqualTo(whole);
+    assertThat(Files.readAllBytes(file(1))).isEqualTo(intact);
   }
 
   @Test
@@ -177,15 +177,15 @@ class WalRecoveryTest {
 
   @Test
   void shouldDropATornLastRecordWhereverItIsTorn() throws Exception {
-    for (int length = place(LAST); length < place(LAST + 1); length++) {
-      byte[] torn = whole.clone();
+    for (int length = startOf(LAST); length < startOf(LAST + 1); length++) {
+      byte[] torn = intact.clone();
       Arrays.fill(torn, length, torn.length, (byte) 0);
-      boolean complete = Arrays.equals(torn, whole);
+      boolean complete = Arrays.equals(torn, intact);
       Files.write(file(1), torn);
 
       assertEndsAt(complete ? LAST : LAST - 1, LAST - 1);
       if (!complete) {
-        assertRefused(0, LAST);
+        assertRejected(0, LAST);
       }
     }
   }
@@ -193,23 +193,23 @@ class WalRecoveryTest {
   @Test
   void shouldDropALastRecordOfWhichPagesAreMissing() throws Exception {
     int big = 4;
-    byte[] torn = whole.clone();
-    Arrays.fill(torn, place(big + 1), torn.length, (byte) 0);
-    for (int page = place(big) / 4096; page <= place(big + 1) / 4096; page++) {
+    byte[] torn = intact.clone();
+    Arrays.fill(torn, startOf(big + 1), torn.length, (byte) 0);
+    for (int page = startOf(big) / 4096; page <= startOf(big + 1) / 4096; page++) {
       byte[] missing = torn.clone();
-      int from = Math.max(page * 4096, place(big));
-      Arrays.fill(missing, from, Math.min((page + 1) * 4096, place(big + 1)), (byte) 0);
+      int from = Math.max(page * 4096, startOf(big));
+      Arrays.fill(missing, from, Math.min((page + 1) * 4096, startOf(big + 1)), (byte) 0);
       Files.write(file(1), missing);
 
       assertEndsAt(big - 1, big - 1);
-      assertRefused(0, big);
+      assertRejected(0, big);
     }
   }
 
   @Test
-  void shouldRefuseAFlippedBitBeforeTheLastRecordWhateverTheMarkSays() throws Exception {
-    for (int position = place(1); position < place(LAST); position++) {
-      if (isCovered(position)) {
+  void shouldRejectAFlippedBitBeforeTheLastRecordWhateverTheMarkSays() throws Exception {
+    for (int position = startOf(1); position < startOf(LAST); position++) {
+      if (isTestedPosition(position)) {
         CrashImage.flip(file(1), position);
         assertCorrupted(() -> open(0, 0).close());
         CrashImage.flip(file(1), position);
@@ -218,11 +218,11 @@ class WalRecoveryTest {
   }
 
   @Test
-  void shouldRefuseAFlippedBitInTheLastRecordOnlyWhenItWasDurable() throws Exception {
-    for (int position = place(LAST); position < place(LAST + 1); position++) {
-      if (isCovered(position)) {
+  void shouldRejectAFlippedBitInTheLastRecordOnlyWhenItWasDurable() throws Exception {
+    for (int position = startOf(LAST); position < startOf(LAST + 1); position++) {
+      if (isTestedPosition(position)) {
         CrashImage.flip(file(1), position);
-        assertRefused(0, LAST);
+        assertRejected(0, LAST);
         assertEndsAt(LAST - 1, LAST - 1);
         CrashImage.flip(file(1), position);
       }
@@ -232,14 +232,14 @@ class WalRecoveryTest {
   @Test
   void shouldSkipAFlippedBitOnlyInARecordAlreadyFlushedToTables() throws Exception {
     int applied = 4;
-    for (int position = place(1); position < place(LAST); position += 3) {
-      if (isCovered(position)) {
+    for (int position = startOf(1); position < startOf(LAST); position += 3) {
+      if (isTestedPosition(position)) {
         CrashImage.flip(file(1), position);
-        if (position < place(applied + 1)) {
+        if (position < startOf(applied + 1)) {
           open(applied, 0).close();
           assertThat(replayed).containsOnlyKeys((long) LAST - 1, (long) LAST);
         } else {
-          assertRefused(applied, 0);
+          assertRejected(applied, 0);
         }
         CrashImage.flip(file(1), position);
       }
@@ -249,17 +249,17 @@ class WalRecoveryTest {
   @Test
   void shouldSkipZerosOnlyIfTheyEndWithinFlushedRecords() throws Exception {
     for (int next = 3; next <= LAST + 1; next++) {
-      byte[] damaged = whole.clone();
-      Arrays.fill(damaged, place(2), place(next), (byte) 0);
+      byte[] damaged = intact.clone();
+      Arrays.fill(damaged, startOf(2), startOf(next), (byte) 0);
       Files.write(file(1), damaged);
 
-      assertRefused(next - 2, 0);
+      assertRejected(next - 2, 0);
       if (next > LAST) {
-        assertRefused(LAST, 0); // No intact record remains to show where the log ends.
+        assertRejected(LAST, 0); // No intact record remains to show where the log ends.
       } else {
         try (WriteAheadLog log = open(next - 1, 0)) {
           assertThat(log.lastRecord()).isEqualTo(LAST);
-          assertThat(log.position()).isEqualTo(place(LAST + 1));
+          assertThat(log.position()).isEqualTo(startOf(LAST + 1));
         }
         assertThat(replayed).hasSize(LAST + 1 - next);
       }
@@ -270,12 +270,12 @@ class WalRecoveryTest {
    * Returns whether to test a bit flip at this position. Excludes the padding in and between
    * records, which no checksum covers, and most bytes of a long payload.
    */
-  private boolean isCovered(int position) {
+  private boolean isTestedPosition(int position) {
     int i = 1;
-    while (place(i + 1) <= position) {
+    while (startOf(i + 1) <= position) {
       i++;
     }
-    int inRecord = position - place(i);
+    int inRecord = position - startOf(i);
     if (inRecord > 200 && inRecord % 101 != 0) {
       return false; // Sample a long payload instead of testing every byte.
     }
@@ -284,41 +284,42 @@ class WalRecoveryTest {
   }
 
   @Test
-  void shouldRefuseAFlippedBitInTheFilesHeader() throws Exception {
+  void shouldRejectAFlippedBitInTheFilesHeader() throws Exception {
     for (int position = 0; position < WalHeader.BYTES; position++) {
       CrashImage.flip(file(1), position);
-      assertRefused(0, 0);
+      assertRejected(0, 0);
       CrashImage.flip(file(1), position);
     }
   }
 
   @Test
   void shouldRejectAFileWhoseDurableRecordsWereTruncated() throws Exception {
-    for (int length : new int[] {0, 1, 43, 4096, place(2), place(4) + 100, place(LAST + 1) - 8}) {
-      Files.write(file(1), Arrays.copyOf(whole, length));
-      assertRefused(0, LAST);
+    for (int length :
+        new int[] {0, 1, 43, 4096, startOf(2), startOf(4) + 100, startOf(LAST + 1) - 8}) {
+      Files.write(file(1), Arrays.copyOf(intact, length));
+      assertRejected(0, LAST);
     }
     Files.delete(file(1));
-    assertRefused(0, 0);
+    assertRejected(0, 0);
   }
 
   @Test
-  void shouldRefuseALogThatIsOlderThanTheTables() throws Exception {
+  void shouldRejectALogThatIsOlderThanTheTables() throws Exception {
     open(LAST, 0).close();
-    assertRefused(LAST + 1, 0);
+    assertRejected(LAST + 1, 0);
   }
 
   @Test
-  void shouldRefuseTheLogOfAnotherDirectory() {
+  void shouldRejectTheLogOfAnotherDirectory() {
     assertCorrupted(() -> open(new UUID(1, 3), 0, 0).close());
   }
 
   @Test
-  void shouldRefuseALogWithoutFiles() throws Exception {
+  void shouldRejectALogWithoutFiles() throws Exception {
     Files.delete(file(1));
-    assertRefused(0, 0);
+    assertRejected(0, 0);
     Files.delete(directory);
-    assertRefused(0, 0);
+    assertRejected(0, 0);
   }
 
   /**
@@ -333,13 +334,13 @@ class WalRecoveryTest {
     open(LAST, LAST).close();
 
     assertThat(Files.getLastModifiedTime(file(1))).isGreaterThan(longAgo);
-    assertThat(Files.readAllBytes(file(1))).isEqualTo(whole);
+    assertThat(Files.readAllBytes(file(1))).isEqualTo(intact);
   }
 
   @Test
   void shouldContinueAfterATornRecord() throws Exception {
-    byte[] torn = whole.clone();
-    torn[place(LAST) + WalFile.RECORD_HEADER_BYTES] ^= 1;
+    byte[] torn = intact.clone();
+    torn[startOf(LAST) + WalFile.RECORD_HEADER_BYTES] ^= 1;
     Files.write(file(1), torn);
 
     try (WriteAheadLog log = open(0, 0)) {
@@ -384,27 +385,27 @@ class WalRecoveryTest {
       assertThat(log.lastRecord()).isEqualTo(40);
     }
     assertThat(replayed).containsOnlyKeys(38L, 39L, 40L);
-    assertRefused(0, 0);
+    assertRejected(0, 0);
   }
 
   @Test
-  void shouldRefuseWhenAFileIsMissingOrDamaged() throws Exception {
+  void shouldFailToOpenWhenAFileIsMissingOrCorrupted() throws Exception {
     fill(30);
     List<Path> files = new WalDirectory(directory).files();
     assertThat(files).hasSizeGreaterThan(3);
     for (Path file : files) {
       byte[] bytes = Files.readAllBytes(file);
       Files.delete(file);
-      assertRefused(0, 30);
+      assertRejected(0, 30);
       Files.write(file, bytes);
       CrashImage.flip(file, WalFile.FIRST_RECORD + 5000);
-      assertRefused(0, 30);
+      assertRejected(0, 30);
       Files.write(file, bytes);
     }
   }
 
   @Test
-  void shouldAcceptAFileThatWasBegunAndHasNoRecord() throws Exception {
+  void shouldAcceptANewFileWithoutRecords() throws Exception {
     try (WriteAheadLog log = open(0, 0)) {
       log.beginFile();
     }
@@ -419,7 +420,7 @@ class WalRecoveryTest {
   }
 
   @Test
-  void shouldForgetAFileThatWasNotFinished() throws Exception {
+  void shouldDiscardAPartiallyCreatedFile() throws Exception {
     Files.write(directory.resolve("000002.wal.new"), new byte[100]);
 
     try (WriteAheadLog log = open(0, LAST)) {
@@ -448,7 +449,7 @@ class WalRecoveryTest {
   @Test
   void shouldNotMistakePayloadBytesForARecord() throws Exception {
     // given the bytes of a record with a higher number, as they were in this very file
-    int position = place(LAST + 1);
+    int position = startOf(LAST + 1);
     int length;
     try (WriteAheadLog log = open(0, 0)) {
       WalRecord later = record(new byte[8]);
@@ -459,10 +460,10 @@ class WalRecoveryTest {
     }
     byte[] bytes = Files.readAllBytes(file(1));
     byte[] copy = Arrays.copyOfRange(bytes, position, position + length);
-    Files.write(file(1), whole);
+    Files.write(file(1), intact);
 
     // when a torn record's payload contains those bytes at every alignment
-    assertThat(length % 2).as("so that the copies' places differ").isOne();
+    assertThat(length % 2).as("an odd length gives each copy a different alignment").isOne();
     ByteBuffer copies = ByteBuffer.allocate(8 * length);
     for (int shift = 0; shift < 8; shift++) {
       copies.put(copy);
@@ -470,33 +471,33 @@ class WalRecoveryTest {
     try (WriteAheadLog log = open(0, 0)) {
       log.append(record(copies.array()));
     }
-    CrashImage.flip(file(1), place(LAST + 1) + WalFile.RECORD_HEADER_BYTES);
+    CrashImage.flip(file(1), startOf(LAST + 1) + WalFile.RECORD_HEADER_BYTES);
 
     // then recovery does not mistake the copies for a later record
     assertEndsAt(LAST, LAST);
   }
 
   @Test
-  void shouldRefuseToOpenWhenAnotherRecordsHeaderIsBehindTheEnd() throws Exception {
+  void shouldFailToOpenWhenALaterHeaderFollowsACorruptedRecord() throws Exception {
     // given a log whose second-to-last record is completely zeroed
-    byte[] damaged = whole.clone();
-    Arrays.fill(damaged, place(LAST - 1), place(LAST), (byte) 0);
+    byte[] damaged = intact.clone();
+    Arrays.fill(damaged, startOf(LAST - 1), startOf(LAST), (byte) 0);
     // and whose last record has a torn payload
-    damaged[place(LAST) + WalFile.RECORD_HEADER_BYTES] ^= 1;
+    damaged[startOf(LAST) + WalFile.RECORD_HEADER_BYTES] ^= 1;
     Files.write(file(1), damaged);
 
     // then recovery fails, because the last header proves that the zeroed record was durable
-    assertRefused(0, 0);
+    assertRejected(0, 0);
   }
 
   @Test
   void shouldNotMistakeOldBytesForALaterRecordWhenItsNumberIsImpossible() throws Exception {
     // given stale bytes after the log's end that happen to form a header with a valid checksum
-    long position = place(LAST + 1) + 4096L;
+    long position = startOf(LAST + 1) + 4096L;
     long impossible = 0x1234_5678_9ABC_DEF0L;
     int length = 5;
     int payloadCrc = 6;
-    byte[] bytes = whole.clone();
+    byte[] bytes = intact.clone();
     try (WalFile file = WalFile.open(file(1))) {
       ByteBuffer.wrap(bytes, (int) position, WalFile.RECORD_HEADER_BYTES)
           .putLong(impossible)

@@ -28,7 +28,7 @@ class UncachedLookupTest {
   }
 
   @Test
-  void shouldMissTheCacheOfTheRunningJdk() throws Exception {
+  void shouldBypassTheJdksDnsCache() throws Exception {
     // "localhost" is the only name that resolves everywhere, so it stands in for a name in DNS.
     HostLookup jdk = host -> HostLookup.JDK.addressesOf(host.replace("-1", ""));
     HostLookup lookup = new UncachedLookup(jdk, null, hosts(), () -> nowNanos);

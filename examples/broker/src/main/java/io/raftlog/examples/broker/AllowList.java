@@ -79,8 +79,8 @@ public final class AllowList {
    * whole path segments.
    */
   private static String canonical(URI uri) {
-    int usualPort = uri.getScheme().equals("https") ? 443 : 80;
-    int port = uri.getPort() < 0 ? usualPort : uri.getPort();
+    int defaultPort = uri.getScheme().equals("https") ? 443 : 80;
+    int port = uri.getPort() < 0 ? defaultPort : uri.getPort();
     String path = uri.getRawPath().endsWith("/") ? uri.getRawPath() : uri.getRawPath() + "/";
     return uri.getScheme() + "://" + uri.getHost().toLowerCase(Locale.ROOT) + ":" + port + path;
   }

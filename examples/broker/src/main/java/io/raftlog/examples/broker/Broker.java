@@ -38,7 +38,7 @@ public final class Broker implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
   private static final Duration APPEND_TIMEOUT = Duration.ofSeconds(10);
-  private static final long UPKEEP_MILLIS = 500;
+  private static final long MAINTENANCE_INTERVAL_MILLIS = 500;
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final Store store;
@@ -63,7 +63,7 @@ public final class Broker implements AutoCloseable {
     topics = new Topics(store, budget);
     subscriptions = new Subscriptions(store, topics, allowed, budget);
     pushes = new Pushes(subscriptions, allowed, threads);
-    threads.execute(this::keepUp);
+    threads.execute(this::runMaintenance);
   }
 
   static LogOptions logOptions(Retention retention) {
@@ -158,14 +158,14 @@ public final class Broker implements AutoCloseable {
     return log.leader().map(NodeId::toString).orElse("");
   }
 
-  private void keepUp() {
+  private void runMaintenance() {
     while (!threads.isShutdown()) {
       try {
-        TimeUnit.MILLISECONDS.sleep(UPKEEP_MILLIS);
+        TimeUnit.MILLISECONDS.sleep(MAINTENANCE_INTERVAL_MILLIS);
         topics.forgetDeletedLogs();
-        boolean leads = node().log(CATALOG).status().role() == LogStatus.Role.LEADER;
-        pushes.runOnly(leads ? store.queryLocally(Broker::pushed) : Set.of());
-        if (leads) {
+        boolean isLeader = node().log(CATALOG).status().role() == LogStatus.Role.LEADER;
+        pushes.runOnly(isLeader ? store.queryLocally(Broker::pushSubscriptions) : Set.of());
+        if (isLeader) {
           topics.deleteUnlistedLogs();
         }
       } catch (InterruptedException | RejectedExecutionException closed) {
@@ -176,7 +176,7 @@ public final class Broker implements AutoCloseable {
     }
   }
 
-  private static Set<Subscription> pushed(Catalog catalog) {
+  private static Set<Subscription> pushSubscriptions(Catalog catalog) {
     return catalog.groups().filter(Group::isPush).map(Group::settings).collect(Collectors.toSet());
   }
 

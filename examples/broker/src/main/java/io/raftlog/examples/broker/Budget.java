@@ -65,15 +65,19 @@ final class Budget {
   }
 
   /** Estimates the bytes of a message as JSON, which is its largest form. */
-  private static int weigh(Message message) {
-    int bytes = OVERHEAD_BYTES + weigh(message.getText()) + message.getData().size() / 3 * 4;
+  private static int estimateJsonBytes(Message message) {
+    int bytes =
+        OVERHEAD_BYTES + estimateJsonBytes(message.getText()) + message.getData().size() / 3 * 4;
     for (var attribute : message.getAttributesMap().entrySet()) {
-      bytes += OVERHEAD_BYTES + weigh(attribute.getKey()) + weigh(attribute.getValue());
+      bytes +=
+          OVERHEAD_BYTES
+              + estimateJsonBytes(attribute.getKey())
+              + estimateJsonBytes(attribute.getValue());
     }
     return bytes;
   }
 
-  private static int weigh(String text) {
+  private static int estimateJsonBytes(String text) {
     int bytes = 0;
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
@@ -103,7 +107,7 @@ final class Budget {
      * always accepted, so that an oversized message cannot block delivery.
      */
     boolean tryAdd(Message message) {
-      int bytes = usedBytes + weigh(message);
+      int bytes = usedBytes + estimateJsonBytes(message);
       if (usedBytes > 0 && bytes > heldBytes) {
         return false;
       }

@@ -29,7 +29,7 @@ final class Group {
    * A message that was leased but not yet acknowledged. The deadline is the end of its lease or
    * nack delay; a message without a deadline is due for redelivery.
    */
-  private record Open(long lease, long deadline, int attempts) {
+  private record Unacked(long lease, long deadline, int attempts) {
     boolean isDue() {
       return deadline == StateMachine.NEVER;
     }
@@ -38,13 +38,13 @@ final class Group {
      * Returns a copy that is due for redelivery. The copy keeps the lease id, so a late
      * acknowledgement is accepted until the message is leased again.
      */
-    Open due() {
-      return new Open(lease, StateMachine.NEVER, attempts);
+    Unacked due() {
+      return new Unacked(lease, StateMachine.NEVER, attempts);
     }
   }
 
   private final Subscription settings;
-  private final NavigableMap<Long, Open> open = new TreeMap<>();
+  private final NavigableMap<Long, Unacked> open = new TreeMap<>();
 
   /** The first offset that was never leased. */
   private long next;
@@ -93,13 +93,13 @@ final class Group {
     long deadline = nowMillis + settings.getLeaseSeconds() * 1_000L;
     long from = firstDue >= 0 ? firstDue : next;
     for (long offset = from; offset < Math.min(endOffset, from + maxMessages); offset++) {
-      Open before = open.get(offset);
+      Unacked before = open.get(offset);
       boolean isFree = before == null ? offset == next && open.size() < MAX_OPEN : before.isDue();
       if (!isFree) {
         break;
       }
       int attempts = before == null ? 1 : before.attempts() + 1;
-      open.put(offset, new Open(lease, deadline, attempts));
+      open.put(offset, new Unacked(lease, deadline, attempts));
       next = Math.max(next, offset + 1);
       leased.addOffsets(offset).setAttempt(Math.max(attempts, leased.getAttempt()));
     }
@@ -119,7 +119,8 @@ final class Group {
     long deadline = delayMillis == 0 ? StateMachine.NEVER : nowMillis + delayMillis;
     List<Long> offsets = offsetsOf(receipt);
     for (long offset : offsets) {
-      open.computeIfPresent(offset, (same, was) -> new Open(NO_LEASE, deadline, was.attempts()));
+      open.computeIfPresent(
+          offset, (key, previous) -> new Unacked(NO_LEASE, deadline, previous.attempts()));
     }
     summarize();
     return offsets;
@@ -188,7 +189,7 @@ final class Group {
   private void summarize() {
     nextDeadline = StateMachine.NEVER;
     firstDue = -1;
-    for (Map.Entry<Long, Open> entry : open.entrySet()) {
+    for (Map.Entry<Long, Unacked> entry : open.entrySet()) {
       nextDeadline = Math.min(nextDeadline, entry.getValue().deadline());
       if (firstDue < 0 && entry.getValue().isDue()) {
         firstDue = entry.getKey();
@@ -201,7 +202,7 @@ final class Group {
     out.writeLong(next);
     out.writeLong(expired);
     out.writeInt(open.size());
-    for (Map.Entry<Long, Open> entry : open.entrySet()) {
+    for (Map.Entry<Long, Unacked> entry : open.entrySet()) {
       out.writeLong(entry.getKey());
       out.writeLong(entry.getValue().lease());
       out.writeLong(entry.getValue().deadline());
@@ -213,7 +214,7 @@ final class Group {
     Group group = new Group(Subscription.parseDelimitedFrom(in), in.readLong());
     group.expired = in.readLong();
     for (int left = in.readInt(); left > 0; left--) {
-      group.open.put(in.readLong(), new Open(in.readLong(), in.readLong(), in.readInt()));
+      group.open.put(in.readLong(), new Unacked(in.readLong(), in.readLong(), in.readInt()));
     }
     group.summarize();
     return group;

@@ -94,8 +94,10 @@ final class Limits {
             .clearAttributes()
             .putAllAttributes(new TreeMap<>(given.getAttributesMap()))
             .build();
-    unicode("text", message.getText());
-    message.getAttributesMap().forEach((key, value) -> unicode("an attribute", key + "=" + value));
+    requireValidUnicode("text", message.getText());
+    message
+        .getAttributesMap()
+        .forEach((key, value) -> requireValidUnicode("an attribute", key + "=" + value));
     range("the size of a message in bytes", message.getSerializedSize(), 0, MAX_MESSAGE_BYTES);
     return message;
   }
@@ -106,7 +108,7 @@ final class Limits {
   }
 
   static void name(String field, String name) {
-    unicode(field, name);
+    requireValidUnicode(field, name);
     range("the length of " + field + " in bytes", name.getBytes(UTF_8).length, 1, MAX_NAME_BYTES);
     if (name.isBlank() || name.chars().anyMatch(Character::isISOControl)) {
       throw new Refusal(INVALID_ARGUMENT, field + " must not be blank or have control characters");
@@ -117,7 +119,7 @@ final class Limits {
    * Rejects unpaired surrogates. JSON can carry them, but encoding as UTF-8 would replace them with
    * question marks.
    */
-  private static void unicode(String field, String text) {
+  private static void requireValidUnicode(String field, String text) {
     if (text.codePoints().anyMatch(point -> Character.getType(point) == Character.SURROGATE)) {
       throw new Refusal(INVALID_ARGUMENT, field + " has an unpaired surrogate");
     }
@@ -129,8 +131,8 @@ final class Limits {
     }
   }
 
-  private static int orDefault(String field, int given, int usual, int max) {
-    int value = given == 0 ? usual : given;
+  private static int orDefault(String field, int given, int defaultValue, int max) {
+    int value = given == 0 ? defaultValue : given;
     range(field, value, 1, max);
     return value;
   }

@@ -131,7 +131,7 @@ public final class Topics {
       stream(positions, request.getMaxMessages(), sink);
     } catch (Refusal e) {
       if (e.code() == NOT_FOUND) {
-        confirm(positions); // Throws an error that names the deleted topic.
+        requireTopicsExist(positions); // Throws an error that names the deleted topic.
       }
       throw e;
     }
@@ -147,13 +147,13 @@ public final class Topics {
       if (isIdle && !awaitMessages(positions)) {
         // This linearizable check fails on a partitioned node. The failure ends the stream, so that
         // the client reconnects to another node.
-        confirm(positions);
+        requireTopicsExist(positions);
         sink.send(positions.get(0).emptyBatch());
       }
     }
   }
 
-  private void confirm(List<Position> positions) {
+  private void requireTopicsExist(List<Position> positions) {
     positions.forEach(position -> find(position.topic().getTopic(), position.topic().getTopicId()));
   }
 

@@ -23,7 +23,7 @@ class AllowListTest {
   }
 
   @Test
-  void shouldRefuseOtherAddresses() {
+  void shouldRejectOtherAddresses() {
     for (String url :
         List.of(
             "http://hooks.example/shop",
@@ -48,7 +48,7 @@ class AllowListTest {
   }
 
   @Test
-  void shouldRefuseEverythingByDefault() {
+  void shouldRejectEverythingByDefault() {
     assertThatThrownBy(() -> new AllowList(List.of()).check("https://hooks.example/shop"))
         .hasMessageContaining("push is off");
   }

@@ -107,7 +107,7 @@ class BudgetTest {
   }
 
   @Test
-  void shouldServeReadersBesideSubscribersThatDoNotRead() throws InterruptedException {
+  void shouldKeepServingReadersWhileOtherSubscribersAreStalled() throws InterruptedException {
     publish(Message.newBuilder().setText("x".repeat(60_000)));
 
     followWithoutReading(50);
@@ -130,7 +130,7 @@ class BudgetTest {
   }
 
   @Test
-  void shouldReturnLeasedMessagesThatDoNotFit() throws InterruptedException {
+  void shouldRedeliverLeasedMessagesThatExceedTheBatchBudget() throws InterruptedException {
     publish(Message.newBuilder().setText("\0".repeat(60_000)));
 
     assertThat(pullAll()).allMatch(batch -> Json.print(batch).length() < 4 << 20);
@@ -151,7 +151,7 @@ class BudgetTest {
   }
 
   @Test
-  void shouldDeliverMessageThatIsHeavierThanItsShare() throws InterruptedException {
+  void shouldAcceptAFirstMessageThatExceedsItsReservation() throws InterruptedException {
     Message.Builder message = Message.newBuilder();
     LongStream.range(0, 5_000).forEach(key -> message.putAttributes(Long.toString(key), ""));
     Budget budget = new Budget(BUDGET_BYTES);

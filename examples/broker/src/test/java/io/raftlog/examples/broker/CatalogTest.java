@@ -42,7 +42,7 @@ class CatalogTest {
   }
 
   @Test
-  void shouldEndLeasesAlikeAfterEverySnapshot() throws IOException {
+  void shouldExpireLeasesDeterministicallyAcrossSnapshots() throws IOException {
     PullRequest.Builder pull =
         PullRequest.newBuilder().setTopic("t").setSubscription("s").setMaxMessages(2);
     byte[] lease =
@@ -73,6 +73,8 @@ class CatalogTest {
 
     assertThat(refusalOf(create("more"))).isEqualTo("the limit is 100 topics");
     assertThat(refusalOf(subscribe("more"))).isEqualTo("the limit is 1000 subscriptions");
-    assertThat(refusalOf(create("t")) + refusalOf(subscribe("s0"))).as("repetitions").isEmpty();
+    assertThat(refusalOf(create("t")) + refusalOf(subscribe("s0")))
+        .as("retries succeed at the limit")
+        .isEmpty();
   }
 }

@@ -18,7 +18,7 @@ class GroupTest {
   }
 
   @Test
-  void shouldDeliverAgainOnlyWhatWasNotAcknowledged() {
+  void shouldRedeliverOnlyUnacknowledgedMessages() {
     group.lease(1, 3, 3, 0);
     group.ack(receipt(1, 1L));
     group.endLeases(999);
@@ -27,13 +27,15 @@ class GroupTest {
     group.endLeases(1_000);
 
     assertThat(group.lease(2, 3, 3, 1_000).getOffsetsList()).containsExactly(0L);
-    assertThat(group.ack(receipt(1))).as("late, and 0 has another lease").containsExactly(2L);
+    assertThat(group.ack(receipt(1)))
+        .as("a late ack excludes offset 0, which was leased again")
+        .containsExactly(2L);
     assertThat(group.ack(receipt(2))).containsExactly(0L);
     assertThat(group.ack(receipt(2))).isEmpty();
   }
 
   @Test
-  void shouldNotLetMessagesOvertakeWhenOrdered() {
+  void shouldLeaseOneBatchAtATimeWhenOrdered() {
     Group ordered = new Group(SHARED.toBuilder().setOrdered(true).build(), 0);
     ordered.lease(1, 1, 5, 0);
     assertThat(ordered.hasWork(5)).isFalse();
@@ -46,7 +48,7 @@ class GroupTest {
   }
 
   @Test
-  void shouldNotLeaseWhatTheAskingNodeLacks() {
+  void shouldNotLeaseBeyondTheRequestingNodesEndOffset() {
     group.lease(1, 3, 3, 0);
     group.nack(receipt(1, 2L), 0);
 
@@ -60,7 +62,7 @@ class GroupTest {
   }
 
   @Test
-  void shouldCountWhatTheRetentionDeleted() {
+  void shouldCountUnacknowledgedMessagesDeletedByRetention() {
     group.lease(1, 3, 10, 0);
     group.ack(receipt(1, 0L));
 

@@ -58,25 +58,25 @@ final class OrdersHttp {
 
   void addTo(Router router) {
     router.route().handler(http -> bodies.read(http, body -> http.put(BODY, body).next()));
-    get(router, "/alive").handler(http -> answerProbe(http, node.isAlive()));
-    get(router, "/ready").handler(http -> answerProbe(http, node.isReady()));
+    get(router, "/alive").handler(http -> respondToProbe(http, node.isAlive()));
+    get(router, "/ready").handler(http -> respondToProbe(http, node.isReady()));
     get(router, "/metrics").blockingHandler(this::scrape);
     get(router, "/orders/:offset").handler(this::read);
     router.put("/orders/:producer/:sequence").handler(this::append);
     get(router, "/orders/*").method(PUT).handler(http -> http.fail(400));
-    router.route().failureHandler(this::answerFailure);
+    router.route().failureHandler(this::respondToFailure);
     // A path with an invalid percent escape matches no route, so it needs its own error handler.
-    router.errorHandler(400, http -> answer(http, 400, USAGE + "\n"));
+    router.errorHandler(400, http -> respond(http, 400, USAGE + "\n"));
   }
 
   private static Route get(Router router, String path) {
     return router.route(path).method(GET).method(HEAD);
   }
 
-  private void answerProbe(RoutingContext http, boolean yes) {
+  private void respondToProbe(RoutingContext http, boolean isHealthy) {
     Optional<String> problem =
         node instanceof RaftLogClient client ? client.problem() : Optional.empty();
-    answer(http, yes ? 200 : 503, problem.orElse(log.status().toString()) + "\n");
+    respond(http, isHealthy ? 200 : 503, problem.orElse(log.status().toString()) + "\n");
   }
 
   private void scrape(RoutingContext http) {
@@ -87,7 +87,7 @@ final class OrdersHttp {
 
   private void read(RoutingContext http) {
     long offset = Long.parseLong(http.pathParam("offset"));
-    answerLater(http, log.read(offset, PAGE).thenApply(OrdersHttp::page));
+    respondWhenDone(http, log.read(offset, PAGE).thenApply(OrdersHttp::page));
   }
 
   private static String page(ReadResult result) {
@@ -106,28 +106,28 @@ final class OrdersHttp {
   private void append(RoutingContext http) {
     byte[] order = http.get(BODY);
     long sequence = Long.parseLong(http.pathParam("sequence"));
-    answerLater(
+    respondWhenDone(
         http,
         log.append(http.pathParam("producer"), sequence, order)
             .thenApply(result -> result.outcome() + " at offset " + result.offset() + "\n"));
   }
 
-  private void answerLater(RoutingContext http, CompletableFuture<String> text) {
+  private void respondWhenDone(RoutingContext http, CompletableFuture<String> text) {
     Future.fromCompletionStage(text, http.vertx().getOrCreateContext())
-        .onSuccess(done -> answer(http, 200, done))
+        .onSuccess(done -> respond(http, 200, done))
         .onFailure(http::fail);
   }
 
-  private void answerFailure(RoutingContext http) {
+  private void respondToFailure(RoutingContext http) {
     if (http.failure() instanceof Refusal refusal) {
-      answer(http, http.statusCode(), refusal.getMessage() + "\n");
+      respond(http, http.statusCode(), refusal.getMessage() + "\n");
     } else if (http.statusCode() != 500) {
-      answer(
+      respond(
           http, http.statusCode(), (http.statusCode() == 503 ? "no result in time" : USAGE) + "\n");
     } else {
       Failure failure = Failure.of(http.failure());
       int status = statusOf(failure);
-      answer(http, status, (status == 400 ? USAGE + ": " : "") + reason(failure.cause()) + "\n");
+      respond(http, status, (status == 400 ? USAGE + ": " : "") + reason(failure.cause()) + "\n");
     }
   }
 
@@ -171,7 +171,7 @@ final class OrdersHttp {
     return cause instanceof IllegalArgumentException ? 400 : 500;
   }
 
-  private void answer(RoutingContext http, int status, String text) {
+  private void respond(RoutingContext http, int status, String text) {
     if (!http.response().ended() && !http.response().closed()) {
       http.response().setStatusCode(status).putHeader("Content-Type", "text/plain; charset=utf-8");
       bodies.write(http, Buffer.buffer(text));

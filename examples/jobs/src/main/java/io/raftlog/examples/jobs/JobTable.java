@@ -23,7 +23,7 @@ final class JobTable {
 
   private static final Comparator<Job> BY_TIME =
       Comparator.comparingLong(Job::at).thenComparingLong(Job::id);
-  private static final Comparator<Job> BY_TURN =
+  private static final Comparator<Job> BY_PRIORITY =
       Comparator.comparingLong((Job job) -> -job.policy().priority()).thenComparingLong(Job::id);
 
   /** The number of a queue's jobs in each state. */
@@ -32,7 +32,7 @@ final class JobTable {
   /** The indexes of one queue. A queue exists only while it contains jobs. */
   private static final class QueueIndex {
     final Map<State, NavigableMap<Long, Job>> byState = new EnumMap<>(State.class);
-    final NavigableSet<Job> ready = new TreeSet<>(BY_TURN);
+    final NavigableSet<Job> ready = new TreeSet<>(BY_PRIORITY);
 
     NavigableMap<Long, Job> in(State state) {
       return byState.getOrDefault(state, Collections.emptyNavigableMap());
@@ -52,14 +52,14 @@ final class JobTable {
     jobs.put(job.id(), job);
     QueueIndex queue = queues.computeIfAbsent(job.queue(), name -> new QueueIndex());
     queue.byState.computeIfAbsent(job.state(), state -> new TreeMap<>()).put(job.id(), job);
-    orderOf(job).ifPresent(order -> order.add(job));
+    sortedIndexOf(job).ifPresent(order -> order.add(job));
     account(job, job.weightBytes());
     return job;
   }
 
   void remove(Job job) {
     jobs.remove(job.id());
-    orderOf(job).ifPresent(order -> order.remove(job));
+    sortedIndexOf(job).ifPresent(order -> order.remove(job));
     account(job, -job.weightBytes());
     QueueIndex queue = queue(job.queue());
     queue.in(job.state()).remove(job.id());
@@ -68,7 +68,7 @@ final class JobTable {
     }
   }
 
-  private Optional<Set<Job>> orderOf(Job job) {
+  private Optional<Set<Job>> sortedIndexOf(Job job) {
     return switch (job.state()) {
       case DELAYED, LEASED -> Optional.of(timers);
       case READY -> Optional.of(queue(job.queue()).ready);

@@ -15,12 +15,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class JobsTest {
-  private static final long ROOM_BYTES = 300_000;
+  private static final long CAPACITY_BYTES = 300_000;
   private static final Job.Policy THREE_ATTEMPTS = new Job.Policy(0, 3, 100);
 
   private final List<String> steps = new ArrayList<>();
   private final Jobs jobs =
-      new Jobs(ROOM_BYTES, ROOM_BYTES, (step, job) -> steps.add(step + " " + job.state()));
+      new Jobs(CAPACITY_BYTES, CAPACITY_BYTES, (step, job) -> steps.add(step + " " + job.state()));
 
   @Test
   void shouldLeaseByPriorityAndThenByAgeWithinOneQueue() {
@@ -34,7 +34,7 @@ class JobsTest {
   }
 
   @Test
-  void shouldDelayThenBackOffThenKeepADeadLetter() {
+  void shouldDelayAJobAndBackOffUntilItsAttemptsAreExhausted() {
     jobs.submit("q", "work", THREE_ATTEMPTS, 50, 0);
     for (long due : List.of(50L, 150L, 350L)) {
       jobs.advance(due - 1);
@@ -50,7 +50,7 @@ class JobsTest {
     assertThat(lease(1000))
         .extracting(Job::payload, Job::attempts, Job::lease)
         .containsExactly("work", 1, 4L);
-    assertRefused("not DEAD", () -> jobs.revive(1, 400));
+    assertRejected("not DEAD", () -> jobs.revive(1, 400));
   }
 
   @Test
@@ -64,19 +64,19 @@ class JobsTest {
   }
 
   @Test
-  void shouldCompleteOnceWhenAWorkerReturnsAfterItsLease() {
+  void shouldFenceAWorkerWhoseLeaseHasExpired() {
     submit("");
     long stale = lease(10).lease();
     jobs.advance(110);
-    assertRefused("READY", () -> jobs.complete(1, stale, "late", 110));
+    assertRejected("READY", () -> jobs.complete(1, stale, "late", 110));
     long current = lease(200).lease();
 
-    assertRefused("does not hold", () -> jobs.complete(1, stale, "late", 120));
-    assertRefused("does not hold", () -> jobs.fail(1, stale, "late", true, 120));
-    assertRefused("does not hold", () -> jobs.extend(1, stale, 999));
+    assertRejected("does not hold", () -> jobs.complete(1, stale, "late", 120));
+    assertRejected("does not hold", () -> jobs.fail(1, stale, "late", true, 120));
+    assertRejected("does not hold", () -> jobs.extend(1, stale, 999));
     Job done = jobs.complete(1, current, "first", 120);
     assertThat(jobs.complete(1, current, "second", 130)).isEqualTo(done);
-    assertRefused("DONE", () -> jobs.complete(1, stale, "late", 130));
+    assertRejected("DONE", () -> jobs.complete(1, stale, "late", 130));
     assertThat(jobs.table.nextTimer()).isEmpty();
   }
 
@@ -96,14 +96,14 @@ class JobsTest {
   }
 
   @Test
-  void shouldRefuseJobsWhileFullButServeWorkers() {
+  void shouldRejectJobsWhileFullButServeWorkers() {
     String payload = "x".repeat(1000);
-    long fitting = ROOM_BYTES / submit(payload).weightBytes();
+    long fitting = CAPACITY_BYTES / submit(payload).weightBytes();
     for (long i = 1; i < fitting; i++) {
       submit(payload);
     }
 
-    assertRefused("full", () -> submit(payload));
+    assertRejected("full", () -> submit(payload));
     jobs.complete(1, lease(10).lease(), "", 0);
     assertThat(submit(payload).id()).isEqualTo(fitting + 1);
     assertThat(jobs.table.jobsAfter("q", State.READY, 5))
@@ -112,19 +112,19 @@ class JobsTest {
   }
 
   @Test
-  void shouldForgetTheOldestCompletedJobs() {
+  void shouldEvictTheOldestCompletedJobs() {
     String result = "x".repeat(Job.MAX_NOTE_BYTES);
     long bytes = 0;
-    while (bytes <= ROOM_BYTES) {
+    while (bytes <= CAPACITY_BYTES) {
       bytes += jobs.complete(submit("").id(), lease(10).lease(), result, 0).weightBytes();
     }
 
-    assertRefused("no job 1", () -> jobs.job(1));
+    assertRejected("no job 1", () -> jobs.job(1));
     assertThat(jobs.job(2).note()).isEqualTo(result);
   }
 
   @Test
-  void shouldReportEachStepOnce() {
+  void shouldReportEachTransitionOnce() {
     submit("");
     jobs.extend(1, lease(10).lease(), 20);
     jobs.advance(120);
@@ -143,7 +143,7 @@ class JobsTest {
   }
 
   @Test
-  void shouldLogNoStepFromBeforeTheStart() {
+  void shouldNotLogTransitionsFromBeforeStartup() {
     List<String> lines = new ArrayList<>();
     JobsMachine machine = new JobsMachine(100, lines::add);
 
@@ -186,7 +186,7 @@ class JobsTest {
     return jobs.lease("q", untilMillis).orElseThrow();
   }
 
-  private static void assertRefused(String reason, Runnable call) {
+  private static void assertRejected(String reason, Runnable call) {
     assertThatThrownBy(call::run).isInstanceOf(Refusal.class).hasMessageContaining(reason);
   }
 }

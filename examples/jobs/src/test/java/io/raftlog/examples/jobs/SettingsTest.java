@@ -28,7 +28,8 @@ class SettingsTest {
   }
 
   @Test
-  void shouldTakeAByteOrderMarkAndNameOtherEncodings(@TempDir Path directory) throws IOException {
+  void shouldAcceptAByteOrderMarkAndRejectOtherEncodings(@TempDir Path directory)
+      throws IOException {
     String text = "a.raft = a:1\r\na.http = a:2\r\n# é";
     Path file = directory.resolve("file");
 

@@ -33,14 +33,14 @@ class ShopTest {
   }
 
   @Test
-  void shouldChangeNothingWhenItRefuses() {
+  void shouldChangeNothingWhenACommandIsRejected() {
     shop.openCart(1000);
     byte[] before = Json.bytes(shop.contents());
-    assertRefused(() -> shop.reserve("c2", "tea", 3), "only 2");
-    assertRefused(() -> shop.changeProduct("tea", 1L, -3), "below zero");
-    assertRefused(() -> shop.putProduct("tea", "Tea", 1, Shop.MAX_STOCK), "over");
-    assertRefused(() -> shop.deleteProduct("tea"), "in a cart");
-    assertRefused(() -> shop.placeOrder("c2", 0), "empty");
+    assertRejected(() -> shop.reserve("c2", "tea", 3), "only 2");
+    assertRejected(() -> shop.changeProduct("tea", 1L, -3), "below zero");
+    assertRejected(() -> shop.putProduct("tea", "Tea", 1, Shop.MAX_STOCK), "over");
+    assertRejected(() -> shop.deleteProduct("tea"), "in a cart");
+    assertRejected(() -> shop.placeOrder("c2", 0), "empty");
     assertThat(Json.bytes(shop.contents())).isEqualTo(before);
   }
 
@@ -59,7 +59,7 @@ class ShopTest {
       shop.putProduct("p" + i, "P", Shop.MAX_PRICE_CENTS, Shop.MAX_STOCK);
       shop.reserve("c1", "p" + i, Shop.MAX_QUANTITY);
     }
-    assertRefused(() -> shop.reserve("c1", "tea", 1), "full");
+    assertRejected(() -> shop.reserve("c1", "tea", 1), "full");
     assertThat(shop.placeOrder("c1", 0).totalCents()).isEqualTo(1_000_000_000_000_000L);
     assertThat(shop.productsAfter("")).hasSize(Shop.PAGE_SIZE);
     assertThat(shop.productsAfter("p99")).containsExactly(shop.product("tea"));
@@ -76,9 +76,9 @@ class ShopTest {
       shop.putProduct("p" + i, "P", 1, 1);
       shop.openCart(1);
     }
-    assertRefused(() -> shop.putProduct("more", "P", 1, 1), "too many products");
-    assertRefused(() -> shop.openCart(1), "too many carts");
-    assertRefused(() -> shop.placeOrder("c1", 0), "too many orders");
+    assertRejected(() -> shop.putProduct("more", "P", 1, 1), "too many products");
+    assertRejected(() -> shop.openCart(1), "too many carts");
+    assertRejected(() -> shop.placeOrder("c1", 0), "too many orders");
   }
 
   @Test
@@ -111,7 +111,7 @@ class ShopTest {
   }
 
   @Test
-  void shouldKeepTheStoredFormatOfCommandsAndAnswers() {
+  void shouldKeepTheStoredFormatOfCommandsAndResults() {
     byte[] stored = "{\"type\":\"OpenCart\",\"holdSeconds\":60}".getBytes(UTF_8);
 
     assertThat(Json.bytes(new Command.OpenCart(60))).isEqualTo(stored);
@@ -122,7 +122,7 @@ class ShopTest {
   }
 
   @Test
-  void shouldStopAtRecordsThatAreNoCommands() {
+  void shouldStopAtRecordsThatAreNotValidCommands() {
     for (String text :
         List.of(
             "",
@@ -149,7 +149,7 @@ class ShopTest {
         .isEqualTo(new Shop.Product("tea", "Tea", 450, stock, reserved, sold));
   }
 
-  private static void assertRefused(Runnable change, String reason) {
+  private static void assertRejected(Runnable change, String reason) {
     assertThatThrownBy(change::run).isInstanceOf(Refusal.class).hasMessageContaining(reason);
   }
 }

@@ -66,8 +66,8 @@ class OrderController {
    */
   @ExceptionHandler({RaftLogException.class, AccessRefusedException.class})
   ResponseEntity<String> fail(RuntimeException e) {
-    boolean wrong = Failure.of(e).retry() == Failure.Retry.NEVER;
-    return ResponseEntity.status(wrong ? HttpStatus.CONFLICT : HttpStatus.SERVICE_UNAVAILABLE)
+    boolean isPermanent = Failure.of(e).retry() == Failure.Retry.NEVER;
+    return ResponseEntity.status(isPermanent ? HttpStatus.CONFLICT : HttpStatus.SERVICE_UNAVAILABLE)
         .body(e.getMessage());
   }
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("alone")
 class OrderServiceIT {
   private static final List<String> IDS = List.of("n1", "n2", "n3");
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir Path temp;
   private final Map<String, ServiceProcess> services = new TreeMap<>();
@@ -58,7 +58,7 @@ class OrderServiceIT {
   @Test
   void shouldKeepEveryOrderWhenTheLeaderIsKilled() throws IOException, InterruptedException {
     for (ServiceProcess service : services.values()) {
-      await().atMost(PATIENCE).until(() -> service.says("/ready") && service.says("/alive"));
+      await().atMost(TIMEOUT).until(() -> service.says("/ready") && service.says("/alive"));
     }
     append(0, 10);
 
@@ -89,14 +89,14 @@ class OrderServiceIT {
 
     left.get(1).kill();
     for (ServiceProcess service : List.of(left.get(0), client)) {
-      await().atMost(PATIENCE).until(() -> service.get("/ready").statusCode() == 503);
+      await().atMost(TIMEOUT).until(() -> service.get("/ready").statusCode() == 503);
       assertThat(service.says("/alive")).isTrue();
     }
   }
 
   private static void checkListeners(ServiceProcess service) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () -> {
               assertThat(service.get("/actuator/raftlog/unbilled").body())

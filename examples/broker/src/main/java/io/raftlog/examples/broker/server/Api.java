@@ -159,8 +159,8 @@ final class Api implements AutoCloseable {
           }
         };
     try {
-      boolean waits = rpc.method().getOutputType().equals(Batch.getDescriptor());
-      var running = (waits ? subscribers : calls).submit(work);
+      boolean waitsForMessages = rpc.method().getOutputType().equals(Batch.getDescriptor());
+      var running = (waitsForMessages ? subscribers : calls).submit(work);
       return () -> running.cancel(true);
     } catch (RejectedExecutionException e) {
       end.accept(new Refusal(RESOURCE_EXHAUSTED, "this node has too many calls or subscribers"));

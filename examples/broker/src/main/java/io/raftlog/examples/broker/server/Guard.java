@@ -30,7 +30,7 @@ record Guard(Settings settings) implements Handler<RoutingContext> {
     // Browsers send Origin with every POST. A POST without Origin therefore comes from another kind
     // of client, which may use any host name for this node.
     boolean mayBeBrowser = origin != null || !request.method().equals(HttpMethod.POST);
-    if (mayBeBrowser && !request.path().equals("/ready") && !isOwn(request.authority())) {
+    if (mayBeBrowser && !request.path().equals("/ready") && !isKnownHost(request.authority())) {
       throw new Refusal(PERMISSION_DENIED, "neither BROKER_URLS nor BROKER_ORIGINS has this host");
     }
     boolean allowed =
@@ -67,7 +67,7 @@ record Guard(Settings settings) implements Handler<RoutingContext> {
    * Returns whether the Host header is absent, an IP address or a configured name. This check stops
    * DNS rebinding, in which another site points its name at this node so that Origin matches Host.
    */
-  private boolean isOwn(@Nullable HostAndPort authority) {
+  private boolean isKnownHost(@Nullable HostAndPort authority) {
     return authority == null
         || IP_ADDRESS.matcher(authority.host()).matches()
         || settings.hosts.contains(authority.host().toLowerCase(Locale.ROOT));

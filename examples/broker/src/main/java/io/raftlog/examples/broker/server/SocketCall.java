@@ -18,7 +18,7 @@ record SocketCall(HttpCall upgraded, ServerWebSocket socket) implements Api.Call
    * The first close code that RFC 6455 reserves for applications. A failure's close code is this
    * base plus its HTTP status.
    */
-  private static final int CLOSE_CODES = 4_000;
+  private static final int CLOSE_CODE_BASE = 4_000;
 
   void serve(Api api, Api.Rpc rpc, Supplier<Message> request) {
     Runnable cancel = api.call(rpc, request, this);
@@ -51,7 +51,7 @@ record SocketCall(HttpCall upgraded, ServerWebSocket socket) implements Api.Call
     socket.resume();
     if (failure != null) {
       socket.writeTextMessage(HttpCall.json(failure));
-      socket.close((short) (CLOSE_CODES + failure.code().httpStatus), failure.code().name());
+      socket.close((short) (CLOSE_CODE_BASE + failure.code().httpStatus), failure.code().name());
     }
   }
 

@@ -38,7 +38,7 @@ class ClientsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"http", "grpc"})
-  void shouldGoToTheNextNodeAndStopAtRefusal(String scheme)
+  void shouldFailOverOnTransientErrorsButNotOnPermanentErrors(String scheme)
       throws IOException, InterruptedException {
     brokers.start(Map.of());
     int busy =
@@ -77,7 +77,7 @@ class ClientsTest {
   }
 
   @Test
-  void shouldShowDataAndExplainBadUrls() {
+  void shouldPrintBinaryDataAsBase64AndRejectInvalidUrls() {
     Message data = Message.newBuilder().setData(ByteString.copyFromUtf8("hello")).build();
 
     assertThat(Subscriber.body(data)).isEqualTo("base64:aGVsbG8=");

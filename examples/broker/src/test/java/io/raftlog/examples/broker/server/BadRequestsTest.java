@@ -67,7 +67,7 @@ class BadRequestsTest {
   }
 
   @Test
-  void shouldNotAgreeToInflateWebSocketMessages() throws IOException {
+  void shouldNotNegotiateWebSocketCompression() throws IOException {
     for (String extension : List.of("permessage-deflate", "deflate-frame")) {
       assertThat(
               head(
@@ -125,7 +125,7 @@ class BadRequestsTest {
   }
 
   @Test
-  void shouldRefuseBrokenEscapesLikeOtherInput() throws IOException {
+  void shouldRejectInvalidPercentEscapesWithAJsonError() throws IOException {
     for (String uri : List.of("/v1/Follow?topic=%zz", "/v1/%zz")) {
       assertThat(head("GET " + uri, "Host: localhost"))
           .startsWith("HTTP/1.1 400")
@@ -134,7 +134,7 @@ class BadRequestsTest {
   }
 
   @Test
-  void shouldNotTurnOtherValuesIntoText() {
+  void shouldRejectNonStringValuesInStringFields() {
     for (String message :
         List.of(
             "'text':1.10",
@@ -151,7 +151,7 @@ class BadRequestsTest {
   }
 
   @Test
-  void shouldNotDropRepeatedValues() {
+  void shouldRejectDuplicateParametersAndFields() {
     for (String uri : List.of("/v1/Follow?topic=t&topic=c", "/v1/Read?topic=t&offset=0&offset=1")) {
       assertThat(brokers.send(0, uri, "").body()).contains("INVALID_ARGUMENT", "is repeated");
     }
@@ -161,7 +161,7 @@ class BadRequestsTest {
   }
 
   @Test
-  void shouldTakeRequestsAsPeopleTypeThem() throws IOException {
+  void shouldHandleByteOrderMarksAndUnusualUrls() throws IOException {
     assertThat(brokers.send(0, "/v1/CreateTopic", "\uFEFF{\"topic\":\"ä;b\"}").status())
         .isEqualTo(200);
     assertThat(brokers.send(0, "/v1/Read?topic=%C3%A4;b", "").status()).isEqualTo(200);
@@ -200,7 +200,7 @@ class BadRequestsTest {
   }
 
   @Test
-  void shouldAdviseInTheTermsOfTheApi() {
+  void shouldDescribeErrorsInTermsOfTheBrokerApi() {
     brokers.call(0, "Publish", publishing("t", "a").setProducer("p"));
     String json = "{\"topic\":\"t\",\"producer\":\"p\",\"messages\":[{\"text\":\"b\"}]}";
 
@@ -210,7 +210,7 @@ class BadRequestsTest {
   }
 
   @Test
-  void shouldRefuseOnlyLargeRequestsWhileUploadsFillTheBudget() throws IOException {
+  void shouldRejectOnlyLargeRequestsWhileUploadsFillTheBudget() throws IOException {
     String large = "{}" + " ".repeat(Api.MAX_REQUEST_BYTES - 2);
     String head = "POST /v1/Status HTTP/1.1\r\nHost: a\r\nContent-Length: " + large.length();
     List<Socket> uploads = new ArrayList<>();
@@ -232,15 +232,15 @@ class BadRequestsTest {
   }
 
   @Test
-  void shouldAnswerEveryGrpcCall() throws IOException {
+  void shouldReturnAStatusForEveryInvalidGrpcCall() throws IOException {
     byte[] small = publishing("none", "a").build().toByteArray();
     byte[] large = new byte[Api.MAX_REQUEST_BYTES + 1];
 
     assertThat(grpcStatus(Buffer.buffer())).as("no message").isEqualTo("3");
-    assertThat(grpcStatus(frame(0, small).slice(0, 7))).as("half of one").isEqualTo("3");
-    assertThat(grpcStatus(frame(0, new byte[] {-1}))).as("no protobuf").isEqualTo("3");
+    assertThat(grpcStatus(frame(0, small).slice(0, 7))).as("a truncated message").isEqualTo("3");
+    assertThat(grpcStatus(frame(0, new byte[] {-1}))).as("invalid protobuf").isEqualTo("3");
     assertThat(grpcStatus(frame(0, large))).isEqualTo("8");
-    assertThat(grpcStatus(frame(1, gzip(large)))).as("too large when inflated").isEqualTo("8");
+    assertThat(grpcStatus(frame(1, gzip(large)))).as("too large when decompressed").isEqualTo("8");
     assertThat(grpcStatus(frame(1, gzip(small)))).as("no such topic").isEqualTo("5");
   }
 

@@ -58,7 +58,7 @@ class BrokerFailoverTest {
   }
 
   @Test
-  void shouldGoOnWhereTheLostLeaderStopped() {
+  void shouldResumeDeliveryAfterLeaderFailover() {
     start(0, Map.of());
     int leader = Integer.parseInt(status(0).getLeader().substring(1));
     int other = (leader + 1) % 3;
@@ -92,7 +92,7 @@ class BrokerFailoverTest {
   }
 
   @Test
-  void shouldReportWhatTheRetentionDeleted() {
+  void shouldReportMessagesDeletedByRetention() {
     start(1, Map.of());
 
     until(() -> status(0).getTopics(0).getStartOffset() == 2);
@@ -142,7 +142,7 @@ class BrokerFailoverTest {
   }
 
   @Test
-  void shouldTakePublishersWhenSubscribersAreAtTheLimit() {
+  void shouldAcceptPublishesAtTheSubscriberLimit() {
     start(0, Map.of("BROKER_MAX_SUBSCRIBERS", "1"));
     brokers.events(0, "/v1/Follow?topic=t");
 

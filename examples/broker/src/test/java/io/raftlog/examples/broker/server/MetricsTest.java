@@ -12,7 +12,7 @@ class MetricsTest {
   @AutoClose private final TestBrokers brokers = new TestBrokers();
 
   @Test
-  void shouldReportBeforeTheClusterHasFormed() {
+  void shouldExportMetricsBeforeTheClusterHasBootstrapped() {
     brokers.nodes.add(
         new BrokerService(
             new Settings(Map.of("BROKER_HTTP_PORT", "0")),

@@ -34,7 +34,7 @@ class SettingsTest {
   }
 
   @Test
-  void shouldAllowBothNamesOfThisMachine() {
+  void shouldTreatLocalhostAndTheLoopbackAddressAsTheSameOrigin() {
     String urls = "a=http://localhost:1,b=http://127.0.0.1:2,c=http://localhost.example";
 
     assertThat(new Settings(Map.of("BROKER_URLS", urls)).origins)
@@ -80,7 +80,7 @@ class SettingsTest {
   }
 
   @Test
-  void shouldNameAnotherEncoding() throws IOException {
+  void shouldRejectAFileThatIsNotUtf8() throws IOException {
     Path file = Files.writeString(folder.resolve(".env"), "BROKER_ID=a", StandardCharsets.UTF_16LE);
 
     assertThatThrownBy(() -> Settings.load(file, Map.of()))
