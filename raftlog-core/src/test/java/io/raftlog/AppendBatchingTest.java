@@ -23,7 +23,7 @@ import org.junit.jupiter.api.TestInfo;
 @Tag("slow")
 class AppendBatchingTest {
   private static final Duration HEARTBEAT = Duration.ofSeconds(5);
-  private static final Duration AT_ONCE = HEARTBEAT.minusMillis(500);
+  private static final Duration BEFORE_HEARTBEAT = HEARTBEAT.minusMillis(500);
 
   private static TestCluster cluster;
   private String leader;
@@ -65,14 +65,14 @@ class AppendBatchingTest {
    * flight, and therefore delayed its local appends by 100 ms.
    */
   @Test
-  void shouldNotWaitOnALeaderForWhatOthersAppend() {
+  void shouldNotDelayALeadersAppendForForwardedAppends() {
     // given: the leader's disk hangs while it writes an append from another node
     cluster.stored(leader).hang();
     get(cluster.log(cluster.other(leader)).append("other", 0, bytes("x")));
     // when
     CompletableFuture<AppendResult> own = cluster.log(leader).append("one", 0, bytes("x"));
     // then
-    assertThat(own).succeedsWithin(AT_ONCE);
+    assertThat(own).succeedsWithin(BEFORE_HEARTBEAT);
   }
 
   @Test
@@ -87,7 +87,7 @@ class AppendBatchingTest {
     CompletableFuture<AppendResult> large = cluster.log(leader).append("two", 1, new byte[1 << 17]);
 
     // then
-    await().atMost(AT_ONCE).until(() -> follower.unsyncedBytes() > 1 << 17);
+    await().atMost(BEFORE_HEARTBEAT).until(() -> follower.unsyncedBytes() > 1 << 17);
     resume();
     assertThat(get(large).offset()).isEqualTo(get(first).offset() + 1);
   }
@@ -98,7 +98,8 @@ class AppendBatchingTest {
     cluster.stored(leader).hang();
 
     for (int i = 0; i < 3; i++) {
-      assertThat(cluster.log(leader).append("three", i, bytes("x"))).succeedsWithin(AT_ONCE);
+      assertThat(cluster.log(leader).append("three", i, bytes("x")))
+          .succeedsWithin(BEFORE_HEARTBEAT);
     }
   }
 }

@@ -73,7 +73,7 @@ class AppendContractTest {
   }
 
   @Test
-  void shouldAnswerACommittedDuplicateWithTheOriginalOffsetAndTimestampOnAnyNode() {
+  void shouldReturnTheOriginalOffsetAndTimestampForADuplicateOnAnyNode() {
     // given
     AppendResult original = get(log("n1").append(p, 0, bytes("zero")));
     AppendResult later = get(log("n1").append(p, 1, bytes("one")));
@@ -94,7 +94,7 @@ class AppendContractTest {
   }
 
   @Test
-  void shouldAnswerAnOldDuplicateWhoseOffsetIsNoLongerRememberedAsASuccess() {
+  void shouldAcknowledgeAnOldDuplicateWithAnUnknownOffset() {
     // given: so many later records that the first record's offset and checksum are evicted
     get(log("n1").append(p, 0, bytes("old")));
     AppendResult last = get(log("n1").append(p, 1, bytes("last")));
@@ -229,7 +229,7 @@ class AppendContractTest {
   }
 
   @Test
-  void shouldRefuseAListThatStraddlesTheLastSequence() {
+  void shouldRejectAListThatStraddlesTheLastSequence() {
     // given
     get(log("n1").append(p, 0, List.of(bytes("0"), bytes("1"))));
     for (String id : cluster.members()) {
@@ -245,7 +245,7 @@ class AppendContractTest {
   }
 
   @Test
-  void shouldRefuseAnUnknownProducerWithALaterSequenceOnAnyNode() {
+  void shouldRejectAnUnknownProducerWithALaterSequenceOnAnyNode() {
     for (String id : cluster.members()) {
       UnknownProducerException unknown =
           failure(log(id).append(p, 1, bytes("1")), UnknownProducerException.class);
@@ -276,7 +276,7 @@ class AppendContractTest {
   }
 
   @Test
-  void shouldKeepTheOrderOfCallsThatDoNotWait() {
+  void shouldKeepTheOrderOfPipelinedAppends() {
     for (String id : cluster.members()) {
       String producer = p + id;
       List<CompletableFuture<AppendResult>> calls = new ArrayList<>();
@@ -293,7 +293,7 @@ class AppendContractTest {
   }
 
   @Test
-  void shouldCompleteAnAppendThatWasCalledAfterOneThatIsRefused() {
+  void shouldCompleteAnAppendThatFollowsARejectedAppend() {
     for (int round = 0; round < 100; round++) {
       String producer = p + round;
       RaftLog log = log(cluster.members().get(round % 3));
@@ -355,7 +355,7 @@ class AppendContractTest {
   }
 
   @Test
-  void shouldRefuseArgumentsThatCannotBe() {
+  void shouldRejectInvalidArguments() {
     RaftLog log = log("n1");
     byte[] some = bytes("x");
     List<byte[]> noPayload = Arrays.asList(some, null);
@@ -399,7 +399,7 @@ class AppendContractTest {
   }
 
   @Test
-  void shouldRefuseTheLargestSequenceOfAProducerThatIsNotThere() {
+  void shouldRejectAJumpToTheLargestSequence() {
     assertAppended(
         get(log("n1").append(p, 0, bytes("0"))).offset() + 1,
         get(log("n1").append(p, 1, bytes("1"))));

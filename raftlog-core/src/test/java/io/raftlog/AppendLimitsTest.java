@@ -103,7 +103,7 @@ class AppendLimitsTest {
   }
 
   @Test
-  void shouldRefuseAtOnceWhenTooManyAppendsAreInFlightAndRecover() {
+  void shouldRejectImmediatelyWhenTooManyAppendsAreInFlightAndRecover() {
     // given
     cluster.stored("n1").hang();
     List<CompletableFuture<AppendResult>> inFlight = new ArrayList<>();
@@ -127,7 +127,7 @@ class AppendLimitsTest {
   }
 
   @Test
-  void shouldRefuseAtOnceWhenTooManyBytesAreInFlightAndRecover() {
+  void shouldRejectImmediatelyWhenTooManyBytesAreInFlightAndRecover() {
     // given
     cluster.stored("n1").hang();
     List<CompletableFuture<AppendResult>> inFlight = new ArrayList<>();

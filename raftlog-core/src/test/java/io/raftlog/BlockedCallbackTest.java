@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class BlockedCallbackTest {
   /** Regression: the callback thread deadlocked, and no future of the node completed again. */
   @Test
-  void shouldCompleteWhatACallbackJoins() {
+  void shouldCompleteAFutureThatACallbackJoins() {
     try (TestCluster cluster = TestCluster.started(1, TestCluster.CALM)) {
       // given
       RaftLog log = cluster.log("n1");
@@ -31,7 +31,7 @@ class BlockedCallbackTest {
 
   /** Regression: close() returned without completing the pending futures. */
   @Test
-  void shouldSettleEveryFutureWhenClosedThoughACallbackJoinsOne() {
+  void shouldCompleteEveryFutureOnCloseEvenIfACallbackIsBlocked() {
     TestCluster cluster = TestCluster.started(1, TestCluster.CALM);
     // given: a long poll that ends only when the node closes, and a callback that waits for it
     RaftLog log = cluster.log("n1");

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Tests futures that complete on the application's executor, where callbacks may block. */
 @Tag("jdk")
 class CallbackExecutorContractTest {
-  private static final ReadOptions PATIENT =
+  private static final ReadOptions LONG_POLL =
       ReadOptions.DEFAULT.withWaitFor(Duration.ofSeconds(60));
 
   private final TestCluster cluster = TestCluster.of(1, TestCluster.CALM);
@@ -62,10 +62,10 @@ class CallbackExecutorContractTest {
   void shouldCompleteAReadThatAnotherCallbackWaitsFor() {
     // given: several reads wait for the same record
     RaftLog log = logWith(Executors.newCachedThreadPool());
-    CompletableFuture<ReadResult> first = log.read(0, PATIENT);
-    CompletableFuture<ReadResult> second = log.read(0, PATIENT);
+    CompletableFuture<ReadResult> first = log.read(0, LONG_POLL);
+    CompletableFuture<ReadResult> second = log.read(0, LONG_POLL);
     CompletableFuture<ReadResult> firstForSecond = first.thenApply(result -> second.join());
-    CompletableFuture<ReadResult> third = log.read(0, PATIENT);
+    CompletableFuture<ReadResult> third = log.read(0, LONG_POLL);
     // when
     get(log.append("p", 0, bytes("0")));
     // then
@@ -85,45 +85,47 @@ class CallbackExecutorContractTest {
     CompletableFuture<Void> second = subscription.commit(2);
     CompletableFuture<Void> third = subscription.commit(3);
     CompletableFuture<Void> all = first.thenRun(second::join);
-    CompletableFuture<Void> ofOneWave = second.thenRun(third::join);
+    CompletableFuture<Void> ofSameBatch = second.thenRun(third::join);
     // when
     cluster.stored("n1").resume();
     // then
     get(all);
-    get(ofOneWave);
+    get(ofSameBatch);
     assertThat(subscription.position()).isEqualTo(3);
   }
 
   /** Regression: two reads of the same offset completed after a read of a later offset. */
   @Test
-  void shouldCompleteReadsInTheOrderOfWhatTheyWaitFor() {
+  void shouldCompleteWaitingReadsInOffsetOrder() {
     // given
     RaftLog log = logWith(Executors.newSingleThreadExecutor());
-    List<String> told = Collections.synchronizedList(new ArrayList<>());
+    List<String> completed = Collections.synchronizedList(new ArrayList<>());
     List<CompletableFuture<Boolean>> reads = new ArrayList<>();
     for (int end : new int[] {2, 1, 1}) {
       reads.add(
-          log.read(end - 1, PATIENT.withAtLeast(end)).thenApply(result -> told.add("to " + end)));
+          log.read(end - 1, LONG_POLL.withAtLeast(end))
+              .thenApply(result -> completed.add("to " + end)));
     }
     // when: one append satisfies all three reads
     get(log.append("p", 0, List.of(bytes("0"), bytes("1"))));
     // then
     reads.forEach(TestCluster::get);
-    assertThat(told).containsExactly("to 1", "to 1", "to 2");
+    assertThat(completed).containsExactly("to 1", "to 1", "to 2");
   }
 
   @Test
   void shouldCompleteInOrderOnOneThread() {
     // given
     RaftLog log = logWith(Executors.newSingleThreadExecutor());
-    List<Long> told = Collections.synchronizedList(new ArrayList<>());
+    List<Long> completed = Collections.synchronizedList(new ArrayList<>());
     List<CompletableFuture<Boolean>> appends = new ArrayList<>();
     // when
     for (int i = 0; i < 2_000; i++) {
-      appends.add(log.append("p", i, bytes("" + i)).thenApply(result -> told.add(result.offset())));
+      appends.add(
+          log.append("p", i, bytes("" + i)).thenApply(result -> completed.add(result.offset())));
     }
     appends.forEach(TestCluster::get);
     // then
-    assertThat(told).containsExactlyElementsOf(LongStream.range(0, 2_000).boxed().toList());
+    assertThat(completed).containsExactlyElementsOf(LongStream.range(0, 2_000).boxed().toList());
   }
 }

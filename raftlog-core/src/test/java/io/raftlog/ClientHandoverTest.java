@@ -150,7 +150,7 @@ class ClientHandoverTest {
   }
 
   @Test
-  void shouldMoveToAMemberWhoseStateMachineWorks() {
+  void shouldFailOverToAMemberWhoseStateMachineWorks() {
     start(LOG, ClientHandoverTest::crash, () -> {});
     thrownBy(cluster.node("n1").commands(LOG).submit(COMMAND));
 

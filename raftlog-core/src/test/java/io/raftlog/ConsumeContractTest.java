@@ -113,7 +113,7 @@ class ConsumeContractTest {
   }
 
   @Test
-  void shouldNotWaitForTheLeaseOfALeaderThatHasClosedInOrder() {
+  void shouldNotWaitForTheLeaseOfALeaderThatClosedGracefully() {
     cluster.form("a", "b", "c");
     soon(() -> cluster.log("a").status().leader().isPresent());
     String leader = cluster.log("a").status().leader().orElseThrow().value();
@@ -207,7 +207,7 @@ class ConsumeContractTest {
   }
 
   @Test
-  void shouldNameABlockedRecordOnEveryNodeAndSkipOnlyThat() {
+  void shouldReportABlockedRecordOnEveryNodeAndSkipOnlyThatRecord() {
     cluster.form("a", "b", "c");
     append("a", 3_000);
     consume("a", QUICK.withSlices(4), 7);
@@ -328,7 +328,7 @@ class ConsumeContractTest {
   }
 
   @Test
-  void shouldNotRetryWhatTheRuleRejects() {
+  void shouldNotRetryAFailureThatTheRetryPredicateRejects() {
     cluster.form("a");
     cluster.create("a", "dead");
     append("a", 3);
@@ -371,7 +371,7 @@ class ConsumeContractTest {
   }
 
   @Test
-  void shouldRefuseMoreSlicesThanTheLogHasSubscriptionsUntilSomeAreRemoved() {
+  void shouldRejectSlicesBeyondTheSubscriptionLimitUntilAGroupIsRemoved() {
     cluster.form("a");
     RaftLog log = cluster.log("a");
     ConsumeOptions wide = QUICK.withSlices(ConsumeOptions.MAX_SLICES);
@@ -394,7 +394,7 @@ class ConsumeContractTest {
   }
 
   @Test
-  void shouldRefuseCallsBeyondItsLimits() {
+  void shouldRejectCallsBeyondItsLimits() {
     cluster.form("a");
     RaftLog log = cluster.log("a");
     assertThatThrownBy(() -> QUICK.withSlices(257)).hasMessageContaining("from 1 to 256");

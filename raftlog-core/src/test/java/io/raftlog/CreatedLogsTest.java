@@ -61,7 +61,7 @@ class CreatedLogsTest {
   }
 
   @Test
-  void shouldMakeANewLogOfADeletedNameAlsoOnANodeThatWasDown() {
+  void shouldRecreateADeletedLogEvenOnANodeThatWasDown() {
     cluster.form("a", "b", "c");
     get(cluster.create("c", "t").append("p", 0, bytes("old")));
     RaftLog old = cluster.create("b", "t");
@@ -121,7 +121,7 @@ class CreatedLogsTest {
   }
 
   @Test
-  void shouldRefuseAStartWhoseBuilderNamesACreatedLog() {
+  void shouldRejectAStartWhoseBuilderNamesACreatedLog() {
     cluster.form("a");
     cluster.create("a", "t");
     cluster.stop("a");

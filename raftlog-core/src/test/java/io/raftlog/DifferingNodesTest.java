@@ -30,7 +30,7 @@ class DifferingNodesTest {
    * MEMBERS_DIFFER.
    */
   @Test
-  void shouldStopAnWipedNodeThatIsConfiguredWithOtherMembers() {
+  void shouldStopAWipedNodeThatIsConfiguredWithOtherMembers() {
     // given
     cluster.startAll();
     cluster.awaitLeader();

@@ -157,7 +157,7 @@ class DiskFailureContractTest {
   }
 
   @Test
-  void shouldHaveEverythingAcknowledgedAfterThePowerFailedEverywhere() {
+  void shouldKeepAcknowledgedRecordsAfterAClusterWidePowerFailure() {
     for (int round = 0; round < 3; round++) {
       // given: appends on every node, some acknowledged
       List<CompletableFuture<AppendResult>> appends = new ArrayList<>();
@@ -296,7 +296,7 @@ class DiskFailureContractTest {
   }
 
   @Test
-  void shouldNotStartWithAVoteThatCannotBeTrusted() {
+  void shouldNotStartWithACorruptedHardState() {
     // given
     get(cluster.log("n1").append("p", 0, bytes("0")));
     cluster.stop("n2");

@@ -89,7 +89,7 @@ class ExpiryContractTest {
   }
 
   @Test
-  void shouldBeginAgainAfterAnExpiryWhileNobodyAppended() {
+  void shouldRestartAtSequenceZeroAfterExpiringInAnIdleLog() {
     // given: plain ids that are past their expiry, but no later entry has recorded the time
     cluster.awaitLeader();
     for (String id : cluster.members()) {

@@ -178,7 +178,7 @@ class FailureContractTest {
   }
 
   @Test
-  void shouldRefuseAGapOnlyAsALeaderThatAQuorumHasConfirmed() {
+  void shouldRejectAGapOnlyAfterAQuorumConfirmsTheLeader() {
     // given: a partitioned leader gets sequence 2, and misses sequence 1 on the new leader
     String old = cluster.awaitLeader();
     get(cluster.log(old).append("p", 0, bytes("0")));

@@ -85,7 +85,7 @@ class FilledRepliesTest {
   }
 
   @Test
-  void shouldScanMoreForOneReplyThanOneReadCovers() {
+  void shouldFillOneReplyFromSeveralReads() {
     appendUpTo(RECORDS);
 
     await().atMost(SOON).until(() -> check(0, get(readSliceZero(0))) > 5_000);

@@ -56,9 +56,9 @@ class ForgottenProducerContractTest {
     cluster.network.cut(leader, follower);
     CompletableFuture<AppendResult> append = log(follower).append("p", 0, bytes("x"));
     await().atMost(SOON).until(() -> log(leader).status().endOffset() == 1);
-    forgetP();
+    evictP();
     // when
-    followerSendsAgainWhatItDoesNotKnowOf();
+    resendBeforeFollowerCatchesUp();
     // then
     assertAppended(0, get(append));
     assertThat(cluster.readAll(follower)).containsExactly("p:0=x", "q:0=", "r:0=");
@@ -72,10 +72,10 @@ class ForgottenProducerContractTest {
     cluster.network.cut(leader, follower);
     CompletableFuture<AppendResult> append = log(follower).append("p", 1, bytes("x"));
     await().atMost(SOON).until(() -> log(leader).status().endOffset() == 2);
-    forgetP();
+    evictP();
     get(log(leader).append("p", 0, bytes("again")));
     // when
-    followerSendsAgainWhatItDoesNotKnowOf();
+    resendBeforeFollowerCatchesUp();
     // then
     assertAppended(1, get(append));
     assertThat(cluster.readAll(follower))
@@ -89,13 +89,13 @@ class ForgottenProducerContractTest {
     cluster.network.cut(leader, follower);
     CompletableFuture<AppendResult> append = log(follower).append("p", 0, bytes("x"));
     await().atMost(SOON).until(() -> log(leader).status().endOffset() == 1);
-    forgetP();
-    Producer anew = get(log(leader).producer("p"));
+    evictP();
+    Producer reregistered = get(log(leader).producer("p"));
     // when
-    followerSendsAgainWhatItDoesNotKnowOf();
+    resendBeforeFollowerCatchesUp();
     // then
     assertAppended(0, get(append));
-    assertAppended(3, get(anew.append(bytes("first"))));
+    assertAppended(3, get(reregistered.append(bytes("first"))));
     cluster.awaitLevel();
     assertThat(cluster.readAll(follower)).containsExactly("p:0=x", "q:0=", "r:0=", "p:0=first");
   }
@@ -103,14 +103,14 @@ class ForgottenProducerContractTest {
   @Test
   void shouldDeduplicateAResendToARestartedLeader() {
     // given: the leader has rebuilt its producer table from disk
-    storeUnheardOf();
+    commitWithoutNotifyingFollower();
     cluster.stop(leader);
     cluster.stop(third);
     cluster.start(leader);
     cluster.start(third);
     leader = cluster.awaitLeader(List.of(leader, third));
     // when
-    followerSendsAgainWhatItDoesNotKnowOf();
+    resendBeforeFollowerCatchesUp();
     // then
     assertThat(cluster.readAll(leader)).containsExactly("p:0=x", "q:0=", "r:0=");
   }
@@ -118,22 +118,22 @@ class ForgottenProducerContractTest {
   @Test
   void shouldDeduplicateAResendToAnotherLeader() {
     // given
-    storeUnheardOf();
+    commitWithoutNotifyingFollower();
     cluster.stop(leader);
     leader = third;
     // when
-    followerSendsAgainWhatItDoesNotKnowOf();
+    resendBeforeFollowerCatchesUp();
     // then
     assertThat(cluster.readAll(leader)).containsExactly("p:0=x", "q:0=", "r:0=");
   }
 
   /** Commits an append of p from the follower, which receives no messages, and then evicts p. */
-  private void storeUnheardOf() {
+  private void commitWithoutNotifyingFollower() {
     cluster.network.cut(leader, follower);
     cluster.network.cut(third, follower);
     var unused = log(follower).append("p", 0, bytes("x"));
     await().atMost(SOON).until(() -> log(leader).status().endOffset() == 1);
-    forgetP();
+    evictP();
     await().atMost(SOON).until(() -> log(third).status().endOffset() == 3);
   }
 
@@ -143,7 +143,7 @@ class ForgottenProducerContractTest {
     Rule holding = holdingEntriesTo(follower);
     cluster.network.rule(holding);
     AppendResult original = get(log(leader).append("p", 0, bytes("x")));
-    forgetP();
+    evictP();
     // when
     AtomicInteger requests = countRequestsOfFollower(holding);
     CompletableFuture<AppendResult> again = log(follower).append("p", 0, bytes("x"));
@@ -156,9 +156,9 @@ class ForgottenProducerContractTest {
   }
 
   @Test
-  void shouldBeginAgainWithAForgottenIdWhereThatIsKnown() {
+  void shouldRestartAnEvictedIdOnANodeThatHasSeenTheEviction() {
     get(log(leader).append("p", 0, bytes("x")));
-    forgetP();
+    evictP();
     cluster.awaitLevel();
 
     assertAppended(3, get(log(follower).append("p", 0, bytes("x"))));
@@ -167,10 +167,10 @@ class ForgottenProducerContractTest {
   @Test
   void shouldDeduplicateAResentRegistrationAfterItsProducerWasEvicted() {
     // given: the follower's registration is committed without its knowledge, and p is evicted
-    CompletableFuture<Producer> producer = registerUnheardOf();
-    forgetRegisteredP();
+    CompletableFuture<Producer> producer = registerWithoutNotifyingFollower();
+    evictRegisteredP();
     // when
-    followerSendsAgainWhatItDoesNotKnowOf();
+    resendBeforeFollowerCatchesUp();
     // then: the producer is unknown, rather than fenced by a copy of its own registration
     failure(get(producer).append(bytes("x")), UnknownProducerException.class);
   }
@@ -178,18 +178,18 @@ class ForgottenProducerContractTest {
   @Test
   void shouldDeduplicateAResentRegistrationAfterItsProducerHasStartedOver() {
     // given
-    CompletableFuture<Producer> producer = registerUnheardOf();
-    forgetRegisteredP();
+    CompletableFuture<Producer> producer = registerWithoutNotifyingFollower();
+    evictRegisteredP();
     get(log(leader).append("p", 0, bytes("plain")));
     // when
-    followerSendsAgainWhatItDoesNotKnowOf();
+    resendBeforeFollowerCatchesUp();
     // then: the resent registration does not take over the id
     failure(get(producer).append(bytes("x")), UnknownProducerException.class);
     assertThat(get(log(leader).append("p", 1, bytes("plain"))).offset()).isEqualTo(3);
   }
 
   /** Registers p on the follower, and drops all later messages from the leader to that follower. */
-  private CompletableFuture<Producer> registerUnheardOf() {
+  private CompletableFuture<Producer> registerWithoutNotifyingFollower() {
     long before = cluster.stored(third).lastIndex();
     AtomicBoolean asked = new AtomicBoolean();
     cluster.network.rule(
@@ -206,7 +206,7 @@ class ForgottenProducerContractTest {
   }
 
   @Test
-  void shouldNotAppendLaterWhatWasRefusedBehindAProducerThatIsForgottenOnlyInPart() {
+  void shouldNeverAppendARejectedRecordThatWasResentDuringAnEviction() {
     // given: two uncommitted entries, the first of which evicts p
     get(log(leader).append("p", 0, bytes("")));
     get(log(leader).append("q", 0, bytes("")));
@@ -273,7 +273,7 @@ class ForgottenProducerContractTest {
   }
 
   /** Evicts the registered producer p by registering two others. Plain ids could not evict it. */
-  private void forgetRegisteredP() {
+  private void evictRegisteredP() {
     for (String id : List.of("q", "r")) {
       try (Producer other = get(log(leader).producer(id))) {
         get(other.append(bytes("")));
@@ -282,7 +282,7 @@ class ForgottenProducerContractTest {
   }
 
   /** Evicts the plain id p by appending with two other ids. */
-  private void forgetP() {
+  private void evictP() {
     get(log(leader).append("q", 0, bytes("")));
     get(log(leader).append("r", 0, bytes("")));
   }
@@ -291,7 +291,7 @@ class ForgottenProducerContractTest {
    * Reconnects the follower but holds back its missing entries, so that it resends its pending
    * appends. Releases the entries after the leader has handled the resend.
    */
-  private void followerSendsAgainWhatItDoesNotKnowOf() {
+  private void resendBeforeFollowerCatchesUp() {
     await().atMost(SOON).until(() -> log(follower).status().leader().isEmpty());
     AtomicInteger requests = countRequestsOfFollower(holdingEntriesTo(follower));
     cluster.network.reconnect();

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
 class FrameThreadContractTest {
-  private static final int ONE_BY_ONE = 5;
-  private static final int AT_ONCE = 2_000;
+  private static final int SEQUENTIAL = 5;
+  private static final int PIPELINED = 2_000;
 
   private final TestCluster cluster = TestCluster.of(3, TestCluster.CALM);
   private final List<ExecutorService> threads = new ArrayList<>();
@@ -52,27 +52,27 @@ class FrameThreadContractTest {
   }
 
   /** Appends on every node, first sequentially and then pipelined, and reads everything back. */
-  private void assertGoesOn() {
+  private void assertMakesProgress() {
     cluster.awaitLeader();
     for (String id : cluster.members()) {
       RaftLog log = cluster.log(id);
-      for (int i = 0; i < ONE_BY_ONE; i++) {
+      for (int i = 0; i < SEQUENTIAL; i++) {
         get(log.append(id, i, bytes(id)));
       }
       List<CompletableFuture<AppendResult>> appends = new ArrayList<>();
-      for (int i = ONE_BY_ONE; i < ONE_BY_ONE + AT_ONCE; i++) {
+      for (int i = SEQUENTIAL; i < SEQUENTIAL + PIPELINED; i++) {
         appends.add(log.append(id, i, bytes(id)));
       }
       List<Long> offsets = appends.stream().map(append -> get(append).offset()).toList();
       assertThat(offsets).isSorted().doesNotHaveDuplicates();
-      long end = offsets.get(AT_ONCE - 1) + 1;
+      long end = offsets.get(PIPELINED - 1) + 1;
       assertThat(get(log.read(end - 1)).endOffset()).isEqualTo(end);
     }
     ReadOptions all =
         ReadOptions.DEFAULT.withMaxRecords(10_000).withConsistency(Consistency.LINEARIZABLE);
     List<LogRecord> records = get(cluster.log("n1").read(0, all)).records();
     assertThat(records.stream().map(LogRecord::offset).toList())
-        .isEqualTo(LongStream.range(0, 3L * (ONE_BY_ONE + AT_ONCE)).boxed().toList());
+        .isEqualTo(LongStream.range(0, 3L * (SEQUENTIAL + PIPELINED)).boxed().toList());
   }
 
   @Test
@@ -98,20 +98,20 @@ class FrameThreadContractTest {
             thread.execute(task);
           });
     }
-    assertGoesOn();
-    assertThat(tasks.get()).isGreaterThan(3 * 3 * ONE_BY_ONE);
+    assertMakesProgress();
+    assertThat(tasks.get()).isGreaterThan(3 * 3 * SEQUENTIAL);
   }
 
   @Test
   void shouldWorkWithSeveralThreads() {
     cluster.members().forEach(id -> start(id, thread(3)));
-    assertGoesOn();
+    assertMakesProgress();
   }
 
   @Test
   void shouldWorkWhenTasksRunOnTheCallersThread() {
     cluster.members().forEach(id -> start(id, Runnable::run));
-    assertGoesOn();
+    assertMakesProgress();
   }
 
   @Test
@@ -123,12 +123,12 @@ class FrameThreadContractTest {
             throw new RejectedExecutionException("closed");
           });
     }
-    assertGoesOn();
+    assertMakesProgress();
   }
 
   @Test
   void shouldContinueWhenTasksAreDropped() {
     cluster.members().forEach(id -> start(id, task -> {}));
-    assertGoesOn();
+    assertMakesProgress();
   }
 }

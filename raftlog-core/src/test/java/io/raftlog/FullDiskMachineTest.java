@@ -65,9 +65,9 @@ class FullDiskMachineTest {
     }
   }
 
-  private void awaitRefusal(boolean refuses) {
+  private void awaitFullDisks(boolean areFull) {
     for (String id : nodes.running()) {
-      until(() -> nodes.log(id).status().fullDisks().isEmpty() != refuses);
+      until(() -> nodes.log(id).status().fullDisks().isEmpty() != areFull);
     }
   }
 
@@ -86,9 +86,9 @@ class FullDiskMachineTest {
                 .noneMatch(entry -> entry.recordCount() > 0 && entry.firstOffset() < LINES - 2));
   }
 
-  private void assertCommandsGoOnWithRoom() {
+  private void assertCommandsResumeWithFreeSpace() {
     fill(nodes.running(), Level.OK);
-    awaitRefusal(false);
+    awaitFullDisks(false);
     cluster.submit("n1", "more");
     nodes.running().forEach(id -> assertThat(cluster.lines(id)).hasSize(LINES + 1));
   }
@@ -99,13 +99,13 @@ class FullDiskMachineTest {
     String leader = submitLines();
     String writer = onLeader ? leader : nodes.other(leader);
     fill(nodes.running(), Level.FULL);
-    awaitRefusal(true);
+    awaitFullDisks(true);
     failure(cluster.on(writer).submit(bytes("refused")), BackpressureException.class);
 
     snapshotAndTrim(writer);
 
     nodes.running().forEach(this::awaitCommandsDeleted);
-    assertCommandsGoOnWithRoom();
+    assertCommandsResumeWithFreeSpace();
   }
 
   @Test
@@ -116,7 +116,7 @@ class FullDiskMachineTest {
 
     nodes.running().forEach(this::awaitCommandsDeleted);
 
-    assertCommandsGoOnWithRoom();
+    assertCommandsResumeWithFreeSpace();
   }
 
   @Test
@@ -125,12 +125,12 @@ class FullDiskMachineTest {
     fill(List.of("n1", "n2"), Level.FULL);
     nodes.running().forEach(nodes::stop);
     nodes.members().forEach(cluster::start);
-    awaitRefusal(true);
+    awaitFullDisks(true);
 
     snapshotAndTrim("n1");
 
     nodes.running().forEach(this::awaitCommandsDeleted);
-    assertCommandsGoOnWithRoom();
+    assertCommandsResumeWithFreeSpace();
   }
 
   @ParameterizedTest
@@ -149,11 +149,11 @@ class FullDiskMachineTest {
     assertThat(storedRecords(exhausted)).isEqualTo(LINES);
     snapshotAndTrim(writer);
     until(() -> storedRecords(exhausted) == 0);
-    assertCommandsGoOnWithRoom();
+    assertCommandsResumeWithFreeSpace();
   }
 
   @Test
-  void shouldGiveUpASnapshotThatExhaustsTheDisksAndWriteOneWhenItFits() {
+  void shouldAbandonASnapshotThatExhaustsTheDisksAndWriteOneWhenItFits() {
     String writer = nodes.other(submitLines());
     fill(nodes.running(), Level.FULL);
     AtomicInteger saved = new AtomicInteger();
@@ -172,14 +172,14 @@ class FullDiskMachineTest {
     fill(nodes.running(), Level.FULL);
     snapshotAndTrim(writer);
     nodes.running().forEach(this::awaitCommandsDeleted);
-    assertCommandsGoOnWithRoom();
+    assertCommandsResumeWithFreeSpace();
   }
 
   @Test
   void shouldRejectASnapshotOnANodeWithDiskSpaceWhenTheOthersAreExhausted() {
     String writer = nodes.other(submitLines());
     fill(nodes.others(writer), Level.EXHAUSTED);
-    awaitRefusal(true);
+    awaitFullDisks(true);
 
     failure(cluster.on(writer).snapshot(), BackpressureException.class);
 
@@ -197,7 +197,7 @@ class FullDiskMachineTest {
         };
     assertThat(MachineCluster.thrown(cluster.on("n1").submit(bytes("poison")))).isNotNull();
     fill(nodes.running(), Level.FULL);
-    awaitRefusal(true);
+    awaitFullDisks(true);
 
     get(cluster.on("n1").skip(LINES));
 
@@ -205,7 +205,7 @@ class FullDiskMachineTest {
   }
 
   @Test
-  void shouldStartTheFirstMachineOfALog() {
+  void shouldStartTheFirstStateMachineOfALog() {
     try (TestCluster fresh = TestCluster.of(1, TestCluster.FAST)) {
       fresh.stored("n1").fillTo(Level.FULL);
 

@@ -282,7 +282,7 @@ class GroupProgressContractTest {
   }
 
   @Test
-  void shouldSayThatADelayedGroupIsWaiting() {
+  void shouldReportThatADelayedGroupIsWaiting() {
     ConsumerFeed feed = logWith(1).consume("g", QUICK.withDelay(Duration.ofHours(1)), this::handle);
 
     soon(() -> feed.status().problemKind().equals(ProblemKind.DELAYED));

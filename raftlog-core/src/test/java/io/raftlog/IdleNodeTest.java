@@ -22,14 +22,15 @@ import org.junit.jupiter.api.Test;
 @Tag("jdk")
 class IdleNodeTest {
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
-  private static final ReadOptions PATIENT = ReadOptions.DEFAULT.withWaitFor(SOON.multipliedBy(3));
+  private static final ReadOptions LONG_POLL =
+      ReadOptions.DEFAULT.withWaitFor(SOON.multipliedBy(3));
 
   /**
    * On JDK 17, a timed wait on a LinkedTransferQueue may spin (JDK-8301341). With 3 to 15
    * subscribers, a thread used to spin forever.
    */
   @Test
-  void shouldUseNoProcessorWhileItWaitsForRecords() {
+  void shouldUseNoCpuWhileItWaitsForRecords() {
     try (TestCluster cluster = TestCluster.started(1, LogOptions.DEFAULT)) {
       // given
       RaftLog log = cluster.log("n1");
@@ -40,7 +41,7 @@ class IdleNodeTest {
         log.subscribe(StartAt.earliest()).subscribe(subscriber);
         subscribers.add(subscriber);
         get(get(log.producer("p" + i)).append(bytes("" + i)));
-        polls.add(log.read(8, PATIENT.withAtLeast(9)));
+        polls.add(log.read(8, LONG_POLL.withAtLeast(9)));
       }
       subscribers.forEach(subscriber -> subscriber.awaitCount(8));
       // when

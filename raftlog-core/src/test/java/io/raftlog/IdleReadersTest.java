@@ -22,7 +22,7 @@ class IdleReadersTest {
   private static final int READERS = 10_000;
 
   @Test
-  void shouldCostNothingToWaitWhileIdle() {
+  void shouldUseLittleCpuAndHeapForWaitingReads() {
     try (TestCluster cluster = TestCluster.started(3, LogOptions.DEFAULT)) {
       // given
       RaftLog log = cluster.log(cluster.other(cluster.awaitLeader()));

@@ -19,7 +19,7 @@ class IdleSubscribersTest {
   private static final int SUBSCRIBERS = 1_000;
 
   @Test
-  void shouldCostNoThreadToSubscribeWhileIdle() {
+  void shouldHoldNoThreadsForIdleSubscribers() {
     try (TestCluster cluster = TestCluster.started(1, LogOptions.DEFAULT)) {
       // given
       RaftLog log = cluster.log("n1");

@@ -69,7 +69,7 @@ class InFlightContractTest {
   }
 
   @Test
-  void shouldJoinWhatIsInFlightAndAcknowledgeOnlyWhenItIsCommitted() {
+  void shouldAcknowledgeADuplicateOfAnInFlightAppendOnlyAfterTheCommit() {
     // given: an append that is durable only on the leader
     cluster.stored(follower).hang();
     cluster.stored(third).hang();
@@ -112,7 +112,7 @@ class InFlightContractTest {
   }
 
   @Test
-  void shouldAnswerADuplicateOnANodeThatHasNotHeardOfTheRecord() {
+  void shouldAcknowledgeADuplicateOnALaggingNodeOnceItHasTheRecord() {
     // given: entries reach the follower late
     holdEntriesTo(follower);
     AppendResult original = get(log(leader).append(p, 0, bytes("x")));
@@ -136,7 +136,7 @@ class InFlightContractTest {
   }
 
   @Test
-  void shouldNotAppendTheDelayedCopyOfARequestThatWasRefused() {
+  void shouldNotAppendTheDelayedCopyOfARequestThatWasRejected() {
     // given: forwarded sequence 5 is rejected, and a copy of its frame is still in flight
     get(log(follower).append(p, 0, bytes("0")));
     cluster.network.rule(
@@ -159,7 +159,7 @@ class InFlightContractTest {
   }
 
   @Test
-  void shouldNotAppendADelayedCopyAfterTheLeaderChangedThereAndBack() {
+  void shouldNotAppendADelayedCopyAfterTheLeaderIsReelected() {
     // given: a copy of a rejected request is delayed until the same node leads in a later term
     get(log(follower).append(p, 0, bytes("0")));
     cluster.network.rule(
@@ -242,7 +242,7 @@ class InFlightContractTest {
   }
 
   @Test
-  void shouldSucceedAtTheDeadlineWhenTheRecordIsThereAndOnlyTheAnswerWasLost() {
+  void shouldSucceedAtTheDeadlineIfOnlyTheResponseWasLost() {
     // given: entries reach the follower, but responses do not. The append timeout is long enough
     // for the steps below, but expires before the follower would resend
     LogOptions options =

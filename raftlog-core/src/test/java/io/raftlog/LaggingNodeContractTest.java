@@ -54,7 +54,7 @@ class LaggingNodeContractTest {
    * Regression: the old owner was fenced immediately, while the new owner still had to catch up.
    */
   @Test
-  void shouldTakeNoSubscriptionOverBeforeItCanUseIt() {
+  void shouldNotFenceASubscriptionUntilTheNewOwnerHasCaughtUp() {
     // given
     Subscription owner = get(leading.subscription("billing"));
     get(leading.append("p", 0, bytes("x")));
@@ -71,7 +71,7 @@ class LaggingNodeContractTest {
   }
 
   @Test
-  void shouldTakeNoProducerOverBeforeItCanUseIt() {
+  void shouldNotFenceAProducerUntilItsSuccessorHasCaughtUp() {
     // given
     Producer owner = get(leading.producer("p"));
     AtomicInteger appended = new AtomicInteger();

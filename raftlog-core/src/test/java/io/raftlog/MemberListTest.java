@@ -17,7 +17,7 @@ class MemberListTest {
   }
 
   @Test
-  void shouldTakeOneMemberALine() {
+  void shouldAcceptOneMemberPerLine() {
     assertThatThrownBy(RaftLogNode.builder("n9").members("n1=a:1\r\n n2=a:2,\nn3=a:3\n")::start)
         .hasMessageContaining("members [n1, n2, n3]")
         .hasMessageNotContaining("id=address");

@@ -102,7 +102,7 @@ class MembersTest {
   }
 
   @Test
-  void shouldWaitForANodeThatLacksALogOfTheBuilder() {
+  void shouldWaitForANodeThatLacksAStaticallyConfiguredLog() {
     cluster.form("a");
     cluster.logs = List.of();
     cluster.startEmpty("b", "a");

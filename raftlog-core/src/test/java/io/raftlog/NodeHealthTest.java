@@ -39,7 +39,7 @@ class NodeHealthTest {
   }
 
   @Test
-  void shouldBeAliveButNotReadyUntilAllMembersAreThere() {
+  void shouldBeAliveButNotReadyUntilAllMembersHaveStarted() {
     // given
     RaftLogNode first = cluster.start("n1");
     cluster.start("n2");

@@ -39,7 +39,8 @@ import org.junit.jupiter.api.Timeout;
 class NodeLifecycleTest {
 
   /** A long poll, which ensures that dependent callbacks run on the node's callback thread. */
-  private static final ReadOptions PATIENT = ReadOptions.DEFAULT.withWaitFor(SOON.multipliedBy(3));
+  private static final ReadOptions LONG_POLL =
+      ReadOptions.DEFAULT.withWaitFor(SOON.multipliedBy(3));
 
   private final TestCluster cluster = TestCluster.of(3, TestCluster.FAST);
 
@@ -91,7 +92,7 @@ class NodeLifecycleTest {
   }
 
   @Test
-  void shouldRefuseMoreMembersThanCanVote() {
+  void shouldRejectMoreMembersThanCanVote() {
     RaftLogNode.Builder builder = RaftLogNode.builder("n1").cluster("c").log("l");
     for (int i = 1; i <= 32; i++) {
       builder.member("n" + i, "host:" + i);
@@ -149,7 +150,7 @@ class NodeLifecycleTest {
   }
 
   @Test
-  void shouldRefuseALogThatWasNotConfigured() {
+  void shouldRejectALogThatWasNotConfigured() {
     cluster.start("n1");
     assertThatThrownBy(() -> cluster.node("n1").log("other"))
         .isInstanceOf(IllegalArgumentException.class)
@@ -257,7 +258,7 @@ class NodeLifecycleTest {
    * a foreign thread.
    */
   @Test
-  void shouldHaveEndedReadsOfTheStorageWhenClosed() {
+  void shouldCompleteStorageReadsBeforeCloseReturns() {
     // given
     LogOptions noCache = TestCluster.fast().cacheBytes(0).build();
     try (TestCluster single = TestCluster.started(1, noCache)) {
@@ -317,7 +318,7 @@ class NodeLifecycleTest {
     cluster.startAll();
     RaftLogNode node = cluster.node("n2");
     // when
-    CompletableFuture<Void> closed = cluster.log("n2").read(0, PATIENT).thenRun(node::close);
+    CompletableFuture<Void> closed = cluster.log("n2").read(0, LONG_POLL).thenRun(node::close);
     assertAppended(0, get(cluster.log("n1").append("p", 0, bytes("x"))));
     // then
     get(closed);
@@ -376,7 +377,7 @@ class NodeLifecycleTest {
     // given
     cluster.startAll();
     CountDownLatch gate = new CountDownLatch(1);
-    var unused = cluster.log("n1").read(0, PATIENT).thenRun(() -> awaitGate(gate));
+    var unused = cluster.log("n1").read(0, LONG_POLL).thenRun(() -> awaitGate(gate));
     assertAppended(0, get(cluster.log("n2").append("p", 0, bytes("0"))));
     // when, then: other nodes are not delayed, and the blocked node keeps replicating
     for (int i = 1; i < 20; i++) {
@@ -387,7 +388,7 @@ class NodeLifecycleTest {
   }
 
   @Test
-  void shouldCompleteFuturesThoughTheGivenExecutorRefusesOrThrows() {
+  void shouldCompleteFuturesEvenIfTheGivenExecutorRejectsOrThrows() {
     // given
     ExecutorService executor = Executors.newSingleThreadExecutor();
     cluster.put(
@@ -432,7 +433,7 @@ class NodeLifecycleTest {
 
   /** Regression: the second node's failed start closed the first node's storage and transport. */
   @Test
-  void shouldLeaveANodeItsStorageAndTransportWhenAnotherIsGivenThemToo() {
+  void shouldNotCloseAStorageOrTransportThatAnotherNodeUses() {
     // given
     NodeStorage storage = new MemoryStorage();
     Transport transport = cluster.network.transport();

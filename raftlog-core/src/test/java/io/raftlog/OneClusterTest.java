@@ -64,7 +64,7 @@ class OneClusterTest {
   }
 
   @Test
-  void shouldFindItsClusterWithAnEmptyDiskAndItsFirstListOfOne() {
+  void shouldRejoinWithAWipedDiskAndAMemberListOfOnlyItself() {
     growFromOneToThree();
     assertThat(cluster.members("a").unconfigured())
         .extracting(NodeId::value)
@@ -164,7 +164,7 @@ class OneClusterTest {
   }
 
   @Test
-  void shouldKeepTheBuildersLogWhenItsNameWasCreatedWhileItWasDown() {
+  void shouldKeepAStaticLogWhoseNameWasCreatedWhileTheNodeWasDown() {
     cluster.form("a", "b", "c");
     cluster.create("a", "first");
     cluster.stop("c");
@@ -180,7 +180,7 @@ class OneClusterTest {
   }
 
   @Test
-  void shouldLetAnEmptiedNodeReplayTheDeletionOfALogThatItsBuilderNames() {
+  void shouldLetAWipedNodeReplayTheDeletionOfALogThatIsNowStatic() {
     cluster.form("a", "b", "c");
     cluster.create("a", "topic");
     get(cluster.node("a").deleteLog("topic"));

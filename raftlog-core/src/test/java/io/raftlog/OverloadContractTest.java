@@ -23,7 +23,7 @@ class OverloadContractTest {
   private static final int MAX_BYTES = 1 << 20;
 
   /** Longer than the backoff before a rejected append is resent. */
-  private static final Duration STILL = Duration.ofMillis(500);
+  private static final Duration QUIET_PERIOD = Duration.ofMillis(500);
 
   private final TestCluster cluster =
       TestCluster.started(
@@ -55,20 +55,20 @@ class OverloadContractTest {
   @Test
   void shouldReserveLeaderCapacityForForwardedAppends() {
     String leader = cluster.awaitLeader();
-    shouldTakeAnAppendOf(cluster.other(leader), leader, leader);
+    assertAcceptsAppendFrom(cluster.other(leader), leader, leader);
   }
 
   @Test
   void shouldReserveLeaderCapacityForLocalAppends() {
     String leader = cluster.awaitLeader();
-    shouldTakeAnAppendOf(leader, leader, cluster.other(leader));
+    assertAcceptsAppendFrom(leader, leader, cluster.other(leader));
   }
 
-  private void shouldTakeAnAppendOf(String node, String leader, String flooding) {
+  private void assertAcceptsAppendFrom(String node, String leader, String flooding) {
     // given: nothing can be committed, and one node appends up to its limit
     cluster.others(leader).forEach(id -> cluster.stored(id).hang());
     List<CompletableFuture<AppendResult>> flood = flood(flooding);
-    long taken = awaitNoMoreTaken(leader);
+    long taken = awaitStableLastIndex(leader);
     // when
     CompletableFuture<AppendResult> append = cluster.log(node).append("other", 0, bytes("x"));
     // then
@@ -79,7 +79,7 @@ class OverloadContractTest {
   }
 
   /** Waits until the leader's last index stops growing, and returns it. */
-  private long awaitNoMoreTaken(String leader) {
+  private long awaitStableLastIndex(String leader) {
     long[] last = {0, 0}; // the last index, and the time when it changed
     await()
         .atMost(SOON)
@@ -90,7 +90,7 @@ class OverloadContractTest {
                 last[0] = now;
                 last[1] = System.nanoTime();
               }
-              return now > 1 && System.nanoTime() - last[1] > STILL.toNanos();
+              return now > 1 && System.nanoTime() - last[1] > QUIET_PERIOD.toNanos();
             });
     return last[0];
   }

@@ -33,7 +33,7 @@ class ProducerContractTest {
   }
 
   @Test
-  void shouldAssignSequencesAndReportWhereItStopped() {
+  void shouldAssignSequencesAndReportTheLastSequenceAndOffset() {
     // given
     Producer producer = get(cluster.log("n1").producer("orders-eu-1"));
     assertThat(producer.id()).isEqualTo("orders-eu-1");
@@ -51,7 +51,7 @@ class ProducerContractTest {
   }
 
   @Test
-  void shouldFlushWhatWasAppendedBefore() {
+  void shouldFlushAllEarlierAppends() {
     // given: nothing can be committed
     Producer producer = get(cluster.log("n1").producer("p"));
     get(producer.flush());
@@ -70,7 +70,7 @@ class ProducerContractTest {
 
   @Test
   @OnClients.MembersOnly("a client looks for another member")
-  void shouldFailAFlushWithWhatAnAppendFailsWith() {
+  void shouldFailAFlushWithTheExceptionOfItsAppend() {
     // given: nothing can be committed
     Producer producer = get(cluster.log("n1").producer("p"));
     cluster.others("n1").forEach(id -> cluster.stored(id).hang());
@@ -87,7 +87,7 @@ class ProducerContractTest {
   }
 
   @Test
-  void shouldResumeOnAnyNodeWhereTheLastOneStopped() {
+  void shouldResumeOnAnyNodeAfterTheLastSequence() {
     // given
     Producer first = get(cluster.log("n1").producer("p"));
     for (int i = 0; i < 5; i++) {
@@ -264,7 +264,7 @@ class ProducerContractTest {
   }
 
   @Test
-  void shouldRefuseAnIllegalPayloadAndUseNoSequence() {
+  void shouldRejectAnIllegalPayloadAndUseNoSequence() {
     restart(TestCluster.fast().maxPayloadBytes(100).build());
     Producer producer = get(cluster.log("n1").producer("p"));
     assertThatThrownBy(() -> producer.append(new byte[101]))
@@ -277,7 +277,7 @@ class ProducerContractTest {
   }
 
   @Test
-  void shouldEndWhenItsIdIsMisusedBesideIt() {
+  void shouldFailPermanentlyWhenAnotherCallerUsesItsId() {
     // given
     Producer producer = get(cluster.log("n1").producer("p"));
     get(producer.append(bytes("0")));

@@ -56,7 +56,7 @@ class ProducerRetryTest {
    * Returns a producer with twice as many pending appends as the in-flight limit. As appends time
    * out, new appends take the capacity that their retries need.
    */
-  private Producer crowded(String home) {
+  private Producer overloadedProducer(String home) {
     Producer producer = repeated(() -> cluster.log(home).producer("p"));
     cluster.others(home).forEach(id -> cluster.stored(id).hang());
     long end = System.nanoTime() + SOON.toNanos();
@@ -78,7 +78,7 @@ class ProducerRetryTest {
       cluster.put(id, cluster.builder(id).log(LOG, TIGHT).callbackExecutor(this::count).start());
     }
     String home = cluster.awaitLeader();
-    Producer unused = crowded(home);
+    Producer unused = overloadedProducer(home);
     // when
     long begin = System.nanoTime();
     int before = tasks.get();
@@ -97,17 +97,18 @@ class ProducerRetryTest {
     // given
     cluster.startAll();
     String home = cluster.awaitLeader();
-    Producer producer = crowded(home);
+    Producer producer = overloadedProducer(home);
     Queue<String> threads = new ConcurrentLinkedQueue<>();
-    List<CompletableFuture<?>> told = new ArrayList<>();
+    List<CompletableFuture<?>> completions = new ArrayList<>();
     for (CompletableFuture<AppendResult> append : appends) {
-      told.add(append.handle((result, thrown) -> threads.add(Thread.currentThread().getName())));
+      completions.add(
+          append.handle((result, thrown) -> threads.add(Thread.currentThread().getName())));
     }
     // when
     producer.close();
     cluster.others(home).forEach(id -> cluster.stored(id).resume());
     // then
-    told.forEach(TestCluster::get);
+    completions.forEach(TestCluster::get);
     assertThat(threads).allMatch(name -> name.startsWith("raftlog-" + home + "-callbacks"));
   }
 
@@ -117,7 +118,7 @@ class ProducerRetryTest {
     // given
     cluster.startAll();
     String home = cluster.awaitLeader();
-    Producer unused = crowded(home);
+    Producer unused = overloadedProducer(home);
     // when
     cluster.stop(home);
     // then
@@ -138,10 +139,10 @@ class ProducerRetryTest {
     String home = cluster.awaitLeader();
     RaftLog log = cluster.log(home);
     Producer producer = repeated(() -> log.producer("p"));
-    Duration patience = SOON.multipliedBy(3);
+    Duration timeout = SOON.multipliedBy(3);
     CountDownLatch gate = new CountDownLatch(1);
     CompletableFuture<Void> blocked =
-        log.read(0, ReadOptions.DEFAULT.withWaitFor(patience)).thenAccept(read -> pass(gate));
+        log.read(0, ReadOptions.DEFAULT.withWaitFor(timeout)).thenAccept(read -> pass(gate));
     RaftLog elsewhere = cluster.log(cluster.other(home));
     repeated(() -> elsewhere.append("p", 0, bytes("not by the producer")));
     await().atMost(SOON).until(() -> log.status().endOffset() == 1);

@@ -18,7 +18,7 @@ class PublisherTckTest {
   private static final String ABOUT_COMPLETING = "requires an onComplete signal";
 
   @Test
-  void shouldPassAllThatAppliesToAPublisherWithoutAnEnd() {
+  void shouldPassTheApplicableTckRulesAsAnEndlessPublisher() {
     Results results = run(PublisherVerification.class);
     assertThat(results.failed).isEmpty();
     assertThat(results.passed).hasSize(20);
@@ -28,7 +28,7 @@ class PublisherTckTest {
   }
 
   @Test
-  void shouldPassEverythingWhenTheTestCompletes() {
+  void shouldPassAllTckRulesAsAFinitePublisher() {
     Results results = run(FirstRecordsVerification.class);
     assertThat(results.failed).isEmpty();
     assertThat(results.passed).hasSize(31);

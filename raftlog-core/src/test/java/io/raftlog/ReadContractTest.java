@@ -59,7 +59,7 @@ class ReadContractTest {
   }
 
   @Test
-  void shouldRefuseOptionsThatAreNull() {
+  void shouldRejectOptionsThatAreNull() {
     assertThatThrownBy(() -> ReadOptions.DEFAULT.withConsistency(nothing(Consistency.class)))
         .isInstanceOf(NullPointerException.class)
         .hasMessage("consistency must not be null");
@@ -77,7 +77,7 @@ class ReadContractTest {
   }
 
   @Test
-  void shouldShowInTheStatusWhatAReadHasReturned() {
+  void shouldNeverReportAnEndOffsetBehindACompletedRead() {
     for (int i = 0; i < 300; i++) {
       CompletableFuture<AppendResult> append = log("n1").append(p, i, bytes("" + i));
       while (!append.isDone()) {
@@ -89,7 +89,7 @@ class ReadContractTest {
   }
 
   @Test
-  void shouldReadTenRecordsUnlessToldOtherwise() {
+  void shouldReadTenRecordsByDefault() {
     appendAll(25);
     for (String id : cluster.members()) {
       // when
@@ -108,7 +108,7 @@ class ReadContractTest {
   }
 
   @Test
-  void shouldReadAsManyAsAskedInOrderWithoutAGap() {
+  void shouldReadTheRequestedNumberOfConsecutiveRecords() {
     appendAll(25);
     for (int count : new int[] {1, 3, 24, 25, 26, Integer.MAX_VALUE}) {
       ReadResult result = get(log("n2").read(end, count));
@@ -150,7 +150,7 @@ class ReadContractTest {
   }
 
   @Test
-  void shouldRefuseArgumentsThatCannotBe() {
+  void shouldRejectInvalidArguments() {
     RaftLog log = log("n1");
     assertThatThrownBy(() -> log.read(-1)).isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> log.read(Long.MIN_VALUE, 1))
@@ -305,7 +305,7 @@ class ReadContractTest {
 
   @Test
   @OnClients.MembersOnly("a client learns of the refusal from its member, and repeats the call")
-  void shouldRefuseLinearizableReadsAtOnceWhenTooManyWait() {
+  void shouldRejectLinearizableReadsImmediatelyWhenTooManyWait() {
     // given: no follower can confirm the leader
     appendAll(1);
     String leader = cluster.awaitLeader();

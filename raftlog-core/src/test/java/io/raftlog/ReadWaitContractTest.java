@@ -30,7 +30,7 @@ class ReadWaitContractTest {
           .electionTimeout(Duration.ofSeconds(3))
           .build();
 
-  private static final ReadOptions PATIENT = ReadOptions.DEFAULT.withWaitFor(SOON);
+  private static final ReadOptions LONG_POLL = ReadOptions.DEFAULT.withWaitFor(SOON);
   private static final ReadOptions LINEARIZABLE =
       ReadOptions.DEFAULT.withConsistency(Consistency.LINEARIZABLE).withTimeout(SOON);
 
@@ -44,14 +44,14 @@ class ReadWaitContractTest {
   }
 
   @Test
-  void shouldAnswerAsSoonAsOneRecordArrivesWhenAtTheEndWithWaitFor() {
+  void shouldCompleteALongPollAsSoonAsARecordArrives() {
     // given
     cluster = TestCluster.started(3);
     for (int i = 0; i < 20; i++) {
       List<CompletableFuture<ReadResult>> reads = new ArrayList<>();
       cluster.awaitLevel();
       for (String id : cluster.members()) {
-        reads.add(log(id).read(i, PATIENT));
+        reads.add(log(id).read(i, LONG_POLL));
       }
       assertThat(reads).noneMatch(CompletableFuture::isDone);
       // when
@@ -73,7 +73,7 @@ class ReadWaitContractTest {
       // when
       long start = System.nanoTime();
       ReadOptions options =
-          PATIENT.withWaitFor(Duration.ofMillis(200)).withConsistency(consistency);
+          LONG_POLL.withWaitFor(Duration.ofMillis(200)).withConsistency(consistency);
       ReadResult result = get(log("n1").read(1, options));
       // then
       assertThat(result).isEqualTo(new ReadResult(List.of(), 1, 0, 1));
@@ -84,24 +84,25 @@ class ReadWaitContractTest {
 
   @Test
   @OnClients.MembersOnly("a client always asks its member")
-  void shouldNotWaitWhenThereIsSomethingToReadOrToRefuse() {
+  void shouldNotWaitIfRecordsAreAvailableOrTheOffsetIsInvalid() {
     cluster = TestCluster.started(1);
     get(log("n1").append("p", 0, bytes("x")));
-    assertThat(log("n1").read(0, PATIENT)).isCompleted();
-    failure(log("n1").read(2, PATIENT), OffsetOutOfRangeException.class);
-    assertThat(log("n1").read(1, PATIENT.withWaitFor(Duration.ZERO))).isCompleted();
+    assertThat(log("n1").read(0, LONG_POLL)).isCompleted();
+    failure(log("n1").read(2, LONG_POLL), OffsetOutOfRangeException.class);
+    assertThat(log("n1").read(1, LONG_POLL.withWaitFor(Duration.ZERO))).isCompleted();
   }
 
   @Test
-  void shouldRefuseArgumentsThatCannotBe() {
+  void shouldRejectInvalidArguments() {
     cluster = TestCluster.of(1, TestCluster.FAST);
     Duration negative = Duration.ofNanos(-1);
-    assertThatThrownBy(() -> PATIENT.withWaitFor(negative))
+    assertThatThrownBy(() -> LONG_POLL.withWaitFor(negative))
         .isInstanceOf(IllegalArgumentException.class);
-    assertThatThrownBy(() -> PATIENT.withMaxStaleness(negative))
+    assertThatThrownBy(() -> LONG_POLL.withMaxStaleness(negative))
         .isInstanceOf(IllegalArgumentException.class);
-    assertThatThrownBy(() -> PATIENT.withAtLeast(-1)).isInstanceOf(IllegalArgumentException.class);
-    assertThatThrownBy(() -> PATIENT.withWaitFor(null)).isInstanceOf(NullPointerException.class);
+    assertThatThrownBy(() -> LONG_POLL.withAtLeast(-1))
+        .isInstanceOf(IllegalArgumentException.class);
+    assertThatThrownBy(() -> LONG_POLL.withWaitFor(null)).isInstanceOf(NullPointerException.class);
   }
 
   @Test
@@ -115,7 +116,7 @@ class ReadWaitContractTest {
   }
 
   @Test
-  void shouldNotWaitForAHeartbeatOnAFollowerThatOnlyWaits() {
+  void shouldNotWaitForAHeartbeatToCompleteALongPollOnAFollower() {
     // given
     cluster = TestCluster.started(3, RARE_HEARTBEATS);
     String leader = cluster.awaitLeader();
@@ -123,7 +124,7 @@ class ReadWaitContractTest {
     long start = System.nanoTime();
     // when: the follower polls again after each record, as a consumer does
     for (int i = 0; i < 20; i++) {
-      CompletableFuture<ReadResult> read = log(follower).read(i, PATIENT);
+      CompletableFuture<ReadResult> read = log(follower).read(i, LONG_POLL);
       get(log(leader).append("p", i, bytes("" + i)));
       assertThat(get(read).records()).hasSize(1);
     }
@@ -132,7 +133,7 @@ class ReadWaitContractTest {
   }
 
   @Test
-  void shouldNotWaitForAHeartbeatWhenTheRecordIsThereAlreadyButNotKnownToBeCommitted() {
+  void shouldNotWaitForAHeartbeatToLearnThatAStoredRecordIsCommitted() {
     // given: a follower has acknowledged a record, and no read waited on it
     cluster = TestCluster.started(3, RARE_HEARTBEATS);
     String leader = cluster.awaitLeader();
@@ -166,8 +167,8 @@ class ReadWaitContractTest {
     for (int i = 0; i < 1000; i++) {
       ReadOptions options =
           switch (i % 4) {
-            case 0 -> PATIENT;
-            case 1 -> PATIENT.withAtLeast(7);
+            case 0 -> LONG_POLL;
+            case 1 -> LONG_POLL.withAtLeast(7);
             case 2 -> LINEARIZABLE;
             default -> ReadOptions.DEFAULT.withMaxStaleness(Duration.ZERO).withTimeout(SOON);
           };
@@ -182,7 +183,7 @@ class ReadWaitContractTest {
     // then
     reads.forEach(read -> failure(read, NodeClosedException.class));
     await().atMost(SOON).until(() -> outcomes.get() == 1000);
-    failure(log.read(0, PATIENT), NodeClosedException.class);
+    failure(log.read(0, LONG_POLL), NodeClosedException.class);
   }
 
   @Test
@@ -191,8 +192,8 @@ class ReadWaitContractTest {
     // given
     cluster = TestCluster.started(3);
     String failing = cluster.other(cluster.awaitLeader());
-    CompletableFuture<ReadResult> record = log(failing).read(0, PATIENT);
-    CompletableFuture<ReadResult> known = log(failing).read(0, PATIENT.withAtLeast(9));
+    CompletableFuture<ReadResult> record = log(failing).read(0, LONG_POLL);
+    CompletableFuture<ReadResult> known = log(failing).read(0, LONG_POLL.withAtLeast(9));
     // when
     cluster.stored(failing).failWrites(() -> new IllegalStateException("the disk is broken"));
     var unused = log("n1").producer("p"); // causes a write without adding a record
@@ -208,20 +209,20 @@ class ReadWaitContractTest {
     cluster = TestCluster.started(1, TestCluster.fast().maxWaitingReads(100).build());
     List<CompletableFuture<ReadResult>> reads = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
-      reads.add(log("n1").read(0, PATIENT));
+      reads.add(log("n1").read(0, LONG_POLL));
     }
     // when, then
-    failure(log("n1").read(0, PATIENT), BackpressureException.class);
+    failure(log("n1").read(0, LONG_POLL), BackpressureException.class);
     failure(log("n1").read(0, LINEARIZABLE), BackpressureException.class);
     assertThat(log("n1").read(0)).isCompleted();
     // and cancelling a read frees its slot
     reads.remove(0).cancel(false);
-    CompletableFuture<ReadResult> another = log("n1").read(0, PATIENT);
+    CompletableFuture<ReadResult> another = log("n1").read(0, LONG_POLL);
     assertThat(another).isNotDone();
     get(log("n1").append("p", 0, bytes("x")));
     reads.forEach(read -> assertThat(get(read).records()).hasSize(1));
     assertThat(get(another).records()).hasSize(1);
-    await().atMost(SOON).until(() -> log("n1").read(1, PATIENT).cancel(false));
+    await().atMost(SOON).until(() -> log("n1").read(1, LONG_POLL).cancel(false));
   }
 
   /** Regression: a poll freed its slot only after its callbacks, so the next poll was rejected. */
@@ -230,7 +231,7 @@ class ReadWaitContractTest {
     // given
     cluster = TestCluster.started(1, TestCluster.fast().maxWaitingReads(1).build());
     RaftLog log = log("n1");
-    ReadOptions one = PATIENT.withMaxRecords(1);
+    ReadOptions one = LONG_POLL.withMaxRecords(1);
     CompletableFuture<ReadResult> next =
         log.read(0, one).thenCompose(result -> log.read(result.nextOffset(), one));
     // when
@@ -257,7 +258,7 @@ class ReadWaitContractTest {
   }
 
   @Test
-  void shouldFailWhenTheNodeDoesNotLearnOfAtLeastInTime() {
+  void shouldFailWhenTheNodeDoesNotReachTheMinimumOffsetInTime() {
     // given
     cluster =
         TestCluster.started(3, TestCluster.fast().appendTimeout(Duration.ofMillis(300)).build());

@@ -14,7 +14,7 @@ class ReluctantMemberTest {
   private static final NodeId NEAR = new NodeId("c");
 
   @Test
-  void shouldLeaveAllLogsToTheOtherNodeUnlessItIsAwayOrAnotherIsNamed() {
+  void shouldLeadOnlyIfThePreferredNodeIsDownOrOnRequest() {
     try (ElasticCluster cluster = new ElasticCluster()) {
       cluster.reluctant = Set.of("a", "b");
       cluster.form("a", "b", "c");

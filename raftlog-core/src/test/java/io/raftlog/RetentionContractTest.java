@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Tests explicit trims and retention policies, and their effect on readers. */
 class RetentionContractTest {
   @Test
-  void shouldTrimOnAllNodesAndStillKnowDuplicatesAfterARestart() {
+  void shouldTrimOnAllNodesAndStillDetectDuplicatesAfterARestart() {
     try (TrimmedCluster cluster = new TrimmedCluster(3, Retention.FOREVER)) {
       cluster.append(cluster.leader(), 100);
 
@@ -77,7 +77,7 @@ class RetentionContractTest {
   }
 
   @Test
-  void shouldKeepWhatASubscriptionNeedsUpToTheBound() {
+  void shouldRetainUnprocessedRecordsUpToHeldBytes() {
     try (TrimmedCluster cluster = new TrimmedCluster(1, Retention.NEEDED)) {
       RaftLog log = cluster.leader();
       Subscription billing = get(log.subscription("billing"));

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** Tests a follower that needs a snapshot, because the entries that it lacks have been trimmed. */
 class SnapshotContractTest {
   @Test
-  void shouldBringUpAnEmptyDiskWithProducersAndPositions() {
+  void shouldRestoreProducersAndCommittedOffsetsOnAWipedNode() {
     try (TrimmedCluster cluster = new TrimmedCluster(3, Retention.FOREVER)) {
       cluster.append(cluster.leader(), 100);
       get(get(cluster.leader().subscription("billing")).commit(93));

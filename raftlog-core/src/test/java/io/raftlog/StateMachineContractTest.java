@@ -82,7 +82,7 @@ class StateMachineContractTest {
   }
 
   @Test
-  void shouldRunATimerInAnIdleLogWhoseLeaderHasNoMachine() {
+  void shouldRunATimerInAnIdleLogWhoseLeaderHasNoStateMachine() {
     try (MachineCluster cluster = new MachineCluster(StateOptions.DEFAULT)) {
       String leader = cluster.nodes.awaitLeader();
       List<String> others = cluster.nodes.others(leader);
@@ -122,7 +122,7 @@ class StateMachineContractTest {
   }
 
   @Test
-  void shouldGoOnWhenTheLogHasForgottenItsProducer() {
+  void shouldContinueAfterItsProducerIdIsEvicted() {
     try (MachineCluster cluster =
         new MachineCluster(1, TestCluster.fast().maxProducers(1), StateOptions.DEFAULT)) {
       cluster.submit("n1", "a");
@@ -137,7 +137,7 @@ class StateMachineContractTest {
   }
 
   @Test
-  void shouldRefuseCallsBeyondItsLimitsAndFailTheWaitingOnesAtClose() {
+  void shouldRejectCallsBeyondItsLimitsAndFailTheWaitingOnesAtClose() {
     try (MachineCluster cluster =
         new MachineCluster(1, TestCluster.fast().maxWaitingReads(1), StateOptions.DEFAULT)) {
       Replicated<Ledger> machine = cluster.on("n1");

@@ -59,7 +59,7 @@ class StateMachineFailureTest {
   }
 
   @Test
-  void shouldGiveUpASnapshotThatFailsAndStopAtOneThatCannotBeLoaded() {
+  void shouldSurviveAFailedSaveButStopAfterAFailedLoad() {
     try (MachineCluster cluster = new MachineCluster(1, TestCluster.fast(), StateOptions.DEFAULT)) {
       cluster.submit("n1", "a");
       cluster.throwAt("save", "n1");

@@ -22,7 +22,7 @@ class StateRebuildTest {
   }
 
   @Test
-  void shouldGiveAllNodesTheStateThatFollowsFromThePreviousSnapshot() {
+  void shouldRebuildAllNodesFromThePreviousSnapshot() {
     try (MachineCluster cluster = new MachineCluster(StateOptions.DEFAULT)) {
       Answer first = get(cluster.on("n1").submit("r", bytes("a")));
       get(cluster.on("n1").snapshot());
@@ -63,7 +63,7 @@ class StateRebuildTest {
   }
 
   @Test
-  void shouldAnswerEveryCommandOfItsNodeMeanwhile() {
+  void shouldCompleteCommandsSubmittedDuringARebuild() {
     try (MachineCluster cluster = new MachineCluster(StateOptions.DEFAULT)) {
       int count = 0;
       for (int round = 0; round < 3; round++) {

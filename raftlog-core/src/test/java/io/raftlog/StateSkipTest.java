@@ -55,7 +55,7 @@ class StateSkipTest {
   }
 
   @Test
-  void shouldNotTakeTheSilenceOfABusyMemberForConsent() {
+  void shouldNotSkipWhileABusyMemberHasNotConfirmed() {
     long offset = stopAtPill("n1", "n2");
     Answer answer = get(cluster.on("n3").submit("r", bytes("pill")));
     var unused =
@@ -99,7 +99,7 @@ class StateSkipTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void shouldLetAMemberObjectThatHasAppliedTheCommand(boolean isOverruled) {
+  void shouldNotSkipACommandThatAnotherMemberHasApplied(boolean isOverruled) {
     try (MachineCluster calm = new MachineCluster(3, TestCluster.calm(), StateOptions.DEFAULT)) {
       calm.throwAt("pill", "n1", "n2");
       long offset = calm.submit("n3", "pill").offset();

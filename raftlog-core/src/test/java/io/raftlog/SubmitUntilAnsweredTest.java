@@ -21,14 +21,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests commands that the node retries automatically until they have a result. */
 @Execution(ExecutionMode.CONCURRENT)
 class SubmitUntilAnsweredTest {
-  private static LogOptions.Builder impatient() {
+  private static LogOptions.Builder shortTimeout() {
     return TestCluster.fast().appendTimeout(Duration.ofMillis(700));
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void shouldApplyEachCommandOnceAndInOrderAfterTheAppendTimeout(boolean reachesTheLeader) {
-    try (MachineCluster cluster = new MachineCluster(3, impatient(), StateOptions.DEFAULT)) {
+    try (MachineCluster cluster = new MachineCluster(3, shortTimeout(), StateOptions.DEFAULT)) {
       String leader = cluster.nodes.awaitLeader();
       String id = cluster.nodes.other(leader);
       Replicated<Ledger> machine = cluster.on(id);
@@ -56,7 +56,7 @@ class SubmitUntilAnsweredTest {
   }
 
   @Test
-  void shouldGoOnWhenTheLogHasForgottenItsProducer() {
+  void shouldContinueAfterItsProducerIdIsEvicted() {
     try (MachineCluster cluster =
         new MachineCluster(1, TestCluster.fast().maxProducers(1), StateOptions.DEFAULT)) {
       get(cluster.on("n1").submitUntilAnswered(bytes("a")));
@@ -72,7 +72,7 @@ class SubmitUntilAnsweredTest {
 
   @Test
   void shouldReportAnUnknownOutcomeWhenClosed() {
-    try (MachineCluster cluster = new MachineCluster(3, impatient(), StateOptions.DEFAULT)) {
+    try (MachineCluster cluster = new MachineCluster(3, shortTimeout(), StateOptions.DEFAULT)) {
       get(cluster.on("n1").submitUntilAnswered(bytes("a")));
       cluster.nodes.network.isolate("n1");
       var open = cluster.on("n1").submitUntilAnswered(bytes("b"));

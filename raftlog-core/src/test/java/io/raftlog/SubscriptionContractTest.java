@@ -118,7 +118,7 @@ class SubscriptionContractTest {
   }
 
   @Test
-  void shouldDeliverNoMoreThanRequestedByWhateverThread() {
+  void shouldDeliverNoMoreThanRequestedFromAnotherThread() {
     // given
     cluster = TestCluster.started(1);
     append(0, 100);

@@ -72,7 +72,7 @@ class TypedMachineTest {
   }
 
   @Test
-  void shouldRefuseABadCommandBeforeItIsAppended() {
+  void shouldRejectABadCommandBeforeItIsAppended() {
     try (TestCluster cluster = TestCluster.started(1)) {
       var sum = start(cluster, "n1", DIGITS, NUMBERS);
 

@@ -72,7 +72,7 @@ class WaitForRoomTest {
   }
 
   @Test
-  void shouldKeepAProducersOrderWhateverIsRefused() throws Exception {
+  void shouldKeepAProducersOrderUnderBackpressure() throws Exception {
     // given
     Producer producer = get(log.producer("p"));
     List<CompletableFuture<AppendResult>> appends = new ArrayList<>();

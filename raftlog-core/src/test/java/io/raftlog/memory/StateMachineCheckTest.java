@@ -89,7 +89,7 @@ class StateMachineCheckTest {
   }
 
   @Test
-  void shouldPassACorrectMachineAndRunItsTimers() {
+  void shouldPassACorrectStateMachineAndRunItsTimers() {
     assertThat(check(Words::new, 30).run())
         .map(answer -> new String(answer, UTF_8))
         .endsWith("30", "1", "2");
@@ -191,7 +191,7 @@ class StateMachineCheckTest {
   }
 
   @Test
-  void shouldPassAMachineWithAZoneOfItsOwnThatInsistsOnItsTime() {
+  void shouldPassAStateMachineWithAFixedZoneThatValidatesTimestamps() {
     long start = StateMachineCheck.START.toEpochMilli();
     Supplier<Words> factory =
         answering(

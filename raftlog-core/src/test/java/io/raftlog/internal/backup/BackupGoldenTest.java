@@ -122,7 +122,7 @@ class BackupGoldenTest {
   }
 
   @Test
-  void shouldContinueTheMachineOfTheGoldenFile() throws Exception {
+  void shouldRestoreTheStateMachineFromTheGoldenFile() throws Exception {
     MemoryStorage storage = new MemoryStorage();
     LogBackup.importInto(storage, "golden", "n1", file);
 

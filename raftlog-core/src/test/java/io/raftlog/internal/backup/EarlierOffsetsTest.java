@@ -78,7 +78,7 @@ class EarlierOffsetsTest {
   }
 
   @Test
-  void shouldDropThatProgressAfterALaterSeek() {
+  void shouldDropTheProgressOfAnEarlierSliceCountAfterALaterSeek() {
     resliceWithLag();
     EarlierOffsets offsets = new EarlierOffsets(tables);
 

@@ -44,7 +44,7 @@ class ManifestGoldenTest {
   }
 
   @Test
-  void shouldRefuseEveryChangedByte() {
+  void shouldRejectEveryChangedByte() {
     for (int i = 0; i < MANIFEST.encode().length; i++) {
       byte[] bytes = MANIFEST.encode();
       bytes[i] ^= 1;

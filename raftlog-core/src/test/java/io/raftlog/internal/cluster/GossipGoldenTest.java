@@ -39,12 +39,12 @@ class GossipGoldenTest {
 
   @Test
   void shouldPutLeavingMembersBehindTheFieldsThatEarlierVersionsRead() {
-    GossipMessage note = sample(GossipMessage.Kind.WANTS_CATALOG, List.of(new NodeId("n3")));
-    String golden = HexFormat.of().formatHex(GoldenBytes.read(file(note.kind())));
+    GossipMessage message = sample(GossipMessage.Kind.WANTS_CATALOG, List.of(new NodeId("n3")));
+    String golden = HexFormat.of().formatHex(GoldenBytes.read(file(message.kind())));
 
-    assertThat(HexFormat.of().formatHex(note.encode().array()))
+    assertThat(HexFormat.of().formatHex(message.encode().array()))
         .isEqualTo(golden + "00000001" + "00026e33");
-    assertThat(GossipMessage.decode(note.encode())).isEqualTo(note);
+    assertThat(GossipMessage.decode(message.encode())).isEqualTo(message);
   }
 
   private static GossipMessage sample(GossipMessage.Kind kind) {

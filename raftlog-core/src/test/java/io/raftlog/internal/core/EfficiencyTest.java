@@ -37,7 +37,7 @@ final class EfficiencyTest {
   }
 
   @Test
-  void shouldAppendTenAtOnceWithFortyTwoMessages() {
+  void shouldCommitTenPipelinedEntriesWithAtMost42Messages() {
     CoreCluster cluster = settled();
     Server leader = cluster.awaitLeader();
 
@@ -47,7 +47,7 @@ final class EfficiencyTest {
   }
 
   @Test
-  void shouldAppendTenOneAfterTheOtherWithFortyTwoMessages() {
+  void shouldCommitTenSequentialEntriesWithAtMost42Messages() {
     CoreCluster cluster = settled();
     Server leader = cluster.awaitLeader();
 

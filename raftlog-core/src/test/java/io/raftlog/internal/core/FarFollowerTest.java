@@ -43,7 +43,7 @@ final class FarFollowerTest {
   void shouldCatchUpFromTheStorage() {
     returnAfterDowntime();
 
-    assertThat(underLoad(500, this::isLevel)).isTrue();
+    assertThat(underLoad(500, this::isCaughtUp)).isTrue();
   }
 
   @Test
@@ -60,7 +60,7 @@ final class FarFollowerTest {
                     && requests.incrementAndGet() % 20 == 0
                     && requests.get() < 200);
 
-    assertThat(underLoad(1_000, this::isLevel)).isTrue();
+    assertThat(underLoad(1_000, this::isCaughtUp)).isTrue();
   }
 
   private void returnAfterDowntime() {
@@ -70,7 +70,7 @@ final class FarFollowerTest {
     cluster.restart("n3");
   }
 
-  private boolean isLevel() {
+  private boolean isCaughtUp() {
     return cluster.server("n1").log().size() - cluster.server("n3").log().size() <= 20;
   }
 

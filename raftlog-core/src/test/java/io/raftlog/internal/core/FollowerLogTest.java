@@ -21,7 +21,7 @@ final class FollowerLogTest {
         term, requestId, false, 0, prevIndex, at, atTerm, atFirst, false, false);
   }
 
-  private static void assertAnswers(LoneCore lone, AppendResponse... expected) {
+  private static void assertResponses(LoneCore lone, AppendResponse... expected) {
     lone.advance(1);
     assertThat(lone.sent(AppendResponse.class)).containsExactly(expected);
   }
@@ -35,10 +35,10 @@ final class FollowerLogTest {
     lone.receive("n2", lone.append(2, 1, 1, 1, 0, "2 2"));
     lone.advance(400);
     // The follower confirms the matching prefix immediately, so the leader can start pipelining.
-    assertAnswers(lone, success(2, 1, 1));
+    assertResponses(lone, success(2, 1, 1));
 
     lone.server().completeOneWrite();
-    assertAnswers(lone, success(2, 1, 3));
+    assertResponses(lone, success(2, 1, 3));
   }
 
   @Test
@@ -51,12 +51,12 @@ final class FollowerLogTest {
     assertThat(lone.sent()).isEmpty();
 
     lone.server().completeOneWrite();
-    assertAnswers(lone, success(2, 1, 1));
+    assertResponses(lone, success(2, 1, 1));
   }
 
   @Test
   @DisplayName("a slow disk must not look like a lost follower: heartbeats are answered at once")
-  void shouldAnswerHeartbeatAtOnceWhenDiskIsSlow() {
+  void shouldAnswerHeartbeatImmediatelyWhenDiskIsSlow() {
     LoneCore lone = LoneCore.voter(3, 2, "1");
     lone.disk().stall();
     lone.receive("n2", lone.append(2, 1, 1, 1, 0, "2 2"));
@@ -64,30 +64,30 @@ final class FollowerLogTest {
 
     lone.receive("n2", lone.append(2, 2, 3, 2, 0, ""));
 
-    assertAnswers(lone, success(2, 2, 1));
+    assertResponses(lone, success(2, 2, 1));
     lone.server().completeOneWrite();
-    assertAnswers(lone, success(2, 2, 3));
+    assertResponses(lone, success(2, 2, 3));
   }
 
   @Test
   @DisplayName("§5.3: a gap is rejected, with where the log ends")
-  void shouldRejectWhenEntryBeforeIsMissing() {
+  void shouldRejectWhenThePreviousEntryIsMissing() {
     LoneCore lone = LoneCore.voter(3, 4, "1 1 2 2");
 
     lone.receive("n2", lone.append(4, 7, 9, 4, 0, "4"));
 
-    assertAnswers(lone, rejection(4, 7, 9, 4, 2, 3));
+    assertResponses(lone, rejection(4, 7, 9, 4, 2, 3));
     assertThat(lone.server().terms()).isEqualTo("1 1 2 2");
   }
 
   @Test
   @DisplayName("§5.3: a conflict is rejected, with its term and where that begins")
-  void shouldRejectWhenEntryBeforeHasAnotherTerm() {
+  void shouldRejectWhenThePreviousEntryHasAnotherTerm() {
     LoneCore lone = LoneCore.voter(3, 4, "1 2 2 2");
 
     lone.receive("n2", lone.append(4, 7, 3, 3, 0, "4"));
 
-    assertAnswers(lone, rejection(4, 7, 3, 3, 2, 2));
+    assertResponses(lone, rejection(4, 7, 3, 3, 2, 2));
     assertThat(lone.server().terms()).isEqualTo("1 2 2 2");
   }
 
@@ -98,7 +98,7 @@ final class FollowerLogTest {
 
     lone.receive("n2", lone.append(4, 7, 3, 3, 0, "4"));
 
-    assertAnswers(lone, rejection(4, 7, 3, 0, 0, 1));
+    assertResponses(lone, rejection(4, 7, 3, 0, 0, 1));
   }
 
   @Test
@@ -110,7 +110,7 @@ final class FollowerLogTest {
 
     lone.receive("n2", lone.append(4, 2, 4, 3, 3, "4"));
 
-    assertAnswers(lone, rejection(4, 2, 4, 4, 1, 4));
+    assertResponses(lone, rejection(4, 2, 4, 4, 1, 4));
   }
 
   @Test
@@ -120,7 +120,7 @@ final class FollowerLogTest {
 
     lone.receive("n2", lone.append(4, 1, 2, 1, 0, "2 4"));
 
-    assertAnswers(lone, success(4, 1, 3), success(4, 1, 4));
+    assertResponses(lone, success(4, 1, 3), success(4, 1, 4));
     assertThat(lone.server().terms()).isEqualTo("1 1 2 4");
     assertThat(lone.disk().log()).isEqualTo(lone.server().log());
   }
@@ -130,11 +130,11 @@ final class FollowerLogTest {
   void shouldKeepEntriesWhenOldRequestArrivesLate() {
     LoneCore lone = LoneCore.voter(3, 2, "1");
     lone.receive("n2", lone.append(2, 2, 1, 1, 0, "2 2 2"));
-    assertAnswers(lone, success(2, 2, 1), success(2, 2, 4));
+    assertResponses(lone, success(2, 2, 1), success(2, 2, 4));
 
     lone.receive("n2", lone.append(2, 1, 1, 1, 0, "2"));
 
-    assertAnswers(lone, success(2, 2, 4));
+    assertResponses(lone, success(2, 2, 4));
     assertThat(lone.server().terms()).isEqualTo("1 2 2 2");
   }
 
@@ -145,7 +145,7 @@ final class FollowerLogTest {
 
     lone.receive("n2", lone.append(4, 1, 2, 1, 0, ""));
 
-    assertAnswers(lone, success(4, 1, 2));
+    assertResponses(lone, success(4, 1, 2));
   }
 
   @Test
@@ -185,7 +185,7 @@ final class FollowerLogTest {
 
   @Test
   @DisplayName("shipped elsewhere: an old leader's delayed append was accepted after a term change")
-  void shouldRefuseDelayedAppendOfAnOldLeader() {
+  void shouldRejectDelayedAppendOfAnOldLeader() {
     LoneCore lone = LoneCore.voter(3, 2, "1");
     lone.receive("n3", lone.append(3, 1, 1, 1, 0, "3"));
     lone.advance(1);
@@ -193,7 +193,7 @@ final class FollowerLogTest {
 
     lone.receive("n2", lone.append(2, 40, 1, 1, 2, "2 2"));
 
-    assertAnswers(lone, rejection(3, 0, 0, 0, 0, 0));
+    assertResponses(lone, rejection(3, 0, 0, 0, 0, 0));
     assertThat(lone.server().terms()).isEqualTo("1 3");
     assertThat(lone.core().commitIndex()).isZero();
   }
@@ -230,7 +230,7 @@ final class FollowerLogTest {
     assertThat(lone.sent(AppendResponse.class)).isEmpty();
 
     lone.server().completeOneWrite();
-    assertAnswers(lone, success(3, 1, 4));
+    assertResponses(lone, success(3, 1, 4));
     assertThat(lone.server().terms()).isEqualTo("1 2 3 3");
   }
 
@@ -250,7 +250,7 @@ final class FollowerLogTest {
     assertThat(lone.sent(AppendResponse.class)).containsExactly(success(3, 2, 1));
 
     lone.server().completeOneWrite();
-    assertAnswers(lone, success(3, 2, 3));
+    assertResponses(lone, success(3, 2, 3));
   }
 
   @Test
@@ -264,11 +264,11 @@ final class FollowerLogTest {
     lone.sent();
 
     lone.server().completeOneWrite();
-    assertAnswers(lone, success(2, 3, 2));
+    assertResponses(lone, success(2, 3, 2));
     lone.server().completeOneWrite();
     lone.server().completeOneWrite();
 
-    assertAnswers(lone, success(2, 3, 3), success(2, 3, 4));
+    assertResponses(lone, success(2, 3, 3), success(2, 3, 4));
   }
 
   @Test

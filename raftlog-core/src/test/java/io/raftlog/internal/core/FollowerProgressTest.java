@@ -54,7 +54,7 @@ final class FollowerProgressTest {
   }
 
   @Test
-  void shouldReplicateWhenTheLogsMeetInMemory() {
+  void shouldReplicateWhenTheMatchIndexIsInMemory() {
     progress.matched(200, PROBE, TAIL);
 
     assertThat(progress.mode()).isEqualTo(Mode.REPLICATE);
@@ -62,7 +62,7 @@ final class FollowerProgressTest {
   }
 
   @Test
-  void shouldKeepProbingWhenTheLogsMeetBeforeWhatIsInMemory() {
+  void shouldKeepProbingWhenTheMatchIndexIsOnlyOnDisk() {
     progress.probeFrom(50);
     probe(0);
 
@@ -103,7 +103,7 @@ final class FollowerProgressTest {
 
   @Test
   @DisplayName("a heartbeat that overtook the probe says nothing of where the probe begins")
-  void shouldKeepProbingWhenTheLogsAgreeOnlyUpToAnEarlierPlace() {
+  void shouldKeepProbingWhenTheLogsAgreeOnlyUpToAnEarlierIndex() {
     probe(0);
     progress.probeCarries(205, 400);
 
@@ -152,7 +152,7 @@ final class FollowerProgressTest {
   }
 
   @Test
-  void shouldNotWaitForAProbeForEver() {
+  void shouldNotWaitForAProbeForever() {
     probe(10);
 
     assertThat(progress.awaitsProbe(509, 500)).isTrue();
@@ -223,7 +223,7 @@ final class FollowerProgressTest {
   }
 
   @Test
-  void shouldKnowNothingOfAnotherIncarnation() {
+  void shouldResetProgressForANewIncarnation() {
     progress.matched(200, PROBE, TAIL);
     progress.ackedRequestId = 77;
     progress.measureCatchUp(100);

@@ -38,7 +38,7 @@ final class GoldenTraceTest {
   }
 
   @Test
-  void shouldRefusePreVoteWhileLeaderIsAlive() {
+  void shouldRejectPreVoteWhileLeaderIsAlive() {
     CoreCluster cluster = ledByN1("1", "1", "1");
     cluster.trace().start();
 

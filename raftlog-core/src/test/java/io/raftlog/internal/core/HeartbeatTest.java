@@ -69,7 +69,7 @@ final class HeartbeatTest {
 
   @Test
   @DisplayName("a read waits for the answers, also when the round's own requests were lost")
-  void shouldNotLetFollowersDeferWhatAReadWaitsFor() {
+  void shouldNotLetFollowersDeferHeartbeatsWhileAReadIsPending() {
     LoneCore lone = idleLeader();
 
     lone.server().read();
@@ -81,7 +81,7 @@ final class HeartbeatTest {
 
   @Test
   @DisplayName("an answer can be deferred if the heartbeat could, and everything is durable")
-  void shouldAnswerAsUrgentlyAsItWasAsked() {
+  void shouldDeferAResponseOnlyIfTheRequestIsDeferrableAndNoCallerWaits() {
     LoneCore lone = LoneCore.voter(3, 2, "1 2");
 
     lone.receive("n2", new AppendRequest(2, 1, 2, 2, 2, true, List.of()));

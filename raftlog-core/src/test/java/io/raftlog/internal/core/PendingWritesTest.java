@@ -58,7 +58,7 @@ final class PendingWritesTest {
   }
 
   @Test
-  void shouldRefuseCompletionOfAWriteThatWasNeverMade() {
+  void shouldRejectCompletionOfAWriteThatWasNeverMade() {
     writes.add(5);
 
     assertThatThrownBy(() -> writes.persisted(2)).isInstanceOf(InvariantViolation.class);
@@ -79,7 +79,7 @@ final class PendingWritesTest {
   }
 
   @Test
-  void shouldLowerWhatIsDurableWhenItIsTruncated() {
+  void shouldLowerTheDurableIndexOnTruncation() {
     writes.add(9);
     writes.persisted(1);
 
@@ -121,7 +121,7 @@ final class PendingWritesTest {
   }
 
   @Test
-  void shouldBoundWhatWaitsWhileTheDiskHangs() {
+  void shouldLimitHeldMessagesWhileTheDiskHangs() {
     writes.add(5);
     for (int i = 1; i <= PendingWrites.MAX_HELD + 3; i++) {
       writes.hold(1, send(i));

@@ -57,7 +57,7 @@ final class PreVoteTest {
 
   @Test
   @DisplayName("§9.6: a pre-vote needs an up-to-date log, as a vote does")
-  void shouldRefusePreVoteWhenCandidatesLogIsBehind() {
+  void shouldRejectPreVoteWhenCandidatesLogIsBehind() {
     LoneCore lone = LoneCore.voter(3, 2, "1 2");
 
     lone.receive("n2", request(3, 1, 1));
@@ -67,7 +67,7 @@ final class PreVoteTest {
 
   @Test
   @DisplayName("§9.6: a pre-vote for a term that has begun is refused")
-  void shouldRefusePreVoteWhenItsTermIsNotNewer() {
+  void shouldRejectPreVoteWhenItsTermIsNotNewer() {
     LoneCore lone = LoneCore.voter(3, 4, "1");
 
     lone.receive("n2", request(4, 9, 3));
@@ -77,7 +77,7 @@ final class PreVoteTest {
 
   @Test
   @DisplayName("§4.2.3: while the leader is heard of, no node gets a pre-vote")
-  void shouldRefusePreVoteWhenLeaderWasHeardOfLately() {
+  void shouldRejectPreVoteAfterRecentLeaderContact() {
     LoneCore lone = LoneCore.voter(3, 1, "1");
     lone.receive("n2", lone.append(2, 1, 1, 1, 0, "2"));
 
@@ -92,7 +92,7 @@ final class PreVoteTest {
 
   @Test
   @DisplayName("§4.2.3: while the leader is heard of, a request for votes is not even answered")
-  void shouldIgnoreVoteRequestWhenLeaderWasHeardOfLately() {
+  void shouldIgnoreVoteRequestAfterRecentLeaderContact() {
     LoneCore lone = LoneCore.voter(3, 1, "1");
     lone.receive("n2", lone.append(2, 1, 1, 1, 0, "2"));
     lone.advance(499);
@@ -107,7 +107,7 @@ final class PreVoteTest {
 
   @Test
   @DisplayName("§4.2.3: a leader helps no candidate to depose it")
-  void shouldRefuseWhenItLeads() {
+  void shouldRejectCandidatesWhileLeading() {
     LoneCore lone = LoneCore.leader(3, 2, "1");
     lone.sent();
 

@@ -56,7 +56,7 @@ final class RandomSchedule {
       cluster.run(random.percent(80) ? random.nextLong(150) : random.nextLong(1500));
       if (random.percent(20)) {
         // Heal occasionally, or the accumulated faults would leave no leader to test.
-        breathe();
+        healAndRun();
       }
       act();
       append();
@@ -98,14 +98,14 @@ final class RandomSchedule {
       case 20 -> running().forEach(Server::transferLeadership);
       case 21 -> current.jumpClock(CoreCluster.millis(random.nextLong(1500)));
       case 22 -> disconnect();
-      case 23, 24 -> usurp();
-      case 25 -> forget(id);
+      case 23, 24 -> partitionLeader();
+      case 25 -> lagWipeAndCrash(id);
       default -> choosePace();
     }
   }
 
   /** Heals the network, resumes the disks, restarts most stopped nodes, and runs for a while. */
-  private void breathe() {
+  private void healAndRun() {
     cluster.network().heal();
     cluster.ids().forEach(id -> restart(id.value()));
     running().forEach(s -> s.disk().resume());
@@ -168,7 +168,7 @@ final class RandomSchedule {
   }
 
   /** Partitions the leader and notifies its peers, so that two leaders may briefly coexist. */
-  private void usurp() {
+  private void partitionLeader() {
     Server old = cluster.leader();
     if (old != null) {
       cluster.isolate(old.id().value());
@@ -181,7 +181,7 @@ final class RandomSchedule {
   }
 
   /** Makes one node miss some entries, then wipes a random node and crashes the leader. */
-  private void forget(String lagging) {
+  private void lagWipeAndCrash(String lagging) {
     Server leader = cluster.leader();
     if (leader != null) {
       cluster.isolate(lagging);
@@ -239,11 +239,11 @@ final class RandomSchedule {
       }
     }
     List<Membership> memberships = cluster.checks().possibleMemberships();
-    running().forEach(s -> aboutToReadmit(s, memberships));
+    running().forEach(s -> addPendingReadmissions(s, memberships));
     for (NodeId other : cluster.ids()) {
       Server server = cluster.server(other.value());
-      inForce(server.log(), server.commitIndex(), memberships);
-      inForce(server.disk().log(), server.disk().commitIndex(), memberships);
+      addCurrentMemberships(server.log(), server.commitIndex(), memberships);
+      addCurrentMemberships(server.disk().log(), server.disk().commitIndex(), memberships);
     }
     return cluster.checks().committedMembership() != null
         && memberships.stream()
@@ -251,7 +251,7 @@ final class RandomSchedule {
   }
 
   /** Adds the memberships that a leader may be about to propose to readmit a follower. */
-  private static void aboutToReadmit(Server server, List<Membership> to) {
+  private static void addPendingReadmissions(Server server, List<Membership> to) {
     Membership membership = server.core().membership();
     if (membership != null && server.core().role() instanceof Leader leader) {
       for (FollowerProgress p : leader.tracker.followers()) {
@@ -263,7 +263,8 @@ final class RandomSchedule {
   }
 
   /** Adds the log's newest committed membership and all later memberships. */
-  private static void inForce(List<Entry> log, long commitIndex, List<Membership> to) {
+  private static void addCurrentMemberships(
+      List<Entry> log, long commitIndex, List<Membership> to) {
     for (int i = log.size() - 1; i >= 0; i--) {
       Membership membership = log.get(i).extent().membership();
       if (membership != null) {
@@ -292,7 +293,7 @@ final class RandomSchedule {
         server.start();
       }
     }
-    if (!cluster.runUntil(this::isWell, RECOVERY_MILLIS)) {
+    if (!cluster.runUntil(this::isHealthy, RECOVERY_MILLIS)) {
       throw new AssertionError("not well after " + RECOVERY_MILLIS + " ms: " + state());
     }
     cluster.run(2 * CoreCluster.ELECTION_TIMEOUT_MILLIS);
@@ -314,7 +315,7 @@ final class RandomSchedule {
   }
 
   /** Returns whether there is a leader, and every node votes and has committed all entries. */
-  private boolean isWell() {
+  private boolean isHealthy() {
     Server leader = cluster.leader();
     return leader != null
         && running().stream()

@@ -134,7 +134,7 @@ final class ReadIndexTest {
 
   @Test
   @DisplayName("shipped elsewhere: a deposed leader served reads")
-  void shouldFailReadsWhenLeaderIsCutOff() {
+  void shouldFailReadsWhenLeaderIsPartitioned() {
     CoreCluster cluster = CoreCluster.withLogs("1", "1", "1").start();
     Server old = cluster.awaitLeader();
     cluster.settle();

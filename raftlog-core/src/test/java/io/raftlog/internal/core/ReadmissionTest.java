@@ -118,7 +118,7 @@ final class ReadmissionTest {
     return cluster;
   }
 
-  private static Membership inForce(CoreCluster cluster) {
+  private static Membership currentMembership(CoreCluster cluster) {
     return Objects.requireNonNull(cluster.server("n1").core().membership());
   }
 
@@ -230,7 +230,7 @@ final class ReadmissionTest {
     fresh.disk().stall();
 
     cluster.run(5_000);
-    assertThat(inForce(cluster)).isEqualTo(cluster.firstMembership());
+    assertThat(currentMembership(cluster)).isEqualTo(cluster.firstMembership());
 
     fresh.disk().resume();
     awaitVote(cluster, fresh);
@@ -255,7 +255,7 @@ final class ReadmissionTest {
   void shouldReadmitAgainWhenItIsWipedAgain() {
     CoreCluster cluster = ledByN1();
     cluster.wipe("n3");
-    assertThat(cluster.runUntil(() -> inForce(cluster).isJoint(), 5_000)).isTrue();
+    assertThat(cluster.runUntil(() -> currentMembership(cluster).isJoint(), 5_000)).isTrue();
 
     Server third = cluster.wipe("n3");
 
@@ -289,8 +289,8 @@ final class ReadmissionTest {
   void shouldBeginAgainWhenReadmissionIsLostWithItsLeader() {
     CoreCluster cluster = ledByN1();
     Server fresh = cluster.wipe("n3");
-    cluster.network().drop(ReadmissionTest::saysJoint);
-    assertThat(cluster.runUntil(() -> inForce(cluster).isJoint(), 5_000)).isTrue();
+    cluster.network().drop(ReadmissionTest::carriesJointMembership);
+    assertThat(cluster.runUntil(() -> currentMembership(cluster).isJoint(), 5_000)).isTrue();
     cluster.crash("n1");
     cluster.network().heal();
     cluster.run(5_000);
@@ -332,7 +332,7 @@ final class ReadmissionTest {
     assertThat(cluster.server("n1").terms()).startsWith("1 2 3 3");
   }
 
-  private static boolean saysJoint(Envelope envelope) {
+  private static boolean carriesJointMembership(Envelope envelope) {
     return envelope.message() instanceof AppendRequest request
         && request.entries().stream()
             .map(Extent::membership)
@@ -375,7 +375,7 @@ final class ReadmissionTest {
     SETTLED;
 
     boolean isReached(CoreCluster cluster, Server fresh) {
-      Membership leaders = inForce(cluster);
+      Membership leaders = currentMembership(cluster);
       Membership others = cluster.server("n2").core().membership();
       return switch (this) {
         case STARTED -> true;
@@ -430,7 +430,7 @@ final class ReadmissionTest {
 
   @Test
   @DisplayName("an operator is told when an earlier disk is put back in")
-  void shouldSayThatStorageIsAnotherWhenEarlierDiskIsPutBack() {
+  void shouldReportAwaitingReadmissionWhenAnEarlierDiskIsRestored() {
     CoreCluster cluster = ledByN1();
     Server old = cluster.server("n3");
     Server fresh = cluster.wipe("n3");

@@ -17,7 +17,7 @@ final class SingleNodeTest {
 
   @Test
   @DisplayName("it forms its cluster and leads as soon as its disk allows")
-  void shouldLeadAtOnceWhenItIsAlone() {
+  void shouldLeadImmediatelyWhenItIsAlone() {
     CoreCluster cluster = CoreCluster.of(1).start();
     Server node = cluster.server("n1");
 
@@ -46,7 +46,7 @@ final class SingleNodeTest {
 
   @Test
   @DisplayName("it confirms itself for reads")
-  void shouldGrantReadAtOnceWhenItIsAlone() {
+  void shouldGrantReadImmediatelyWhenItIsAlone() {
     CoreCluster cluster = alone();
     Server node = cluster.server("n1");
 
@@ -94,7 +94,7 @@ final class SingleNodeTest {
 
   @Test
   @DisplayName("a wiped single node is a new cluster: no peer remembers the old one")
-  void shouldFormANewClusterWhenItIsWiped() {
+  void shouldBootstrapANewClusterWhenItIsWiped() {
     CoreCluster cluster = CoreCluster.of(1).start();
     cluster.run(10);
     HardState first = cluster.server("n1").core().hardState();

@@ -55,7 +55,7 @@ final class SlowDiskElectionTest {
 
   @ParameterizedTest
   @ValueSource(longs = {400, 600, 1_100, 3_000, 10_000})
-  void shouldFormAClusterHoweverSlowTheDisksAre(long diskMillis) {
+  void shouldBootstrapAClusterHoweverSlowTheDisksAre(long diskMillis) {
     for (int seed = 1; seed <= 10; seed++) {
       CoreCluster cluster = CoreCluster.of(3, seed);
       cluster.diskMillis(diskMillis, diskMillis + diskMillis / 5);

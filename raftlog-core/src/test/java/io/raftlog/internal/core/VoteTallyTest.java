@@ -59,7 +59,7 @@ final class VoteTallyTest {
   }
 
   @Test
-  void shouldLoseWhenAMajorityRefuses() {
+  void shouldLoseWhenAMajorityRejects() {
     Membership three = members("n1", "n2", "n3");
     refuse("n2");
     assertThat(tally.isLost(three)).isFalse();

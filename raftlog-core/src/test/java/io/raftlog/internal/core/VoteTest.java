@@ -49,7 +49,7 @@ final class VoteTest {
 
   @Test
   @DisplayName("§5.1: a request of an older term is refused, and learns the newer one")
-  void shouldRefuseVoteWhenTermIsOlder() {
+  void shouldRejectVoteWhenTermIsOlder() {
     LoneCore lone = LoneCore.voter(3, 4, "1 2");
 
     lone.receive("n2", request(3, 9, 3));
@@ -59,7 +59,7 @@ final class VoteTest {
 
   @Test
   @DisplayName("§5.2: at most one vote a term, first come first served")
-  void shouldRefuseSecondCandidateWhenItHasVoted() {
+  void shouldRejectSecondCandidateWhenItHasVoted() {
     LoneCore lone = LoneCore.voter(3, 1, "1");
 
     lone.receive("n2", request(2, 1, 1));
@@ -83,7 +83,7 @@ final class VoteTest {
 
   @Test
   @DisplayName("§5.1: a higher term is adopted even when its candidate is refused")
-  void shouldAdoptTermWhenCandidateIsRefusedForItsLog() {
+  void shouldAdoptTermWhenCandidateIsRejectedForItsLog() {
     LoneCore lone = LoneCore.voter(3, 1, "1 1");
 
     lone.receive("n2", request(7, 1, 1));
@@ -95,7 +95,7 @@ final class VoteTest {
 
   @Test
   @DisplayName("§5.2: a follower of the term's leader votes for no other node in it")
-  void shouldRefuseVoteWhenItFollowsALeaderOfThatTerm() {
+  void shouldRejectVoteWhenItFollowsALeaderOfThatTerm() {
     LoneCore lone = LoneCore.voter(3, 1, "1");
     lone.receive("n2", lone.append(2, 1, 1, 1, 0, "2"));
     lone.advance(600);
@@ -278,7 +278,7 @@ final class VoteTest {
 
   @Test
   @DisplayName("§5.2: an election that cannot be won any more is given up")
-  void shouldGiveUpWhenMajorityRefuses() {
+  void shouldGiveUpWhenMajorityRejects() {
     LoneCore lone = LoneCore.voter(5, 1, "1");
     lone.becomeCandidate();
 
@@ -306,7 +306,7 @@ final class VoteTest {
 
   @Test
   @DisplayName("two run under one id: only one of them gets the vote")
-  void shouldRefuseVoteWhenItVotedForAnotherIncarnationOfTheCandidate() {
+  void shouldRejectVoteWhenItVotedForAnotherIncarnationOfTheCandidate() {
     LoneCore lone = LoneCore.voter(3, 1, "1");
     lone.receive("n2", request(2, 1, 1));
     assertVote(lone, 2, true);

@@ -170,7 +170,7 @@ class ManyReadersTest {
   }
 
   @Test
-  void shouldServeCallersBesideBlockedReadersAndRefuseThemBeyondTheirOwnShare() {
+  void shouldGiveDirectReadsTheirOwnShareOfTheBudget() {
     var unused = blockedReaders();
 
     List<Reader> callers =

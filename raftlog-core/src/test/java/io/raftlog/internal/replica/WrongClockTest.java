@@ -45,8 +45,8 @@ class WrongClockTest {
   }
 
   /** Restarts the replica, after a graceful close or as after a crash. */
-  private void restart(boolean inOrder) {
-    if (inOrder) {
+  private void restart(boolean gracefully) {
+    if (gracefully) {
       replica.beginClose();
       for (int round = 0; !replica.isClosed() && round < 10_000; round++) {
         work();
@@ -107,7 +107,7 @@ class WrongClockTest {
 
   /** A host without a clock battery starts in 1970 until it has synchronized with NTP. */
   @Test
-  void shouldNotBelieveAClockThatWasNeverSet() {
+  void shouldIgnoreAClockThatWasNeverSet() {
     appendAt(NOON);
 
     assertThat(appendAt(MINUTE)).isEqualTo(NOON);
@@ -144,10 +144,10 @@ class WrongClockTest {
 
   @Test
   void shouldRememberAcrossRestartsWhereTimeWentBack() {
-    for (boolean inOrder : new boolean[] {true, false, true}) {
+    for (boolean gracefully : new boolean[] {true, false, true}) {
       appendAt(NOON + TEN_YEARS);
       appendAt(NOON + MINUTE * sequence);
-      restart(inOrder);
+      restart(gracefully);
     }
     appendAt(NOON + MINUTE * sequence);
 

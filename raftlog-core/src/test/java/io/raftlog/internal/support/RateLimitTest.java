@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RateLimitTest {
   @ParameterizedTest
   @ValueSource(longs = {0, -5, Long.MAX_VALUE - 5})
-  void shouldBeDueAtOnceAndThenOncePerInterval(long start) {
+  void shouldBeDueImmediatelyAndThenOncePerInterval(long start) {
     RateLimit limit = new RateLimit(10);
 
     assertThat(limit.isDue(start)).isTrue();

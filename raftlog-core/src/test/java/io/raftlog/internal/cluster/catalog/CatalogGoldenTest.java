@@ -109,7 +109,7 @@ class CatalogGoldenTest {
   }
 
   @Test
-  void shouldApplyTheGoldenCommandsForAChangeOfMembers() {
+  void shouldApplyTheGoldenCommandsForAMembershipChange() {
     List<RosterMember> changing =
         List.of(
             MEMBER_1.with(VOTER, NONE),

@@ -81,7 +81,7 @@ final class TermHistoryTest {
   }
 
   @Test
-  void shouldRefuseGapsAndFallingTerms() {
+  void shouldRejectGapsAndFallingTerms() {
     assertThatThrownBy(() -> history().append(7, 8, 8)).isInstanceOf(InvariantViolation.class);
     assertThatThrownBy(() -> history().append(6, 7, 7)).isInstanceOf(InvariantViolation.class);
   }

@@ -49,7 +49,7 @@ class CompressedEntryTest {
   }
 
   @Test
-  void shouldGiveTheSameBytesOrNoneForEveryLimit() {
+  void shouldCompressIdenticallyForEverySizeLimitThatFits() {
     for (int limit = 0; limit < plain.limit(); limit++) {
       ByteBuffer entry = CompressedEntry.tryCompress(header, plain, limit);
 
@@ -120,7 +120,7 @@ class CompressedEntryTest {
   }
 
   @Test
-  void shouldRefuseMoreThanTheLargestBatchEvenFromALongBlock() {
+  void shouldRejectMoreThanTheLargestBatchEvenFromALongBlock() {
     ByteBuffer entry = ByteBuffer.allocate(1 << 17);
     entry
         .putInt(UNCOMPRESSED_LENGTH, CompressedEntry.MAX_UNCOMPRESSED_BYTES + 1)

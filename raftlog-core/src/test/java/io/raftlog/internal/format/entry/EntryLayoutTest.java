@@ -55,7 +55,7 @@ class EntryLayoutTest {
   }
 
   @Test
-  void shouldSayWhichVersionItFound() {
+  void shouldReportAnUnsupportedFormatVersion() {
     // given
     ByteBuffer entry = SampleEntries.of(EntryKind.NO_OP).put(2, (byte) 3);
 

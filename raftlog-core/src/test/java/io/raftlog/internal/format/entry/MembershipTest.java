@@ -57,7 +57,7 @@ class MembershipTest {
 
   @ParameterizedTest
   @ValueSource(longs = {0, 1, Long.MAX_VALUE})
-  void shouldDecodeThePlanVersionAndRefuseAShortEncoding(long version) {
+  void shouldDecodeThePlanVersionAndRejectAShortEncoding(long version) {
     Membership joint = SampleEntries.jointMembership().withPlanVersion(version);
     for (Membership membership : List.of(joint, joint.settled())) {
       byte[] bytes = encode(membership);
@@ -100,7 +100,7 @@ class MembershipTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7})
-  void shouldMatchWhatAMajorityReached(int size) {
+  void shouldReturnTheHighestIndexThatAMajorityReached(int size) {
     for (int i = 0; i < 500; i++) {
       // given
       Map<Member, Long> reached = new HashMap<>();
@@ -117,7 +117,7 @@ class MembershipTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7})
-  void shouldMatchWhatAMajorityOfBothSetsReachedWhenJoint(int size) {
+  void shouldReturnTheHighestIndexThatBothJointMajoritiesReached(int size) {
     for (int i = 0; i < 500; i++) {
       // given
       Map<Member, Long> reached = new HashMap<>();
@@ -180,7 +180,7 @@ class MembershipTest {
   }
 
   @Test
-  void shouldRefuseNoVotersAndNoProducers() {
+  void shouldRejectNoVotersAndNoProducers() {
     assertThatThrownBy(() -> new Membership(List.of(), members(1), SETTINGS))
         .isInstanceOf(MalformedEntryException.class);
     assertThatThrownBy(() -> new LogSettings(0, 7))

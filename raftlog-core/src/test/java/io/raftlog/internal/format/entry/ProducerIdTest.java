@@ -59,7 +59,7 @@ class ProducerIdTest {
   }
 
   @Test
-  void shouldRefuseAnEmptyName() {
+  void shouldRejectAnEmptyName() {
     assertThatThrownBy(() -> ProducerId.of(""))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageEndingWith("has 0");

@@ -17,7 +17,7 @@ class RunCursorTest {
   private static final long SEED = 5;
 
   @Test
-  void shouldWalkOverWhatADraftWrote() {
+  void shouldIterateOverTheRunsAndRecordsOfAnEntry() {
     // given
     ByteBuffer entry = SampleEntries.of(EntryKind.RECORDS);
     RunCursor cursor = new RunCursor(entry);
@@ -45,7 +45,7 @@ class RunCursorTest {
   }
 
   @Test
-  void shouldRefuseARunWithoutRecords() {
+  void shouldRejectARunWithoutRecords() {
     // given
     ByteBuffer entry =
         SampleEntries.of(EntryKind.RECORDS)

@@ -58,7 +58,7 @@ class MalformedHeaderTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("malformedHeaders")
-  void shouldRefuse(String message, Consumer<Header.Builder> change) {
+  void shouldRejectAMalformedHeader(String message, Consumer<Header.Builder> change) {
     // given
     Header.Builder header =
         Header.newBuilder()
@@ -81,28 +81,28 @@ class MalformedHeaderTest {
   }
 
   @Test
-  void shouldRefuseWhenTheHeaderIsEmpty() {
+  void shouldRejectWhenTheHeaderIsEmpty() {
     assertThatThrownBy(() -> codec.decode(ByteBuffer.allocate(0)))
         .isInstanceOf(MalformedFrameException.class)
         .hasMessage("protocol_version is missing");
   }
 
   @Test
-  void shouldRefuseWhenTheHeaderIsTooLong() {
+  void shouldRejectWhenTheHeaderIsTooLong() {
     assertThatThrownBy(() -> codec.decode(ByteBuffer.allocate(Frame.MAX_HEADER_BYTES + 1)))
         .isInstanceOf(MalformedFrameException.class)
         .hasMessage("header has 65537 bytes, limit 65536");
   }
 
   @Test
-  void shouldRefuseWhenTheBytesAreNoProtobuf() {
+  void shouldRejectWhenTheBytesAreNoProtobuf() {
     assertThatThrownBy(() -> codec.decode(ByteBuffer.wrap(new byte[] {(byte) 0xff, 0x01})))
         .isInstanceOf(MalformedFrameException.class)
         .hasMessageStartingWith("not a header: ");
   }
 
   @Test
-  void shouldRefuseWhenGroupsAreNestedWithoutEnd() {
+  void shouldRejectWhenGroupsAreNestedWithoutEnd() {
     // given: the start tag of protobuf group 100, repeated without an end tag
     ByteBuffer header = ByteBuffer.allocate(60_000);
     while (header.hasRemaining()) {

@@ -90,7 +90,7 @@ class WireGoldenTest {
   }
 
   @Test
-  void shouldWriteAndReadTheGoldenBytesOfACeiling() {
+  void shouldWriteAndReadTheGoldenBytesOfAMaximumRetainedSize() {
     TrimState wanted = new TrimState(500, 3, new Retention(Duration.ofNanos(4), 5, 6, 7));
     RaftMessage request = new TrimRequest(7, wanted);
     assertGolden("wire/trim_request_ceiling", formed(request).with(request, 6));

@@ -12,7 +12,7 @@ class AttemptMarkerTest {
   private static final long NOW = 1_800_000_000_000L;
 
   @Test
-  void shouldKeepTheBitsOfAWait() {
+  void shouldKeepTheEncodingOfABackoff() {
     // A one-minute wait uses unit code 4, which is 256 ms. The due time is 7,031,250,235 units.
     long due = 7_031_250_235L & 0x7fff;
     long nonce = (0x9E3779L << 39) | (3L << 30) | (4L << 25) | (due << 10) | 77;

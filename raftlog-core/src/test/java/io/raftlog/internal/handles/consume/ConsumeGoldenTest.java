@@ -24,10 +24,10 @@ import org.junit.jupiter.api.Test;
  */
 class ConsumeGoldenTest {
   @Test
-  void shouldWriteAndReadTheGoldenBytesOfAReport() {
+  void shouldWriteAndReadTheGoldenBytesOfAHeartbeat() {
     NodeId from = new NodeId("n1");
     BitSet held = BitSet.valueOf(new long[] {0x205});
-    ConsumerHeartbeat report =
+    ConsumerHeartbeat heartbeat =
         new ConsumerHeartbeat(
             1,
             2,
@@ -50,10 +50,10 @@ class ConsumeGoldenTest {
 
     GoldenBytes.assertGolden(
         "note/consumers",
-        report.encode(),
+        heartbeat.encode(),
         "A new field goes into the protobuf extension, where released nodes ignore it.");
     assertThat(ConsumerHeartbeat.decode(from, ByteBuffer.wrap(GoldenBytes.read("note/consumers"))))
-        .isEqualTo(report);
+        .isEqualTo(heartbeat);
   }
 
   @Test
@@ -63,15 +63,15 @@ class ConsumeGoldenTest {
     ConsumerHeartbeat own = ConsumerHeartbeat.decode(from, ByteBuffer.wrap(golden));
     List<ConsumerHeartbeat.Entry> remoteConsumers =
         List.of(own.consumers().get(0).of(new NodeId("c7"), 3));
-    ConsumerHeartbeat report =
+    ConsumerHeartbeat heartbeat =
         new ConsumerHeartbeat(1, 2, own.echo(), remoteConsumers, own.assignments());
     byte[] behind = {0, 2, 'c', '7', 0, 0, 0, 0, 0, 0, 0, 3};
 
     ByteBuffer expected =
         ByteBuffer.allocate(golden.length + behind.length).put(golden).put(behind).flip();
 
-    assertThat(report.encode()).isEqualTo(expected);
-    assertThat(ConsumerHeartbeat.decode(from, expected)).isEqualTo(report);
+    assertThat(heartbeat.encode()).isEqualTo(expected);
+    assertThat(ConsumerHeartbeat.decode(from, expected)).isEqualTo(heartbeat);
   }
 
   @Test
@@ -118,7 +118,7 @@ class ConsumeGoldenTest {
   void shouldAppendTheExtensionAfterAllFieldsThatEarlierVersionsRead() {
     ConsumerHeartbeat plain = decode(extended(""));
     ConsumerDetails details = new ConsumerDetails(new ConsumerDetails.Outbox(300, 2, 7), true);
-    ConsumerHeartbeat report =
+    ConsumerHeartbeat heartbeat =
         new ConsumerHeartbeat(
             1,
             2,
@@ -127,9 +127,9 @@ class ConsumeGoldenTest {
             plain.assignments());
     String golden = "0a14" + "090500000000000000" + "120708ac0210021807" + "1801";
 
-    assertThat(report.encode()).isEqualTo(extended(golden));
-    assertThat(decode(extended(golden))).isEqualTo(report);
-    assertThat(decode(extended(golden + "7801"))).as("with an unknown field").isEqualTo(report);
+    assertThat(heartbeat.encode()).isEqualTo(extended(golden));
+    assertThat(decode(extended(golden))).isEqualTo(heartbeat);
+    assertThat(decode(extended(golden + "7801"))).as("with an unknown field").isEqualTo(heartbeat);
     assertThat(decode(extended(golden + "7801".repeat(128)))).as("oversized").isEqualTo(plain);
   }
 
@@ -155,12 +155,12 @@ class ConsumeGoldenTest {
   }
 
   @Test
-  void shouldKeepTheBitsOfAnAttemptNote() {
-    AttemptMarker note = new AttemptMarker(AttemptMarker.Kind.CALLING, 5);
+  void shouldKeepTheEncodingOfAnAttemptMarker() {
+    AttemptMarker marker = new AttemptMarker(AttemptMarker.Kind.CALLING, 5);
     long nonce = (0x9E3779L << 39) | (3L << 37) | (5L << 30) | 77;
 
-    assertThat(note.encode(0, (1L << 40) | 77, 0)).isEqualTo(nonce);
-    assertThat(AttemptMarker.decode(nonce, 0, 0)).isEqualTo(note);
+    assertThat(marker.encode(0, (1L << 40) | 77, 0)).isEqualTo(nonce);
+    assertThat(AttemptMarker.decode(nonce, 0, 0)).isEqualTo(marker);
     assertThat(AttemptMarker.decode(nonce, 1, 0)).isEqualTo(AttemptMarker.NONE);
   }
 }

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SliceAssignorTest {
-  private final SliceAssignor plan = new SliceAssignor();
+  private final SliceAssignor assignor = new SliceAssignor();
   private long nowNanos;
 
   private static GroupMember consumer(long id, int slices, int... held) {
@@ -23,58 +23,60 @@ class SliceAssignorTest {
   /**
    * Returns each consumer's assigned slices as text, for a group that is stored with four slices.
    */
-  private String grants(boolean knowsAll, GroupMember... live) {
+  private String assignments(boolean knowsAll, GroupMember... live) {
     SliceAssignor.Shares shares =
-        plan.assign(List.of(live), slices -> slices == 4, knowsAll, nowNanos);
+        assignor.assign(List.of(live), slices -> slices == 4, knowsAll, nowNanos);
     return Stream.of(live).map(each -> shares.of(each).toString()).collect(Collectors.joining(" "));
   }
 
   @Test
   void shouldMoveASliceOnlyAfterItWasConfirmedAndReleased() {
-    assertThat(grants(true, consumer(1, 4))).isEqualTo("{0, 1, 2, 3}");
-    assertThat(grants(true, consumer(1, 4), consumer(2, 4))).isEqualTo("{0, 1, 2, 3} {}");
-    assertThat(grants(true, consumer(1, 4, 0, 1, 2, 3), consumer(2, 4))).isEqualTo("{0, 1} {}");
-    assertThat(grants(true, consumer(1, 4, 0, 1, 3), consumer(2, 4))).isEqualTo("{0, 1} {2}");
-    assertThat(grants(true, consumer(1, 4, 0, 1), consumer(2, 4, 2))).isEqualTo("{0, 1} {2, 3}");
+    assertThat(assignments(true, consumer(1, 4))).isEqualTo("{0, 1, 2, 3}");
+    assertThat(assignments(true, consumer(1, 4), consumer(2, 4))).isEqualTo("{0, 1, 2, 3} {}");
+    assertThat(assignments(true, consumer(1, 4, 0, 1, 2, 3), consumer(2, 4)))
+        .isEqualTo("{0, 1} {}");
+    assertThat(assignments(true, consumer(1, 4, 0, 1, 3), consumer(2, 4))).isEqualTo("{0, 1} {2}");
+    assertThat(assignments(true, consumer(1, 4, 0, 1), consumer(2, 4, 2)))
+        .isEqualTo("{0, 1} {2, 3}");
   }
 
   @Test
   void shouldOnlyConfirmOwnersWhileALeaseMayBeUnknown() {
-    assertThat(grants(false, consumer(1, 4, 1), consumer(2, 4))).isEqualTo("{1} {}");
-    assertThat(grants(true, consumer(1, 4, 1), consumer(2, 4))).isEqualTo("{1, 2} {0, 3}");
+    assertThat(assignments(false, consumer(1, 4, 1), consumer(2, 4))).isEqualTo("{1} {}");
+    assertThat(assignments(true, consumer(1, 4, 1), consumer(2, 4))).isEqualTo("{1, 2} {0, 3}");
   }
 
   @Test
-  void shouldGiveNothingBackToAnOwnerWhoseLeaseHadEnded() {
-    assertThat(grants(true, consumer(2, 1))).isEqualTo("{0}");
-    assertThat(grants(true, consumer(1, 1, 0), consumer(2, 1, 0))).isEqualTo("{} {0}");
+  void shouldNotReturnSlicesToAnOwnerWhoseLeaseExpired() {
+    assertThat(assignments(true, consumer(2, 1))).isEqualTo("{0}");
+    assertThat(assignments(true, consumer(1, 1, 0), consumer(2, 1, 0))).isEqualTo("{} {0}");
   }
 
   @Test
   void shouldKeepTheStoredNumberOfSlicesUntilItsLastConsumerIsGone() {
-    assertThat(grants(true, consumer(1, 8), consumer(2, 4))).isEqualTo("{} {0, 1, 2, 3}");
+    assertThat(assignments(true, consumer(1, 8), consumer(2, 4))).isEqualTo("{} {0, 1, 2, 3}");
     GroupMember leaving = new GroupMember(2, "log", "g", 4, 1, false, consumer(2, 4, 3).held());
-    assertThat(grants(true, consumer(1, 2), leaving)).isEqualTo("{} {}");
-    assertThat(grants(true, consumer(1, 2))).isEqualTo("{0, 1}");
+    assertThat(assignments(true, consumer(1, 2), leaving)).isEqualTo("{} {}");
+    assertThat(assignments(true, consumer(1, 2))).isEqualTo("{0, 1}");
   }
 
   @Test
   void shouldLeaveSlicesWithAnUnfitConsumerOnlyIfNoneIsFit() {
-    assertThat(grants(true, consumer(1, 1, 0).unfit())).isEqualTo("{0}");
-    assertThat(grants(true, consumer(1, 1, 0).unfit(), consumer(2, 1))).isEqualTo("{} {}");
-    assertThat(grants(true, consumer(1, 1).unfit(), consumer(2, 1))).isEqualTo("{} {0}");
+    assertThat(assignments(true, consumer(1, 1, 0).unfit())).isEqualTo("{0}");
+    assertThat(assignments(true, consumer(1, 1, 0).unfit(), consumer(2, 1))).isEqualTo("{} {}");
+    assertThat(assignments(true, consumer(1, 1).unfit(), consumer(2, 1))).isEqualTo("{} {0}");
   }
 
   @Test
   void shouldGiveACrashedConsumersSlicesToAnOlderConsumerFirst() {
-    grants(true, consumer(1, 2, 0, 1));
+    assignments(true, consumer(1, 2, 0, 1));
     nowNanos++;
-    grants(true, consumer(1, 2, 0, 1), consumer(2, 2));
+    assignments(true, consumer(1, 2, 0, 1), consumer(2, 2));
     nowNanos++;
 
-    assertThat(grants(true, consumer(1, 2, 0), consumer(3, 2))).isEqualTo("{0, 1} {}");
-    assertThat(grants(true, consumer(1, 2, 0, 1), consumer(3, 2))).isEqualTo("{0, 1} {}");
+    assertThat(assignments(true, consumer(1, 2, 0), consumer(3, 2))).isEqualTo("{0, 1} {}");
+    assertThat(assignments(true, consumer(1, 2, 0, 1), consumer(3, 2))).isEqualTo("{0, 1} {}");
     nowNanos += TimeUnit.SECONDS.toNanos(5);
-    assertThat(grants(true, consumer(1, 2, 0, 1), consumer(3, 2))).isEqualTo("{0} {}");
+    assertThat(assignments(true, consumer(1, 2, 0, 1), consumer(3, 2))).isEqualTo("{0} {}");
   }
 }

@@ -11,7 +11,7 @@ class SuspectCallsTest {
   private final SuspectCalls calls = new SuspectCalls();
 
   @Test
-  void shouldRunARecordThatWasInACrashAlone() {
+  void shouldHandleASuspectRecordInIsolation() {
     assertThat(calls.tryBegin("ordinary", false, 0)).isTrue();
     assertThat(calls.tryBegin("crashed", true, 0)).isFalse();
     assertThat(calls.mustYield(0)).isTrue();

@@ -44,7 +44,7 @@ class SuspectRecordsTest {
   }
 
   @Test
-  void shouldGiveASlowHandlerSmallBatchesThatTheNextOwnerWouldExamine() {
+  void shouldGiveASlowHandlerSmallBatchesAfterThePreviousOwnerCrashed() {
     // given
     log.append("p", 0, Collections.nCopies(RECORDS, new byte[1])).join();
     ConsumeOptions options = ConsumeOptions.DEFAULT.withStart(StartAt.earliest());

@@ -98,7 +98,7 @@ class LogSubscriptionTest {
   }
 
   @Test
-  void shouldReadNoMoreAtOnceThanItMayHold() {
+  void shouldLimitEachReadToTheBufferSize() {
     // given
     FakeSource source = new FakeSource(0, 95);
     Recorder slow =
@@ -149,7 +149,7 @@ class LogSubscriptionTest {
   }
 
   @Test
-  void shouldRefuseARequestThatIsNotPositive() {
+  void shouldRejectARequestThatIsNotPositive() {
     FakeSource source = new FakeSource(0, 10);
     subscribe(source);
     request(0);
@@ -163,7 +163,7 @@ class LogSubscriptionTest {
   }
 
   @Test
-  void shouldRefuseASubscriberThatIsNull() {
+  void shouldRejectASubscriberThatIsNull() {
     LogPublisher publisher = publisher(new FakeSource(0, 1), SubscribeOptions.DEFAULT);
     assertThatThrownBy(() -> publisher.subscribe(null)).isInstanceOf(NullPointerException.class);
   }
@@ -298,7 +298,7 @@ class LogSubscriptionTest {
   }
 
   @Test
-  void shouldAskALeaderBeforeItSaysThatTheStartIsBeyondTheEnd() {
+  void shouldCheckWithTheLeaderBeforeReportingAnOffsetOutOfRange() {
     // given
     FakeSource source = new FakeSource(9, 20);
     OffsetOutOfRangeException beyond = new OffsetOutOfRangeException(9, 0, 5);
@@ -348,7 +348,7 @@ class LogSubscriptionTest {
   }
 
   @Test
-  void shouldCleanUpWhenCancelledDuringAPause() {
+  void shouldCleanUpWhenCancelledDuringABackoff() {
     FakeSource source = new FakeSource(0, 5);
     subscribe(source);
     source.failures.add(new BackpressureException("test"));
@@ -360,7 +360,7 @@ class LogSubscriptionTest {
   }
 
   @Test
-  void shouldFailWhenRecordsWereTrimmedUnlessToldOtherwise() {
+  void shouldFailByDefaultWhenRecordsWereTrimmed() {
     FakeSource source = new FakeSource(3, 20);
     source.retained = 7;
     subscribe(source);

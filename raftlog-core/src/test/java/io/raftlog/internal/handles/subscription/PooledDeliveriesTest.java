@@ -127,7 +127,7 @@ class PooledDeliveriesTest {
 
   /** Regression: on JDK 17, idle threads spun forever in about one of ten newly started pools. */
   @Test
-  void shouldUseNoProcessorWhileIdle() {
+  void shouldUseNoCpuWhileIdle() {
     // given
     List<PooledDeliveries> pools = new ArrayList<>();
     Set<Thread> threads = ConcurrentHashMap.newKeySet();
@@ -159,7 +159,7 @@ class PooledDeliveriesTest {
   }
 
   @Test
-  void shouldRunWhatWaitsWhenShutDownAndLaterTasksOnTheCallersThread() {
+  void shouldRunQueuedTasksAfterShutdownAndLaterTasksOnTheCallersThread() {
     // given
     for (int i = 0; i < MAX + 2; i++) {
       deliveries.execute(this::block);

@@ -17,7 +17,7 @@ class UnreadCacheTest {
   private TailCache cache = new TailCache(32 << 20, MemoryBudget.unlimited().newest(), 1);
 
   @Test
-  void shouldShrinkAfterTwoTurnsWithoutAMiss() {
+  void shouldShrinkAfterTwiceItsCapacityIsAppendedWithoutAMiss() {
     assertThat(keptAfter(63, 0)).isEqualTo(32);
     assertThat(keptAfter(1, 0)).isEqualTo(2);
   }

@@ -31,7 +31,7 @@ class HeapSharesTest {
   }
 
   @Test
-  void shouldAddWhatOptionsAskForBeyondTheDefault() {
+  void shouldGrowTheShareWhenOptionsExceedTheDefault() {
     long asked = LogOptions.DEFAULT_MAX_IN_FLIGHT_BYTES + 100 * MIB;
     LogOptions options = LogOptions.builder().maxInFlightBytes(asked).build();
 

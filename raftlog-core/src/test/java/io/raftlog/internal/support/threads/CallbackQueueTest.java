@@ -69,7 +69,7 @@ class CallbackQueueTest {
   }
 
   @Test
-  void shouldLetTheOthersPassInOrderWhenACallbackWaitsForOneOfThem() {
+  void shouldRunLaterCallbacksInOrderWhenACallbackBlocksOnThem() {
     // given: the first callback waits for the last, which is queued in a later batch
     List<Runnable> tasks = new ArrayList<>();
     tasks.add(this::join);
@@ -181,7 +181,7 @@ class CallbackQueueTest {
   }
 
   @Test
-  void shouldNotReorderCallbacksWhenNoneIsBlocked() {
+  void shouldNotReplaceABlockedThreadUntilAnotherCallbackIsQueued() {
     // given
     callbacks.execute(this::join);
     pass(100 * CallbackQueue.MAX_BLOCK_NANOS);

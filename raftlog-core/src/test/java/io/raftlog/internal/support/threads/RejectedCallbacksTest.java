@@ -18,7 +18,7 @@ class RejectedCallbacksTest {
 
   /** Regression: a task ran twice if the executor both queued it and threw an exception. */
   @Test
-  void shouldRunOnceWhatAnExecutorKeepsAndThrowsFor() {
+  void shouldRunATaskOnceIfTheExecutorQueuesItAndThrows() {
     // given
     List<Runnable> kept = new ArrayList<>();
     SharedCallbacks callbacks =
@@ -38,7 +38,7 @@ class RejectedCallbacksTest {
 
   /** Regression: on a small host, 1,500 blocked callbacks each got their own thread. */
   @Test
-  void shouldNotStartAThreadForEachTaskThatIsRefused() {
+  void shouldNotStartAThreadForEachTaskThatIsRejected() {
     // given
     CountDownLatch gate = new CountDownLatch(1);
     Set<Thread> threads = ConcurrentHashMap.newKeySet();

@@ -61,7 +61,7 @@ class SharedCallbacksTest {
   }
 
   @Test
-  void shouldRunEverythingOnceThoughTheExecutorRefuses() {
+  void shouldRunEverythingOnceEvenIfTheExecutorRejects() {
     AtomicInteger done = new AtomicInteger();
     SharedCallbacks callbacks =
         on(
@@ -75,7 +75,7 @@ class SharedCallbacksTest {
 
   /** Regression: the callbacks stayed queued, were submitted again, and released capacity twice. */
   @Test
-  void shouldRunEverythingOnceThoughThereIsNoMemoryToHandItOver() {
+  void shouldRunEverythingOnceEvenIfThereIsNoMemoryToHandItOver() {
     // given
     AtomicInteger tries = new AtomicInteger();
     SharedCallbacks callbacks =
@@ -97,7 +97,7 @@ class SharedCallbacksTest {
    * Regression: each call added an executor task that lived for as long as any callback was queued.
    */
   @Test
-  void shouldGiveTheExecutorNoMoreTurnsThanThereAreTasks() {
+  void shouldSubmitNoMoreExecutorTasksThanThereAreCallbacks() {
     // given: a permanent backlog of callbacks
     int backlog = 10;
     Queue<Runnable> given = new ArrayDeque<>();
@@ -132,7 +132,7 @@ class SharedCallbacksTest {
   }
 
   @Test
-  void shouldRunWhatAnExecutorDroppedThatWasShutDown() {
+  void shouldRunCallbacksThatAShutDownExecutorDropped() {
     // given: the executor has accepted callbacks, but will never run them
     AtomicBoolean shutDown = new AtomicBoolean();
     SharedCallbacks callbacks =
