@@ -49,7 +49,7 @@ final class CheckQuorumTest {
   }
 
   @Test
-  @DisplayName("design: so a leader that is heard but hears nothing is replaced")
+  @DisplayName("a leader that can send but not receive is replaced")
   void shouldElectAnotherWhenLeaderHearsNothing() {
     CoreCluster cluster = ledByN1(3);
     cluster.allServers().forEach(Server::freeTimer);
@@ -91,7 +91,7 @@ final class CheckQuorumTest {
   }
 
   @Test
-  @DisplayName("the majority must answer at one time, not each now and then")
+  @DisplayName("the leader stays while its followers are partitioned in turn")
   void shouldKeepLeadingWhenFollowersTakeTurns() {
     CoreCluster cluster = ledByN1(3);
 
@@ -121,7 +121,7 @@ final class CheckQuorumTest {
   }
 
   @Test
-  @DisplayName("rejections are answers too")
+  @DisplayName("a rejection counts as contact with the follower")
   void shouldKeepLeadingWhenFollowerRejects() {
     LoneCore lone = LoneCore.leader(3, 2, "1 1 1 1");
 

@@ -71,7 +71,7 @@ final class CommitTest {
   }
 
   @Test
-  @DisplayName("shipped elsewhere: entries of old terms stayed uncommitted until the next write")
+  @DisplayName("bug seen elsewhere: entries of old terms stayed uncommitted until the next write")
   void shouldCommitEntriesOfOldTermsWithoutANewWrite() {
     CoreCluster cluster = CoreCluster.withLogs("1 2 2 2", "1 2 2", "1").start();
 

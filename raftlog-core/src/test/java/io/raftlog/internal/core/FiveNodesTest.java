@@ -16,7 +16,7 @@ final class FiveNodesTest {
   }
 
   @Test
-  @DisplayName("two failures are survived")
+  @DisplayName("five nodes survive two failures")
   void shouldCommitWhenTwoOfFiveAreDown() {
     CoreCluster cluster = five();
     for (int i = 0; i < 2; i++) {
@@ -29,7 +29,7 @@ final class FiveNodesTest {
   }
 
   @Test
-  @DisplayName("three failures are not, and nothing is committed")
+  @DisplayName("five nodes commit nothing after three failures")
   void shouldNotCommitWhenThreeOfFiveAreDown() {
     CoreCluster cluster = five();
     Server leader = cluster.awaitLeader();
@@ -46,7 +46,7 @@ final class FiveNodesTest {
   }
 
   @Test
-  @DisplayName("the larger side of a partition goes on, the smaller follows afterwards")
+  @DisplayName("the majority side of a partition continues, and the minority catches up later")
   void shouldCommitOnTheLargerSideOfAPartition() {
     CoreCluster cluster = five();
     Server old = cluster.awaitLeader();
@@ -71,7 +71,7 @@ final class FiveNodesTest {
   }
 
   @Test
-  @DisplayName("a log of four survives one failure, of two none")
+  @DisplayName("four nodes survive one failure, and two nodes survive none")
   void shouldNeedMoreThanHalf() {
     CoreCluster four = CoreCluster.of(4).start();
     four.settle();
@@ -91,7 +91,7 @@ final class FiveNodesTest {
   }
 
   @Test
-  @DisplayName("§5.2: elections of five, each a candidate at the same time, end")
+  @DisplayName("§5.2: five simultaneous candidates eventually elect a leader")
   void shouldElectALeaderWhenAllCampaignSimultaneously() {
     for (int seed = 1; seed <= 20; seed++) {
       CoreCluster cluster = CoreCluster.withLogs(seed, "1", "1", "1", "1", "1").start();

@@ -92,7 +92,7 @@ final class FollowerLogTest {
   }
 
   @Test
-  @DisplayName("§5.3: an empty log has a place to begin too")
+  @DisplayName("§5.3: an empty log rejects a gap, and points to index 1")
   void shouldRejectWhenLogIsEmpty() {
     LoneCore lone = LoneCore.unformed(3);
 
@@ -114,7 +114,7 @@ final class FollowerLogTest {
   }
 
   @Test
-  @DisplayName("§5.3: what conflicts goes, and everything after it")
+  @DisplayName("§5.3: the first conflicting entry and all later entries are truncated")
   void shouldTruncateFromTheFirstConflict() {
     LoneCore lone = LoneCore.voter(3, 4, "1 1 2 2 2");
 
@@ -126,7 +126,7 @@ final class FollowerLogTest {
   }
 
   @Test
-  @DisplayName("shipped elsewhere: everything after prev was deleted, without a conflict")
+  @DisplayName("bug seen elsewhere: everything after prev was deleted, without a conflict")
   void shouldKeepEntriesWhenOldRequestArrivesLate() {
     LoneCore lone = LoneCore.voter(3, 2, "1");
     lone.receive("n2", lone.append(2, 2, 1, 1, 0, "2 2 2"));
@@ -139,7 +139,7 @@ final class FollowerLogTest {
   }
 
   @Test
-  @DisplayName("shipped elsewhere: a heartbeat's success vouched for more than it had verified")
+  @DisplayName("bug seen elsewhere: a heartbeat's success vouched for more than it had verified")
   void shouldAcknowledgeOnlyWhatTheHeartbeatHasVerified() {
     LoneCore lone = LoneCore.voter(3, 4, "1 1 2 2");
 
@@ -150,7 +150,7 @@ final class FollowerLogTest {
 
   @Test
   @DisplayName(
-      "shipped elsewhere: the follower committed to leader's commit, not to verified index")
+      "bug seen elsewhere: the follower committed to leader's commit, not to verified index")
   void shouldCommitOnlyWhatTheMessageHasVerified() {
     LoneCore lone = LoneCore.voter(3, 4, "1 1 2 2");
 
@@ -184,7 +184,8 @@ final class FollowerLogTest {
   }
 
   @Test
-  @DisplayName("shipped elsewhere: an old leader's delayed append was accepted after a term change")
+  @DisplayName(
+      "bug seen elsewhere: an old leader's delayed append was accepted after a term change")
   void shouldRejectDelayedAppendOfAnOldLeader() {
     LoneCore lone = LoneCore.voter(3, 2, "1");
     lone.receive("n3", lone.append(3, 1, 1, 1, 0, "3"));
@@ -199,7 +200,7 @@ final class FollowerLogTest {
   }
 
   @Test
-  @DisplayName("shipped elsewhere: a log was truncated below its commit index")
+  @DisplayName("bug seen elsewhere: a log was truncated below its commit index")
   void shouldStopWhenLeaderWouldReplaceCommittedEntries() {
     LoneCore lone = LoneCore.voter(3, 2, "1");
     lone.receive("n2", lone.append(2, 1, 1, 1, 3, "2 2"));
@@ -214,7 +215,7 @@ final class FollowerLogTest {
   }
 
   @Test
-  @DisplayName("shipped elsewhere: completion of an overwritten append counted (ABA)")
+  @DisplayName("bug seen elsewhere: completion of an overwritten append counted (ABA)")
   void shouldNotAcknowledgeEntriesThatWereReplacedWhileBeingWritten() {
     LoneCore lone = LoneCore.voter(3, 2, "1");
     lone.disk().stall();
@@ -272,7 +273,7 @@ final class FollowerLogTest {
   }
 
   @Test
-  @DisplayName("a leader learns with the answer that a call waits for commits here")
+  @DisplayName("a response tells the leader that a caller is waiting for a commit")
   void shouldReportWaitingCallersInItsResponse() {
     LoneCore lone = LoneCore.voter(3, 2, "1");
     lone.server().tell(c -> c.wantCommit(true));
@@ -284,7 +285,7 @@ final class FollowerLogTest {
   }
 
   @Test
-  @DisplayName("who waits from now on does not wait for a heartbeat: the leader is told once more")
+  @DisplayName("a follower notifies the leader as soon as a caller waits for a commit")
   void shouldAcknowledgeAgainWhenACallerStartsWaitingForACommit() {
     LoneCore lone = LoneCore.voter(3, 2, "1");
     lone.receive("n2", lone.append(2, 1, 1, 1, 0, "2"));

@@ -74,8 +74,7 @@ final class FollowerProgressTest {
   }
 
   @Test
-  @DisplayName(
-      "that the logs agree before the probe's entries does not mean that they have arrived")
+  @DisplayName("a match before the probe's entries does not acknowledge the probe")
   void shouldWaitForTheProbesEntriesWhenOnlyTheEntryBeforeIsAcknowledged() {
     progress.probeFrom(50);
     probe(0);
@@ -88,7 +87,7 @@ final class FollowerProgressTest {
   }
 
   @Test
-  @DisplayName("what was pipelined before the probe does not tell that the probe has arrived")
+  @DisplayName("responses to earlier pipelined requests do not acknowledge the probe")
   void shouldWaitForTheProbesEntriesWhenRequestsFromBeforeAreAnswered() {
     progress.probeFrom(50);
     probe(0);
@@ -241,7 +240,7 @@ final class FollowerProgressTest {
   }
 
   @Test
-  @DisplayName("caught up: it has within a heartbeat what was committed at the last one")
+  @DisplayName("a follower is caught up if it has what was committed at the last heartbeat")
   void shouldBeCaughtUpWhenItKeepsPaceWithCommits() {
     progress.measureCatchUp(300);
     assertThat(progress.isCaughtUp()).isFalse();

@@ -76,7 +76,7 @@ final class PreVoteTest {
   }
 
   @Test
-  @DisplayName("§4.2.3: while the leader is heard of, no node gets a pre-vote")
+  @DisplayName("§4.2.3: no pre-vote is granted after recent leader contact")
   void shouldRejectPreVoteAfterRecentLeaderContact() {
     LoneCore lone = LoneCore.voter(3, 1, "1");
     lone.receive("n2", lone.append(2, 1, 1, 1, 0, "2"));
@@ -91,7 +91,7 @@ final class PreVoteTest {
   }
 
   @Test
-  @DisplayName("§4.2.3: while the leader is heard of, a request for votes is not even answered")
+  @DisplayName("§4.2.3: vote requests are ignored after recent leader contact")
   void shouldIgnoreVoteRequestAfterRecentLeaderContact() {
     LoneCore lone = LoneCore.voter(3, 1, "1");
     lone.receive("n2", lone.append(2, 1, 1, 1, 0, "2"));
@@ -119,7 +119,7 @@ final class PreVoteTest {
   }
 
   @Test
-  @DisplayName("§9.6: it stands only when a majority would vote for it")
+  @DisplayName("§9.6: a node campaigns only after a majority grants its pre-vote")
   void shouldCampaignOnlyWhenMajorityWouldVote() {
     LoneCore lone = LoneCore.voter(5, 1, "1");
     lone.server().expireTimer();
@@ -159,7 +159,7 @@ final class PreVoteTest {
   }
 
   @Test
-  @DisplayName("shipped elsewhere: pre-votes stuck when a node with a short log is terms ahead")
+  @DisplayName("bug seen elsewhere: pre-votes stuck when a node with a short log is terms ahead")
   void shouldElectWhenNodeWithShorterLogIsInALaterTerm() {
     CoreCluster cluster = CoreCluster.withLogs("1 1", "1 1", "1");
     cluster.preset("n3", 50, "1");
@@ -172,7 +172,7 @@ final class PreVoteTest {
   }
 
   @Test
-  @DisplayName("shipped elsewhere: an isolated node with a higher term caused endless elections")
+  @DisplayName("bug seen elsewhere: an isolated node with a higher term caused endless elections")
   void shouldKeepLeaderWhenIsolatedNodeReturns() {
     CoreCluster cluster = CoreCluster.withLogs("1", "1", "1").start();
     Server leader = cluster.awaitLeader();
@@ -210,7 +210,7 @@ final class PreVoteTest {
   }
 
   @Test
-  @DisplayName("a lost connection to the leader is a reason to ask soon")
+  @DisplayName("a lost connection to the leader triggers an early election")
   void shouldElectSoonWhenConnectionsToLeaderAreLost() {
     CoreCluster cluster = CoreCluster.withLogs("1", "1", "1").start();
     Server leader = cluster.awaitLeader();
@@ -223,7 +223,7 @@ final class PreVoteTest {
   }
 
   @Test
-  @DisplayName("those who have lost the leader take turns, so that they do not split the vote")
+  @DisplayName("disconnected followers campaign in turn, to avoid a split vote")
   void shouldElectAtTheFirstAttemptWhenConnectionsToLeaderAreLost() {
     for (int seed = 1; seed <= 200; seed++) {
       CoreCluster cluster = CoreCluster.of(3, seed).start();

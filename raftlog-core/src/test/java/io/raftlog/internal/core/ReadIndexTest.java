@@ -21,7 +21,7 @@ final class ReadIndexTest {
   }
 
   @Test
-  @DisplayName("the answer to a request of an earlier term, as leader of which it was sent")
+  @DisplayName("a response to a request from an earlier term does not confirm a read")
   void shouldNotConfirmReadByAnAnswerToARequestOfAnEarlierTerm() {
     // n1 led term 2 and sent many requests; now it leads term 4. The last of the old requests
     // reaches n2 only now, which refuses it in term 4.
@@ -103,7 +103,7 @@ final class ReadIndexTest {
   }
 
   @Test
-  @DisplayName("shipped elsewhere: a new leader served reads before committing in its term (§6.4)")
+  @DisplayName("bug seen elsewhere: a new leader served reads before committing in its term (§6.4)")
   void shouldNotServeReadBeforeAnEntryOfItsTermIsCommitted() {
     LoneCore lone = LoneCore.leader(3, 5, "1 2 3");
     lone.server().read();
@@ -120,7 +120,7 @@ final class ReadIndexTest {
   }
 
   @Test
-  @DisplayName("shipped elsewhere: reads returned uncommitted entries")
+  @DisplayName("bug seen elsewhere: reads returned uncommitted entries")
   void shouldReadNoFurtherThanWhatIsCommitted() {
     LoneCore lone = settledLeader();
     lone.server().append(100);
@@ -133,7 +133,7 @@ final class ReadIndexTest {
   }
 
   @Test
-  @DisplayName("shipped elsewhere: a deposed leader served reads")
+  @DisplayName("bug seen elsewhere: a deposed leader served reads")
   void shouldFailReadsWhenLeaderIsPartitioned() {
     CoreCluster cluster = CoreCluster.withLogs("1", "1", "1").start();
     Server old = cluster.awaitLeader();
@@ -150,7 +150,7 @@ final class ReadIndexTest {
   }
 
   @Test
-  @DisplayName("shipped elsewhere: reads hung across a leader change")
+  @DisplayName("bug seen elsewhere: reads hung across a leader change")
   void shouldFailWaitingReadsWhenLeaderStepsDown() {
     LoneCore lone = settledLeader();
     lone.server().read();
@@ -165,7 +165,7 @@ final class ReadIndexTest {
   }
 
   @Test
-  @DisplayName("who does not lead says so at once")
+  @DisplayName("a non-leader fails a read immediately")
   void shouldFailReadWhenItDoesNotLead() {
     LoneCore lone = LoneCore.voter(3, 2, "1");
 

@@ -50,7 +50,7 @@ final class ReadmissionTest {
   }
 
   @Test
-  @DisplayName("a node that may not stand hears nothing of its leader any more, and says so")
+  @DisplayName("a node that awaits readmission stops reporting a silent leader")
   void shouldForgetASilentLeaderWhileItAwaitsReadmission() {
     CoreCluster cluster = ledByN1();
     cluster.crash("n2"); // prevents readmission, which needs a majority
@@ -127,7 +127,7 @@ final class ReadmissionTest {
   }
 
   @Test
-  @DisplayName("it is told, catches up, is re-admitted by an entry of the others, and votes")
+  @DisplayName("a wiped node catches up, is readmitted, and votes again")
   void shouldVoteAgainWhenItHasCaughtUp() {
     CoreCluster cluster = ledByN1();
 
@@ -172,7 +172,7 @@ final class ReadmissionTest {
   }
 
   @Test
-  @DisplayName("shipped elsewhere: an empty disk voted under an old id")
+  @DisplayName("bug seen elsewhere: an empty disk voted under an old id")
   void shouldNotLetEmptyDiskVote() {
     CoreCluster cluster = ledByN1();
     // n2 misses entries that n1 and n3 commit. They would be lost if the wiped n3 voted for n2.
@@ -192,7 +192,7 @@ final class ReadmissionTest {
   }
 
   @Test
-  @DisplayName("until it votes, it does not count for commit")
+  @DisplayName("a wiped node does not count toward commits until it is readmitted")
   void shouldNotCountEmptyDiskForCommit() {
     CoreCluster cluster = ledByN1();
     cluster.crash("n2");
@@ -206,7 +206,7 @@ final class ReadmissionTest {
   }
 
   @Test
-  @DisplayName("it cannot be re-admitted by less than a majority of the others")
+  @DisplayName("readmission needs a majority of the old voters")
   void shouldNotReadmitWithoutAMajorityOfTheOldVoters() {
     CoreCluster cluster = ledByN1();
     cluster.crash("n2");
@@ -222,7 +222,7 @@ final class ReadmissionTest {
   }
 
   @Test
-  @DisplayName("§4.2.1: it is not re-admitted before it has caught up")
+  @DisplayName("§4.2.1: a wiped node is not readmitted before it has caught up")
   void shouldNotReadmitBeforeItHasCaughtUp() {
     CoreCluster cluster = ledByN1();
     Server fresh = cluster.replace("n3");
@@ -340,7 +340,7 @@ final class ReadmissionTest {
   }
 
   @Test
-  @DisplayName("as long as a voter is heard of, no other incarnation takes its place")
+  @DisplayName("a voter that still responds is not replaced by another incarnation")
   void shouldKeepVoterWhenAnotherAnswersUnderItsName() {
     LoneCore lone = LoneCore.leader(3, 2, "1");
     lone.receive("n2", LoneCore.acknowledgement(2, 1, 2));
@@ -448,7 +448,7 @@ final class ReadmissionTest {
 
   /** Regression: the leader permanently ignored the node, because it had no formation id. */
   @Test
-  @DisplayName("it has heard of a later term, in a late message of a log that was lost")
+  @DisplayName("a wiped node is readmitted after a stale message has raised its term")
   void shouldVoteAgainWhenItsTermIsLaterThanTheLeaders() {
     CoreCluster cluster = ledByN1();
     Server fresh = cluster.wipe("n3");

@@ -29,7 +29,7 @@ final class SingleNodeTest {
   }
 
   @Test
-  @DisplayName("shipped elsewhere: a single node's commit waited for a heartbeat")
+  @DisplayName("bug seen elsewhere: a single node's commit waited for a heartbeat")
   void shouldCommitAsSoonAsItsWriteIsDurable() {
     CoreCluster cluster = alone();
     Server node = cluster.server("n1");
@@ -56,7 +56,7 @@ final class SingleNodeTest {
   }
 
   @Test
-  @DisplayName("shipped elsewhere: a restarted single node answered reads with index 0")
+  @DisplayName("bug seen elsewhere: a restarted single node answered reads with index 0")
   void shouldNotAnswerReadWithAnOldIndexWhenItHasRestarted() {
     CoreCluster cluster = alone();
     Server node = cluster.server("n1");

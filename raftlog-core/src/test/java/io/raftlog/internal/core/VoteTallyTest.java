@@ -100,7 +100,7 @@ final class VoteTallyTest {
   }
 
   @Test
-  @DisplayName("the first election needs all members, and can only be waited for")
+  @DisplayName("the bootstrap election needs every vote, and is never lost")
   void shouldNeedEveryConfiguredMemberWhenThereIsNoMembership() {
     grant("n1");
     grant("n2");

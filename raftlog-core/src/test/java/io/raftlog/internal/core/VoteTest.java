@@ -121,7 +121,7 @@ final class VoteTest {
   }
 
   @Test
-  @DisplayName("shipped elsewhere: persisting the vote failed, yet it was granted")
+  @DisplayName("bug seen elsewhere: persisting the vote failed, yet it was granted")
   void shouldNotGrantVoteBeforeItIsDurable() {
     LoneCore lone = LoneCore.voter(3, 1, "1");
     lone.disk().stall();
@@ -136,7 +136,7 @@ final class VoteTest {
   }
 
   @Test
-  @DisplayName("shipped elsewhere: RequestVote was sent before its own vote was durable")
+  @DisplayName("bug seen elsewhere: RequestVote was sent before its own vote was durable")
   void shouldNotSendVoteRequestBeforeOwnVoteIsDurable() {
     LoneCore lone = LoneCore.voter(3, 1, "1");
     lone.disk().stall();
@@ -185,7 +185,7 @@ final class VoteTest {
   }
 
   @Test
-  @DisplayName("shipped elsewhere: a restarted node voted a second time in its term")
+  @DisplayName("bug seen elsewhere: a restarted node voted a second time in its term")
   void shouldRememberVoteWhenItRestarts() {
     LoneCore lone = LoneCore.voter(3, 1, "1");
     lone.receive("n2", request(2, 1, 1));
@@ -199,7 +199,7 @@ final class VoteTest {
   }
 
   @Test
-  @DisplayName("shipped elsewhere: a restarted leader resumed its old term")
+  @DisplayName("bug seen elsewhere: a restarted leader resumed its old term")
   void shouldNotLeadItsOldTermWhenItRestarts() {
     LoneCore lone = LoneCore.leader(3, 2, "1");
 
@@ -317,7 +317,7 @@ final class VoteTest {
   }
 
   @Test
-  @DisplayName("§5.2: who asks for pre-votes has not voted yet, and then stands no more")
+  @DisplayName("§5.2: a pre-candidate may still vote, which ends its own campaign")
   void shouldVoteAndGiveUpPreVotesWhenCandidateOfItsTermAsks() {
     LoneCore lone = LoneCore.voter(3, 2, "1");
     lone.server().expireTimer();
@@ -343,7 +343,7 @@ final class VoteTest {
   }
 
   @Test
-  @DisplayName("shipped elsewhere: two candidates in lock-step for ever")
+  @DisplayName("bug seen elsewhere: two candidates in lock-step for ever")
   void shouldElectOneWhenTwoCampaignInLockStep() {
     for (int seed = 1; seed <= 50; seed++) {
       CoreCluster cluster = CoreCluster.withLogs(seed, "1", "1", "1");
