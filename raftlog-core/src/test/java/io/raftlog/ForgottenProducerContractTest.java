@@ -261,9 +261,14 @@ class ForgottenProducerContractTest {
       for (int i = 0; i < 100; i++) {
         long before = one.stored("n1").lastIndex();
         get(log.append("plain " + i, 0, bytes("")));
-        // the open producer renews itself whenever a quarter of the table is new
-        if (i % 10 == 8 && i > 10) {
-          await().atMost(SOON).until(() -> one.stored("n1").lastIndex() > before + 1);
+        // The open producer is checked after every five new ids, and renews itself from the second
+        // check on. Wait for each renewal, because a check does nothing while a renewal is in
+        // flight.
+        if (i % 5 == 3 && i > 5) {
+          await()
+              .atMost(SOON)
+              .pollInterval(Duration.ofMillis(1))
+              .until(() -> one.stored("n1").lastIndex() > before + 1);
         }
       }
 
