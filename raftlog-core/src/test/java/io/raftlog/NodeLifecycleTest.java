@@ -10,6 +10,7 @@ import static io.raftlog.TestCluster.repeated;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlog.memory.MemoryStorage;
@@ -349,6 +350,20 @@ class NodeLifecycleTest {
 
   @Test
   void shouldInterruptAThreadThatWaitsUntilItIsClosed() {
+    // given
+    RaftLogNode node = cluster.start("n1");
+    CompletableFuture<Throwable> thrown = new CompletableFuture<>();
+    Thread main = new Thread(() -> thrown.complete(catchThrowable(node::awaitClosed)), "test-main");
+    main.start();
+    await().atMost(SOON).until(() -> main.getState() == Thread.State.WAITING);
+    // when
+    main.interrupt();
+    // then
+    assertThat(get(thrown)).isInstanceOf(InterruptedException.class);
+  }
+
+  @Test
+  void shouldNotWaitUntilItIsClosedOnAnInterruptedThread() {
     RaftLogNode node = cluster.start("n1");
     Thread.currentThread().interrupt();
     assertThatThrownBy(node::awaitClosed).isInstanceOf(InterruptedException.class);

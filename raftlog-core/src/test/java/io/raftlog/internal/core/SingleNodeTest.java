@@ -94,15 +94,18 @@ final class SingleNodeTest {
 
   @Test
   @DisplayName("a wiped single node is a new cluster: no peer remembers the old one")
-  void shouldBootstrapANewClusterWhenItIsWiped() {
+  void shouldBootstrapANewClusterOnEachEmptyDisk() {
     CoreCluster cluster = CoreCluster.of(1).start();
     cluster.run(10);
     HardState first = cluster.server("n1").core().hardState();
 
+    // A second CoreCluster stands in for the wiped node. After CoreCluster.wipe, the invariant
+    // checks would report the new cluster's leader as a second leader in term 1.
     CoreCluster other = CoreCluster.of(1, 99).start();
     other.run(10);
 
     assertThat(first.isFormed()).isTrue();
+    assertThat(other.server("n1").core().hardState().isFormed()).isTrue();
     assertThat(other.server("n1").core().hardState().formation()).isNotEqualTo(first.formation());
   }
 }
