@@ -265,6 +265,14 @@ class PostgresTest {
       append("a");
       AtomicInteger calls = new AtomicInteger();
       db = db.withIdleTimeout(Duration.ofMillis(300));
+      // Turn the idle timeout off after the first delivery. A pause of this JVM could otherwise
+      // cause a second idle timeout, which sends the record to the dead-letter log.
+      pool.hook =
+          (sql, physical) -> {
+            if (calls.get() > 0 && sql.contains("raftlog_position")) {
+              Sql.update(physical, "SET LOCAL idle_in_transaction_session_timeout = 0");
+            }
+          };
 
       db.consume(
           log,
