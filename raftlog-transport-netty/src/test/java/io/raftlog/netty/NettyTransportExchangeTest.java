@@ -7,11 +7,10 @@ import io.raftlog.NodeId;
 import io.raftlog.spi.Frame;
 import io.raftlog.spi.Frame.Priority;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
@@ -254,38 +253,41 @@ final class NettyTransportExchangeTest {
   @MethodSource("io.raftlog.netty.TestCluster#backends")
   void shouldReceiveBetweenTheTasksOfItsThread(IoBackend backend) {
     // given: a 1 ms task that keeps resubmitting itself, as a busy node's event loop does
-    AtomicLong tasks = new AtomicLong();
-    AtomicBoolean over = new AtomicBoolean();
+    CompletableFuture<Integer> tasksUntilLastFrame = new CompletableFuture<>();
     try (TestCluster cluster = TestCluster.of(2, builder -> builder.backend(backend))) {
       TestCluster.Member busy = cluster.node("n1");
       Executor thread = busy.transport().frameThread().orElseThrow();
+
+      // when: the task itself sends five frames in turn, so a delay of the test thread is not
+      // counted
       thread.execute(
           new Runnable() {
+            private int tasks;
+            private int sent;
+
             @Override
             public void run() {
+              int received = busy.listener().received().size();
+              if (received == 5 || tasks == 1_000) {
+                tasksUntilLastFrame.complete(tasks);
+                return;
+              }
+              if (received == sent) {
+                cluster.node("n2").send("n1", Frames.control("frame"));
+                sent++;
+              }
               long begin = System.nanoTime();
               while (System.nanoTime() - begin < 1_000_000) {
                 Thread.onSpinWait();
               }
-              tasks.incrementAndGet();
-              if (!over.get()) {
-                thread.execute(this);
-              }
+              tasks++;
+              thread.execute(this);
             }
           });
 
-      // when
-      for (int i = 1; i <= 5; i++) {
-        int count = i;
-        cluster.node("n2").send("n1", Frames.control("frame"));
-        await()
-            .pollInterval(Duration.ofMillis(1))
-            .until(() -> busy.listener().received().size() == count);
-      }
-
       // then: the frames did not each wait for a second's worth of tasks
-      assertThat(tasks.get()).isLessThan(1_000);
-      over.set(true);
+      await().until(tasksUntilLastFrame::isDone);
+      assertThat(tasksUntilLastFrame.join()).isLessThan(1_000);
     }
   }
 }
