@@ -26,25 +26,10 @@ final class ConsumerGroup {
       return;
     }
     run.operations(Event.CONSUME).stream().filter(Operation::ok).forEach(this::checkRecords);
-    long end =
-        run.operations(Event.APPEND).stream()
-            .filter(Operation::ok)
-            .mapToLong(ConsumerGroup::endOffset)
-            .max()
-            .orElse(0);
     int missed = handled.nextClearBit(0);
-    if (missed < end) {
+    if (missed < run.acknowledgedEnd()) {
       findings.add(Anomaly.UNDELIVERED, () -> "the consumer group never handled offset " + missed);
     }
-  }
-
-  /**
-   * Returns the offset after the append's last record, or 0 for a duplicate whose offset is no
-   * longer known.
-   */
-  private static long endOffset(Operation append) {
-    long offset = Objects.requireNonNull(append.completed()).number("offset");
-    return offset < 0 ? 0 : offset + append.invoked().number("count");
   }
 
   private void checkRecords(Operation poll) {

@@ -89,14 +89,8 @@ final class DurableSubscriptions {
   private void check(String name, Calls calls) {
     positions(calls);
     owners(calls);
-    long end = 0;
-    for (Operation operation : run.operations()) {
-      if (operation.f().equals(Event.APPEND) && operation.ok()) {
-        end = Math.max(end, completed(operation).number("offset") + 1);
-      }
-    }
     int missed = calls.delivered.nextClearBit(0);
-    if (!calls.claims.isEmpty() && missed < end) {
+    if (!calls.claims.isEmpty() && missed < run.acknowledgedEnd()) {
       findings.add(Anomaly.UNDELIVERED, () -> "offset " + missed + " to no consumer of " + name);
     }
   }

@@ -4,6 +4,7 @@ import io.raftlog.simulation.checkers.History;
 import io.raftlog.simulation.checkers.RecordKey;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * The recorded history of a run, for the checkers.
@@ -32,6 +33,24 @@ public record RecordedRun(
   /** The highest start offset of a node at the end. */
   public long startOffset() {
     return finalStarts.values().stream().max(Long::compare).orElse(0L);
+  }
+
+  /** The offset after the last record of all acknowledged appends; 0 if there are none. */
+  public long acknowledgedEnd() {
+    return operations(Event.APPEND).stream()
+        .filter(Operation::ok)
+        .mapToLong(RecordedRun::endOffset)
+        .max()
+        .orElse(0);
+  }
+
+  /**
+   * Returns the offset after the append's last record, or 0 for a duplicate whose offset is no
+   * longer known.
+   */
+  private static long endOffset(Operation append) {
+    long offset = Objects.requireNonNull(append.completed()).number("offset");
+    return offset < 0 ? 0 : offset + append.invoked().number("count");
   }
 
   /** Whether the log had a retention. */

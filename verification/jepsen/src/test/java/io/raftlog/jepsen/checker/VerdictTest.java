@@ -378,6 +378,24 @@ class VerdictTest {
   }
 
   @Test
+  void shouldCatchAnUndeliveredRecordAtTheEndOfTheLastAppend() {
+    script.appended(script.append("p0/0v0", 2, 0), 0).finalLog("p0/0v0", "p0/1v0");
+    script.delivered(script.claim("a", 0), 0, "p0/0v0");
+
+    assertOnly(Anomaly.UNDELIVERED);
+  }
+
+  @Test
+  void shouldNotRequireDeliveryBeyondTheLastAcknowledgedRecord() {
+    script.appended(script.append("p0/0v0", 2, 0), 0);
+    script.append("p1/0v0", 1, 0);
+    script.finalLog("p0/0v0", "p0/1v0", "p1/0v0");
+    script.delivered(script.claim("a", 0), 0, "p0/0v0", "p0/1v0");
+
+    assertThat(script.verdict().isValid()).isTrue();
+  }
+
+  @Test
   void shouldCatchARecordThatIsDeliveredToNobody() {
     appendThreeRecords();
     long first = script.claim("a", 0);
