@@ -76,6 +76,9 @@ enum Cut {
     @Override
     Set<Direction> directions(List<String> nodes, SplittableRandom random) {
       Set<Direction> cut = new TreeSet<>();
+      if (nodes.size() == 1) {
+        return cut;
+      }
       int split = 1 + random.nextInt(nodes.size() - 1);
       boolean deaf = random.nextBoolean();
       for (String a : nodes.subList(0, split)) {

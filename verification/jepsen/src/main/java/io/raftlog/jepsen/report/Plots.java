@@ -47,6 +47,8 @@ final class Plots {
   private static final Map<String, Color> SHADES =
       new TreeMap<>(
           Map.of(
+              "client",
+              new Color(0xfcd5a5),
               "clock",
               new Color(0xe6e0f5),
               "disk",

@@ -47,6 +47,11 @@ class CutTest {
     }
   }
 
+  @Test
+  void shouldCutNothingInASingleNodeCluster() {
+    assertThat(Cut.values()).allSatisfy(cut -> assertThat(describe(cut, List.of("n1"))).isEmpty());
+  }
+
   private static String describe(Cut cut, List<String> nodes) {
     return Strikes.describe(cut.directions(nodes, new SplittableRandom(1)));
   }
