@@ -319,7 +319,7 @@ public final class Life implements SimulatedProcess {
     LogStatus status = replica.status();
     if (status.role() == LogStatus.Role.FAILED) {
       Violation.unless(
-          disk.isDamaged(),
+          disk.justifiesStop(),
           "StopsOnlyForCause",
           () -> node.id() + " stopped: " + status.failure().orElse("no reason"));
     }

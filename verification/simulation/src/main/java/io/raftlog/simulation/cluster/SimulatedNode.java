@@ -178,7 +178,7 @@ public final class SimulatedNode {
       disk.crash();
       world.counters.add("node.refusedStart");
       world.trace("refuses", id.value(), lives, () -> String.valueOf(e.getMessage()));
-      Violation.unless(disk.isDamaged(), "StartsAfterCrash", () -> id + ": " + e.getMessage());
+      Violation.unless(disk.justifiesStop(), "StartsAfterCrash", () -> id + ": " + e.getMessage());
     }
   }
 
