@@ -10,8 +10,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 
-/** Finds free ports on the loopback address. */
+/**
+ * Finds free ports on the loopback address. Thread-safe.
+ *
+ * <p>A port stays unbound until its server starts, and while the server is down. To keep other
+ * tests from taking it then, each JVM claims a block of ports, and cycles through that block. The
+ * testkit's {@code FreePorts} claims the same blocks in the same way.
+ */
 public final class FreePorts {
   /**
    * The first port. The range is below the ports that operating systems use for outgoing
@@ -19,25 +26,55 @@ public final class FreePorts {
    */
   private static final int FROM = 20_000;
 
-  private static final int TO = 30_000;
-  private static final int MAX_TRIES = 1_000;
+  private static final int BLOCK_SIZE = 1_000;
+  private static final int BLOCKS = 12;
+
   public static final String HOST = "127.0.0.1";
+
+  /** Occupies the first free port of this JVM's block until the JVM ends. */
+  private static final ServerSocket CLAIM = claimBlock();
+
+  /** Starts at random, so that JVMs that must share a block are unlikely to collide. */
+  private static final AtomicInteger NEXT =
+      new AtomicInteger(ThreadLocalRandom.current().nextInt(BLOCK_SIZE));
 
   private FreePorts() {}
 
-  /** Returns {@code count} distinct ports that are currently free. */
+  private static ServerSocket claimBlock() {
+    int start = ThreadLocalRandom.current().nextInt(BLOCKS);
+    for (int attempt = 0; attempt < BLOCKS * BLOCK_SIZE; attempt++) {
+      // When all blocks are claimed, JVMs share them.
+      int port = FROM + (start + attempt) % BLOCKS * BLOCK_SIZE + attempt / BLOCKS;
+      try {
+        return new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
+      } catch (IOException taken) {
+        // Try the next block.
+      }
+    }
+    throw tooFewPorts(FROM, BLOCKS * BLOCK_SIZE);
+  }
+
+  /**
+   * Returns {@code count} distinct ports that are currently free. A port is returned again only
+   * after the rest of the block has been tried.
+   */
   public static List<Integer> find(int count) {
+    int first = CLAIM.getLocalPort() / BLOCK_SIZE * BLOCK_SIZE;
     Set<Integer> ports = new LinkedHashSet<>();
     for (int tries = 0; ports.size() < count; tries++) {
-      if (tries == MAX_TRIES) {
-        throw new TrialException("found no free ports from " + FROM + " to " + TO);
+      if (tries == BLOCK_SIZE) {
+        throw tooFewPorts(first, BLOCK_SIZE);
       }
-      int port = ThreadLocalRandom.current().nextInt(FROM, TO);
+      int port = first + Math.floorMod(NEXT.getAndIncrement(), BLOCK_SIZE);
       if (isFree(port)) {
         ports.add(port);
       }
     }
     return List.copyOf(ports);
+  }
+
+  private static TrialException tooFewPorts(int first, int size) {
+    return new TrialException("too few free ports from " + first + " to " + (first + size - 1));
   }
 
   /** Returns one address, as {@code host:port}. */
