@@ -66,12 +66,21 @@ public final class ChildProcess {
         new BufferedReader(
             new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
       for (String line = output.readLine(); line != null; line = output.readLine()) {
-        String[] nameAndValue = line.split(" ", 2);
-        told.put(nameAndValue[0], Long.valueOf(nameAndValue[1]));
+        parse(line);
       }
     } catch (IOException e) {
       // The process has ended, which mustLive() reports.
       return;
+    }
+  }
+
+  /** Records a line from {@link NodeMain#tell}, and relays other output, such as JVM warnings. */
+  private void parse(String line) {
+    String[] nameAndValue = line.split(" ", 2);
+    try {
+      told.put(nameAndValue[0], Long.valueOf(nameAndValue.length == 2 ? nameAndValue[1] : ""));
+    } catch (NumberFormatException e) {
+      System.err.println(nodeId + " printed: " + line);
     }
   }
 
