@@ -2,6 +2,7 @@ package io.raftlog.benchmarks.limits;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
@@ -52,10 +53,18 @@ final class Echo implements AutoCloseable {
   }
 
   private void serve(int requestBytes, Stopwatch.Operation work) {
+    // Close the socket last, so that a client that reads the end of the stream finds the failure.
+    try (server) {
+      respond(requestBytes, work);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void respond(int requestBytes, Stopwatch.Operation work) {
     ByteBuffer request = ByteBuffer.allocateDirect(requestBytes);
     ByteBuffer reply = ByteBuffer.allocateDirect(ANSWER_BYTES);
-    try (server;
-        work) {
+    try (work) {
       while (server.read(request) >= 0) {
         if (!request.hasRemaining()) {
           work.run();

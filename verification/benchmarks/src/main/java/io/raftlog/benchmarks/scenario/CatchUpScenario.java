@@ -3,6 +3,7 @@ package io.raftlog.benchmarks.scenario;
 import io.raftlog.benchmarks.contender.Contender;
 import io.raftlog.benchmarks.contender.Payloads;
 import io.raftlog.benchmarks.load.AppendRun;
+import io.raftlog.harness.Waiting;
 import java.util.List;
 
 /**
@@ -28,6 +29,10 @@ public final class CatchUpScenario implements Scenario {
       long had = cluster.log(node).status().endOffset();
       cluster.close(node);
       FigureMap down = new FigureMap().putLoad(load.measure(setting.duration()));
+      Waiting.until(
+          "a record that the follower lacks",
+          Contender.LEADER_LIMIT,
+          () -> cluster.log(leader).status().endOffset() > had);
       long missing = cluster.log(leader).status().endOffset() - had;
       AppendRun.Window window = load.measure(() -> catchUp(cluster, node, had + missing));
       load.stop();

@@ -1,11 +1,13 @@
 package io.raftlog.benchmarks.scenario;
 
+import io.raftlog.benchmarks.contender.Contender;
 import io.raftlog.benchmarks.contender.Directories;
 import io.raftlog.benchmarks.contender.Payloads;
 import io.raftlog.benchmarks.load.AppendRun;
 import io.raftlog.benchmarks.load.MemoryUse;
 import io.raftlog.benchmarks.load.PacedRun;
 import io.raftlog.benchmarks.load.Pauses;
+import io.raftlog.harness.Waiting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -135,11 +137,15 @@ public final class SustainedScenario implements Scenario {
    */
   private static void note(AppendRun load, Rates rates, Duration duration, Progress progress)
       throws InterruptedException {
-    rates.note(System.nanoTime(), load.acknowledged());
+    long before = load.acknowledged();
+    rates.note(System.nanoTime(), before);
     Duration left = duration;
     do {
       Duration pause = left.compareTo(LOOK_INTERVAL) < 0 ? left : LOOK_INTERVAL;
       Thread.sleep(Math.max(1, pause.toMillis()));
+      // The first period is the baseline for the last, so it must contain an acknowledgement.
+      Waiting.until(
+          "an acknowledgement", Contender.LEADER_LIMIT, () -> load.acknowledged() > before);
       rates.note(System.nanoTime(), load.acknowledged());
       left = duration.minus(rates.elapsed());
     } while (progress.mayGoOn(load.acknowledged()) && left.compareTo(Duration.ZERO) > 0);

@@ -29,15 +29,17 @@ public final class TableScenario implements Scenario {
 
   private final int smallKeys;
   private final int largeKeys;
+  private final Duration lease;
 
-  /** Creates the scenario with tables of 10,000 and 100,000 keys. */
+  /** Creates the scenario with tables of 10,000 and 100,000 keys, and a one-second lease. */
   public TableScenario() {
-    this(10_000, 100_000);
+    this(10_000, 100_000, Duration.ofSeconds(1));
   }
 
-  TableScenario(int smallKeys, int largeKeys) {
+  TableScenario(int smallKeys, int largeKeys, Duration lease) {
     this.smallKeys = smallKeys;
     this.largeKeys = largeKeys;
+    this.lease = lease;
   }
 
   private record Latencies(Histogram append, Histogram smallPut, Histogram largePut) {}
@@ -50,7 +52,7 @@ public final class TableScenario implements Scenario {
       hostAndFill(cluster, LARGE_LOG, largeKeys);
       var unused = takeTurns(cluster, setting.warmUp().dividedBy(3));
       Latencies measured = takeTurns(cluster, setting.duration());
-      TableTakeovers takeovers = new TableTakeovers(cluster, setting);
+      TableTakeovers takeovers = new TableTakeovers(cluster, setting, lease);
       return List.of(
           setting.observed("append", new FigureMap().putPercentiles(measured.append())),
           setting.observed(

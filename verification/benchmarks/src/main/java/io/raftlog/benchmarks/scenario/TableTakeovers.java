@@ -26,16 +26,18 @@ import org.HdrHistogram.Histogram;
  */
 public final class TableTakeovers {
   private static final String ELECTION = "importer";
-  private static final Duration LEASE = Duration.ofSeconds(1);
+  private static final String LEASE_PROPERTY = "lease";
   private static final int MAX_TAKEOVERS = 10;
 
   private final LocalCluster cluster;
   private final Scenario.Setting setting;
+  private final Duration lease;
   private final int count;
 
-  TableTakeovers(LocalCluster cluster, Scenario.Setting setting) {
+  TableTakeovers(LocalCluster cluster, Scenario.Setting setting, Duration lease) {
     this.cluster = cluster;
     this.setting = setting;
+    this.lease = lease;
     this.count = Math.min(setting.kills(), MAX_TAKEOVERS);
   }
 
@@ -45,8 +47,9 @@ public final class TableTakeovers {
    */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     String address = NodeMain.begin(arguments).members().get(0).split("=", 2)[1];
+    Duration lease = Duration.parse(System.getProperty(LEASE_PROPERTY));
     try (RaftLogClient client = RaftLogNodes.connect(address)) {
-      var unused = elect(client, () -> NodeMain.tell(ProcessCluster.LEADS, 1));
+      var unused = elect(client, lease, () -> NodeMain.tell(ProcessCluster.LEADS, 1));
       NodeMain.obey(line -> {});
     }
   }
@@ -54,7 +57,7 @@ public final class TableTakeovers {
   FigureMap afterClose() throws InterruptedException {
     Histogram nanos = new Histogram(3);
     for (int i = 0; i < count; i++) {
-      try (Election owner = elect(cluster.node(0), () -> {})) {
+      try (Election owner = elect(cluster.node(0), lease, () -> {})) {
         Waiting.until("the first owner", Contender.LEADER_LIMIT, owner::isLeader);
         nanos.recordValue(takeoverNanos(owner::close));
       }
@@ -64,7 +67,8 @@ public final class TableTakeovers {
 
   FigureMap afterKill() throws InterruptedException {
     String address = RaftLogNodes.serveClients(cluster.node(0), FreePorts.address());
-    JavaProcess jvm = JavaProcess.QUICK.withNativeAccess().with("-Xmx128m");
+    JavaProcess jvm =
+        JavaProcess.QUICK.withNativeAccess().with("-Xmx128m", "-D" + LEASE_PROPERTY + "=" + lease);
     ProcessCluster owners =
         new ProcessCluster(setting.directory(), jvm, TableTakeovers.class, 0, Console.standard());
     Histogram nanos = new Histogram(3);
@@ -84,7 +88,8 @@ public final class TableTakeovers {
   private long takeoverNanos(Runnable stopOwner) throws InterruptedException {
     CompletableFuture<Long> started = new CompletableFuture<>();
     randomizePhase();
-    try (Election standby = elect(cluster.node(1), () -> started.complete(System.nanoTime()))) {
+    try (Election standby =
+        elect(cluster.node(1), lease, () -> started.complete(System.nanoTime()))) {
       Waiting.until(
           "the standby to see the owner",
           Contender.LEADER_LIMIT,
@@ -102,23 +107,23 @@ public final class TableTakeovers {
   /**
    * Sleeps for up to one renewal interval, so that renewals, polls and the stop are not aligned.
    */
-  private static void randomizePhase() throws InterruptedException {
-    Thread.sleep(ThreadLocalRandom.current().nextLong(LEASE.toMillis() / 5));
+  private void randomizePhase() throws InterruptedException {
+    Thread.sleep(ThreadLocalRandom.current().nextLong(lease.toMillis() / 5));
   }
 
-  private static Election elect(RaftLogs logs, Runnable onElected) {
+  private static Election elect(RaftLogs logs, Duration lease, Runnable onElected) {
     return Table.of(logs, LocalCluster.LOG)
         .elect(
             ELECTION,
-            LEASE,
+            lease,
             term -> {
               onElected.run();
               Thread.sleep(Long.MAX_VALUE); // The end of the term interrupts the task.
             });
   }
 
-  private static FigureMap inLeases(Histogram nanos) {
-    double leaseNanos = (double) LEASE.toNanos();
+  private FigureMap inLeases(Histogram nanos) {
+    double leaseNanos = (double) lease.toNanos();
     return new FigureMap()
         .put("p50 leases", nanos.getValueAtPercentile(50) / leaseNanos)
         .put("max leases", nanos.getMaxValue() / leaseNanos);

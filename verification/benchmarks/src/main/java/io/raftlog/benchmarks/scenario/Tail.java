@@ -4,7 +4,9 @@ import io.raftlog.LogRecord;
 import io.raftlog.RaftLog;
 import io.raftlog.StartAt;
 import io.raftlog.benchmarks.contender.AppendTarget;
+import io.raftlog.benchmarks.contender.Contender;
 import io.raftlog.benchmarks.load.AppendRun;
+import io.raftlog.harness.Waiting;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -64,11 +66,22 @@ final class Tail extends EachRecord {
     delivered.increment();
   }
 
-  /** Measures the subscription under a running load. Blocks. */
+  /**
+   * Measures the subscription under a running load. Blocks for the given time, or longer if no
+   * record has been delivered by then.
+   */
   FigureMap measure(AppendRun load, Duration duration) throws InterruptedException {
     lags.reset();
     long before = delivered.sum();
-    AppendRun.Window window = load.measure(duration);
+    AppendRun.Window window =
+        load.measure(
+            () -> {
+              Thread.sleep(duration.toMillis());
+              Waiting.until(
+                  "a delivery",
+                  Contender.LEADER_LIMIT,
+                  () -> delivered.sum() > before || failure.isDone());
+            });
     long count = delivered.sum() - before;
     failure.getNow(null);
     Histogram histogram = lags.getIntervalHistogram();

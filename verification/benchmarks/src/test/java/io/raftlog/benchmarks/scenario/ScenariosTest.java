@@ -58,7 +58,9 @@ class ScenariosTest {
 
   @Test
   void shouldMeasureTablePutsAndTakeovers() throws Exception {
-    List<Observation> observations = new TableScenario(10, 100).run(setting("table"));
+    Duration lease = Duration.ofSeconds(5); // outlasts the pauses of a busy build machine
+
+    List<Observation> observations = new TableScenario(10, 100, lease).run(setting("table"));
 
     assertThat(observations)
         .hasSize(6)
