@@ -18,6 +18,7 @@ import io.raftlog.StaleReadException;
 import io.raftlog.StartAt;
 import io.raftlog.Subscription;
 import io.raftlog.SubscriptionFencedException;
+import io.raftlog.SubscriptionStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -107,9 +108,18 @@ class ConsumingPageTest {
     // snippet slices
     ConsumerFeed index = log.consume("index", ConsumeOptions.DEFAULT.withSlices(16), record -> {});
     // end
+    // A pause that outlasts the lease causes redeliveries, so only the committed offsets are exact.
     await()
         .atMost(Duration.ofSeconds(60))
-        .until(() -> mails.status().handled() == RECORDS && index.status().handled() == RECORDS);
+        .untilAsserted(
+            () -> {
+              assertThat(log.subscriptions())
+                  .containsExactly(
+                      new SubscriptionStatus("index", RECORDS, 0),
+                      new SubscriptionStatus("mails", RECORDS, 0));
+              assertThat(List.of(mails, index))
+                  .allMatch(feed -> feed.status().handled() >= RECORDS);
+            });
   }
 
   private void awaitBilled(long fromOffset) {

@@ -85,11 +85,12 @@ class OperatorDrillTest {
     assertThat(ok("retention orders")).containsPattern("7d .* 50.0 GiB");
     ok("append orders 4");
     awaitPosition(4);
+    // Each node prints its stock after its mail count, so the counts are current after this wait.
+    cluster.nodes().forEach(node -> node.command("stock"));
+    cluster.await("the states", () -> cluster.least("stock") >= 0);
     assertThat(cluster.nodes().stream().mapToLong(node -> node.told("mails")).sum())
         .as("records handled since the restore")
         .isEqualTo(1);
-    cluster.nodes().forEach(node -> node.command("stock"));
-    cluster.await("the states", () -> cluster.least("stock") >= 0);
     assertThat(cluster.nodes()).allMatch(node -> node.told("stock") == 42);
   }
 

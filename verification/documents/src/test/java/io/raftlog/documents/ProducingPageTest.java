@@ -125,7 +125,9 @@ class ProducingPageTest {
   void shouldRejectASequenceGap() {
     log.append("checkout-eu-1", 0, payload).join();
     assertThatThrownBy(() -> log.append("checkout-eu-1", 7, payload).join())
-        .hasCauseInstanceOf(SequenceGapException.class);
+        .cause()
+        .isInstanceOfSatisfying(
+            SequenceGapException.class, gap -> assertThat(gap.expectedSequence()).isEqualTo(1));
   }
 
   @Test
