@@ -25,11 +25,7 @@ import java.util.Locale;
 public final class Quickstart {
   private static final String LOG = "lines";
 
-  /**
-   * The first of the nodes' three consecutive ports. It depends on the process id, so that
-   * concurrent runs are unlikely to collide.
-   */
-  private static final int PORT = 20_000 + 3 * (int) (ProcessHandle.current().pid() % 3_000);
+  private static final List<String> ADDRESSES = Addresses.free(3);
 
   private Quickstart() {}
 
@@ -86,9 +82,9 @@ public final class Quickstart {
   private static RaftLogNode start(String id, Path directory) {
     return RaftLogNode.builder(id)
         .cluster("quickstart")
-        .member("n1", "127.0.0.1:" + PORT)
-        .member("n2", "127.0.0.1:" + (PORT + 1))
-        .member("n3", "127.0.0.1:" + (PORT + 2))
+        .member("n1", ADDRESSES.get(0))
+        .member("n2", ADDRESSES.get(1))
+        .member("n3", ADDRESSES.get(2))
         .transport(NettyTransport.builder().build())
         .storage(RocksDbStorage.at(directory.resolve(id)))
         .log(LOG)
