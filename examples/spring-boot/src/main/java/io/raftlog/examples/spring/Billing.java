@@ -49,7 +49,9 @@ class Billing {
 
   /**
    * Counts the invoices. An order may be billed twice after a crash, so duplicates are detected by
-   * the order's offset and skipped.
+   * the order's offset and skipped. Remembering only the highest offset is correct only because
+   * "billing" uses one slice, which bills the orders in offset order. With more slices, this method
+   * would skip invoices that are not duplicates.
    */
   @RaftLogListener(log = "invoices", batch = true)
   void count(List<Invoice> invoices) {
