@@ -72,7 +72,7 @@ public final class StoppedDirectory implements Closeable {
     try (DurableMark mark = DurableMark.openReadOnly(directory.durableMark());
         WalReplay replay = new WalReplay(database)) {
       if (mark == null) {
-        throw directory.noMark();
+        throw directory.unreadableMarkException();
       }
       WalRecovery.inspect(
           identity.nodeId(),

@@ -39,10 +39,10 @@ final class TableFlushes {
   private long unflushedSinceNanos;
 
   /** The earliest time at which the rate limit allows the next flush. */
-  private long allowedNanos;
+  private long earliestFlushNanos;
 
   TableFlushes(long nowNanos) {
-    this.allowedNanos = nowNanos - BURST * INTERVAL_NANOS;
+    this.earliestFlushNanos = nowNanos - BURST * INTERVAL_NANOS;
   }
 
   /**
@@ -61,14 +61,14 @@ final class TableFlushes {
       unflushedSinceNanos = nowNanos;
     }
     return applied > persisted
-        && nowNanos - allowedNanos >= 0
+        && nowNanos - earliestFlushNanos >= 0
         && (nowNanos - seenNanos >= QUIET_NANOS
             || nowNanos - unflushedSinceNanos >= INTERVAL_NANOS);
   }
 
   /** Records that a flush has started, for the rate limit. */
-  void begun(long nowNanos) {
-    long savedNanos = Math.min(nowNanos - allowedNanos, (BURST - 1) * INTERVAL_NANOS);
-    allowedNanos = nowNanos - savedNanos + INTERVAL_NANOS;
+  void onFlushStarted(long nowNanos) {
+    long savedNanos = Math.min(nowNanos - earliestFlushNanos, (BURST - 1) * INTERVAL_NANOS);
+    earliestFlushNanos = nowNanos - savedNanos + INTERVAL_NANOS;
   }
 }

@@ -157,7 +157,7 @@ class BatchWriterTest {
   @AfterEach
   void end() throws InterruptedException {
     disk.go.countDown();
-    writer.end();
+    writer.stop();
     thread.join();
   }
 
@@ -338,7 +338,7 @@ class BatchWriterTest {
       expected.add("durable t" + i);
     }
     disk.go.countDown();
-    writer.end();
+    writer.stop();
     thread.join();
 
     expected.add("ended");

@@ -30,7 +30,7 @@ class TableFlushesTest {
     for (int second = 0; second < seconds; second++) {
       applied += writes.test(second) ? 1 : 0;
       if (flushes.isDue(applied, persisted, TimeUnit.SECONDS.toNanos(second))) {
-        flushes.begun(TimeUnit.SECONDS.toNanos(second));
+        flushes.onFlushStarted(TimeUnit.SECONDS.toNanos(second));
         flushed.add(second);
         persisted = applied;
       }

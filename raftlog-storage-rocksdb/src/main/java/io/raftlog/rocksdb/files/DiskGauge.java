@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * reclaimer thread measure, under the lock; any thread may read the last measurement.
  */
 public final class DiskGauge {
-  private static final long REPORT_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final long REPORT_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final Logger LOG = LoggerFactory.getLogger(DiskGauge.class);
 
   private final String node;
@@ -71,7 +71,7 @@ public final class DiskGauge {
       level = levelOf(free, total);
       space = Optional.of(new DiskSpace(level, free, total));
       long now = System.nanoTime();
-      if (level != before || (level != Level.OK && now - reportedNanos >= REPORT_PAUSE_NANOS)) {
+      if (level != before || (level != Level.OK && now - reportedNanos >= REPORT_INTERVAL_NANOS)) {
         reportedNanos = now;
         report(free, total);
       }

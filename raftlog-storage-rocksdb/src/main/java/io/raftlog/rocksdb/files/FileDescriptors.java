@@ -18,7 +18,7 @@ public final class FileDescriptors {
   private static final String SHORTAGE = "Too many open files";
 
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-  private static final long REPORT_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long REPORT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final Logger LOG = LoggerFactory.getLogger(FileDescriptors.class);
 
@@ -57,7 +57,7 @@ public final class FileDescriptors {
     }
     long now = System.nanoTime();
     long next = nextReport.get();
-    if (now - next >= 0 && nextReport.compareAndSet(next, now + REPORT_PAUSE_NANOS)) {
+    if (now - next >= 0 && nextReport.compareAndSet(next, now + REPORT_INTERVAL_NANOS)) {
       LOG.warn(
           "node={} waits for a file descriptor to {}: the process or the system has none left."
               + " Raise the limit (ulimit -n), or close files and sockets. cause=\"{}\"",

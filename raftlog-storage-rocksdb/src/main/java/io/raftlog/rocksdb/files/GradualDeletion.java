@@ -27,7 +27,7 @@ public final class GradualDeletion {
    * truncated.
    */
   public static void delete(Path file, long stepBytes) throws IOException {
-    if (!isOnlyName(file) || Files.size(file) < MIN_STEPS * stepBytes) {
+    if (!hasSingleHardLink(file) || Files.size(file) < MIN_STEPS * stepBytes) {
       Files.deleteIfExists(file);
       return;
     }
@@ -49,7 +49,7 @@ public final class GradualDeletion {
    * Whether the file is known to have no other hard link. A file with another link, as in a backup,
    * must not be truncated, because the backup would lose its content.
    */
-  private static boolean isOnlyName(Path file) throws IOException {
+  private static boolean hasSingleHardLink(Path file) throws IOException {
     return DurableFiles.isUnix(file)
         && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
         && Files.getAttribute(file, "unix:nlink").equals(1);

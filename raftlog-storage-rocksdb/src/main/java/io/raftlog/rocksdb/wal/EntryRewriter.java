@@ -32,7 +32,7 @@ public final class EntryRewriter {
       int count = Math.min(locations.size(), entries.size());
       for (int next = 0; next < count; ) {
         long number = locations.get(next).file();
-        keepWriterOut(directory, number, endFile);
+        rollOverIfCurrentFile(directory, number, endFile);
         try (RandomAccessFile file = new RandomAccessFile(directory.file(number).toFile(), "rw")) {
           for (; next < count && locations.get(next).file() == number; next++) {
             write(file, locations.get(next), entries.get(next));
@@ -52,7 +52,7 @@ public final class EntryRewriter {
    * rewrites the last block of its file with each record, bypassing the page cache. A repair in
    * that block goes through the cache, and could overwrite acknowledged records with stale bytes.
    */
-  private static void keepWriterOut(WalDirectory directory, long number, Runnable endFile)
+  private static void rollOverIfCurrentFile(WalDirectory directory, long number, Runnable endFile)
       throws IOException {
     long newest = directory.files().stream().mapToLong(WalDirectory::number).max().orElse(0);
     if (newest < number) {

@@ -49,12 +49,14 @@ final class WalReader {
     load(position, WalFile.RECORD_HEADER_BYTES + length);
     crc.reset();
     crc.update(payload(position));
-    return window.getInt(at(position) + 12) == (int) crc.getValue() ? Found.RECORD : Found.HEADER;
+    return window.getInt(indexInWindow(position) + 12) == (int) crc.getValue()
+        ? Found.RECORD
+        : Found.HEADER;
   }
 
   /** The payload of the record that begins at this position, valid until the next read. */
   ByteBuffer payload(long position) {
-    return window.slice(at(position) + WalFile.RECORD_HEADER_BYTES, length(position));
+    return window.slice(indexInWindow(position) + WalFile.RECORD_HEADER_BYTES, length(position));
   }
 
   /**
@@ -65,7 +67,7 @@ final class WalReader {
    *
    * @return the position of the header, or -1 when there is none
    */
-  long findLater(long from, long number) throws IOException {
+  long findLaterHeader(long from, long number) throws IOException {
     for (long at = from; at < file.bytes(); at = WalFile.nextAlignedPosition(at)) {
       long fitting = (at - from) / WalFile.RECORD_HEADER_BYTES;
       if (isHeader(at, number + 1, number + fitting)) {
@@ -81,19 +83,19 @@ final class WalReader {
    *
    * @return the position of the header, or -1 when there is none
    */
-  long findAfter(long position, long number) throws IOException {
+  long findHeaderAfterCorruptRecord(long position, long number) throws IOException {
     if (isHeader(position, number, number)) {
       long end = WalFile.end(position, length(position));
       if (isHeader(end, number + 1, number + 1)) {
         return end;
       }
     }
-    return findLater(position, number);
+    return findLaterHeader(position, number);
   }
 
   /** The number in the header that was found at this position. */
   long number(long position) {
-    return window.getLong(at(position));
+    return window.getLong(indexInWindow(position));
   }
 
   private boolean isHeader(long position, long from, long to) throws IOException {
@@ -101,7 +103,7 @@ final class WalReader {
       return false;
     }
     load(position, WalFile.RECORD_HEADER_BYTES);
-    int at = at(position);
+    int at = indexInWindow(position);
     long number = window.getLong(at);
     int length = length(position);
     return number >= from
@@ -114,10 +116,10 @@ final class WalReader {
 
   /** The payload length of the record that was found at this position. */
   int length(long position) {
-    return window.getInt(at(position) + 8);
+    return window.getInt(indexInWindow(position) + 8);
   }
 
-  private int at(long position) {
+  private int indexInWindow(long position) {
     return (int) (position - windowStart);
   }
 

@@ -55,12 +55,12 @@ public final class WalRecovery {
   private final String node;
   private final WalDirectory directory;
   private final UUID incarnation;
-  private final long durable;
+  private final long durableRecord;
   private final Replay replay;
   private final List<WalFile> files = new ArrayList<>();
 
   /** The number of the record that the scan expects next. */
-  private long next;
+  private long nextRecord;
 
   /** Where the next record would begin. */
   private long position;
@@ -69,11 +69,11 @@ public final class WalRecovery {
   private long lastPosition;
 
   private WalRecovery(
-      String node, WalDirectory directory, UUID incarnation, long durable, Replay replay) {
+      String node, WalDirectory directory, UUID incarnation, long durableRecord, Replay replay) {
     this.node = node;
     this.directory = directory;
     this.incarnation = incarnation;
-    this.durable = durable;
+    this.durableRecord = durableRecord;
     this.replay = replay;
   }
 
@@ -85,7 +85,7 @@ public final class WalRecovery {
    * @param incarnation the incarnation that the files must have
    * @param fileBytes the size at which a file is full
    * @param applied the number of the last record that is in RocksDB's tables
-   * @param durable the number up to which everything was synced, according to the mark
+   * @param durableRecord the number up to which everything was synced, according to the mark
    * @param replay receives every record after {@code applied}, in order
    * @return the log, ready to append after its last record; everything in it is durable
    * @throws io.raftlog.NodeStartException when a synced record is missing or corrupt; nothing was
@@ -97,11 +97,11 @@ public final class WalRecovery {
       UUID incarnation,
       long fileBytes,
       long applied,
-      long durable,
+      long durableRecord,
       Replay replay)
       throws IOException, RocksDBException {
     directory.sync();
-    WalRecovery recovery = new WalRecovery(node, directory, incarnation, durable, replay);
+    WalRecovery recovery = new WalRecovery(node, directory, incarnation, durableRecord, replay);
     try {
       return recovery.run(fileBytes, applied);
     } catch (Throwable e) {
@@ -120,9 +120,9 @@ public final class WalRecovery {
     // The last record may so far be only in the page cache. Make it durable before RocksDB's tables
     // or anything else rely on it.
     last.rewrite(lastPosition, position);
-    replay(next - 1, applied);
+    replay(nextRecord - 1, applied);
     WalFile.closeAll(files.subList(0, files.size() - 1));
-    return new WriteAheadLog(directory.held(), fileBytes, last, position, next - 1);
+    return new WriteAheadLog(directory.held(), fileBytes, last, position, nextRecord - 1);
   }
 
   /** Checks and replays the log as a start does, but writes to none of its files. */
@@ -131,14 +131,14 @@ public final class WalRecovery {
       WalDirectory directory,
       UUID incarnation,
       long applied,
-      long durable,
+      long durableRecord,
       Replay replay)
       throws IOException, RocksDBException {
-    WalRecovery recovery = new WalRecovery(node, directory, incarnation, durable, replay);
+    WalRecovery recovery = new WalRecovery(node, directory, incarnation, durableRecord, replay);
     try {
       recovery.openFiles(applied, false);
       recovery.checkFiles(applied);
-      recovery.replay(recovery.next - 1, applied);
+      recovery.replay(recovery.nextRecord - 1, applied);
     } finally {
       WalFile.closeAll(recovery.files);
     }
@@ -146,13 +146,13 @@ public final class WalRecovery {
 
   /** Finds the end of the intact records, and returns the last file. */
   private WalFile checkFiles(long applied) throws IOException {
-    next = files.get(0).header().firstRecord();
+    nextRecord = files.get(0).header().firstRecord();
     for (int i = 0; i < files.size(); i++) {
       checkContinues(i);
       findEnd(files.get(i), applied);
     }
     WalFile last = files.get(files.size() - 1);
-    checkEnd(last, Math.max(applied, durable));
+    checkEnd(last, Math.max(applied, durableRecord));
     return last;
   }
 
@@ -201,7 +201,7 @@ public final class WalRecovery {
     boolean follows =
         header.fileNumber() == WalDirectory.number(files.get(i).path())
             && (i == 0 || header.fileNumber() == files.get(i - 1).header().fileNumber() + 1);
-    if (!follows || header.firstRecord() != next) {
+    if (!follows || header.firstRecord() != nextRecord) {
       throw Corruption.of(
           files.get(i).path(),
           "it is file "
@@ -209,7 +209,7 @@ public final class WalRecovery {
               + " and begins with record "
               + header.firstRecord()
               + ", but the intact records before it end at "
-              + (next - 1));
+              + (nextRecord - 1));
     }
   }
 
@@ -218,13 +218,13 @@ public final class WalRecovery {
     position = WalFile.FIRST_RECORD;
     lastPosition = position;
     while (true) {
-      if (reader.find(position, next) == WalReader.Found.RECORD) {
+      if (reader.find(position, nextRecord) == WalReader.Found.RECORD) {
         lastPosition = position;
         position = WalFile.end(position, reader.payload(position).remaining());
-        next++;
+        nextRecord++;
         continue;
       }
-      long after = skipCorruptRecords(reader, position, next, applied);
+      long after = skipCorruptRecords(reader, position, nextRecord, applied);
       if (after < 0) {
         return;
       }
@@ -232,9 +232,9 @@ public final class WalRecovery {
           "node={} skips a corrupted record that RocksDB's tables already contain; check this node's disk file={} record={} byte={}",
           node,
           file.path(),
-          next,
+          nextRecord,
           position);
-      next = reader.number(after);
+      nextRecord = reader.number(after);
       position = after;
       lastPosition = after;
     }
@@ -251,7 +251,7 @@ public final class WalRecovery {
    */
   private static long skipCorruptRecords(WalReader reader, long at, long number, long applied)
       throws IOException {
-    long after = number <= applied ? reader.findAfter(at, number) : -1;
+    long after = number <= applied ? reader.findHeaderAfterCorruptRecord(at, number) : -1;
     return after >= 0 && reader.number(after) <= applied + 1 ? after : -1;
   }
 
@@ -286,22 +286,23 @@ public final class WalRecovery {
   }
 
   private void checkEnd(WalFile last, long expected) throws IOException {
-    String intact = "its intact records end at number " + (next - 1) + ", at byte " + position;
-    if (next <= expected) {
+    String intact =
+        "its intact records end at number " + (nextRecord - 1) + ", at byte " + position;
+    if (nextRecord <= expected) {
       throw Corruption.of(
           last.path(), intact + "; everything up to number " + expected + " had been synced");
     }
     WalReader reader = new WalReader(last);
-    long later = reader.findLater(position, next);
+    long later = reader.findLaterHeader(position, nextRecord);
     if (later >= 0) {
       throw Corruption.of(last.path(), intact + ", but a later one begins at byte " + later);
     }
-    if (reader.find(position, next) == WalReader.Found.HEADER) {
+    if (reader.find(position, nextRecord) == WalReader.Found.HEADER) {
       LOG.warn(
           "node={} drops a torn last write, which was never reported as durable file={} record={}",
           node,
           last.path(),
-          next);
+          nextRecord);
     }
   }
 }

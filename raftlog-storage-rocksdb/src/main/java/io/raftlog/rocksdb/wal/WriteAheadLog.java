@@ -96,7 +96,7 @@ public final class WriteAheadLog implements AutoCloseable {
       current = next;
       full.close();
     } catch (IOException e) {
-      throw explained(e, 0);
+      throw translateIfDiskFull(e, 0);
     }
   }
 
@@ -117,7 +117,7 @@ public final class WriteAheadLog implements AutoCloseable {
     try {
       current.append(out, lastRecord + 1, record.payload(), record.length());
     } catch (IOException e) {
-      throw explained(e, record.length());
+      throw translateIfDiskFull(e, record.length());
     }
     lastRecord++;
     return lastRecord;
@@ -127,7 +127,7 @@ public final class WriteAheadLog implements AutoCloseable {
    * Returns a {@link DiskFullException} if the disk lacks space for {@code bytes} plus the
    * preallocation that follows a record. Otherwise returns the given exception.
    */
-  private IOException explained(IOException e, int bytes) {
+  private IOException translateIfDiskFull(IOException e, int bytes) {
     try {
       long left = Files.getFileStore(directory.path()).getUsableSpace();
       if (left < bytes + BlockWriter.BUFFER_BYTES) {
