@@ -40,7 +40,7 @@ final class FrameRecorder implements TransportListener {
   /** All nodes that were members at some time, because a removal may take effect late. */
   private final Set<NodeId> admitted = ConcurrentHashMap.newKeySet();
 
-  private volatile Predicate<Received> keeps = frame -> true;
+  private volatile Predicate<Received> filter = frame -> true;
   private volatile boolean closed;
 
   FrameRecorder(TransportContext context) {
@@ -52,7 +52,7 @@ final class FrameRecorder implements TransportListener {
   public void onFrame(NodeId from, Frame frame) {
     check("onFrame", from);
     Received arrived = new Received(from, frame);
-    if (keeps.test(arrived)) {
+    if (filter.test(arrived)) {
       received.add(arrived);
     }
   }
@@ -83,12 +83,12 @@ final class FrameRecorder implements TransportListener {
   }
 
   /** From now on, records only frames that match. Other frames are discarded to save memory. */
-  void keepOnly(Predicate<Received> keeps) {
-    this.keeps = keeps;
+  void keepOnly(Predicate<Received> filter) {
+    this.filter = filter;
   }
 
   /** Forgets the frames that were received. */
-  void forget() {
+  void clearReceived() {
     received.clear();
   }
 

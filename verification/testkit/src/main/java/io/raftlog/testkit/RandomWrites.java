@@ -28,7 +28,7 @@ final class RandomWrites {
   /** Makes the next write for a log in the state of the model. Does not change the model. */
   StorageWrite next(long writeId, LogModel model) {
     ByteBuffer hardState = oneOutOf(2) ? bytes(random.nextInt(MAX_HARD_STATE_BYTES + 1)) : null;
-    long truncateFrom = oneOutOf(6) ? somewhereToTruncate(model) : 0;
+    long truncateFrom = oneOutOf(6) ? randomTruncationIndex(model) : 0;
     LogModel truncated = new LogModel(model);
     truncated.apply(new StorageWrite(writeId, null, truncateFrom, List.of(), null, 0));
     List<StoredEntry> entries = oneOutOf(8) ? List.of() : entries(truncated);
@@ -42,7 +42,7 @@ final class RandomWrites {
    * Chooses an index to truncate from: mostly near the end, sometimes beyond it, at the first
    * entry, or before it.
    */
-  private long somewhereToTruncate(LogModel model) {
+  private long randomTruncationIndex(LogModel model) {
     return switch (random.nextInt(6)) {
       case 0 -> model.lastIndex() + 1 + random.nextInt(3);
       case 1 -> oneOutOf(3) ? Math.max(1, model.firstIndex() - random.nextInt(3)) : 0;

@@ -259,8 +259,8 @@ public abstract class StorageContract extends StorageRecovery {
       writer.start(
           () -> {
             for (int i = 0; i < 1_000; i++) {
-              awaitRoom(log, closed);
-              writeInVain(log);
+              awaitWriteCapacity(log, closed);
+              writeIgnoringRejection(log);
               if (i == 20) {
                 writing.countDown();
               }
@@ -283,7 +283,7 @@ public abstract class StorageContract extends StorageRecovery {
    * Waits while {@link #MAX_IN_FLIGHT} writes are in flight, so that a slow disk can finish them
    * before the test times out.
    */
-  private static void awaitRoom(TestLog log, AtomicBoolean closed) {
+  private static void awaitWriteCapacity(TestLog log, AtomicBoolean closed) {
     while (log.lastWriteId() - log.recorder().lastDurable() >= MAX_IN_FLIGHT && !closed.get()) {
       LockSupport.parkNanos(100_000);
     }
@@ -293,7 +293,7 @@ public abstract class StorageContract extends StorageRecovery {
    * Writes to a storage that may be closed. The write may be lost or rejected; the SPI only
    * promises that the listener is not called.
    */
-  private static void writeInVain(TestLog log) {
+  private static void writeIgnoringRejection(TestLog log) {
     try {
       log.appendSmall(1, 1);
     } catch (RuntimeException refused) {

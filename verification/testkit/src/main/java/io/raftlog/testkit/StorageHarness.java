@@ -127,7 +127,7 @@ abstract class StorageHarness {
     }
   }
 
-  final Patience patient() {
+  final Patience newPatience() {
     return new Patience(patience());
   }
 
@@ -160,7 +160,7 @@ abstract class StorageHarness {
 
   /** Opens a log, and checks that its stored state matches the model. */
   final TestLog open(NodeStorage node, String logId, LogModel model) {
-    TestLog log = TestLog.open(node, logId, model, patient());
+    TestLog log = TestLog.open(node, logId, model, newPatience());
     recorders.add(log.recorder());
     return log;
   }

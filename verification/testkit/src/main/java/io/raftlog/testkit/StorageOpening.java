@@ -47,17 +47,17 @@ abstract class StorageOpening extends StorageHarness {
 
   @Test
   void shouldRefuseAnotherNode() {
-    assertRefused(CLUSTER, new NodeId("n2"), Reason.WRONG_NODE);
-    assertRefused(CLUSTER, new NodeId("N1"), Reason.WRONG_NODE);
+    assertRejected(CLUSTER, new NodeId("n2"), Reason.WRONG_NODE);
+    assertRejected(CLUSTER, new NodeId("N1"), Reason.WRONG_NODE);
   }
 
   @Test
   void shouldRefuseAnotherCluster() {
-    assertRefused("contrac", NODE, Reason.WRONG_CLUSTER);
-    assertRefused("Contract", NODE, Reason.WRONG_CLUSTER);
+    assertRejected("contrac", NODE, Reason.WRONG_CLUSTER);
+    assertRejected("Contract", NODE, Reason.WRONG_CLUSTER);
   }
 
-  private void assertRefused(String clusterId, NodeId nodeId, Reason reason) {
+  private void assertRejected(String clusterId, NodeId nodeId, Reason reason) {
     // given: a storage with a log that has entries
     Path place = newPlace();
     UUID incarnation = incarnationAt(place);

@@ -217,7 +217,7 @@ abstract class StorageReading extends StorageWriting {
       }
     }
     log.awaitDurable();
-    patient()
+    newPatience()
         .until(
             "the readers have read enough entries",
             () -> shared.entriesRead.get() > 10_000 || !shared.problems.isEmpty());

@@ -21,7 +21,7 @@ final class StorageRecorder implements StorageListener {
   private final AtomicLong lastDurable = new AtomicLong();
   private final Queue<Failure> failures = new ConcurrentLinkedQueue<>();
   private final Set<String> violations = ConcurrentHashMap.newKeySet();
-  private volatile long lastHandedOver;
+  private volatile long lastSubmitted;
   private volatile boolean closed;
 
   StorageRecorder(String logId) {
@@ -29,8 +29,8 @@ final class StorageRecorder implements StorageListener {
   }
 
   /** Registers a write. Must be called before the write is submitted to the storage. */
-  void handsOver(long writeId) {
-    lastHandedOver = writeId;
+  void registerWrite(long writeId) {
+    lastSubmitted = writeId;
   }
 
   /** From now on, every call of the listener is a violation. */
@@ -62,7 +62,7 @@ final class StorageRecorder implements StorageListener {
     if (closed) {
       violations.add(method + " of log " + logId + " was called after close had returned");
     }
-    if (writeId < 1 || writeId > lastHandedOver) {
+    if (writeId < 1 || writeId > lastSubmitted) {
       violations.add(
           method
               + " of log "
@@ -70,7 +70,7 @@ final class StorageRecorder implements StorageListener {
               + " was called with write "
               + writeId
               + ", of those that were handed over the last one was "
-              + lastHandedOver);
+              + lastSubmitted);
     }
   }
 

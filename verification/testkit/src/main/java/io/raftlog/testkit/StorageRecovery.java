@@ -130,7 +130,7 @@ abstract class StorageRecovery extends StorageReading {
         // given
         long more = log.recorder().lastDurable() + 5L * failure;
         allowed.release(5 * failure + WRITES_DURING_FAILURE);
-        patient().until("more writes are durable", () -> log.recorder().lastDurable() > more);
+        newPatience().until("more writes are durable", () -> log.recorder().lastDurable() > more);
         final long durable = log.recorder().lastDurable();
 
         // when
@@ -195,7 +195,7 @@ abstract class StorageRecovery extends StorageReading {
   @Test
   void shouldNoticeDamage() throws IOException {
     assumeTrue(noticesDamage(), "the storage does not detect corruption");
-    Reopenable place = closedLogOfSeveralTimes();
+    Reopenable place = closedLogWrittenAcrossRestarts();
     UUID incarnation = incarnationAt(place.place());
     FileImage image = FileImage.of(place.place());
     assertThat(image.files()).as("files of the storage").isNotEmpty();
@@ -206,7 +206,7 @@ abstract class StorageRecovery extends StorageReading {
       String what = image.flipOneBit(flip);
 
       // then
-      assertRefusedOrComplete(what, place, incarnation);
+      assertRejectedOrComplete(what, place, incarnation);
     }
     image.restore();
     open(opened(place.place()), LOG, place.log().model()).check();
@@ -219,7 +219,7 @@ abstract class StorageRecovery extends StorageReading {
   @Test
   void shouldNoticeThatAFileIsGone() throws IOException {
     assumeTrue(noticesDamage(), "the storage does not detect corruption");
-    Reopenable place = closedLogOfSeveralTimes();
+    Reopenable place = closedLogWrittenAcrossRestarts();
     UUID incarnation = incarnationAt(place.place());
     FileImage image = FileImage.of(place.place());
 
@@ -229,13 +229,13 @@ abstract class StorageRecovery extends StorageReading {
       Files.delete(file);
 
       // then
-      assertRefusedOrComplete("the file " + file + " is gone", place, incarnation);
+      assertRejectedOrComplete("the file " + file + " is gone", place, incarnation);
     }
     image.restore();
     open(opened(place.place()), LOG, place.log().model()).check();
   }
 
-  private Reopenable closedLogOfSeveralTimes() {
+  private Reopenable closedLogWrittenAcrossRestarts() {
     Reopenable place = newLog();
     RandomWrites writes = new RandomWrites(77);
     for (int i = 1; i <= 60; i++) {
@@ -255,7 +255,7 @@ abstract class StorageRecovery extends StorageReading {
   }
 
   /** Checks that a corrupted storage either refuses to open or has all of its data, unchanged. */
-  private void assertRefusedOrComplete(String what, Reopenable place, UUID incarnation) {
+  private void assertRejectedOrComplete(String what, Reopenable place, UUID incarnation) {
     LogModel model = place.log().model();
     try (NodeStorage storage = unopened(place.place())) {
       assertThat(storage.open(CLUSTER, NODE)).as(what).isEqualTo(incarnation);
@@ -292,7 +292,7 @@ abstract class StorageRecovery extends StorageReading {
     for (int i = 0; i < 5; i++) {
       log.write(writes.next(log.nextWriteId()));
     }
-    patient().until("a failure is reported", () -> log.recorder().failure() != null);
+    newPatience().until("a failure is reported", () -> log.recorder().failure() != null);
     failing.set(false);
     for (int i = 0; i < 5; i++) {
       log.write(writes.next(log.nextWriteId()));
@@ -301,7 +301,7 @@ abstract class StorageRecovery extends StorageReading {
     // then: the recorder reports a violation if a write is durable after a failed one
     for (long writeId = 11; writeId <= 20; writeId++) {
       long id = writeId;
-      patient().until("write " + id + " has failed", () -> log.recorder().hasFailed(id));
+      newPatience().until("write " + id + " has failed", () -> log.recorder().hasFailed(id));
     }
     close(storage, log);
     assertHasAllUpTo(10, new NumberedWrites(), opened(place));

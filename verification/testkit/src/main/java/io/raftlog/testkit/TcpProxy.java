@@ -54,7 +54,7 @@ final class TcpProxy implements Closeable {
   }
 
   /** Starts a proxy that forwards to an address, {@code host:port}. */
-  static TcpProxy before(String address) {
+  static TcpProxy forwardingTo(String address) {
     int colon = address.lastIndexOf(':');
     InetSocketAddress target =
         new InetSocketAddress(

@@ -75,7 +75,7 @@ public final class TestLog {
   void write(StorageWrite write) {
     lastWriteId = write.writeId();
     model.apply(write);
-    recorder.handsOver(lastWriteId);
+    recorder.registerWrite(lastWriteId);
     storage.write(write);
   }
 

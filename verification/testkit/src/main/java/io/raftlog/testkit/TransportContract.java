@@ -68,7 +68,7 @@ public abstract class TransportContract extends TransportMembers {
 
     // then
     alone.send(new NodeId("n2"), TestFrames.sealed(newSeed()));
-    keepVigil();
+    waitForUnwantedEvents();
     alone.close();
   }
 
@@ -129,7 +129,7 @@ public abstract class TransportContract extends TransportMembers {
 
     // then
     FrameRecorder recorder = nodes.get(0).recorder();
-    patient()
+    newPatience()
         .until("onDisconnected is called", () -> recorder.wasDisconnectedFrom(nodes.get(1).id()));
     connect(nodes.get(0), nodes.get(2));
   }
@@ -153,7 +153,7 @@ public abstract class TransportContract extends TransportMembers {
         });
 
     // then
-    patient().until("the task has run", ran::get);
+    newPatience().until("the task has run", ran::get);
     connect(nodes.get(0), nodes.get(1));
 
     // when: the transport is closed
@@ -175,7 +175,7 @@ public abstract class TransportContract extends TransportMembers {
 
     // when, then
     ThreadCensus census = ThreadCensus.take();
-    assertRefused(context, Reason.BAD_ADDRESS);
+    assertRejected(context, Reason.BAD_ADDRESS);
     assertNoThreadsSince(census);
   }
 
@@ -189,7 +189,7 @@ public abstract class TransportContract extends TransportMembers {
 
     // when, then
     ThreadCensus census = ThreadCensus.take();
-    assertRefused(taken, Reason.ADDRESS_IN_USE);
+    assertRejected(taken, Reason.ADDRESS_IN_USE);
     assertNoThreadsSince(census);
 
     // then: the transport that has the address still works
@@ -206,7 +206,7 @@ public abstract class TransportContract extends TransportMembers {
    * Checks that the transport refuses to start, and closes it, which must not disturb other
    * transports.
    */
-  private void assertRefused(TransportContext context, Reason reason) {
+  private void assertRejected(TransportContext context, Reason reason) {
     Transport transport = newTransport();
     FrameRecorder recorder = new FrameRecorder(context);
     try {

@@ -50,7 +50,7 @@ abstract class TransportDelivery extends TransportHarness {
     for (TestNode from : nodes) {
       for (TestNode to : nodes) {
         if (from != to) {
-          deliver(from, to, letter(from, to));
+          deliver(from, to, addressedFrame(from, to));
         }
       }
     }
@@ -59,13 +59,13 @@ abstract class TransportDelivery extends TransportHarness {
     for (TestNode to : nodes) {
       for (FrameRecorder.Received received : to.recorder().received()) {
         TestNode from = nodeOf(nodes, received);
-        assertThat(received.frame().header()).isEqualTo(letter(from, to).header());
+        assertThat(received.frame().header()).isEqualTo(addressedFrame(from, to).header());
       }
     }
   }
 
   /** Makes a frame that contains the names of its sender and its receiver. */
-  private static Frame letter(TestNode from, TestNode to) {
+  private static Frame addressedFrame(TestNode from, TestNode to) {
     byte[] text = (from.id() + " to " + to.id()).getBytes(StandardCharsets.UTF_8);
     return new Frame(Priority.CONTROL, ByteBuffer.wrap(text), List.of());
   }
@@ -98,7 +98,7 @@ abstract class TransportDelivery extends TransportHarness {
 
     // when, then
     for (Priority priority : Priority.values()) {
-      nodes.get(1).recorder().forget();
+      nodes.get(1).recorder().clearReceived();
       deliver(nodes.get(0), nodes.get(1), new Frame(priority, nothing, List.of()));
     }
   }

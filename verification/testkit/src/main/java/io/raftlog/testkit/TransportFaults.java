@@ -66,7 +66,7 @@ abstract class TransportFaults extends TransportSending {
   }
 
   private String proxyBefore(String address) {
-    TcpProxy proxy = TcpProxy.before(address);
+    TcpProxy proxy = TcpProxy.forwardingTo(address);
     proxies.add(proxy);
     return proxy.address();
   }
@@ -78,7 +78,7 @@ abstract class TransportFaults extends TransportSending {
   /** Makes the recorders keep only corrupt frames, to save memory. */
   private static void keepOnlyDamaged(List<TestNode> nodes) {
     for (TestNode node : nodes) {
-      node.recorder().forget();
+      node.recorder().clearReceived();
       node.recorder().keepOnly(received -> !TestFrames.isIntact(received.frame()));
     }
   }
@@ -162,7 +162,7 @@ abstract class TransportFaults extends TransportSending {
     }
 
     // then
-    patient()
+    newPatience()
         .until(
             "no more memory is used than "
                 + maxOutboundBytes()

@@ -145,7 +145,7 @@ abstract class TransportHarness {
     }
   }
 
-  final Patience patient() {
+  final Patience newPatience() {
     return new Patience(patience());
   }
 
@@ -214,7 +214,7 @@ abstract class TransportHarness {
   /** Sends repeatedly until the condition holds. */
   final void repeat(String what, Runnable send, BooleanSupplier condition) {
     Resender resender = new Resender(send);
-    patient()
+    newPatience()
         .until(
             what,
             () -> {
@@ -233,7 +233,7 @@ abstract class TransportHarness {
    * Sleeps for {@link #vigil}, to give unwanted events time to occur. Any recorded violations are
    * reported after the test.
    */
-  final void keepVigil() {
+  final void waitForUnwantedEvents() {
     long end = System.nanoTime() + vigil().toNanos();
     for (long left = vigil().toNanos(); left > 0; left = end - System.nanoTime()) {
       LockSupport.parkNanos(left);

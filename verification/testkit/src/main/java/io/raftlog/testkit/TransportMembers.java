@@ -51,14 +51,14 @@ abstract class TransportMembers extends TransportFaults {
     // when
     list(first, kept);
     // then
-    patient()
+    newPatience()
         .until(
             "frames from and to the removed member are dropped",
             () -> {
               Frame frame = TestFrames.sealed(newSeed());
               first.send(removed, frame);
               removed.send(first, frame);
-              keepVigil();
+              waitForUnwantedEvents();
               return !first.recorder().hasReceived(removed.id(), frame)
                   && !removed.recorder().hasReceived(first.id(), frame);
             });
@@ -110,7 +110,7 @@ abstract class TransportMembers extends TransportFaults {
     from.introduce(foreign.id(), foreign.address(), note);
     from.introduce(new NodeId("n4"), other.address(), note);
     malformedAddress().ifPresent(address -> from.introduce(new NodeId("n4"), address, note));
-    keepVigil();
+    waitForUnwantedEvents();
     // then
     assertThat(foreign.recorder().notes()).isEmpty();
     assertThat(other.recorder().notes()).isEmpty();

@@ -26,7 +26,7 @@ abstract class TransportSending extends TransportDelivery {
 
     // then
     connect(nodes.get(0), nodes.get(1));
-    keepVigil();
+    waitForUnwantedEvents();
     assertThat(nodes.get(0).recorder().senders()).containsExactly(nodes.get(1).id());
   }
 
@@ -87,7 +87,7 @@ abstract class TransportSending extends TransportDelivery {
     foreign.close();
 
     // then: no lost connection is reported, because the foreign node was not a member
-    keepVigil();
+    waitForUnwantedEvents();
     assertThat(first.recorder().wasDisconnectedFrom(foreign.id())).isFalse();
 
     // when: the real member starts
@@ -100,7 +100,7 @@ abstract class TransportSending extends TransportDelivery {
 
   private void sendForAWhile(TestNode from, TestNode to) {
     long end = System.nanoTime() + vigil().toNanos();
-    patient()
+    newPatience()
         .until(
             "the time is up",
             () -> {
@@ -183,7 +183,7 @@ abstract class TransportSending extends TransportDelivery {
     nodes.get(0).send(new NodeId("stranger"), TestFrames.sealed(newSeed()));
 
     // then
-    keepVigil();
+    waitForUnwantedEvents();
     assertThat(nodes.get(1).recorder().received())
         .noneMatch(received -> TestFrames.seedOf(received.frame()) == seed);
   }

@@ -33,7 +33,7 @@ final class WritingProcess implements Closeable {
   private final Path errors;
 
   /** The {@link System#nanoTime} of the last line that the process printed. */
-  private volatile long heardNanos = System.nanoTime();
+  private volatile long lastOutputNanos = System.nanoTime();
 
   private WritingProcess(Process process, Path errors) {
     this.process = process;
@@ -81,7 +81,7 @@ final class WritingProcess implements Closeable {
         new BufferedReader(
             new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
       for (String line = output.readLine(); line != null; line = output.readLine()) {
-        heardNanos = System.nanoTime();
+        lastOutputNanos = System.nanoTime();
         if (line.startsWith(REPORT)) {
           last = Long.parseLong(line.substring(REPORT.length()));
           reports++;
@@ -103,7 +103,7 @@ final class WritingProcess implements Closeable {
 
   private void killAfter(Duration patience) {
     while (!Thread.currentThread().isInterrupted()) {
-      long left = heardNanos + patience.toNanos() - System.nanoTime();
+      long left = lastOutputNanos + patience.toNanos() - System.nanoTime();
       if (left <= 0) {
         kill();
         return;

@@ -58,7 +58,7 @@ final class PlainEntries {
 
   private @Nullable ByteBuffer orNone(@Nullable ByteBuffer bytes) {
     boolean none = bytes != null && !bytes.hasRemaining();
-    return none && fault == StorageFault.TAKES_EMPTY_FOR_NONE ? null : bytes;
+    return none && fault == StorageFault.TREATS_EMPTY_BUFFER_AS_ABSENT ? null : bytes;
   }
 
   private void truncate(StorageWrite write) {
@@ -68,10 +68,10 @@ final class PlainEntries {
     if (from == 0 || beyond || forgets) {
       return;
     }
-    if (fault != StorageFault.TRUNCATES_BELOW_THE_FIRST) {
+    if (fault != StorageFault.TRUNCATES_BELOW_FIRST_INDEX) {
       from = Math.max(from, firstIndex);
     }
-    if (fault == StorageFault.TRUNCATES_A_THOUSAND_AT_MOST) {
+    if (fault == StorageFault.TRUNCATES_AT_MOST_1000_ENTRIES) {
       from = Math.max(from, lastIndex - FAULTY_MAX_REMOVED);
     }
     boolean trims = write.trimBefore() > 0;
@@ -92,7 +92,7 @@ final class PlainEntries {
 
   private void append(StoredEntry entry) {
     byIndex.put(entry.index(), entry);
-    if (entry.recordCount() > 0 || fault == StorageFault.TAKES_CONTROL_ENTRIES_FOR_RECORDS) {
+    if (entry.recordCount() > 0 || fault == StorageFault.TREATS_CONTROL_ENTRIES_AS_RECORDS) {
       byOffset.put(entry.firstOffset(), entry);
     }
     lastIndex = entry.index();
@@ -110,7 +110,7 @@ final class PlainEntries {
       }
       byIndex.headMap(before, false).clear();
     }
-    if (byIndex.isEmpty() && fault == StorageFault.BEGINS_AGAIN_WHEN_ALL_IS_TRIMMED) {
+    if (byIndex.isEmpty() && fault == StorageFault.RESETS_INDEX_WHEN_FULLY_TRIMMED) {
       firstIndex = 1;
       lastIndex = 0;
     }
@@ -139,7 +139,8 @@ final class PlainEntries {
 
   List<ByteBuffer> read(long fromIndex, int maxBytes) {
     List<ByteBuffer> read = new ArrayList<>();
-    if (!byIndex.containsKey(fromIndex) && fault != StorageFault.READS_THE_NEXT_INSTEAD) {
+    if (!byIndex.containsKey(fromIndex)
+        && fault != StorageFault.READS_NEXT_ENTRY_IF_INDEX_IS_ABSENT) {
       return read;
     }
     boolean begins = fault == StorageFault.READS_FROM_THE_BEGINNING;
@@ -172,7 +173,7 @@ final class PlainEntries {
     StoredEntry entry = floor.getValue();
     long end = entry.firstOffset() + entry.recordCount();
     boolean wraps = fault == StorageFault.COUNTS_RECORDS_IN_32_BITS && end > Integer.MAX_VALUE;
-    boolean control = fault == StorageFault.TAKES_CONTROL_ENTRIES_FOR_RECORDS;
+    boolean control = fault == StorageFault.TREATS_CONTROL_ENTRIES_AS_RECORDS;
     return (offset < end && !wraps) || (control && entry.recordCount() == 0) ? entry.index() : 0;
   }
 

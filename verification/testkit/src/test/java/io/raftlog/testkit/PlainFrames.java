@@ -46,7 +46,7 @@ final class PlainFrames {
     static Hello read(DataInputStream in, TransportFault fault) throws IOException {
       int magic = in.readInt();
       int length = in.readInt();
-      if (magic != MAGIC && fault == TransportFault.BELIEVES_EVERYBODY) {
+      if (magic != MAGIC && fault == TransportFault.ACCEPTS_INVALID_HANDSHAKES) {
         return new Hello("", "", "", UUID.randomUUID().toString());
       }
       check(magic == MAGIC && length >= 0 && length <= MAX_TEXT_BYTES, "no hello");
@@ -75,11 +75,11 @@ final class PlainFrames {
   static byte[] bytesOf(ByteBuffer buffer, TransportFault fault) {
     byte[] bytes = new byte[buffer.remaining()];
     switch (fault) {
-      case NEEDS_ARRAYS ->
+      case REQUIRES_ARRAY_BACKED_BUFFERS ->
           System.arraycopy(
               buffer.array(), buffer.arrayOffset() + buffer.position(), bytes, 0, bytes.length);
-      case MOVES_POSITIONS -> buffer.get(bytes);
-      case MOVES_POSITIONS_FOR_A_MOMENT -> {
+      case MOVES_BUFFER_POSITIONS -> buffer.get(bytes);
+      case MOVES_BUFFER_POSITIONS_TEMPORARILY -> {
         int position = buffer.position();
         buffer.get(bytes);
         LockSupport.parkNanos(1);
@@ -100,7 +100,7 @@ final class PlainFrames {
     for (ByteBuffer part : frame.body()) {
       body.add(bytesOf(part, fault));
     }
-    if (fault == TransportFault.TAKES_ONLY_A_THOUSAND_BUFFERS) {
+    if (fault == TransportFault.SENDS_AT_MOST_1000_BUFFERS) {
       body = body.subList(0, Math.min(body.size(), MAX_BUFFERS_OF_A_FAULT));
     }
     int bodyBytes = body.stream().mapToInt(part -> part.length).sum();
@@ -134,7 +134,7 @@ final class PlainFrames {
     if (lengths.length < 12) {
       throw new EOFException("the end");
     }
-    boolean checks = fault != TransportFault.DOES_NOT_CHECK_SUMS;
+    boolean checks = fault != TransportFault.IGNORES_CHECKSUMS;
     check(in.readInt() == crcOf(lengths) || !checks, "lengths with a wrong checksum");
     ByteBuffer buffer = ByteBuffer.wrap(lengths);
     Frame.Priority priority = buffer.getInt() == 1 ? Frame.Priority.CONTROL : Frame.Priority.BULK;

@@ -56,7 +56,7 @@ final class PlainLog implements LogStorage {
 
   /** Replays the file's writes, and returns the position after the last complete write. */
   private long recover(ByteBuffer all) throws IOException {
-    boolean checks = fault != StorageFault.DOES_NOT_CHECK_SUMS;
+    boolean checks = fault != StorageFault.IGNORES_CHECKSUMS;
     while (all.remaining() >= PREFIX_BYTES) {
       int begin = all.position();
       int length = all.getInt();
@@ -79,7 +79,7 @@ final class PlainLog implements LogStorage {
   }
 
   private long damaged(int at) throws IOException {
-    if (fault == StorageFault.STOPS_AT_THE_FIRST_DAMAGE) {
+    if (fault == StorageFault.TREATS_CORRUPTION_AS_END_OF_LOG) {
       return at;
     }
     throw new IOException("damaged at byte " + at);
@@ -133,12 +133,12 @@ final class PlainLog implements LogStorage {
   private void store(StorageWrite write, byte[] bytes) {
     long id = write.writeId();
     boolean early =
-        fault == StorageFault.REPORTS_BEFORE_IT_WRITES
-            || fault == StorageFault.REPORTS_BEFORE_IT_SYNCS;
+        fault == StorageFault.REPORTS_DURABLE_BEFORE_WRITING
+            || fault == StorageFault.REPORTS_DURABLE_BEFORE_SYNCING;
     if (fault.needsSlowWrites()) {
       LockSupport.parkNanos(FAULTY_WAIT_NANOS);
     }
-    if (fault == StorageFault.REPORTS_WRITES_TO_COME) {
+    if (fault == StorageFault.REPORTS_UNSUBMITTED_WRITES) {
       listener.onDurable(id + 1);
     }
     if (early) {
@@ -146,7 +146,7 @@ final class PlainLog implements LogStorage {
       LockSupport.parkNanos(FAULTY_WAIT_NANOS);
     }
     try {
-      if (failed && fault != StorageFault.TRIES_AGAIN) {
+      if (failed && fault != StorageFault.KEEPS_WRITING_AFTER_DISK_FAILURE) {
         throw new IOException("an earlier write has failed");
       }
       if (storage.diskFails()) {
@@ -158,7 +158,7 @@ final class PlainLog implements LogStorage {
       listener.onFailure(id, e);
       return;
     }
-    if (fault == StorageFault.REPORTS_BEFORE_IT_CAN_BE_READ) {
+    if (fault == StorageFault.REPORTS_DURABLE_BEFORE_READABLE) {
       listener.onDurable(id);
       LockSupport.parkNanos(10 * FAULTY_WAIT_NANOS);
     }
@@ -186,7 +186,7 @@ final class PlainLog implements LogStorage {
 
   private void apply(StorageWrite write) {
     PlainEntries.Held held = null;
-    if (fault == StorageFault.READS_HALF_A_TRUNCATION && write.truncateFrom() > 0) {
+    if (fault == StorageFault.EXPOSES_PARTIAL_TRUNCATION && write.truncateFrom() > 0) {
       held = putAside();
       LockSupport.parkNanos(FAULTY_WAIT_NANOS);
     }
@@ -240,7 +240,7 @@ final class PlainLog implements LogStorage {
       throw new StorageException(file + " was closed by an interrupt", null);
     }
     if (storage.isClosed() && fault != StorageFault.READS_AFTER_CLOSE) {
-      if (fault == StorageFault.FAILS_READERS_WITH_SOMETHING_ELSE) {
+      if (fault == StorageFault.THROWS_WRONG_EXCEPTION_AFTER_CLOSE) {
         throw new IllegalStateException("closed");
       }
       throw new StorageException(file + " is closed", null);

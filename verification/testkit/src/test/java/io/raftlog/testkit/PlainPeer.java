@@ -137,7 +137,7 @@ final class PlainPeer {
         }
       } catch (IOException | NodeStartException broken) {
         disconnect();
-        if (fault == TransportFault.GIVES_UP_BROKEN_CONNECTIONS && everConnected) {
+        if (fault == TransportFault.DOES_NOT_RECONNECT && everConnected) {
           return;
         }
         LockSupport.parkNanos(RECONNECT_NANOS);

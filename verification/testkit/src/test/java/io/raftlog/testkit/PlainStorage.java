@@ -81,7 +81,7 @@ final class PlainStorage implements NodeStorage {
     } catch (IOException e) {
       throw new NodeStartException(Reason.CORRUPTED, place + " is unusable: " + e, e);
     } finally {
-      if (!locked && fault != StorageFault.KEEPS_THE_LOCK_WHEN_REFUSED) {
+      if (!locked && fault != StorageFault.LEAKS_LOCK_AFTER_FAILED_OPEN) {
         OPEN.remove(place);
       }
     }
@@ -113,10 +113,10 @@ final class PlainStorage implements NodeStorage {
     identity = new String(bytes, UTF_8);
     String[] parts = identity.split("\n", -1);
     known.addAll(List.of(parts).subList(3, parts.length));
-    if (!parts[0].equals(clusterId) && fault != StorageFault.LETS_OTHER_CLUSTERS_IN) {
+    if (!parts[0].equals(clusterId) && fault != StorageFault.ACCEPTS_WRONG_CLUSTER_ID) {
       throw new NodeStartException(Reason.WRONG_CLUSTER, "it belongs to " + parts[0], null);
     }
-    if (!parts[1].equals(nodeId) && fault != StorageFault.LETS_OTHER_NODES_IN) {
+    if (!parts[1].equals(nodeId) && fault != StorageFault.ACCEPTS_WRONG_NODE_ID) {
       throw new NodeStartException(Reason.WRONG_NODE, "it belongs to " + parts[1], null);
     }
     boolean forgets = fault == StorageFault.NEW_INCARNATION_EACH_TIME;
@@ -131,7 +131,8 @@ final class PlainStorage implements NodeStorage {
 
   /** Replaces the identity file atomically, so that a crash leaves the old or the new content. */
   private void writeIdentity() throws IOException {
-    byte[] bytes = identity.getBytes(fault == StorageFault.TAKES_ASCII_ONLY ? US_ASCII : UTF_8);
+    byte[] bytes =
+        identity.getBytes(fault == StorageFault.SUPPORTS_ONLY_ASCII_NAMES ? US_ASCII : UTF_8);
     ByteBuffer sealed = ByteBuffer.allocate(4 + bytes.length).putInt(crcOf(bytes)).put(bytes);
     Path next = place.resolve("identity.new");
     Files.write(next, sealed.array(), CREATE, TRUNCATE_EXISTING, WRITE, DSYNC);
@@ -141,7 +142,7 @@ final class PlainStorage implements NodeStorage {
   private PlainLog open(Path file, StorageListener listener) throws IOException {
     String name = file.getFileName().toString();
     boolean isGone = known.contains(name) && !Files.exists(file);
-    if (isGone && fault != StorageFault.FORGETS_WHICH_LOGS_THERE_ARE) {
+    if (isGone && fault != StorageFault.IGNORES_MISSING_LOG_FILES) {
       throw new IOException("it is gone");
     }
     PlainLog log = new PlainLog(this, file, listener, fault);
@@ -233,11 +234,11 @@ final class PlainStorage implements NodeStorage {
 
   @Override
   public void close() {
-    if (fault == StorageFault.NEEDS_AN_OPEN_TO_CLOSE && !writer.isAlive() && !closed) {
+    if (fault == StorageFault.THROWS_WHEN_CLOSED_BEFORE_OPEN && !writer.isAlive() && !closed) {
       throw new IllegalStateException("not open");
     }
     if (!locked) {
-      if (fault == StorageFault.UNLOCKS_FOR_OTHERS) {
+      if (fault == StorageFault.RELEASES_LOCK_OF_ANOTHER_INSTANCE) {
         OPEN.remove(place);
       }
       return;
@@ -258,14 +259,14 @@ final class PlainStorage implements NodeStorage {
     if (!firstClose && fault == StorageFault.UNLOCKS_WHEN_CLOSED_AGAIN) {
       OPEN.remove(place);
     }
-    if (!firstClose && fault == StorageFault.DOES_NOT_WAIT_FOR_THE_OTHER_CLOSE) {
+    if (!firstClose && fault == StorageFault.DOES_NOT_WAIT_FOR_CONCURRENT_CLOSE) {
       return;
     }
     join();
     if (firstClose) {
       logs.values().forEach(PlainLog::close);
       OPEN.remove(place);
-      if (fault == StorageFault.LEAVES_A_THREAD) {
+      if (fault == StorageFault.LEAKS_A_THREAD) {
         Thread idle = new Thread(() -> LockSupport.parkNanos(10_000_000_000L), "plain-idle");
         idle.setDaemon(true);
         idle.start();

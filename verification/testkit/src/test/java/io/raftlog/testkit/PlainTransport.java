@@ -68,7 +68,7 @@ final class PlainTransport implements Transport {
 
   private ServerSocket bind(TransportContext given) {
     String address = String.valueOf(given.addresses().get(given.self()));
-    if (fault == TransportFault.TAKES_ANY_ADDRESS && address.indexOf(':') < 0) {
+    if (fault == TransportFault.ACCEPTS_INVALID_ADDRESSES && address.indexOf(':') < 0) {
       address = "127.0.0.1:" + FreePorts.next();
     }
     try {
@@ -77,8 +77,8 @@ final class PlainTransport implements Transport {
       return bound;
     } catch (IOException e) {
       Reason reason =
-          fault == TransportFault.GIVES_THE_WRONG_REASON ? Reason.OTHER : Reason.ADDRESS_IN_USE;
-      if (fault == TransportFault.LEAVES_A_THREAD_WHEN_REFUSED) {
+          fault == TransportFault.MISREPORTS_BIND_FAILURE ? Reason.OTHER : Reason.ADDRESS_IN_USE;
+      if (fault == TransportFault.LEAKS_A_THREAD_AFTER_FAILED_START) {
         startIdleThread();
       }
       throw new NodeStartException(reason, "cannot listen on " + address + ": " + e, e);
@@ -148,14 +148,14 @@ final class PlainTransport implements Transport {
   }
 
   private @Nullable NodeId admitted(PlainFrames.Hello hello) {
-    if (fault == TransportFault.BELIEVES_EVERYBODY && hello.from().isEmpty()) {
+    if (fault == TransportFault.ACCEPTS_INVALID_HANDSHAKES && hello.from().isEmpty()) {
       listener.onFrame(
           new NodeId("n2"), new Frame(Frame.Priority.BULK, ByteBuffer.allocate(3), List.of()));
       return null;
     }
     NodeId from = new NodeId(hello.from());
     boolean otherCluster = !hello.clusterId().equals(context.clusterId());
-    if (otherCluster && fault != TransportFault.LETS_OTHER_CLUSTERS_IN) {
+    if (otherCluster && fault != TransportFault.ACCEPTS_WRONG_CLUSTER_ID) {
       return null;
     }
     if (!admits(from)) {
@@ -164,21 +164,21 @@ final class PlainTransport implements Transport {
     }
     String known = incarnations.putIfAbsent(hello.from(), hello.incarnation());
     boolean another = known != null && !known.equals(hello.incarnation());
-    if (another && fault == TransportFault.INSISTS_ON_THE_INCARNATION) {
+    if (another && fault == TransportFault.REJECTS_NEW_INCARNATIONS) {
       return null;
     }
     return hello.to().equals(context.self().value()) ? from : null;
   }
 
   private boolean admits(NodeId node) {
-    return peers.containsKey(node) || fault == TransportFault.LETS_STRANGERS_IN;
+    return peers.containsKey(node) || fault == TransportFault.ACCEPTS_NON_MEMBERS;
   }
 
   private void reportStranger(PlainFrames.Hello hello, ByteBuffer note) {
     boolean ours =
         hello.clusterId().equals(context.clusterId()) && hello.to().equals(context.self().value());
-    if ((ours || fault == TransportFault.TAKES_NOTES_FOR_OTHERS)
-        && fault != TransportFault.REPORTS_NO_STRANGERS) {
+    if ((ours || fault == TransportFault.ACCEPTS_MISADDRESSED_GOSSIP)
+        && fault != TransportFault.DOES_NOT_REPORT_NON_MEMBERS) {
       listener.onStranger(new NodeId(hello.from()), note);
     }
   }
@@ -214,7 +214,8 @@ final class PlainTransport implements Transport {
 
   @Override
   public void introduce(NodeId to, String address, ByteBuffer note) {
-    byte[] bytes = new byte[fault == TransportFault.SHORTENS_NOTES ? 1 : note.remaining()];
+    byte[] bytes =
+        new byte[fault == TransportFault.TRUNCATES_GOSSIP_MESSAGES ? 1 : note.remaining()];
     note.duplicate().get(bytes);
     startThread(
         () -> {
@@ -263,7 +264,7 @@ final class PlainTransport implements Transport {
         peers.values().forEach(PlainPeer::waitForWriter);
       }
       peer.send(frame);
-    } else if (fault == TransportFault.THROWS_FOR_STRANGERS) {
+    } else if (fault == TransportFault.THROWS_FOR_NON_MEMBERS) {
       throw new IllegalArgumentException("unknown: " + to);
     }
   }
@@ -271,7 +272,7 @@ final class PlainTransport implements Transport {
   /** Normally empty, because no single thread receives all frames. */
   @Override
   public Optional<Executor> frameThread() {
-    return fault == TransportFault.FORGETS_TASKS ? Optional.of(task -> {}) : Optional.empty();
+    return fault == TransportFault.DROPS_TASKS ? Optional.of(task -> {}) : Optional.empty();
   }
 
   @Override
@@ -281,15 +282,15 @@ final class PlainTransport implements Transport {
     if (before && fault == TransportFault.THROWS_WHEN_CLOSED_AGAIN) {
       throw new IllegalStateException("closed before");
     }
-    if (before && fault == TransportFault.THROWS_WHEN_CLOSED_BY_TWO && joining) {
+    if (before && fault == TransportFault.THROWS_ON_CONCURRENT_CLOSE && joining) {
       throw new IllegalStateException("being closed");
     }
     joining = true;
-    if (server == null && fault != TransportFault.NEEDS_A_START_TO_CLOSE) {
+    if (server == null && fault != TransportFault.THROWS_WHEN_CLOSED_BEFORE_START) {
       return;
     }
     try {
-      if (fault != TransportFault.KEEPS_ITS_ADDRESS) {
+      if (fault != TransportFault.STAYS_BOUND_AFTER_CLOSE) {
         server.close();
       }
       for (Socket socket : accepted) {
@@ -299,11 +300,11 @@ final class PlainTransport implements Transport {
       throw new IllegalStateException(e);
     }
     peers.values().forEach(PlainPeer::close);
-    if (fault == TransportFault.LEAVES_A_THREAD) {
+    if (fault == TransportFault.LEAKS_A_THREAD) {
       startIdleThread();
     }
     if (fault != TransportFault.DOES_NOT_WAIT_FOR_ITS_THREADS
-        && fault != TransportFault.KEEPS_ITS_ADDRESS) {
+        && fault != TransportFault.STAYS_BOUND_AFTER_CLOSE) {
       joinAll();
     }
     joining = false;

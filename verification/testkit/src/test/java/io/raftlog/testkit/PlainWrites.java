@@ -24,7 +24,7 @@ final class PlainWrites {
       checkpoint = new byte[0];
     }
     List<StoredEntry> entries = write.entries();
-    if (fault == StorageFault.STORES_TEN_THOUSAND_AT_MOST) {
+    if (fault == StorageFault.STORES_AT_MOST_10000_ENTRIES) {
       entries = entries.subList(0, Math.min(entries.size(), FAULTY_MAX_ENTRIES));
     }
     List<byte[]> bytes = new ArrayList<>();
@@ -56,10 +56,10 @@ final class PlainWrites {
 
   private static byte[] copyOf(ByteBuffer buffer, StorageFault fault) {
     byte[] bytes = new byte[buffer.remaining()];
-    if (fault == StorageFault.NEEDS_ARRAYS && !buffer.hasArray()) {
+    if (fault == StorageFault.REQUIRES_ARRAY_BACKED_BUFFERS && !buffer.hasArray()) {
       throw new UnsupportedOperationException("no array");
     }
-    (fault == StorageFault.MOVES_POSITIONS ? buffer : buffer.duplicate()).get(bytes);
+    (fault == StorageFault.MOVES_BUFFER_POSITIONS ? buffer : buffer.duplicate()).get(bytes);
     return bytes;
   }
 

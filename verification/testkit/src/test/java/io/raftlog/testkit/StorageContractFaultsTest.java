@@ -14,7 +14,7 @@ class StorageContractFaultsTest {
    * The fault to inject. The initial value is for the child process of the kill test, in which no
    * test sets this field.
    */
-  private static StorageFault fault = StorageFault.REPORTS_BEFORE_IT_WRITES;
+  private static StorageFault fault = StorageFault.REPORTS_DURABLE_BEFORE_WRITING;
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
@@ -43,7 +43,7 @@ class StorageContractFaultsTest {
 
     @Override
     protected Duration patience() {
-      boolean starts = fault == StorageFault.REPORTS_BEFORE_IT_WRITES;
+      boolean starts = fault == StorageFault.REPORTS_DURABLE_BEFORE_WRITING;
       return Duration.ofSeconds(starts ? 30 : 1);
     }
   }

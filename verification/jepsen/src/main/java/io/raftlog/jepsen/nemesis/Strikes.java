@@ -79,16 +79,16 @@ final class Strikes {
 
   /** Describes the cut directions. A link that is cut in both directions is named once. */
   static String describe(Set<Topology.Direction> directions) {
-    Set<String> told = new TreeSet<>();
+    Set<String> descriptions = new TreeSet<>();
     for (Topology.Direction direction : directions) {
       boolean both = directions.contains(new Topology.Direction(direction.to(), direction.from()));
       if (!both) {
-        told.add(direction.toString());
+        descriptions.add(direction.toString());
       } else if (direction.from().compareTo(direction.to()) < 0) {
-        told.add(direction.from() + "-" + direction.to());
+        descriptions.add(direction.from() + "-" + direction.to());
       }
     }
-    return String.join(" ", told);
+    return String.join(" ", descriptions);
   }
 
   /** Applies {@code shape} to the outgoing traffic of either all nodes or a random minority. */
@@ -124,14 +124,14 @@ final class Strikes {
   }
 
   static Strike shiftClocks(Cluster cluster, SplittableRandom random, List<String> nodes) {
-    List<String> told = new ArrayList<>();
+    List<String> descriptions = new ArrayList<>();
     for (String node : nodes) {
       int seconds = random.nextInt(2 * MAX_CLOCK_SECONDS) - MAX_CLOCK_SECONDS;
       cluster.shiftClock(node, seconds);
-      told.add(node + " " + seconds + " s");
+      descriptions.add(node + " " + seconds + " s");
     }
     return new Strike(
-        String.join(", ", told), () -> nodes.forEach(node -> cluster.shiftClock(node, 0)));
+        String.join(", ", descriptions), () -> nodes.forEach(node -> cluster.shiftClock(node, 0)));
   }
 
   static Strike rollingRestart(Cluster cluster, List<String> nodes) throws InterruptedException {
