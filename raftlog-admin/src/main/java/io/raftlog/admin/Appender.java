@@ -31,7 +31,7 @@ final class Appender {
    * Held while a request uses the shared producer id, because a concurrent registration of that id
    * would fence the request's producer.
    */
-  private final ReentrantLock sharing = new ReentrantLock(true);
+  private final ReentrantLock sharedIdLock = new ReentrantLock(true);
 
   Appender(NodeId node) {
     sharedId = "raftlog-admin-" + node;
@@ -50,13 +50,13 @@ final class Appender {
     try (Producer producer = request.await(log.producer(sharedId))) {
       return send(appends, request, i -> producer.append(appends.message(i)));
     } finally {
-      sharing.unlock();
+      sharedIdLock.unlock();
     }
   }
 
   private void lock(AdminRequest request) throws InterruptedIOException {
     try {
-      if (!sharing.tryLock(request.remaining().toNanos(), TimeUnit.NANOSECONDS)) {
+      if (!sharedIdLock.tryLock(request.remaining().toNanos(), TimeUnit.NANOSECONDS)) {
         throw new ProblemException(
             Problem.Kind.UNAVAILABLE,
             "timed out behind another append without a producer id; retry, or specify a producer id");

@@ -92,7 +92,7 @@ final class Replay {
   private final Source source;
   private final String cursorName;
   private final String endName;
-  private final SingleReplays singles;
+  private final SingleReplays singleReplays;
 
   /**
    * The exclusive offset in the dead-letter log at which the replay stops. A record that fails
@@ -114,7 +114,7 @@ final class Replay {
     cursorName = Protocol.replayCursor(source.log(), source.subscription());
     endName = "replay-end/" + source.log() + "/" + source.subscription();
     this.until = until;
-    singles = new SingleReplays(deadLetterLog, source.log(), source.subscription(), request);
+    singleReplays = new SingleReplays(deadLetterLog, source.log(), source.subscription(), request);
   }
 
   /** Lists one page of the pending dead letters, and changes nothing. */
@@ -187,7 +187,7 @@ final class Replay {
     }
     boolean isContested =
         mode == Mode.DISCARD
-            && (positionOf(endName).isPresent() || singles.hasReservationBefore(until));
+            && (positionOf(endName).isPresent() || singleReplays.hasReservationBefore(until));
     StartAt wanted = StartAt.offset(isSkip ? until : windowEnd(position));
     try (Subscription end =
             request.await(deadLetterLog.subscription(endName, wanted, SubscribeOptions.DEFAULT));
@@ -204,7 +204,7 @@ final class Replay {
                   Math.max(cursor.position(), deadLetterLog.status().startOffset()),
                   end.position());
       request.awaitChange(cursor.commit(end.position()));
-      singles.removeBefore(end.position());
+      singleReplays.removeBefore(end.position());
       request.awaitChange(end.remove());
       return done;
     } catch (SubscriptionFencedException e) {
@@ -213,18 +213,18 @@ final class Replay {
   }
 
   /** Replays only the dead letter at offset {@code until - 1}; see {@link SingleReplays}. */
-  NodeView.Replayed one() throws IOException {
+  NodeView.Replayed replayOne() throws IOException {
     long offset = until - 1;
     StoredDeadLetter letter = position() > offset ? null : reader(offset, until).next();
     if (letter == null) {
       return new NodeView.Replayed(0, 0, until);
     }
-    try (Subscription reservation = singles.begin(offset)) {
+    try (Subscription reservation = singleReplays.begin(offset)) {
       if (!tryReserve(offset, reservation)) {
         return new NodeView.Replayed(0, 0, until);
       }
       AppendResult result = request.awaitChange(appendSingle(letter));
-      singles.finish(offset, reservation);
+      singleReplays.finish(offset, reservation);
       return new NodeView.Replayed(
           1, result.outcome() == AppendResult.Outcome.DUPLICATE ? 1 : 0, until);
     } catch (SubscriptionFencedException e) {
@@ -238,7 +238,7 @@ final class Replay {
     if (position() > offset || reader(offset, until).next() == null) {
       return new NodeView.Replayed(0, 0, until);
     }
-    try (Subscription reservation = singles.begin(offset)) {
+    try (Subscription reservation = singleReplays.begin(offset)) {
       // An existing reservation may belong to a replay, whose append this request cannot stop.
       boolean isContested = reservation.position() > offset;
       if (!tryReserve(offset, reservation)) {
@@ -250,7 +250,7 @@ final class Replay {
       if (hasWindowInterfered(offset)) {
         throw unfinishedWindow();
       }
-      singles.finish(offset, reservation);
+      singleReplays.finish(offset, reservation);
       return new NodeView.Replayed(1, isContested ? 1 : 0, until);
     } catch (SubscriptionFencedException e) {
       throw takenOver(e);
@@ -265,7 +265,7 @@ final class Replay {
   private boolean tryReserve(long offset, Subscription reservation) throws IOException {
     request.await(deadLetterLog.endOffset(Consistency.LINEARIZABLE));
     boolean isNew = reservation.position() == offset;
-    if (singles.done().contains(offset)) {
+    if (singleReplays.done().contains(offset)) {
       if (isNew) {
         request.awaitChange(reservation.remove());
       }
@@ -351,7 +351,7 @@ final class Replay {
 
   private NodeView.Replayed append(long from, long to) throws IOException {
     request.await(deadLetterLog.endOffset(Consistency.LINEARIZABLE));
-    Set<Long> reserved = singles.fence(from, to);
+    Set<Long> reserved = singleReplays.fence(from, to);
     request.await(deadLetterLog.endOffset(Consistency.LINEARIZABLE));
     DeadLetterReader reader = reader(from, to);
     if (positionOf(cursorName).orElse(0L) > from) {
@@ -421,7 +421,7 @@ final class Replay {
    * discarded individually.
    */
   private DeadLetterReader reader(long from, long to) {
-    Set<Long> done = singles.done();
+    Set<Long> done = singleReplays.done();
     return new DeadLetterReader(
         deadLetterLog,
         from,

@@ -131,7 +131,7 @@ final class Trace {
       throws IOException {
     int slice = sliceOf(record, group);
     long position = group.committedOffsets().get(slice);
-    String place = place(record, position);
+    String place = describeQueuePosition(record, position);
     if (group.isPaused()) {
       return place + ": the group is paused";
     }
@@ -174,7 +174,7 @@ final class Trace {
             .formatted(place, owner.node(), blocked);
   }
 
-  private static String place(LogRecord record, long position) {
+  private static String describeQueuePosition(LogRecord record, long position) {
     return position == record.offset() ? "next in its slice" : "behind offset " + position;
   }
 

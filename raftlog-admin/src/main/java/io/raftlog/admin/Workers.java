@@ -57,7 +57,7 @@ final class Workers implements Executor {
   }
 
   /** Runs a short task later, unless it is cancelled or these workers are closed. */
-  ScheduledFuture<?> after(Duration time, Runnable task) {
+  ScheduledFuture<?> schedule(Duration time, Runnable task) {
     return timer.schedule(task, time.toNanos(), TimeUnit.NANOSECONDS);
   }
 
@@ -66,7 +66,7 @@ final class Workers implements Executor {
     pool.execute(
         () -> {
           try {
-            allow(headerTimeout);
+            resetDeadline(headerTimeout);
             request.run();
           } finally {
             cancel(deadlines.remove(Thread.currentThread()));
@@ -75,14 +75,14 @@ final class Workers implements Executor {
   }
 
   /** Moves the deadline of the calling thread's request to this long from now. */
-  void allow(Duration time) {
+  void resetDeadline(Duration time) {
     Thread thread = Thread.currentThread();
     var unused =
         deadlines.compute(
             thread,
             (same, previous) -> {
               cancel(previous);
-              return after(time, () -> interruptIfLate(thread));
+              return schedule(time, () -> interruptIfLate(thread));
             });
   }
 

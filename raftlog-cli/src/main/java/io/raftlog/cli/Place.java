@@ -11,13 +11,13 @@ import picocli.CommandLine.TypeConversionException;
  * resulting offset, and the log's status at the time when the place was resolved.
  */
 record Place(NodeView.Log log, long offset) {
-  static final String FORMS =
+  static final String ACCEPTED_FORMATS =
       "start, end, an offset, an age such as 1h30m, or a time such as 2026-01-31 or 2026-01-31T12:00Z";
 
   static Place find(Cluster cluster, String log, String text) {
     boolean isOffset = text.matches("[0-9]+");
     boolean isTime = !isOffset && !text.equals("start") && !text.equals("end");
-    NodeView.Current current = ask(cluster, log, isTime ? time(text) : null);
+    NodeView.Current current = queryLog(cluster, log, isTime ? time(text) : null);
     NodeView.Log status = current.status();
     long offset =
         switch (text) {
@@ -39,10 +39,10 @@ record Place(NodeView.Log log, long offset) {
 
   /** Returns the log's status, which includes everything that was committed before this call. */
   static NodeView.Log current(Cluster cluster, String log) {
-    return ask(cluster, log, null).status();
+    return queryLog(cluster, log, null).status();
   }
 
-  private static NodeView.Current ask(Cluster cluster, String log, @Nullable Instant time) {
+  private static NodeView.Current queryLog(Cluster cluster, String log, @Nullable Instant time) {
     Endpoint.Query query =
         Endpoint.Query.of("log")
             .with("log", log)
@@ -54,7 +54,7 @@ record Place(NodeView.Log log, long offset) {
     try {
       return Values.instant(text);
     } catch (TypeConversionException e) {
-      throw new Failure(Exit.USAGE, "'%s' is not %s".formatted(text, FORMS));
+      throw new Failure(Exit.USAGE, "'%s' is not %s".formatted(text, ACCEPTED_FORMATS));
     }
   }
 }

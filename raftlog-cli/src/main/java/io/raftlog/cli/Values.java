@@ -27,7 +27,7 @@ final class Values {
 
   private Values() {}
 
-  static long natural(String text) {
+  static long nonNegativeLong(String text) {
     if (!text.matches("[0-9]{1,18}")) {
       throw new TypeConversionException(
           "'%s' is not a non-negative integer of at most 18 digits".formatted(text));
@@ -142,7 +142,7 @@ final class Values {
   /** Parses an offset, and reports an invalid offset as a usage error. */
   static long offset(String text) {
     try {
-      return natural(text);
+      return nonNegativeLong(text);
     } catch (TypeConversionException e) {
       throw new Failure(Exit.USAGE, "the offset " + e.getMessage());
     }

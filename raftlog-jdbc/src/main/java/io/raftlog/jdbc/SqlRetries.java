@@ -28,7 +28,7 @@ public final class SqlRetries {
   private final Reachability reachability;
   private final LongSupplier clockNanos;
   private final Map<Integer, SchemaErrors> schemaErrorsBySlice = new ConcurrentHashMap<>();
-  private final Map<Integer, Long> idleOffsetBySlice = new ConcurrentHashMap<>();
+  private final Map<Integer, Long> idleTimeoutOffsetBySlice = new ConcurrentHashMap<>();
 
   SqlRetries(Reachability reachability, LongSupplier clockNanos) {
     this.reachability = reachability;
@@ -70,23 +70,23 @@ public final class SqlRetries {
     } catch (Exception e) {
       boolean hadConnection = SqlFailure.of(e) != SqlFailure.NO_CONNECTION;
       reachability.record(hadConnection, startNanos);
-      throwIfNoAttempt(batch, hadConnection ? Phase.IN_HANDLER : Phase.BEFORE_HANDLER, e);
+      throwIfExemptFromAttempts(batch, hadConnection ? Phase.IN_HANDLER : Phase.BEFORE_HANDLER, e);
       throw e;
     }
     reachability.record(true, startNanos);
-    succeeded(batch);
+    recordSuccess(batch);
   }
 
-  void succeeded(Batch batch) {
+  void recordSuccess(Batch batch) {
     schemaErrorsBySlice.remove(batch.slice());
-    idleOffsetBySlice.remove(batch.slice());
+    idleTimeoutOffsetBySlice.remove(batch.slice());
   }
 
   /**
    * Throws a {@link RetryLaterException} if the failure must not count as a delivery attempt. If
    * this method returns, the caller rethrows the original failure.
    */
-  void throwIfNoAttempt(Batch batch, Phase phase, Throwable failure) {
+  void throwIfExemptFromAttempts(Batch batch, Phase phase, Throwable failure) {
     SqlFailure kind = SqlFailure.of(failure);
     SqlFailure.Situation situation =
         new SqlFailure.Situation(
@@ -109,7 +109,7 @@ public final class SqlRetries {
    */
   private boolean recordIdleTimeout(Batch batch) {
     long offset = batch.get(0).offset();
-    return Objects.equals(idleOffsetBySlice.put(batch.slice(), offset), offset);
+    return Objects.equals(idleTimeoutOffsetBySlice.put(batch.slice(), offset), offset);
   }
 
   /**

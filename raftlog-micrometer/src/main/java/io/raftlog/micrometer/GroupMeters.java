@@ -44,7 +44,7 @@ final class GroupMeters {
             meters, "raftlog.subscription.slice.lag", "Offsets after the slice's committed offset");
     lagTimes =
         new KeyedGauges<>(
-            name -> meters.another(GROUP, name),
+            name -> meters.newGroup(GROUP, name),
             (row, millis) ->
                 row.seconds(
                     "raftlog.subscription.lag.time",

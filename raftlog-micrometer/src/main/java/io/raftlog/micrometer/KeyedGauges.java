@@ -27,12 +27,12 @@ final class KeyedGauges<K> {
   /** Gauges whose key is the value of one tag. */
   static KeyedGauges<String> byTag(MeterGroup parent, String name, String description, String tag) {
     return new KeyedGauges<>(
-        key -> parent.another(tag, key), (row, value) -> row.gauge(name, description, value::get));
+        key -> parent.newGroup(tag, key), (row, value) -> row.gauge(name, description, value::get));
   }
 
   static KeyedGauges<Tags> byTags(MeterGroup parent, String name, String description) {
     return new KeyedGauges<Tags>(
-        parent::another, (row, value) -> row.gauge(name, description, value::get));
+        parent::newGroup, (row, value) -> row.gauge(name, description, value::get));
   }
 
   void show(Map<K, Long> values) {

@@ -43,14 +43,14 @@ final class MeterGroup {
   /**
    * Returns a new group with the same tags. Its meters are removed independently of this group's.
    */
-  MeterGroup another() {
+  MeterGroup newGroup() {
     return new MeterGroup(registry, tags);
   }
 
   /**
    * Returns a new group with one more tag. Its meters are removed independently of this group's.
    */
-  MeterGroup another(String key, String value) {
+  MeterGroup newGroup(String key, String value) {
     return new MeterGroup(registry, tags.and(key, value));
   }
 
@@ -58,7 +58,7 @@ final class MeterGroup {
    * Returns a new group with added or replaced tags. Its meters are removed independently of this
    * group's.
    */
-  MeterGroup another(Tags more) {
+  MeterGroup newGroup(Tags more) {
     return new MeterGroup(registry, tags.and(more));
   }
 

@@ -106,7 +106,7 @@ public final class RaftLogMetrics implements MeterBinder, AutoCloseable {
                         node instanceof RaftLogNode member
                             ? member.stateStatus(log.id())
                             : Optional.empty(),
-                    meters.another("log", log.id()),
+                    meters.newGroup("log", log.id()),
                     shared));
     bound.add(shared);
     var unused =

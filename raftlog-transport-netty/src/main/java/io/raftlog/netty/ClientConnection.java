@@ -37,7 +37,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
   private final Consumer<String> onFault;
   private final Queue<byte[]> unsent = new ConcurrentLinkedQueue<>();
   private final AtomicLong unsentBytes = new AtomicLong();
-  private final AtomicBoolean isWriteDue = new AtomicBoolean();
+  private final AtomicBoolean isWriteScheduled = new AtomicBoolean();
   private final ArrayDeque<ByteBuf> unread = new ArrayDeque<>();
   private volatile String remote;
   private volatile int maxFrameBytes;
@@ -57,7 +57,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
   private int lengthBytes;
   private byte @Nullable [] frame;
   private int filled;
-  private boolean hasHeard;
+  private boolean hasReceivedFrame;
 
   /**
    * Creates a connection. {@code onFault} receives the reason if invalid data or another error
@@ -105,7 +105,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     if (!isClosed) {
       unsentBytes.addAndGet(Integer.BYTES + (long) bytes.length);
       unsent.add(bytes);
-      if (!isWriteDue.get() && !isWriteDue.getAndSet(true)) {
+      if (!isWriteScheduled.get() && !isWriteScheduled.getAndSet(true)) {
         loop.execute(this::write);
       }
     }
@@ -119,7 +119,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
   }
 
   private void write() {
-    isWriteDue.set(false);
+    isWriteScheduled.set(false);
     Channel socket = channel;
     if (socket == null || !socket.isActive() || unsent.isEmpty()) {
       return;
@@ -196,7 +196,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     try {
       for (ByteBuf in = unread.peek(); in != null; in = unread.peek()) {
         Receiver to = receiver;
-        if (to == null || isClosed || (!in.isReadable() && !isFrameDue())) {
+        if (to == null || isClosed || (!in.isReadable() && !needsFrameBuffer())) {
           unread.remove().release();
         } else if (!readPart(in, to)) {
           return;
@@ -215,7 +215,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     return filled;
   }
 
-  private boolean isFrameDue() {
+  private boolean needsFrameBuffer() {
     return lengthBytes == Integer.BYTES && frame == null;
   }
 
@@ -249,7 +249,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
       filled = 0;
       length = 0;
       lengthBytes = 0;
-      hasHeard = true;
+      hasReceivedFrame = true;
       to.onFrame(whole);
     }
     return true;
@@ -327,7 +327,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     end(
         remote
             + " has closed the connection"
-            + (hasHeard
+            + (hasReceivedFrame
                 ? ""
                 : " without an answer; check that this is the port for clients, and that both ends use TLS or neither"));
   }

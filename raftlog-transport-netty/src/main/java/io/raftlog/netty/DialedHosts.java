@@ -42,19 +42,19 @@ final class DialedHosts {
   private final Certificates certificates;
   private final Map<String, Certificates.Use> byHost = new ConcurrentHashMap<>();
   private volatile boolean isClosed;
-  private volatile boolean isPresuming = true;
+  private volatile boolean hasProvisionalHosts = true;
 
   /**
    * Provisional registrations for all host names in the current certificate. They are dropped when
    * the first client has authenticated; until then, it is unknown which host name clients use.
    */
-  private final List<Certificates.Use> presumed;
+  private final List<Certificates.Use> provisionalHosts;
 
   DialedHosts(Certificates certificates) {
     this.certificates = certificates;
     Set<String> hosts = new TreeSet<>();
     certificates.use(null, keys -> addHosts(keys, hosts)).close();
-    this.presumed =
+    this.provisionalHosts =
         hosts.stream().limit(MAX_HOSTS).map(host -> certificates.use(host, keys -> {})).toList();
   }
 
@@ -89,12 +89,12 @@ final class DialedHosts {
   /** Unregisters all hosts. Idempotent. */
   void close() {
     isClosed = true;
-    presumed.forEach(Certificates.Use::close);
+    provisionalHosts.forEach(Certificates.Use::close);
     byHost.values().forEach(Certificates.Use::close);
   }
 
   /** Makes a client send the host name (SNI). The JDK omits a name without dots by default. */
-  static void announce(SocketChannel channel, Address address) {
+  static void setSniHostName(SocketChannel channel, Address address) {
     SSLEngine engine = channel.pipeline().get(SslHandler.class).engine();
     SSLParameters parameters = engine.getSSLParameters();
     List<SNIServerName> names = parameters.getServerNames();
@@ -113,9 +113,9 @@ final class DialedHosts {
     byHost.computeIfAbsent(hostOf(channel), host -> certificates.use(host, keys -> {}));
     if (isClosed) {
       close();
-    } else if (isPresuming) {
-      isPresuming = false;
-      presumed.forEach(Certificates.Use::close);
+    } else if (hasProvisionalHosts) {
+      hasProvisionalHosts = false;
+      provisionalHosts.forEach(Certificates.Use::close);
     }
   }
 

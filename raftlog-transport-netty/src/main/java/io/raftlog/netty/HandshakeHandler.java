@@ -36,10 +36,10 @@ abstract class HandshakeHandler extends ByteToMessageDecoder {
   }
 
   /** Called when the other end's greeting has arrived. */
-  abstract void greeted(ChannelHandlerContext ctx, HandshakeMessage greeting);
+  abstract void onGreeting(ChannelHandlerContext ctx, HandshakeMessage greeting);
 
   /** Called when the other end's greeting has another protocol version. */
-  abstract void greetedInOtherVersion(
+  abstract void onUnsupportedVersion(
       ChannelHandlerContext ctx, HandshakeMessage.UnsupportedVersionException version);
 
   /** Identifies the other end in log messages, and in the key for their rate limit. */
@@ -66,7 +66,7 @@ abstract class HandshakeHandler extends ByteToMessageDecoder {
                 () ->
                     reject(
                         ctx,
-                        (Tls.isShakingHands(ctx) ? "no TLS handshake" : "no greeting")
+                        (Tls.isHandshakeIncomplete(ctx) ? "no TLS handshake" : "no greeting")
                             + " within "
                             + millis
                             + " ms"),
@@ -78,7 +78,7 @@ abstract class HandshakeHandler extends ByteToMessageDecoder {
   public void channelInactive(ChannelHandlerContext ctx) throws Exception {
     if (state == State.WAITING) {
       closedEarly(ctx);
-      over();
+      endHandshake();
     }
     super.channelInactive(ctx);
   }
@@ -97,12 +97,12 @@ abstract class HandshakeHandler extends ByteToMessageDecoder {
     try {
       HandshakeMessage greeting = HandshakeMessage.tryDecode(in);
       if (greeting != null) {
-        over();
-        greeted(ctx, greeting);
+        endHandshake();
+        onGreeting(ctx, greeting);
       }
     } catch (HandshakeMessage.UnsupportedVersionException e) {
-      over();
-      greetedInOtherVersion(ctx, e);
+      endHandshake();
+      onUnsupportedVersion(ctx, e);
     }
   }
 
@@ -127,7 +127,7 @@ abstract class HandshakeHandler extends ByteToMessageDecoder {
     } else {
       logRejection(ctx, "TLS", Tls.reason(cause));
     }
-    over();
+    endHandshake();
   }
 
   @Override
@@ -141,7 +141,7 @@ abstract class HandshakeHandler extends ByteToMessageDecoder {
     } else if (cause instanceof IOException) {
       if (state == State.WAITING) {
         closedEarly(ctx);
-        over();
+        endHandshake();
       }
       ctx.close();
     } else {
@@ -154,7 +154,7 @@ abstract class HandshakeHandler extends ByteToMessageDecoder {
 
   /** Closes the connection without a response. */
   final void reject(ChannelHandlerContext ctx, String why) {
-    over();
+    endHandshake();
     logRejection(ctx, "rejected", why);
     ctx.close();
   }
@@ -176,12 +176,12 @@ abstract class HandshakeHandler extends ByteToMessageDecoder {
   }
 
   /** Ends a handshake that has succeeded: from here on the connection carries packets. */
-  final void proceed(ChannelHandlerContext ctx, NodeId peer) {
+  final void switchToFrameDecoder(ChannelHandlerContext ctx, NodeId peer) {
     ctx.pipeline().addLast("frames", new FrameDecoder(peer, node.delivery(), node.log()));
     ctx.pipeline().remove(this);
   }
 
-  private void over() {
+  private void endHandshake() {
     state = State.OVER;
     if (timer != null) {
       timer.cancel(false);

@@ -169,7 +169,7 @@ final class RunningTransport {
     channels = new DefaultChannelGroup(loops.next(), true);
     resolver =
         new HostResolver(settings.lookup(), HostResolver.daemons(prefix + "-dns-"), MAX_LOOKUPS);
-    Bootstrap dialing = dialing();
+    Bootstrap dialing = outboundBootstrap();
     peers =
         new Peers(
             node,
@@ -317,7 +317,7 @@ final class RunningTransport {
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.SO_KEEPALIVE, true)
             .childOption(ChannelOption.ALLOCATOR, allocator)
-            .childOption(readsOption(), reads())
+            .childOption(receiveAllocatorOption(), receiveAllocator())
             .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, waterMark())
             .childHandler(
                 new ChannelInitializer<>() {
@@ -366,13 +366,13 @@ final class RunningTransport {
         cause);
   }
 
-  private Bootstrap dialing() {
+  private Bootstrap outboundBootstrap() {
     return new Bootstrap()
         .channelFactory(backend.sockets())
         .option(ChannelOption.TCP_NODELAY, true)
         .option(ChannelOption.SO_KEEPALIVE, true)
         .option(ChannelOption.ALLOCATOR, allocator)
-        .option(readsOption(), reads())
+        .option(receiveAllocatorOption(), receiveAllocator())
         .option(ChannelOption.WRITE_BUFFER_WATER_MARK, waterMark())
         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) settings.connectTimeout().toMillis());
   }
@@ -402,11 +402,11 @@ final class RunningTransport {
   }
 
   @SuppressWarnings("deprecation") // Netty 4.1 has this option only under the deprecated name.
-  private static ChannelOption<RecvByteBufAllocator> readsOption() {
+  private static ChannelOption<RecvByteBufAllocator> receiveAllocatorOption() {
     return ChannelOption.RCVBUF_ALLOCATOR;
   }
 
-  private AdaptiveRecvByteBufAllocator reads() {
+  private AdaptiveRecvByteBufAllocator receiveAllocator() {
     return new AdaptiveRecvByteBufAllocator(
         MIN_READ_BYTES,
         FIRST_READ_BYTES,
@@ -427,7 +427,7 @@ final class RunningTransport {
   }
 
   /** Returns an executor that runs tasks on one of the threads that serve the connections. */
-  Executor lentThread() {
+  Executor eventLoopExecutor() {
     Executor loop = new EventLoopExecutor(loops.next());
     return task -> {
       Optional<String> failure = permanentFailure();

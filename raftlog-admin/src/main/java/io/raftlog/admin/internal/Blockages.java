@@ -23,7 +23,8 @@ public final class Blockages {
    * backoff after a failed record. They end by themselves, or when the record goes to the
    * dead-letter log.
    */
-  private static final Set<ProblemKind> WAITS = Set.of(ProblemKind.DELAYED, ProblemKind.RECORD);
+  private static final Set<ProblemKind> TRANSIENT_KINDS =
+      Set.of(ProblemKind.DELAYED, ProblemKind.RECORD);
 
   private Blockages() {}
 
@@ -43,7 +44,7 @@ public final class Blockages {
 
   /**
    * Describes the problems of consumers that are neither blocked nor paused, except for the kinds
-   * in {@link #WAITS}.
+   * in {@link #TRANSIENT_KINDS}.
    */
   public static List<Finding> warnings(
       Collection<NodeView> nodes, BiPredicate<String, String> isPaused) {
@@ -62,7 +63,7 @@ public final class Blockages {
             .filter(
                 each ->
                     each.consumer().state() == ConsumerStatus.State.ACTIVE
-                        && WAITS.contains(each.consumer().problemKind())));
+                        && TRANSIENT_KINDS.contains(each.consumer().problemKind())));
   }
 
   private static List<Finding> summarize(Stream<Report> reports) {
@@ -88,7 +89,7 @@ public final class Blockages {
   private static boolean needsWarning(NodeView.Consumer consumer) {
     return consumer.state() != ConsumerStatus.State.BLOCKED
         && !consumer.problem().isEmpty()
-        && !WAITS.contains(consumer.problemKind());
+        && !TRANSIENT_KINDS.contains(consumer.problemKind());
   }
 
   /**

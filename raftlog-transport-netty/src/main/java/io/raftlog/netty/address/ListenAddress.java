@@ -42,7 +42,7 @@ public record ListenAddress(InetSocketAddress socket, @Nullable String warning) 
     InetAddress address = resolver.resolve(own).join().get(0);
     InetSocketAddress socket = new InetSocketAddress(address, own.port());
     List<NodeId> elsewhere =
-        address.isLoopbackAddress() ? elsewhere(own, others, resolver) : List.of();
+        address.isLoopbackAddress() ? membersOnOtherHosts(own, others, resolver) : List.of();
     if (elsewhere.isEmpty()) {
       return new ListenAddress(socket, null);
     }
@@ -69,7 +69,7 @@ public record ListenAddress(InetSocketAddress socket, @Nullable String warning) 
   }
 
   /** The members that are on other hosts, judging by their addresses. */
-  private static List<NodeId> elsewhere(
+  private static List<NodeId> membersOnOtherHosts(
       Address own, Map<NodeId, Address> others, HostResolver resolver) {
     Map<NodeId, CompletableFuture<List<InetAddress>>> lookups = new TreeMap<>();
     others.forEach(

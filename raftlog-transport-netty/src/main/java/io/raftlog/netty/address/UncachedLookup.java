@@ -39,7 +39,7 @@ public final class UncachedLookup implements HostLookup {
    * The minimum time for which one capitalization of a name is used, so that all clients of the
    * process share one cached result.
    */
-  private static final long ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final long MIN_SPELLING_LIFETIME_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   /**
    * The time before the same capitalization of a name is used again. It is slightly longer than the
@@ -121,7 +121,8 @@ public final class UncachedLookup implements HostLookup {
     }
     long letters = host.chars().filter(UncachedLookup::isAsciiLetter).count();
     int count = (int) Math.min(MAX_SPELLINGS, Math.pow(2, (double) letters));
-    boolean isDue = now - last.sinceNanos() >= Math.max(ANSWER_NANOS, REUSE_NANOS / count);
+    boolean isDue =
+        now - last.sinceNanos() >= Math.max(MIN_SPELLING_LIFETIME_NANOS, REUSE_NANOS / count);
     return isDue ? new Spelling(1 + last.bits() % count, now) : last;
   }
 

@@ -16,10 +16,10 @@ public final class EventLoopExecutor implements Executor {
    * How long tasks may run before the loop must poll its connections: 0.2 ms, enough for several
    * tasks of a node that is not busy.
    */
-  private static final long NANOS_IN_A_ROW = 200_000;
+  private static final long TIME_SLICE_NANOS = 200_000;
 
   private final EventLoop loop;
-  private long nanosInARow;
+  private long usedNanos;
 
   public EventLoopExecutor(EventLoop loop) {
     this.loop = loop;
@@ -27,17 +27,17 @@ public final class EventLoopExecutor implements Executor {
 
   @Override
   public void execute(Runnable task) {
-    loop.execute(() -> runInTurn(task));
+    loop.execute(() -> runOrYield(task));
   }
 
   // The scheduled task's future can be ignored: it could only report an exception, and a node's
   // tasks do not throw.
   @SuppressWarnings("FutureReturnValueIgnored")
-  private void runInTurn(Runnable task) {
-    if (nanosInARow < NANOS_IN_A_ROW) {
+  private void runOrYield(Runnable task) {
+    if (usedNanos < TIME_SLICE_NANOS) {
       run(task);
     } else {
-      nanosInARow = 0;
+      usedNanos = 0;
       loop.schedule(() -> run(task), 0, TimeUnit.NANOSECONDS);
     }
   }
@@ -45,12 +45,12 @@ public final class EventLoopExecutor implements Executor {
   private void run(Runnable task) {
     long begin = System.nanoTime();
     task.run();
-    boolean isFirst = nanosInARow == 0;
-    nanosInARow += System.nanoTime() - begin;
+    boolean isFirst = usedNanos == 0;
+    usedNanos += System.nanoTime() - begin;
     // Reset the accumulated time at the end of this event loop iteration, because the loop then
     // polls its connections anyway.
     if (isFirst && loop instanceof SingleThreadEventLoop single && !loop.isShuttingDown()) {
-      single.executeAfterEventLoopIteration(() -> nanosInARow = 0);
+      single.executeAfterEventLoopIteration(() -> usedNanos = 0);
     }
   }
 }
