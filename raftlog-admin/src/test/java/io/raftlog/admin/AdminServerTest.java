@@ -207,7 +207,7 @@ class AdminServerTest {
   }
 
   @Test
-  void shouldAnswerStatusWhileTooManyReadsWait() throws Exception {
+  void shouldServeStatusRequestsWhileTooManyReadsArePending() throws Exception {
     ExecutorService threads = Executors.newCachedThreadPool();
     try {
       var reads = new ExecutorCompletionService<String>(threads);

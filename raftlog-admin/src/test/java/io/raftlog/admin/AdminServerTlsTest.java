@@ -92,7 +92,7 @@ class AdminServerTlsTest {
   }
 
   @Test
-  void shouldBoundItsConnectionsAndEndThemWhenItCloses() throws Exception {
+  void shouldLimitConnectionsAndCloseThemOnShutdown() throws Exception {
     List<Socket> idle = new ArrayList<>();
     try {
       try (AdminServer server =

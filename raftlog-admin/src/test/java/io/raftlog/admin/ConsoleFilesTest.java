@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class ConsoleFilesTest {
   @Test
-  void shouldListEverySourceFileOfThePage() throws IOException {
+  void shouldListEverySourceFileOfTheConsole() throws IOException {
     try (Stream<Path> files = Files.list(Path.of("src/main/resources/io/raftlog/admin/console"))) {
       assertThat(files.map(file -> "/" + file.getFileName()).filter(name -> !name.startsWith("/.")))
           .isNotEmpty()

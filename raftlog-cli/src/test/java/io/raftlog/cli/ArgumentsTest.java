@@ -10,7 +10,7 @@ class ArgumentsTest {
   private final Shell shell = new Shell();
 
   @Test
-  void shouldHelp() {
+  void shouldPrintHelpAndSuggestACommandForATypo() {
     assertThat(shell.ok("help")).contains("Exit codes");
     assertThat(shell.ok("help append")).contains("--producer");
     assertThat(shell.fails(Exit.USAGE, "stauts")).contains("did you mean status");

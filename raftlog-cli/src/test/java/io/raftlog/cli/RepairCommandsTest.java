@@ -94,7 +94,7 @@ class RepairCommandsTest {
   }
 
   @Test
-  void shouldNameABlockedConsumerAndSkipOneRecord() {
+  void shouldReportABlockedConsumerAndSkipOneRecord() {
     shell.ok("append orders tea bad milk");
     ConsumerFeed feed = consume(ConsumeOptions.DEFAULT);
     until(() -> feed.status().state() == ConsumerStatus.State.BLOCKED && position() == 1);
@@ -192,7 +192,7 @@ class RepairCommandsTest {
   }
 
   @Test
-  void shouldChangeTheRetentionOptionByOption() {
+  void shouldChangeEachRetentionOptionIndependently() {
     assertThat(shell.ok("retention orders"))
         .containsPattern("forever +0.0 B +unlimited +unlimited");
     assertThat(shell.fails(Exit.USAGE, "retention orders --keep-for 7d"))
@@ -253,7 +253,7 @@ class RepairCommandsTest {
   }
 
   @Test
-  void shouldRefuseToReplayForAnUnknownName() {
+  void shouldRejectAReplayForAnUnknownGroup() {
     failed.append("p", 0, letter("mails", "a")).join();
 
     assertThat(shell.fails(Exit.FAILED, "subscriptions replay orders typo failed --yes"))
@@ -344,7 +344,7 @@ class RepairCommandsTest {
   }
 
   @Test
-  void shouldReplayARecordOnceThatFailedAgainAfterASeek() {
+  void shouldReplayARecordOnlyOnceIfItFailedAgainAfterASeek() {
     shell.ok("append orders bad0 bad1 bad2");
     consume(ONE_ATTEMPT);
     awaitAllAt(3);
@@ -467,7 +467,7 @@ class RepairCommandsTest {
   }
 
   @Test
-  void shouldWarnOfWhatAHandlerHasReported() {
+  void shouldShowAWarningReportedByAHandler() {
     try (ConsumerFeed feed =
         log.consumeBatches(
             "mails",
@@ -638,7 +638,7 @@ class RepairCommandsTest {
   }
 
   @Test
-  void shouldContinueAReplayThatEndedBeforeItsCommit() {
+  void shouldResumeAReplayInterruptedBeforeItsCommit() {
     failed.appendMessages("p", 0, List.of(letter("mails", "a"), letter("mails", "b"))).join();
     shell.ok(REPLAY + " --yes");
     failed.seek("replay/orders/mails", StartAt.earliest()).join();
@@ -726,7 +726,7 @@ class RepairCommandsTest {
   }
 
   @Test
-  void shouldNameAnOlderNodeAndTryTheNext() throws IOException {
+  void shouldReportANodeThatIsTooOldAndTryTheNextNode() throws IOException {
     HttpServer older =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     older.createContext(

@@ -91,7 +91,7 @@ class TraceCommandTest extends OrdersNodeTest {
   }
 
   @Test
-  void shouldSayWhichRangeItSearched() {
+  void shouldReportTheSearchedOffsetRange() {
     assertThat(shell.ok(TRACE)).contains("no records in the requested range");
     shell.ok("append orders --key k a b c d");
     orders.trimBefore(1).join();
@@ -119,7 +119,7 @@ class TraceCommandTest extends OrdersNodeTest {
 
   @Test
   @Tag("slow")
-  void shouldContinueBeyondTheRangeOfOneRequest() {
+  void shouldContinueASearchAcrossSeveralRequests() {
     shell.ok("append orders --key k first");
     shell.input = "x\n".repeat(100_000);
     shell.ok("append orders");

@@ -46,7 +46,7 @@ abstract class ConsumerContract extends DatabaseFixture {
   }
 
   @Test
-  void shouldKeepASecondOwnerOutOfASliceUntilTheFirstHasCommitted() throws Exception {
+  void shouldBlockASecondSliceOwnerUntilTheFirstOwnerCommits() throws Exception {
     append("a", "b");
     Batch batch = captureBatch();
     FaultyPool secondPool = closeLater(new FaultyPool(url, 1));
@@ -548,7 +548,7 @@ abstract class ConsumerContract extends DatabaseFixture {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void shouldBlockOnANewLogUntilMoveTo(boolean onClient) throws Exception {
+  void shouldBlockOnARecreatedLogUntilMoveToIsCalled(boolean onClient) throws Exception {
     append("a", "b");
     startBilling(QUICK);
     assertBilled("a", "b");

@@ -244,7 +244,7 @@ abstract class LostCommitsContract extends DatabaseFixture {
   }
 
   @Test
-  void shouldTrackAnExistingGroupOnRequest() throws Exception {
+  void shouldDetectLostCommitsAfterEnablingStoreTrackingForAnExistingGroup() throws Exception {
     ConsumerFeed feed = startBilling(UNTRACKED);
     appendAndAwait(0, 5);
     stopBilling(feed);

@@ -28,7 +28,8 @@ abstract class MoveToContract extends DatabaseFixture {
   private final Map<String, String> environment = new HashMap<>();
 
   @Test
-  void shouldContinueOnARecreatedLogOnlyWithYes(@TempDir Path directory) throws Exception {
+  void shouldRequireTheYesOptionToContinueOnARecreatedLog(@TempDir Path directory)
+      throws Exception {
     ConsumerFeed before = startBilling(QUICK);
     append("old");
     assertBilled("old");
@@ -54,7 +55,7 @@ abstract class MoveToContract extends DatabaseFixture {
   }
 
   @Test
-  void shouldNameEachMistakeWithoutPrintingAPassword() throws Exception {
+  void shouldReportEachUsageErrorWithoutPrintingAPassword() throws Exception {
     assertThat(run(2, "orders", "billing", "--password=secret"))
         .contains("JDBC_PASSWORD")
         .doesNotContain("secret");

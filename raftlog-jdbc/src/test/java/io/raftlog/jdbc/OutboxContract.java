@@ -128,7 +128,7 @@ abstract class OutboxContract extends DatabaseFixture {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void shouldBlockAtARowThatTheLogRejectsAndNameIt(boolean onClient) throws Exception {
+  void shouldBlockTheRelayAndReportTheRowThatTheLogRejects(boolean onClient) throws Exception {
     useClientIf(onClient);
     Outbox outbox =
         closeLater(db.outbox(log, "shop", OutboxOptions.DEFAULT.withMaxMessageBytes(2 << 20)));
@@ -212,7 +212,7 @@ abstract class OutboxContract extends DatabaseFixture {
   }
 
   @Test
-  void shouldBlockOnANewLogUntilMoveTo() throws Exception {
+  void shouldBlockOnARecreatedLogUntilMoveToIsCalled() throws Exception {
     Outbox old = open();
     commit(old, "a");
     assertRelayed("a");
@@ -238,7 +238,7 @@ abstract class OutboxContract extends DatabaseFixture {
   }
 
   @Test
-  void shouldAddToTheRelaysSchemaWhateverTheConnectionsSchemaIs() throws Exception {
+  void shouldInsertRowsIntoTheRelaySchemaRegardlessOfTheConnectionSchema() throws Exception {
     String tenant = createTenant();
     Connection connection = transaction();
     connection.setSchema(tenant);
@@ -280,7 +280,7 @@ abstract class OutboxContract extends DatabaseFixture {
   }
 
   @Test
-  void shouldAddImmediatelyAfterTheTablesWereEmptied() throws Exception {
+  void shouldAcceptMessagesImmediatelyAfterTheTablesWereEmptied() throws Exception {
     Outbox outbox = open();
     commit(outbox, "a");
     assertRelayed("a");

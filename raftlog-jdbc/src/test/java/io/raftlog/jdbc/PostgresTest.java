@@ -97,7 +97,7 @@ class PostgresTest {
     }
 
     @Test
-    void shouldAddImmediatelyAfterTheServerHasRestarted() throws SQLException {
+    void shouldAcceptOutboxMessagesImmediatelyAfterADatabaseRestart() throws SQLException {
       Outbox closed = open();
       closed.close();
       server.restart();
@@ -209,7 +209,7 @@ class PostgresTest {
     }
 
     @Test
-    void shouldNotBlameARecordForWaitingOnAMigrationsLock() throws SQLException {
+    void shouldNotCountAMigrationLockWaitAsAnAttempt() throws SQLException {
       String limited = url + "&options=-c%20statement_timeout=1000";
       db = Database.of(closeLater(new FaultyPool(limited, 1)).dataSource());
       Connection migration = transaction();
@@ -223,7 +223,7 @@ class PostgresTest {
     }
 
     @Test
-    void shouldNotBlameASlowHandlerForWaitingOnAMigrationsLock() throws SQLException {
+    void shouldNotCountAMigrationLockWaitAsAnAttemptOfASlowHandler() throws SQLException {
       Connection migration = transaction();
       Sql.update(migration, "LOCK TABLE bills");
       append("a");

@@ -77,7 +77,7 @@ class SqlRetriesTest {
   }
 
   @Test
-  void shouldBecomeUnfitAfterTenSecondsWithoutAnyConnection() {
+  void shouldReportAnUnfitInstanceAfterTenSecondsWithoutAConnection() {
     advance(Duration.ofHours(1));
     assertThat(fail(first, "08001")).isExactlyInstanceOf(RetryLaterException.class);
     advance(Duration.ofSeconds(9));
@@ -90,7 +90,7 @@ class SqlRetriesTest {
   }
 
   @Test
-  void shouldStayFitWhileItsOwnHandlerExhaustsThePool() {
+  void shouldNotReportAnUnfitInstanceWhileItsHandlerExhaustsThePool() {
     try (Reachability.Request handler = reachability.request(false)) {
       handler.connected();
       reachability.request(false).close();

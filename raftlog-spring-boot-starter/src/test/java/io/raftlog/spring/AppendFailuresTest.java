@@ -71,7 +71,7 @@ class AppendFailuresTest {
   }
 
   @Test
-  void shouldLogTheFirstEventImmediatelyAndSumUpTheRest() {
+  void shouldLogTheFirstEventImmediatelyAndSummarizeLaterEvents() {
     List<Runnable> timers = new ArrayList<>();
     List<Long> logged = new ArrayList<>();
     RecurringWarnings warnings = new RecurringWarnings(timers::add);

@@ -52,7 +52,7 @@ class DeadLettersTest {
   private final Billing billing = new Billing();
 
   @Test
-  void shouldMoveRecordsThatFailOrCannotBeConverted(TestCluster cluster) {
+  void shouldDeadLetterRecordsThatFailOrCannotBeConverted(TestCluster cluster) {
     Message keyed =
         Message.of("-2".getBytes(UTF_8))
             .withKey(new byte[] {7})

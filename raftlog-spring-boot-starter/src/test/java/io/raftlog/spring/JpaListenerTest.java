@@ -63,7 +63,7 @@ class JpaListenerTest extends TransactionalListenerTest {
   }
 
   @Test
-  void shouldAddToTheOutboxFromACallbackOfTheFlushInTheCommit() {
+  void shouldAcceptOutboxMessagesFromAJpaCallbackDuringCommit() {
     try (var context = database.start(cluster.leader(), new Object())) {
       RaftLogOutbox outbox = context.getBean(RaftLogOutbox.class);
       var entities = SharedEntityManagerCreator.createSharedEntityManager(factory.getObject());

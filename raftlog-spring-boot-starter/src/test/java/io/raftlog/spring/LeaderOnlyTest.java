@@ -253,7 +253,7 @@ class LeaderOnlyTest {
   }
 
   @Test
-  void shouldRejectMethodsThatCannotBeSkipped() {
+  void shouldRejectFinalUnscheduledAndNonVoidMethods() {
     Map.of(
             FinalMethod.class,
             "final method",

@@ -153,7 +153,7 @@ class ListenerFeaturesTest {
 
   @Test
   @RaftLogCluster(nodes = 2)
-  void shouldShareRecordsByKeyOverInstancesAndThreads(TestCluster cluster) {
+  void shouldDistributeRecordsByKeyAcrossInstancesAndThreads(TestCluster cluster) {
     Map<Byte, List<Integer>> byKey = new ConcurrentHashMap<>();
     CountDownLatch allRunning = new CountDownLatch(4);
     Object bean =
@@ -253,7 +253,7 @@ class ListenerFeaturesTest {
   }
 
   @Test
-  void shouldRetryOnlyTheNamedFailures(TestCluster cluster) {
+  void shouldRetryOnlyTheConfiguredExceptionTypes(TestCluster cluster) {
     append(cluster, "wrapped", "excepted", "other", "good");
     Object bean =
         new Object() {
@@ -298,7 +298,7 @@ class ListenerFeaturesTest {
   record Cancelled(String item) {}
 
   @Test
-  void shouldLeaveOtherTypesOutOfABatch(TestCluster cluster) {
+  void shouldOmitRecordsOfOtherTypesFromABatch(TestCluster cluster) {
     Object bean =
         new Object() {
           @RaftLogListener(log = "test", subscription = "s", batch = true)

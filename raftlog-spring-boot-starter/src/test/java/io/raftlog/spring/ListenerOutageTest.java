@@ -145,7 +145,7 @@ class ListenerOutageTest {
   }
 
   @Test
-  void shouldTimeOutAStageThatNeverCompletes() {
+  void shouldTimeOutACompletionStageThatNeverCompletes() {
     try (var context = Contexts.on(instance(false), new Hanging())) {
       append(context, "a");
       cluster.await(() -> status(context).deadLetters() == 1);

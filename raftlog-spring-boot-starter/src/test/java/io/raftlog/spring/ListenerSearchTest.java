@@ -214,7 +214,7 @@ class ListenerSearchTest {
   }
 
   @Test
-  void shouldAcceptWhatJacksonCanRead() {
+  void shouldAcceptParameterTypesThatJacksonCanDeserialize() {
     assertThat(listenersOf(Convertible.class)).hasSize(4);
   }
 

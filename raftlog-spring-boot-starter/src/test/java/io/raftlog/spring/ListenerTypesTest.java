@@ -77,7 +77,7 @@ class ListenerTypesTest {
     "DEAD=dead RAFTLOG_LISTENER_UNKNOWN_TYPES=skip, 1, 1, 0, false",
     "listener.unknown-types=convert, 2, 0, 0, false"
   })
-  void shouldAccountForARecordOfARenamedClass(
+  void shouldHandleSkipOrDeadLetterARecordOfARenamedClassAsConfigured(
       String settings,
       int handled,
       int skipped,
@@ -105,7 +105,7 @@ class ListenerTypesTest {
   }
 
   @Test
-  void shouldPreferTheAttributeToTheProperty(TestCluster cluster) {
+  void shouldPreferTheUnknownTypesAttributeToTheGlobalProperty(TestCluster cluster) {
     try (var context =
         Contexts.on(cluster.leader("test"), new Strict(), "listener.unknown-types=skip")) {
       cluster.await(

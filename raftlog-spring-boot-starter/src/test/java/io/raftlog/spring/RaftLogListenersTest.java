@@ -137,7 +137,7 @@ class RaftLogListenersTest {
   }
 
   @Test
-  void shouldFinishAndCommitItsRecordAtAStop(TestCluster cluster) {
+  void shouldFinishAndCommitTheCurrentRecordWhenStopped(TestCluster cluster) {
     outcome = new CompletableFuture<>();
     try (Application application = new Application(cluster.leader(), new Durable())) {
       cluster.await(application.template.appendAll("test", List.of("a", "b")));
@@ -179,7 +179,7 @@ class RaftLogListenersTest {
   }
 
   @Test
-  void shouldWaitForLogsThatAreCreatedLaterOrAgain(TestCluster cluster) {
+  void shouldWaitForALogToBeCreatedOrRecreated(TestCluster cluster) {
     try (Application application = new Application(cluster.leader(), new OnCreated())) {
       for (String log : List.of("dead", "created")) {
         cluster.await(() -> application.status().problem().startsWith("waits for log \"" + log));

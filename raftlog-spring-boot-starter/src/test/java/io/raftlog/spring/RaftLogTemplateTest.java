@@ -74,7 +74,8 @@ class RaftLogTemplateTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   @RaftLogCluster(nodes = 2)
-  void shouldNeverAppendWhatHasTimedOutWithoutALeader(boolean registered, TestCluster cluster) {
+  void shouldNeverAppendAMessageThatTimedOutWaitingForALeader(
+      boolean registered, TestCluster cluster) {
     RaftLogNode node = cluster.node("n1");
     try (RaftLogTemplate template = template(node)) {
       cluster.await(
@@ -195,7 +196,7 @@ class RaftLogTemplateTest {
 
   @Test
   @RaftLogCluster(nodes = 2)
-  void shouldBoundTheQueueAndFailItAtTheClose(TestCluster cluster) {
+  void shouldBoundTheQueueAndFailQueuedAppendsOnClose(TestCluster cluster) {
     cluster.kill(cluster.node("n2"));
     RaftLogTemplate template = template(cluster.node("n1"));
     var first = template.append("test", "a");

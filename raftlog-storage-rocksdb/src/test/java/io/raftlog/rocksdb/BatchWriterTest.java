@@ -241,7 +241,7 @@ class BatchWriterTest {
    * contains nothing else.
    */
   @Test
-  void shouldReportWhatIsWrongWithAFile() throws Exception {
+  void shouldReportTheFileNameAndExceptionTypeOfAFileError() throws Exception {
     disk.failure = new NoSuchFileException("000003.wal.new");
     submitWhileBusy();
     awaitReports(1);
@@ -273,7 +273,7 @@ class BatchWriterTest {
   }
 
   @Test
-  void shouldNotBlameTheDiskWhenMemoryRunsOut() throws Exception {
+  void shouldNotReportOutOfMemoryAsADiskFailure() throws Exception {
     submitWhileBusy(
         new FakeTask(a, "a1", 1, false) {
           @Override

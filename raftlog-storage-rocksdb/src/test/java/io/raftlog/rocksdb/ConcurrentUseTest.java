@@ -285,7 +285,7 @@ class ConcurrentUseTest {
   }
 
   @Test
-  void shouldCloseFromAListenerAndWithInterrupt() {
+  void shouldCloseFromAListenerAndFromAnInterruptedThread() {
     RocksDbStorage node = open();
     node.openLog(
             "orders",

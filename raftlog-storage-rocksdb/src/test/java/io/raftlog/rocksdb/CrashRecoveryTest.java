@@ -193,7 +193,7 @@ class CrashRecoveryTest {
   }
 
   @Test
-  void shouldRejectAWriteAheadLogThatIsOlderThanTheMark() throws IOException {
+  void shouldRejectAWriteAheadLogThatIsOlderThanTheDurableMark() throws IOException {
     try (RocksDbStorage node = open(RocksDbStorage.at(live()))) {
       TestLog log = new TestLog(node, "orders");
       log.appendAndWait(1, 5, 1);

@@ -138,7 +138,7 @@ class DamageTest {
   }
 
   @Test
-  void shouldSetADirectoryAsideThatCannotBeOpenedButOnlyOnce() throws IOException {
+  void shouldSetAsideAnUnopenableDirectoryOnlyOnce() throws IOException {
     nodes.get("n3").close();
     Files.delete(find("n3", 0).file());
 

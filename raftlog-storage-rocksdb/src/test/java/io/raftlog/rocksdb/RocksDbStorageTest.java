@@ -125,7 +125,7 @@ class RocksDbStorageTest {
   }
 
   @Test
-  void shouldForgetEntriesWhenTrimmed() {
+  void shouldRemoveTrimmedEntries() {
     log.appendAndWait(1, 10, 1);
     log.appendAndWait(11, 20, 2);
 
@@ -200,7 +200,7 @@ class RocksDbStorageTest {
   }
 
   @Test
-  void shouldReadNoMoreThanAskedForButAtLeastOneEntry() {
+  void shouldRespectTheReadLimitButReturnAtLeastOneEntry() {
     log.appendAndWait(
         List.of(entry(1, 1, new byte[100]), entry(2, 1, new byte[100]), entry(3, 1, new byte[9])));
 
@@ -211,7 +211,7 @@ class RocksDbStorageTest {
   }
 
   @Test
-  void shouldStoreEntriesOutOfAnyKindOfBuffer() {
+  void shouldStoreEntriesFromAnyKindOfBuffer() {
     ByteBuffer direct = ByteBuffer.allocateDirect(8).putLong(0x0102030405060708L).flip();
     ByteBuffer slice = text("xxsliceyy").position(2).limit(7).slice();
     ByteBuffer readOnly = text("read only").asReadOnlyBuffer();
@@ -297,7 +297,7 @@ class RocksDbStorageTest {
   }
 
   @Test
-  void shouldCloseTwiceAndBeforeOpen() {
+  void shouldAllowRepeatedCloseAndCloseBeforeOpen() {
     node.close();
     node.close();
     RocksDbStorage.at(directory).close();

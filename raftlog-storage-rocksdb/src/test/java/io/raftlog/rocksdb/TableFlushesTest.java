@@ -54,7 +54,7 @@ class TableFlushesTest {
   }
 
   @Test
-  void shouldNotLeaveATableForEachFlush(@TempDir Path temp) throws Exception {
+  void shouldNotAccumulateOneSstFilePerFlush(@TempDir Path temp) throws Exception {
     try (RocksDbStorage node = RocksDbStorage.at(temp)) {
       node.open("c", CrashImage.NODE);
     }

@@ -10,7 +10,7 @@ final class BackoffTest {
   private final Backoff backoff = new Backoff(Duration.ofMillis(50), Duration.ofMillis(300));
 
   @Test
-  void shouldDoubleUpToTheLimitAndJitterDownToAHalf() {
+  void shouldDoubleTheDelayUpToTheLimitWithAtMostFiftyPercentJitter() {
     for (long ceiling : new long[] {50, 100, 200, 300, 300, 300}) {
       assertThat(backoff.nextNanos())
           .isBetween(
@@ -19,7 +19,7 @@ final class BackoffTest {
   }
 
   @Test
-  void shouldStartOverWhenReset() {
+  void shouldReturnToTheMinimumDelayWhenReset() {
     // given
     backoff.nextNanos();
     backoff.nextNanos();

@@ -149,7 +149,7 @@ final class FrameDecoderTest {
   }
 
   @Test
-  void shouldReadWhateverThePackerPacked() {
+  void shouldDecodeEveryFrameThatThePackerEncodes() {
     for (long seed = 0; seed < 30; seed++) {
       // given
       Random random = new Random(seed);

@@ -21,7 +21,7 @@ final class HandshakeMessageTest {
 
   @ParameterizedTest
   @EnumSource(Kind.class)
-  void shouldReadWhatWasWritten(Kind kind) throws Exception {
+  void shouldRoundTripAHandshakeMessage(Kind kind) throws Exception {
     HandshakeMessage greeting = HandshakeMessage.of(kind, N1, N2, "why");
 
     assertThat(HandshakeMessage.tryDecode(Unpooled.wrappedBuffer(greeting.encode())))
@@ -82,7 +82,7 @@ final class HandshakeMessageTest {
   }
 
   @Test
-  void shouldNoticeEveryFlippedBit() {
+  void shouldDetectEveryFlippedBit() {
     byte[] bytes = HandshakeMessage.of(Kind.HELLO, N1, N2, "").encode();
     for (int bit = 0; bit < 8 * bytes.length; bit++) {
       byte[] flipped = bytes.clone();

@@ -107,7 +107,7 @@ class NettyTransportBoundsTest {
   }
 
   @Test
-  void shouldLetControlFramesOvertakeEvenTheMiddleOfABulkFrame() throws IOException {
+  void shouldLetControlFramesOvertakeAPartlySentBulkFrame() throws IOException {
     // given: a maximum-size bulk frame that is stuck partway through transmission
     try (TestCluster cluster = alone(TestCluster.CALM);
         RawPeer peer = connectedPeer(cluster)) {
@@ -165,7 +165,7 @@ class NettyTransportBoundsTest {
   }
 
   @Test
-  void shouldKeepAPeerThatReadsSlowly() throws IOException {
+  void shouldStayConnectedToAPeerThatReadsSlowly() throws IOException {
     for (int trial = 1; !keepsAPeerThatReadsSlowly(); trial++) {
       assertThat(trial).as("trials").isLessThan(TRIALS);
     }

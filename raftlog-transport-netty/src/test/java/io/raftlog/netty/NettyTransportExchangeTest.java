@@ -45,7 +45,7 @@ final class NettyTransportExchangeTest {
   }
 
   @Test
-  void shouldNameTheSenderAmongThreeNodes() {
+  void shouldIdentifyTheSenderAmongThreeNodes() {
     // given
     try (TestCluster cluster = TestCluster.of(3, builder -> builder.eventLoopThreads(2))) {
       List<String> names = List.of("n1", "n2", "n3");
@@ -116,7 +116,7 @@ final class NettyTransportExchangeTest {
   }
 
   @Test
-  void shouldCarryFramesWithoutAnyBytes() {
+  void shouldDeliverEmptyFrames() {
     // given
     Frame empty = new Frame(Priority.CONTROL, ByteBuffer.allocate(0), List.of());
     try (TestCluster cluster = TestCluster.of(2)) {
@@ -166,7 +166,7 @@ final class NettyTransportExchangeTest {
   }
 
   @Test
-  void shouldKeepEachPriorityInOrderWhenTheyOvertakeEachOther() {
+  void shouldPreserveFrameOrderWithinEachPriority() {
     // given
     int count = 400;
     AtomicLong nextControl = new AtomicLong();
@@ -251,7 +251,7 @@ final class NettyTransportExchangeTest {
    */
   @ParameterizedTest
   @MethodSource("io.raftlog.netty.TestCluster#backends")
-  void shouldReceiveBetweenTheTasksOfItsThread(IoBackend backend) {
+  void shouldReceiveFramesWhileTasksKeepTheEventLoopBusy(IoBackend backend) {
     // given: a 1 ms task that keeps resubmitting itself, as a busy node's event loop does
     CompletableFuture<Integer> tasksUntilLastFrame = new CompletableFuture<>();
     try (TestCluster cluster = TestCluster.of(2, builder -> builder.backend(backend))) {

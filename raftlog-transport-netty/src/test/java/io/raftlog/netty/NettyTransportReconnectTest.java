@@ -123,7 +123,7 @@ final class NettyTransportReconnectTest {
   }
 
   @Test
-  void shouldKeepTryingWhenANameDoesNotResolve() {
+  void shouldKeepRetryingWhenAHostNameDoesNotResolve() {
     // given
     Map<NodeId, String> addresses = TestCluster.freeAddresses(1);
     String unresolvable = TestCluster.UNRESOLVABLE + ":7400";

@@ -66,7 +66,7 @@ final class NettyTransportRefusalTest {
   }
 
   @Test
-  void shouldRejectANodeThatClaimsItsOwnId() throws IOException {
+  void shouldRejectAPeerThatClaimsTheLocalNodeId() throws IOException {
     assertRejected(
         RawPeer.identity("n1", cluster.incarnationOf("n1")), N1, Kind.UNKNOWN_NODE, "this one");
   }
@@ -101,7 +101,7 @@ final class NettyTransportRefusalTest {
   }
 
   @Test
-  void shouldRejectAnotherProtocolVersionAndReportItsOwn() throws IOException {
+  void shouldRejectAnotherProtocolVersionAndReportTheLocalVersion() throws IOException {
     // given
     PeerIdentity self = RawPeer.identity("n2", UUID.randomUUID());
     ByteBuffer hello = ByteBuffer.wrap(HandshakeMessage.of(Kind.HELLO, self, N1, "").encode());

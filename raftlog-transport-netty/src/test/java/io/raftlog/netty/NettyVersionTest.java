@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 final class NettyVersionTest {
   @Test
-  void shouldRunWithTheNettyThatTheBuildAsksFor() {
+  void shouldRunWithTheNettyVersionThatTheBuildSelects() {
     // given: the build sets this property when it tests against Netty 4.1
     String expected = System.getProperty("raftlog.test.netty", "4.2.");
 
@@ -30,14 +30,14 @@ final class NettyVersionTest {
   }
 
   @Test
-  void shouldNameTheVersionsThatAreMixed() {
+  void shouldReportMixedNettyVersions() {
     assertThat(problemOf("4.1.137.Final", "4.2.18.Final"))
         .contains(
             "netty-common 4.1.137.Final", "netty-handler 4.2.18.Final", "netty-bom", "4.2", "4.1.");
   }
 
   @Test
-  void shouldNameAVersionThatIsTooOld() {
+  void shouldReportANettyVersionThatIsTooOld() {
     assertThat(problemOf("4.1.50.Final", "4.1.50.Final"))
         .startsWith("Netty 4.1.50.Final is on the class path")
         .contains("works with Netty 4.1.", "and 4.2");

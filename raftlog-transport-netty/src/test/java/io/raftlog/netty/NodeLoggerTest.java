@@ -32,7 +32,7 @@ final class NodeLoggerTest {
   }
 
   @Test
-  void shouldBoundTheLinesThatManySourcesCause() {
+  void shouldRateLimitLogLinesAcrossManySources() {
     // when
     for (int i = 0; i < 10 * NodeLogger.MAX_KEYS; i++) {
       log.limitedWarn("key" + i, () -> "trouble");

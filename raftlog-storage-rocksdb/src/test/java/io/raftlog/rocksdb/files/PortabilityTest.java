@@ -40,7 +40,7 @@ class PortabilityTest {
   }
 
   @Test
-  void shouldLeaveThePidUnlockedAndKeepEarlierBuildsOut() throws IOException {
+  void shouldKeepThePidReadableAndLockOutEarlierBuilds() throws IOException {
     DirectoryLock lock = DirectoryLock.acquire(temp);
     try (lock;
         FileChannel file = FileChannel.open(temp.resolve("lock"), WRITE)) {

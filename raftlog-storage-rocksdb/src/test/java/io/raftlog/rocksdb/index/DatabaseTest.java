@@ -72,7 +72,7 @@ class DatabaseTest {
   }
 
   @Test
-  void shouldCloseTheOptionsWhenItCannotBeOpened() {
+  void shouldCloseTheOptionsWhenTheDatabaseCannotBeOpened() {
     DatabaseOptions options = new DatabaseOptions(settings);
 
     assertThatThrownBy(() -> Database.open(directory.resolve("missing"), options))

@@ -82,7 +82,7 @@ class LayoutTest {
   }
 
   @Test
-  void shouldKeepTheIdentityFile() throws Exception {
+  void shouldKeepTheIdentityFileFormat() throws Exception {
     DirectoryIdentity identity =
         new DirectoryIdentity(
             "c", "n1", new UUID(1, 2), new FileFingerprint(3, 4), new FileFingerprint(5, 6));
@@ -103,7 +103,7 @@ class LayoutTest {
   }
 
   @Test
-  void shouldKeepTheDurableMark(@TempDir Path directory) throws IOException {
+  void shouldKeepTheDurableMarkFormat(@TempDir Path directory) throws IOException {
     Path file = directory.resolve("durable");
     DurableMark.format(file);
     try (DurableMark mark = DurableMark.open(file)) {
@@ -121,7 +121,8 @@ class LayoutTest {
   }
 
   @Test
-  void shouldUseTheOtherSlotWhenOneIsTorn(@TempDir Path directory) throws IOException {
+  void shouldUseTheIntactDurableMarkSlotAfterATornWrite(@TempDir Path directory)
+      throws IOException {
     Path file = directory.resolve("durable");
     DurableMark.format(file);
     try (DurableMark mark = DurableMark.open(file)) {
@@ -140,7 +141,7 @@ class LayoutTest {
   }
 
   @Test
-  void shouldKeepTheWriteAheadLog(@TempDir Path directory) throws Exception {
+  void shouldKeepTheWriteAheadLogFormat(@TempDir Path directory) throws Exception {
     WalDirectory.format(directory, new UUID(1, 2));
     WalRecord record = new WalRecord();
     record.add(

@@ -63,7 +63,7 @@ class EntryReaderTest {
   }
 
   @Test
-  void shouldReadUpToTheFirstEntryThatIsNotThere() throws IOException {
+  void shouldStopAtTheFirstUnreadableEntry() throws IOException {
     int last = locations.size() - 1;
     Path file = directory.file(FILES);
     byte[] bytes = Files.readAllBytes(file);

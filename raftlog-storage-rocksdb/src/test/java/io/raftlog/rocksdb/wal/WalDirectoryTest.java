@@ -13,7 +13,7 @@ class WalDirectoryTest {
   @TempDir Path temp;
 
   @Test
-  void shouldFindItsFilesWhateverDigitsTheDefaultLocaleHas() throws Exception {
+  void shouldFindWalFilesInALocaleWithNonAsciiDigits() throws Exception {
     Locale before = Locale.getDefault();
     try {
       for (String locale : new String[] {"ar-EG", "fa-IR", "mr-IN", "en-US"}) {

@@ -207,7 +207,7 @@ class WalRecoveryTest {
   }
 
   @Test
-  void shouldRejectAFlippedBitBeforeTheLastRecordWhateverTheMarkSays() throws Exception {
+  void shouldRejectAFlippedBitBeforeTheLastRecordRegardlessOfTheDurableMark() throws Exception {
     for (int position = startOf(1); position < startOf(LAST); position++) {
       if (isTestedPosition(position)) {
         CrashImage.flip(file(1), position);
@@ -327,7 +327,7 @@ class WalRecoveryTest {
    * whether the write reaches the disk.
    */
   @Test
-  void shouldWriteTheLastRecordAgainBeforeItIsReliedOn() throws Exception {
+  void shouldRewriteTheLastRecordDuringRecovery() throws Exception {
     FileTime longAgo = FileTime.fromMillis(1000);
     Files.setLastModifiedTime(file(1), longAgo);
 
@@ -432,7 +432,7 @@ class WalRecoveryTest {
   }
 
   @Test
-  void shouldHoldARecordThatIsLongerThanAFile() throws Exception {
+  void shouldStoreARecordLargerThanTheConfiguredFileSize() throws Exception {
     byte[] value = new byte[5 << 20];
     new Random(1).nextBytes(value);
     try (WriteAheadLog log = open(0, 0)) {

@@ -50,7 +50,7 @@ final class ListenAddressTest {
   }
 
   @Test
-  void shouldListenOnAllAddressesWhenItsNameIsLoopbackAndOthersAreElsewhere() {
+  void shouldListenOnAllAddressesWhenTheHostNameIsLoopbackAndPeersAreRemote() {
     // when
     ListenAddress chosen = choose("vm-1:7400", "vm-2:7400", "vm-3-not-up-yet:7400");
 
@@ -74,7 +74,7 @@ final class ListenAddressTest {
   }
 
   @Test
-  void shouldStayOnLoopbackWhenThatWasAskedForByAddress() {
+  void shouldStayOnLoopbackWhenLoopbackIsConfiguredExplicitly() {
     for (String own : new String[] {"127.0.0.1:7400", "localhost:7400"}) {
       // when
       ListenAddress chosen = choose(own, "vm-2:7400");
@@ -86,7 +86,7 @@ final class ListenAddressTest {
   }
 
   @Test
-  void shouldListenOnItsOwnAddressWhenThatIsNotLoopback() {
+  void shouldListenOnTheConfiguredNonLoopbackAddress() {
     // when
     ListenAddress chosen = choose("vm-2:7400", "vm-3-not-up-yet:7400");
 
@@ -96,7 +96,7 @@ final class ListenAddressTest {
   }
 
   @Test
-  void shouldFailWhenItsOwnNameDoesNotResolve() {
+  void shouldFailWhenTheLocalHostNameDoesNotResolve() {
     assertThatThrownBy(() -> choose("vm-9:7400", "vm-2:7400"))
         .isInstanceOf(CompletionException.class)
         .hasCauseInstanceOf(UnknownHostException.class);

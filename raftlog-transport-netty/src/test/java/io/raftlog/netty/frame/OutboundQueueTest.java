@@ -16,7 +16,7 @@ final class OutboundQueueTest {
   private final OutboundQueue queue = new OutboundQueue(LIMIT);
 
   @Test
-  void shouldKeepASixteenthFreeForControlFrames() {
+  void shouldReserveASixteenthOfTheQueueForControlFrames() {
     for (int i = 0; i < 15; i++) {
       assertThat(queue.offer(frame(Priority.BULK))).isTrue();
     }

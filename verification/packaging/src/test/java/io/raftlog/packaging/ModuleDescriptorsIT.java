@@ -29,7 +29,8 @@ class ModuleDescriptorsIT {
   @ParameterizedTest
   @ValueSource(
       strings = {"io.raftlog.core", "io.raftlog.storage.rocksdb", "io.raftlog.transport.netty"})
-  void shouldRequireWhatTheClassesUse(String module) throws IOException, InterruptedException {
+  void shouldRequireTheModulesThatTheClassesUse(String module)
+      throws IOException, InterruptedException {
     String[] sections =
         JdkTools.run(
                 temp,

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ShadedLibrariesIT {
   @ParameterizedTest
   @ValueSource(strings = {"at.yawk.lz4/lz4-java", "com.google.protobuf/protobuf-java"})
-  void shouldNameTheirVersionsForVulnerabilityScanners(String library) throws Exception {
+  void shouldDeclareShadedLibraryVersionsForVulnerabilityScanners(String library) throws Exception {
     try (JarFile jar =
         new JarFile(
             Path.of(RaftLog.class.getProtectionDomain().getCodeSource().getLocation().toURI())

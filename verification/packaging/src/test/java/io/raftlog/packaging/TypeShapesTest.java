@@ -24,7 +24,7 @@ class TypeShapesTest {
   private static final Pattern MODULE = Pattern.compile("<module>([\\w/-]+)</module>");
 
   @Test
-  void shouldKeepTheShapesOfTheBaseline() throws IOException {
+  void shouldKeepTheRecordsEnumsAndSealedTypesOfTheBaselineUnchanged() throws IOException {
     Set<String> current = TypeShapes.of(publishedSources());
 
     assertThat(Files.readAllLines(BASELINE))

@@ -14,7 +14,7 @@ class LogAuditTest {
   private final Ledger b = ledger("b", 2);
 
   @Test
-  void shouldFindNothingWrongWithAGoodLog() {
+  void shouldAcceptAnIntactLog() {
     Findings findings = audit("a0", "b0", "a1", "a2", "b1");
     assertThat(findings.isClean()).isTrue();
     assertThat(findings.records()).isEqualTo(5);

@@ -11,7 +11,7 @@ class AvailabilityTest {
   private final Script script = new Script();
 
   @Test
-  void shouldCatchThatNothingIsAcknowledgedWhileAMajorityCanTalk() {
+  void shouldCatchAnOutageWhileAMajorityIsConnected() {
     script.append("p0/0v0", 0).after(25);
     script.append("p0/1v0", 1).finalLog("p0/0v0", "p0/1v0");
 
@@ -19,7 +19,7 @@ class AvailabilityTest {
   }
 
   @Test
-  void shouldAcceptAPauseWithoutAMajority() {
+  void shouldAcceptAnOutageWithoutAMajority() {
     script.append("p0/0v0", 0).nemesis("state", NO_MAJORITY).after(60);
     script.nemesis("state", MAJORITY).after(10);
     script.append("p0/1v0", 1).finalLog("p0/0v0", "p0/1v0");
@@ -28,7 +28,7 @@ class AvailabilityTest {
   }
 
   @Test
-  void shouldCatchThatNothingIsAcknowledgedAfterTheMajorityCameBack() {
+  void shouldCatchAnOutageThatContinuesAfterTheMajorityRecovers() {
     script.append("p0/0v0", 0).nemesis("state", NO_MAJORITY).after(60);
     script.nemesis("state", MAJORITY).after(25);
     script.append("p0/1v0", 1).finalLog("p0/0v0", "p0/1v0");
@@ -64,7 +64,7 @@ class AvailabilityTest {
   }
 
   @Test
-  void shouldNameTheConsumersWhenOnlyTheyAreLate() {
+  void shouldReportAStallThatAffectsOnlyConsumers() {
     script.append("p0/0v0", 0).nemesis("produced", "'fault':'','value':''").after(25);
     script.finalLog("p0/0v0");
 

@@ -53,7 +53,7 @@ class CreatedLogsTest {
   }
 
   @Test
-  void shouldCatchTwoLogsOfOneName() {
+  void shouldCatchTwoLogsWithTheSameName() {
     create("a#2", "a@z");
     endWith("a@y");
 

@@ -95,7 +95,7 @@ class VerdictTest {
   }
 
   @Test
-  void shouldCatchNodesThatDiffer() {
+  void shouldCatchNodesWithDivergentLogs() {
     script.append("p0/0v0", 1, 0);
     script.append("p1/0v0", 1, 0);
     script.finalLogOf("n1", "p0/0v0");
@@ -151,7 +151,7 @@ class VerdictTest {
   }
 
   @Test
-  void shouldCatchANodeThatCannotBeReadInTheEnd() {
+  void shouldCatchANodeWhoseFinalReadFails() {
     script.append("p0/0v0", 0);
     script.finalLogOf("n1", "p0/0v0").nemesis("not-read", "'fault':'','value':'n2'");
 
@@ -169,7 +169,7 @@ class VerdictTest {
   }
 
   @Test
-  void shouldCatchAnEmptyReadBelowTheEnd() {
+  void shouldCatchAnEmptyReadBeforeTheEndOffset() {
     script.append("p0/0v0", 0);
     script.readOk(script.read("n2/b", false, 0), 1);
     script.finalLog("p0/0v0");
@@ -319,7 +319,7 @@ class VerdictTest {
   }
 
   @Test
-  void shouldCatchARunInWhichNothingWasDone() {
+  void shouldCatchARunWithoutSuccessfulOperations() {
     assertOnly(Anomaly.NOTHING_DONE);
   }
 
@@ -406,7 +406,7 @@ class VerdictTest {
   }
 
   @Test
-  void shouldCatchASubscriptionThatSkips() {
+  void shouldCatchASubscriptionThatSkipsRecords() {
     appendThreeRecords();
     long first = script.claim("a", 0);
     script.delivered(first, 0, "p0/0v0", "p0/1v0", "p0/2v0");

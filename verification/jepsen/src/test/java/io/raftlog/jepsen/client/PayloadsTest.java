@@ -10,12 +10,12 @@ class PayloadsTest {
   private static final RecordKey KEY = new RecordKey("p1", 7, 2);
 
   @Test
-  void shouldRecogniseWhatWasSent() {
+  void shouldRecognizeAnIntactPayload() {
     assertThat(Payloads.keyOf(Payloads.base64(KEY, 1), "p1", 7)).isEqualTo(KEY);
   }
 
   @Test
-  void shouldNoticeEveryFlippedBit() {
+  void shouldDetectEveryFlippedBit() {
     byte[] sent = Base64.getDecoder().decode(Payloads.base64(KEY, 1));
     for (int bit = 0; bit < sent.length * Byte.SIZE; bit++) {
       byte[] changed = sent.clone();
@@ -27,7 +27,7 @@ class PayloadsTest {
   }
 
   @Test
-  void shouldNoticeAnotherProducersRecord() {
+  void shouldDetectARecordOfAnotherProducer() {
     assertThat(Payloads.keyOf(Payloads.base64(KEY, 1), "p2", 7).version())
         .isEqualTo(Payloads.GARBAGE);
   }

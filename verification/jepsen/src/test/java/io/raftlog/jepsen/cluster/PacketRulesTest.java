@@ -13,7 +13,7 @@ class PacketRulesTest {
       new TreeMap<>(Map.of("n1", "10.0.0.1", "n2", "10.0.0.2"));
 
   @Test
-  void shouldDropAtBothEnds() {
+  void shouldDropPacketsAtBothEndsOfALink() {
     Set<Direction> cut = Set.of(new Direction("n1", "n2"));
 
     assertThat(PacketRules.script("n1", ADDRESSES, cut, LinkShape.NONE))

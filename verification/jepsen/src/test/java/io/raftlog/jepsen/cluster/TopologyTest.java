@@ -11,12 +11,12 @@ class TopologyTest {
   private static final List<String> THREE = List.of("n1", "n2", "n3");
 
   @Test
-  void shouldFindAMajorityWhenOneIsDown() {
+  void shouldFindAMajorityWhenOneNodeIsDown() {
     assertThat(new Topology(THREE, Set.of("n1", "n3"), Set.of()).majorityCanTalk()).isTrue();
   }
 
   @Test
-  void shouldFindNoMajorityWhenTwoAreDown() {
+  void shouldFindNoMajorityWhenTwoNodesAreDown() {
     assertThat(new Topology(THREE, Set.of("n3"), Set.of()).majorityCanTalk()).isFalse();
   }
 

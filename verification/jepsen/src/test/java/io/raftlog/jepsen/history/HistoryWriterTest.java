@@ -14,7 +14,7 @@ class HistoryWriterTest {
   private static final RecordKey KEY = new RecordKey("p1", 3, 1);
 
   @Test
-  void shouldReadBackWhatWasWritten(@TempDir Path folder) throws IOException {
+  void shouldRoundTripHistoryEvents(@TempDir Path folder) throws IOException {
     Path file = folder.resolve("history.jsonl");
     try (HistoryWriter writer = new HistoryWriter(file)) {
       long acknowledged = writer.append("p1", "n1/a", KEY, 2, 3);

@@ -13,7 +13,7 @@ class CutTest {
   private static final List<String> FIVE = List.of("n1", "n2", "n3", "n4", "n5");
 
   @Test
-  void shouldCutIntoAMinorityAndAMajority() {
+  void shouldPartitionNodesIntoAMinorityAndAMajority() {
     assertThat(describe(Cut.HALVES, FIVE)).isEqualTo("n1-n3 n1-n4 n1-n5 n2-n3 n2-n4 n2-n5");
     assertThat(majorityCanTalk(Cut.HALVES, FIVE)).isTrue();
   }
@@ -26,7 +26,7 @@ class CutTest {
   }
 
   @Test
-  void shouldLeaveABridge() {
+  void shouldLeaveOneNodeConnectedToBothSidesOfAPartition() {
     assertThat(describe(Cut.BRIDGE, FIVE)).isEqualTo("n1-n4 n1-n5 n2-n4 n2-n5");
     assertThat(majorityCanTalk(Cut.BRIDGE, FIVE)).isTrue();
   }

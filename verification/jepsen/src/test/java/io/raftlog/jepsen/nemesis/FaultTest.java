@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class FaultTest {
   @Test
-  void shouldFindFaultsByTheirOwnAndTheirGroupsNames() {
+  void shouldFindFaultsByNameOrGroupName() {
     assertThat(Fault.named("kill-leader,pause"))
         .containsExactly(
             Fault.KILL_LEADER, Fault.PAUSE_ONE, Fault.PAUSE_LEADER, Fault.PAUSE_MAJORITY);

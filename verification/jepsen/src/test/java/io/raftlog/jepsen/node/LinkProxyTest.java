@@ -40,7 +40,7 @@ class LinkProxyTest {
   }
 
   @Test
-  void shouldCopyBothWays() throws IOException {
+  void shouldForwardBytesInBothDirections() throws IOException {
     near.getOutputStream().write(17);
     far.getOutputStream().write(18);
 
