@@ -36,16 +36,20 @@ public final class SqlRetries {
   }
 
   /**
-   * Wraps a handler, so that a database outage or a migration makes the slice wait without using up
-   * a record's delivery attempts. The SQL state among the causes of the handler's exception
-   * determines how the failure is handled.
+   * Wraps a handler, so that a database outage or a migration delays a record without using up its
+   * delivery attempts. When the handler throws, the wrapper looks for an SQL state in the exception
+   * and its causes, and handles the failure as follows.
    *
-   * <p>If the handler could get no connection, the returned handler throws {@link
-   * RetryLaterException} for a batch of any size, and {@link UnfitInstanceException} after ten
-   * seconds without a connection. For a single record, it also throws {@code RetryLaterException}
-   * after a lost connection, a deadlock or a lock timeout, and for up to five minutes while a
-   * table, column or privilege is missing. It rethrows other exceptions. A failed batch of several
-   * records is therefore redelivered one record at a time.
+   * <ul>
+   *   <li>If the handler could not get a connection, the wrapper throws {@link
+   *       RetryLaterException}. After ten seconds without a connection, it throws {@link
+   *       UnfitInstanceException} instead.
+   *   <li>If a batch of one record failed because of a lost connection, a deadlock or a lock
+   *       timeout, the wrapper throws {@code RetryLaterException}. It does the same for up to five
+   *       minutes while a table, column or privilege is missing.
+   *   <li>Otherwise the wrapper rethrows the exception. A failed batch of several records is then
+   *       redelivered one record at a time.
+   * </ul>
    *
    * <p>Records are still delivered at least once, and raftlog's tables are not needed.
    *
@@ -104,8 +108,9 @@ public final class SqlRetries {
   }
 
   /**
-   * Remembers that the batch's record has had an idle timeout, and returns whether the same record
-   * has had an idle timeout before.
+   * Records that PostgreSQL's idle-in-transaction timeout ended the transaction of a single-record
+   * batch, and returns whether the same record has timed out before. The first timeout does not
+   * count as a delivery attempt, because a JVM pause may have caused it.
    */
   private boolean recordIdleTimeout(Batch batch) {
     long offset = batch.get(0).offset();

@@ -84,7 +84,10 @@ final class TypeShapes {
         .toList();
   }
 
-  /** The parser represents a constant as a field that instantiates the enum. */
+  /**
+   * Returns the names of an enum's constants. In javac's syntax tree, a constant is a field whose
+   * initializer calls the enum's constructor.
+   */
   private static List<String> constants(ClassTree type) {
     return only(VariableTree.class, type.getMembers())
         .filter(

@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Makes random writes with every combination of parts that a replica may use. The same seed gives
- * the same writes. Not thread-safe.
+ * Generates random storage writes. Like a replica's writes, each may combine a hard state, a
+ * truncation, new entries, a checkpoint and a trim. The same seed gives the same writes. Not
+ * thread-safe.
  */
 final class RandomWrites {
   private static final int MAX_HARD_STATE_BYTES = 1 << 10;
@@ -25,7 +26,10 @@ final class RandomWrites {
     random = new Random(seed);
   }
 
-  /** Makes the next write for a log in the state of the model. Does not change the model. */
+  /**
+   * Returns a random write that is valid for the log whose current contents {@code model}
+   * describes. Does not apply the write to the model.
+   */
   StorageWrite next(long writeId, LogModel model) {
     ByteBuffer hardState = oneOutOf(2) ? bytes(random.nextInt(MAX_HARD_STATE_BYTES + 1)) : null;
     long truncateFrom = oneOutOf(6) ? randomTruncationIndex(model) : 0;

@@ -13,7 +13,10 @@ public final class Ledger {
   private final RecordSource source;
   private final long[] offsets;
 
-  /** Creates a ledger without acknowledgements. The source's count must be final. */
+  /**
+   * Creates a ledger in which no record is acknowledged yet. The ledger allocates one slot for each
+   * record of {@code source}, so {@code source.count()} must not change afterwards.
+   */
   public Ledger(String producerId, RecordSource source) {
     this.producerId = producerId;
     this.source = source;

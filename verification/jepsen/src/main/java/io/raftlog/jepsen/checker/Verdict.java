@@ -9,9 +9,11 @@ import java.util.List;
 /**
  * The result of checking a recorded run.
  *
- * @param findings the anomalies
- * @param brokenRules messages of the simulator's checkers about broken rules
- * @param availability when the log made progress, and when it had to
+ * @param findings the anomalies found in the run's history, such as lost writes and stale reads
+ * @param brokenRules the violations reported by the simulator's checkers, which {@link
+ *     SimulatorRules} runs on the same history
+ * @param availability when the log made progress, compared with the periods in which progress was
+ *     required
  */
 public record Verdict(Findings findings, List<String> brokenRules, Availability availability) {
   /** Checks a run. */
@@ -21,8 +23,9 @@ public record Verdict(Findings findings, List<String> brokenRules, Availability 
     run.createdLogs()
         .forEach(
             (id, log) -> {
-              // Skip a log that has no final read. Other checks report it as lost, leaderless,
-              // unseen or unresolved.
+              // The checks compare a log's history with its contents at the end of the run, so
+              // skip a log whose final contents were not read. Other checks report such a log as
+              // LOST_LOG, LEADERLESS_LOG, UNSEEN or UNRESOLVED.
               if (!log.finalLogs().isEmpty()) {
                 String prefix = "log " + id + ": ";
                 checkLog(log, findings.prefixed(prefix)).forEach(rule -> broken.add(prefix + rule));
@@ -39,7 +42,10 @@ public record Verdict(Findings findings, List<String> brokenRules, Availability 
     return new Verdict(findings, broken, availability);
   }
 
-  /** Checks the history of one log, and returns the simulator's rules that it breaks. */
+  /**
+   * Checks the history of one log, and adds its anomalies to {@code findings}. Also runs the
+   * simulator's checkers on the history, and returns the violations that they report.
+   */
   private static List<String> checkLog(RecordedRun run, Findings findings) {
     new FinalLogs(run, findings).check();
     new Reads(run, findings).check();

@@ -77,7 +77,10 @@ final class Strikes {
     return new Strike(describe(directions), () -> cluster.cutClients(Set.of()));
   }
 
-  /** Describes the cut directions. A link that is cut in both directions is named once. */
+  /**
+   * Describes a network partition by listing its blocked links. A link that is blocked in both
+   * directions is listed once, as in {@code n1-n2}.
+   */
   static String describe(Set<Topology.Direction> directions) {
     Set<String> descriptions = new TreeSet<>();
     for (Topology.Direction direction : directions) {

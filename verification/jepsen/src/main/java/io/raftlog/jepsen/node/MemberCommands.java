@@ -79,8 +79,10 @@ final class MemberCommands extends Commands {
   }
 
   /**
-   * Executes an append or a read on a log created at runtime. The full id must match, because a
-   * lagging node may lack the log, or still store a deleted log of the same name.
+   * Executes an append or a read on a log created at runtime. The request identifies the log as
+   * {@code name@formationId}, and fails unless this node has a log that matches both parts. The
+   * name alone is not enough, because a lagging node may still store a deleted log of the same
+   * name.
    */
   private void onCreatedLog(String[] fields, Consumer<String> reply) {
     String name = fields[2].split("@", 2)[0];
