@@ -205,7 +205,7 @@ final class CheckRun {
     List<byte[]> answers = new ArrayList<>();
     try {
       StateMachine machine = create();
-      noteWakeAt(machine, "wakeAt()");
+      recordWakeAt(machine, "wakeAt()");
       machine = maybeSave(machine);
       for (Step step : steps) {
         index++;
@@ -216,14 +216,15 @@ final class CheckRun {
               Objects.requireNonNull(
                       machine.apply(command), "apply returned null instead of an empty array")
                   .clone();
-          note("the answer", answer);
+          recordOrCompare("the answer", answer);
           answers.add(answer);
         }
-        noteWakeAt(machine, "wakeAt()");
+        recordWakeAt(machine, "wakeAt()");
         machine = maybeSave(machine);
       }
     } catch (IOException | RuntimeException e) {
-      throw new AssertionError("the machine fails at " + place() + ": " + e + explanation(), e);
+      throw new AssertionError(
+          "the machine fails at " + currentStepName() + ": " + e + explanation(), e);
     }
     return answers;
   }
@@ -237,7 +238,7 @@ final class CheckRun {
       return;
     }
     machine.onTime(now);
-    noteWakeAt(machine, "wakeAt() after onTime()");
+    recordWakeAt(machine, "wakeAt() after onTime()");
     if (wakeAt <= now) {
       throw new IllegalStateException(
           "onTime(" + now + ") must handle all due timers, but left wakeAt() at " + wakeAt);
@@ -255,7 +256,7 @@ final class CheckRun {
     }
     byte[] saved = save(machine);
     budgetBytes -= saved.length;
-    note(SAVED, saved);
+    recordOrCompare(SAVED, saved);
     if (variation != Variation.RELOADED) {
       return machine;
     }
@@ -266,8 +267,8 @@ final class CheckRun {
       throw new IOException(
           "load() has not read the last " + in.available() + " bytes that save() wrote");
     }
-    noteWakeAt(loaded, "wakeAt()");
-    note(SAVED, save(loaded));
+    recordWakeAt(loaded, "wakeAt()");
+    recordOrCompare(SAVED, save(loaded));
     return loaded;
   }
 
@@ -277,12 +278,12 @@ final class CheckRun {
     return bytes.toByteArray();
   }
 
-  private void noteWakeAt(StateMachine machine, String subject) {
+  private void recordWakeAt(StateMachine machine, String subject) {
     wakeAt = machine.wakeAt();
-    note(subject, wakeAt == StateMachine.NEVER ? "NEVER" : Long.toString(wakeAt));
+    recordOrCompare(subject, wakeAt == StateMachine.NEVER ? "NEVER" : Long.toString(wakeAt));
   }
 
-  private void note(String subject, Object value) {
+  private void recordOrCompare(String subject, Object value) {
     Object expected = results.putIfAbsent(new Point(index, subject), value);
     if (expected == null || Objects.deepEquals(expected, value)) {
       return;
@@ -297,7 +298,7 @@ final class CheckRun {
   private AssertionError difference(String subject, Object first, Object second) {
     return new AssertionError(
         "two instances differ at "
-            + place()
+            + currentStepName()
             + " in "
             + subject
             + "\n  first:  "
@@ -307,7 +308,7 @@ final class CheckRun {
             + explanation());
   }
 
-  private String place() {
+  private String currentStepName() {
     return index < 0 ? "the empty state" : steps.get(index).name();
   }
 

@@ -174,8 +174,8 @@ public final class Certificates {
    * the other members' certificates.
    */
   private Optional<String> lostTrust(Inspection next) {
-    return next.distrust
-        .filter(reason -> current.distrust.isEmpty())
+    return next.trustFailure
+        .filter(reason -> current.trustFailure.isEmpty())
         .map(
             reason ->
                 "the configured certificate authorities do not accept the certificate: " + reason);

@@ -41,9 +41,9 @@ final class Inspection {
   final List<CertificateStatus> statuses;
 
   /** Why the configured CAs rejected the node's certificate when it was read, if they did. */
-  final Optional<String> distrust;
+  final Optional<String> trustFailure;
 
-  private final List<X509Certificate> own = new ArrayList<>();
+  private final List<X509Certificate> nodeCertificates = new ArrayList<>();
 
   Inspection(TlsKeys keys) {
     this.keys = keys;
@@ -56,12 +56,12 @@ final class Inspection {
             .map(holder::getCertificateChain)
             .forEach(
                 chain -> {
-                  own.add(chain[0]);
+                  nodeCertificates.add(chain[0]);
                   all.addAll(List.of(chain));
                 });
       }
     }
-    if (own.isEmpty()) {
+    if (nodeCertificates.isEmpty()) {
       throw new IllegalArgumentException("there is no private key with a certificate");
     }
     TrustManagerFactory trusted = keys.trusted();
@@ -78,7 +78,7 @@ final class Inspection {
             .map(CertificateStatus::of)
             .sorted(Comparator.comparing(CertificateStatus::expiresAt))
             .toList();
-    distrust = trusted == null ? Optional.empty() : handshakeFailure(keys, null, true);
+    trustFailure = trusted == null ? Optional.empty() : handshakeFailure(keys, null, true);
   }
 
   /**
@@ -88,8 +88,8 @@ final class Inspection {
   Optional<String> fault(Instant now) {
     // One valid certificate is enough, because a key store may still hold an expired certificate
     // beside the one in use.
-    if (own.stream().noneMatch(certificate -> isValid(certificate, now))) {
-      X509Certificate first = own.get(0);
+    if (nodeCertificates.stream().noneMatch(certificate -> isValid(certificate, now))) {
+      X509Certificate first = nodeCertificates.get(0);
       return Optional.of(
           "the certificate is valid only from %s to %s"
               .formatted(first.getNotBefore().toInstant(), first.getNotAfter().toInstant()));
@@ -109,7 +109,8 @@ final class Inspection {
    */
   Optional<String> failureWhenTrusted(@Nullable String host) {
     try {
-      return handshakeFailure(new TlsKeys(keys.own(), PemFiles.trusting(own)), host, false);
+      return handshakeFailure(
+          new TlsKeys(keys.own(), PemFiles.trusting(nodeCertificates)), host, false);
     } catch (GeneralSecurityException | IOException e) {
       return Optional.of(e.toString());
     }

@@ -62,7 +62,7 @@ final class ChangeDriver {
     Roster roster = local.roster();
     changingNanos = isChanging ? changingNanos : nowNanos;
     isChanging = roster.phase() != Roster.Phase.SETTLED;
-    passesUnformed = nowNanos - changingNanos >= node.formationNewsNanos();
+    passesUnformed = nowNanos - changingNanos >= node.bootstrapDiscoveryNanos();
     if (roster.phase() == Roster.Phase.SETTLED) {
       progress.restart(nowNanos);
     } else if (progress.isDue(nowNanos)) {

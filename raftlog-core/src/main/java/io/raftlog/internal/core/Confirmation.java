@@ -11,35 +11,35 @@ final class Confirmation {
   private static final long NO_REQUEST = Long.MAX_VALUE;
 
   /**
-   * The request whose send time is in {@link #timedNanos}. Only one request is timed at a time; a
-   * response to it or to any later request confirms that time.
+   * The request whose send time is in {@link #sampleSentNanos}. Only one request is timed at a
+   * time; a response to it or to any later request confirms that time.
    */
-  private long timedRequestId = NO_REQUEST;
+  private long sampleRequestId = NO_REQUEST;
 
-  private long timedNanos;
-  private OptionalLong nanos = OptionalLong.empty();
+  private long sampleSentNanos;
+  private OptionalLong confirmedNanos = OptionalLong.empty();
 
-  void sent(long requestId, long nowNanos) {
-    if (timedRequestId == NO_REQUEST) {
-      timedRequestId = requestId;
-      timedNanos = nowNanos;
+  void onRequestSent(long requestId, long nowNanos) {
+    if (sampleRequestId == NO_REQUEST) {
+      sampleRequestId = requestId;
+      sampleSentNanos = nowNanos;
     }
   }
 
-  void answered(long requestId) {
-    if (requestId >= timedRequestId) {
-      timedRequestId = NO_REQUEST;
-      confirm(timedNanos);
+  void onResponse(long requestId) {
+    if (requestId >= sampleRequestId) {
+      sampleRequestId = NO_REQUEST;
+      confirm(sampleSentNanos);
     }
   }
 
   void confirm(long sentNanos) {
-    if (nanos.isEmpty() || sentNanos - nanos.getAsLong() > 0) {
-      nanos = OptionalLong.of(sentNanos);
+    if (confirmedNanos.isEmpty() || sentNanos - confirmedNanos.getAsLong() > 0) {
+      confirmedNanos = OptionalLong.of(sentNanos);
     }
   }
 
-  OptionalLong nanos() {
-    return nanos;
+  OptionalLong confirmedNanos() {
+    return confirmedNanos;
   }
 }

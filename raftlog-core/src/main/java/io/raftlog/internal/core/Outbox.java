@@ -19,7 +19,7 @@ import java.util.Set;
  */
 final class Outbox {
   private final RaftState state;
-  private final Set<Notice> noticed = new HashSet<>();
+  private final Set<Notice> reportedNotices = new HashSet<>();
   private List<Send> sends = new ArrayList<>();
   private List<ReadIndexResult> reads = new ArrayList<>();
   private List<Notice> notices = new ArrayList<>();
@@ -65,7 +65,7 @@ final class Outbox {
   /** Warns the operator once per peer, or once in total if the warning is about this node. */
   void notice(Notice.Kind kind, NodeId peer) {
     boolean aboutSelf = kind == Notice.Kind.AWAITING_READMISSION;
-    if (noticed.add(new Notice(kind, aboutSelf ? state.config.self() : peer))) {
+    if (reportedNotices.add(new Notice(kind, aboutSelf ? state.config.self() : peer))) {
       notices.add(new Notice(kind, peer));
     }
   }

@@ -35,7 +35,7 @@ final class PositionMover {
   }
 
   private final LogBackend log;
-  private final BiConsumer<Object, Runnable> later;
+  private final BiConsumer<Object, Runnable> debouncer;
 
   /**
    * The handle that last claimed each subscription on this node. An entry is removed when its
@@ -46,11 +46,11 @@ final class PositionMover {
   /**
    * Creates the mover for a log that has been recovered.
    *
-   * @param later runs a task after a delay, merging all calls with the same key in the meantime
+   * @param debouncer runs a task after a delay, merging all calls with the same key in the meantime
    */
-  PositionMover(LogBackend log, BiConsumer<Object, Runnable> later) {
+  PositionMover(LogBackend log, BiConsumer<Object, Runnable> debouncer) {
     this.log = log;
-    this.later = later;
+    this.debouncer = debouncer;
     log.onInternalRecords(this::moveSoon);
   }
 
@@ -78,8 +78,8 @@ final class PositionMover {
   }
 
   void claimed(SubscriptionId id, SubscriptionHandle handle) {
-    owners.values().removeIf(owner -> owner.handle.owned() == null);
-    owners.compute(id, (same, old) -> handle.owned() == null ? old : new Owner(handle));
+    owners.values().removeIf(owner -> owner.handle.stateIfOwner() == null);
+    owners.compute(id, (same, old) -> handle.stateIfOwner() == null ? old : new Owner(handle));
     moveSoon();
   }
 
@@ -89,12 +89,12 @@ final class PositionMover {
    */
   void moveSoon() {
     if (!owners.isEmpty() && log.positions().hasMachine() && log.status().isAlive()) {
-      later.accept(this, () -> owners.forEach(this::move));
+      debouncer.accept(this, () -> owners.forEach(this::move));
     }
   }
 
   private void move(SubscriptionId id, Owner owner) {
-    Subscribed known = owner.handle.owned();
+    Subscribed known = owner.handle.stateIfOwner();
     if (known == null) {
       owners.remove(id, owner);
       return;
@@ -103,7 +103,7 @@ final class PositionMover {
     long endOffset = log.endOffset();
     long next = log.afterInternal(position);
     if (next > position) {
-      owner.handle.passInternal(next);
+      owner.handle.skipInternalRecords(next);
     } else if (position < endOffset && position != owner.readOffset) {
       owner.readOffset = position;
       var unused =

@@ -61,7 +61,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
     long position;
 
     /** Whether an attempt may have reached the log. */
-    volatile boolean doubtful;
+    volatile boolean mayBeInLog;
   }
 
   private final NodeLog log;
@@ -100,7 +100,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
     this.position = claimed.next();
     this.acceptedOffset = claimed.next();
     this.options = options;
-    this.subscribers = log.someSubscriptions();
+    this.subscribers = log.newChildSubscriptions();
   }
 
   /**
@@ -314,7 +314,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
    * Returns the subscription's state as this node knows it, or null if the subscription now has
    * another owner or was removed.
    */
-  @Nullable Subscribed owned() {
+  @Nullable Subscribed stateIfOwner() {
     Subscribed known = log.subscribed(id);
     return known != null && known.generation() == generation ? known : null;
   }
@@ -324,7 +324,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
    * {@link #close}. Does nothing while one of the owner's commits is in flight, or a rejected
    * commit with results awaits its retry.
    */
-  void passInternal(long nextOffset) {
+  void skipInternalRecords(long nextOffset) {
     CommitBatch batch;
     lock.lock();
     try {
@@ -383,7 +383,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
   /** Retries a commit with results, unless this node has stopped or this handle has ended. */
   private void resultsFailed(CommitBatch batch, Throwable cause) {
     if (cause instanceof RaftLogException known && known.fate() == RaftLogException.Fate.UNKNOWN) {
-      batch.doubtful = true;
+      batch.mayBeInLog = true;
     }
     if (cause instanceof NodeClosedException || cause instanceof LogFailedException) {
       end(UnsentAppends.reasonForOthers(cause));
@@ -396,7 +396,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
     }
     // Check whether another owner has fenced this handle. A commit that is rejected for a full disk
     // never reaches the leader, so retrying it would not reveal that.
-    RaftLogException over = over();
+    RaftLogException over = stopCause();
     if (over != null) {
       finish(batch, over);
     } else if (cause instanceof AppendOutcomeUnknownException) {
@@ -427,7 +427,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
       send(following);
     }
     log.writes.capacityWaiters().freed();
-    complete(batch, failure != null && batch.doubtful ? unknown(failure) : failure);
+    complete(batch, failure != null && batch.mayBeInLog ? outcomeUnknown(failure) : failure);
     int abandoned =
         (failure == null ? 0 : batch.calls.size())
             + dropped.stream().mapToInt(unsent -> unsent.calls.size()).sum();
@@ -440,7 +440,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
     log.positions().moveSoon();
   }
 
-  private AppendOutcomeUnknownException unknown(Throwable cause) {
+  private AppendOutcomeUnknownException outcomeUnknown(Throwable cause) {
     return new AppendOutcomeUnknownException(
         "subscription \"%s\": the commit and its results may be in the log; claim it again, and continue at its position: %s"
             .formatted(id, cause.getMessage()));
@@ -518,14 +518,14 @@ final class SubscriptionHandle implements Subscription, RecordSource {
 
   @Override
   public CompletableFuture<ReadResult> read(long offset, ReadOptions readOptions, ReadLease lease) {
-    RaftLogException over = over();
+    RaftLogException over = stopCause();
     return over == null
         ? log.read(offset, readOptions, lease)
         : CompletableFuture.failedFuture(over);
   }
 
   @Override
-  public @Nullable RaftLogException over() {
+  public @Nullable RaftLogException stopCause() {
     if (ended == null && generation(log, id) != generation) {
       end(fenced());
     }

@@ -26,7 +26,7 @@ public final class TransferCall {
 
   private final Replica replica;
   private final List<NodeId> candidates;
-  private final boolean areNamed;
+  private final boolean hasExplicitTargets;
   private final ObjLongConsumer<Runnable> timer;
   private final Executor callbacks;
   private final CompletableFuture<NodeId> result = new CompletableFuture<>();
@@ -39,7 +39,7 @@ public final class TransferCall {
         ids.isEmpty()
             ? replica.status().peers().stream().map(PeerStatus::node).toList()
             : ids.stream().map(NodeId::new).toList();
-    this.areNamed = !ids.isEmpty();
+    this.hasExplicitTargets = !ids.isEmpty();
     this.timer = timer;
     this.callbacks = callbacks;
   }
@@ -61,7 +61,7 @@ public final class TransferCall {
     if (connected.isEmpty()) {
       return reject("no connected member among the candidates " + candidates, status);
     }
-    replica.transferLeadership(connected, areNamed);
+    replica.transferLeadership(connected, hasExplicitTargets);
     poll(ELECTION_TIMEOUTS * replica.config().core().electionTimeoutNanos());
     return result;
   }

@@ -77,7 +77,7 @@ final class AppliedMark {
    * catalog log, which needs no mark because its commands cannot be skipped.
    */
   private boolean isWanted() {
-    return appliedOffset > offsetIn(log) && log.config.isOfUser();
+    return appliedOffset > offsetIn(log) && log.config.isApplicationLog();
   }
 
   /**

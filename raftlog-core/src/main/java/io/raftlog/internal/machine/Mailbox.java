@@ -27,7 +27,7 @@ final class Mailbox {
    * The maximum number of calls that one invocation of {@link #run} executes. Without a limit,
    * other threads could add calls fast enough to keep that method from returning.
    */
-  private static final int MAX_CALLS_OF_A_ROUND = 1_024;
+  private static final int MAX_CALLS_PER_ROUND = 1_024;
 
   private final MachineLog log;
 
@@ -111,7 +111,7 @@ final class Mailbox {
 
   /** Runs the queued tasks, up to the limit for one round. Apply thread only. */
   void run() {
-    for (int i = 0; i < MAX_CALLS_OF_A_ROUND; i++) {
+    for (int i = 0; i < MAX_CALLS_PER_ROUND; i++) {
       Runnable task = poll();
       if (task == null) {
         return;

@@ -76,10 +76,10 @@ final class Queries<S> {
     if (hasChanged || nowNanos - sweepNanos >= 0 || nowNanos - deadlineNanos >= 0) {
       sweepNanos = nowNanos + log.electionNanos();
       deadlineNanos = nowNanos + FAR_NANOS;
-      waiting.removeIf(query -> settle(query, hasChanged ? state : null, nowNanos));
+      waiting.removeIf(query -> tryFinish(query, hasChanged ? state : null, nowNanos));
     }
     for (Query<S, ?> query : added) {
-      if (!settle(query, state, nowNanos)) {
+      if (!tryFinish(query, state, nowNanos)) {
         waiting.add(query);
       }
     }
@@ -91,12 +91,12 @@ final class Queries<S> {
    * Runs a query if the state has reached the query's offset, and times the query out if it is
    * still unfinished at its deadline. Returns whether the query is finished.
    */
-  private boolean settle(Query<S, ?> query, @Nullable S state, long nowNanos) {
+  private boolean tryFinish(Query<S, ?> query, @Nullable S state, long nowNanos) {
     if (query.future().isDone()
         || (state != null
             && !log.isClosed()
             && query.atLeast() <= askedOffset
-            && ask(query, state))) {
+            && tryRun(query, state))) {
       return true;
     }
     if (nowNanos - query.deadlineNanos() >= 0) {
@@ -109,7 +109,7 @@ final class Queries<S> {
     return false;
   }
 
-  private <T> boolean ask(Query<S, T> query, S state) {
+  private <T> boolean tryRun(Query<S, T> query, S state) {
     try {
       T result = query.question().apply(state);
       if (!query.isFinal().test(result)) {

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class RequestHeap {
   /** The budget is an eighth of the heap. */
-  private static final int HEAP_PARTS = 8;
+  private static final int HEAP_DIVISOR = 8;
 
   private static final StateOptions DEFAULTS = StateOptions.DEFAULT;
   private static final double DEFAULT_HEAP_BYTES =
@@ -26,7 +26,7 @@ public final class RequestHeap {
   private final AtomicLong usedBytes = new AtomicLong();
 
   public RequestHeap(long heapBytes) {
-    this.budgetBytes = heapBytes / HEAP_PARTS;
+    this.budgetBytes = heapBytes / HEAP_DIVISOR;
   }
 
   static long heapBytes(int requests, long bytes) {

@@ -65,7 +65,7 @@ final class RequestTable {
    * The principal, whose quota the request counts against, is not replicated: it is set only on the
    * node that served the client.
    */
-  private record Known(
+  private record StoredRequest(
       RequestId id,
       long offset,
       long digest,
@@ -80,7 +80,7 @@ final class RequestTable {
   private final ReentrantLock lock = new ReentrantLock();
 
   private final Map<String, Amount> charged = new HashMap<>();
-  private final Map<RequestId, Known> requests = new LinkedHashMap<>();
+  private final Map<RequestId, StoredRequest> requests = new LinkedHashMap<>();
 
   /** Maps an id's text to the scoped ids with that text, oldest first. */
   private final Map<String, List<RequestId>> scopedByText = new HashMap<>();
@@ -90,7 +90,7 @@ final class RequestTable {
   private long bytes;
 
   /** All requests ordered by expiry; null until the table has switched to individual expiry. */
-  private @Nullable PriorityQueue<Known> byExpiry;
+  private @Nullable PriorityQueue<StoredRequest> byExpiry;
 
   private long latestExpiryNanos = Long.MIN_VALUE;
   private boolean isOutOfOrder;
@@ -106,7 +106,8 @@ final class RequestTable {
   /** Forgets expired requests. */
   void advanceTo(long logTimeNanos) {
     while (!requests.isEmpty()) {
-      Known next = byExpiry == null ? requests.values().iterator().next() : byExpiry.element();
+      StoredRequest next =
+          byExpiry == null ? requests.values().iterator().next() : byExpiry.element();
       if (next.expiresNanos() >= logTimeNanos) {
         return;
       }
@@ -122,7 +123,7 @@ final class RequestTable {
   private void remove(RequestId id) {
     lock.lock();
     try {
-      Known known = Objects.requireNonNull(requests.remove(id));
+      StoredRequest known = Objects.requireNonNull(requests.remove(id));
       bytes -= bytesOf(known);
       if (id.isScoped()) {
         List<RequestId> sameText = Objects.requireNonNull(scopedByText.get(id.text()));
@@ -144,7 +145,7 @@ final class RequestTable {
    * command at {@code offset} added the request to the table, so retries are not counted.
    */
   void charge(RequestId id, long offset, String principal) {
-    Known known = requests.get(id);
+    StoredRequest known = requests.get(id);
     if (known == null || known.offset() != offset) {
       return;
     }
@@ -152,7 +153,7 @@ final class RequestTable {
     try {
       requests.put(
           known.id(),
-          new Known(
+          new StoredRequest(
               known.id(), offset, known.digest(), known.expiresNanos(), known.answer(), principal));
       count(principal, 1, bytesOf(known));
     } finally {
@@ -179,8 +180,8 @@ final class RequestTable {
   }
 
   /** Returns the known requests that an id matches, oldest first. */
-  private List<Known> matches(RequestId id) {
-    Known known = requests.get(id);
+  private List<StoredRequest> matches(RequestId id) {
+    StoredRequest known = requests.get(id);
     if (known == null && id.isScoped()) {
       known = requests.get(RequestId.shared(id.text()));
     }
@@ -214,17 +215,17 @@ final class RequestTable {
    * Whether expired requests may be stuck in the table behind an older request that expires later.
    * This can happen only while requests expire in insertion order.
    */
-  boolean isHeldBack() {
+  boolean mayRetainExpired() {
     return isOutOfOrder && byExpiry == null;
   }
 
-  boolean hasOwnExpiries() {
+  boolean hasIndividualExpiry() {
     return byExpiry != null;
   }
 
-  void useOwnExpiries() {
+  void useIndividualExpiry() {
     if (byExpiry == null) {
-      byExpiry = new PriorityQueue<>(Comparator.comparingLong(Known::expiresNanos));
+      byExpiry = new PriorityQueue<>(Comparator.comparingLong(StoredRequest::expiresNanos));
       byExpiry.addAll(requests.values());
     }
   }
@@ -235,7 +236,7 @@ final class RequestTable {
 
   void useScopes() {
     hasScopes = true;
-    useOwnExpiries();
+    useIndividualExpiry();
   }
 
   /** Applies a command, unless its request id is already known or the table is full. */
@@ -243,8 +244,8 @@ final class RequestTable {
       Request request, LogRecord command, long logTimeNanos, Supplier<@Nullable Answer> apply) {
     sha256.update(command.payload());
     long digest = ByteBuffer.wrap(sha256.digest()).getLong();
-    List<Known> matches = matches(request.id());
-    for (Known known : matches) {
+    List<StoredRequest> matches = matches(request.id());
+    for (StoredRequest known : matches) {
       if (known.digest() == digest) {
         return Outcome.of(known.offset(), known.answer());
       }
@@ -258,7 +259,7 @@ final class RequestTable {
     }
     Answer answer = apply.get();
     add(
-        new Known(
+        new StoredRequest(
             request.id(),
             command.offset(),
             digest,
@@ -274,7 +275,7 @@ final class RequestTable {
             .formatted(request.maxRequests(), request.maxBytes()));
   }
 
-  private void add(Known known) {
+  private void add(StoredRequest known) {
     lock.lock();
     try {
       if (known.id().isScoped()) {
@@ -293,7 +294,7 @@ final class RequestTable {
     }
   }
 
-  private static long bytesOf(Known known) {
+  private static long bytesOf(StoredRequest known) {
     RequestId id = known.id();
     return (long) id.text().getBytes(StandardCharsets.UTF_8).length
         + (id.isScoped()
@@ -304,7 +305,7 @@ final class RequestTable {
 
   void save(DataOutputStream out) throws IOException {
     out.writeInt(requests.size());
-    for (Known known : requests.values()) {
+    for (StoredRequest known : requests.values()) {
       out.writeUTF(known.id().text());
       if (hasScopes) {
         out.writeUTF(known.id().scope());
@@ -330,7 +331,7 @@ final class RequestTable {
       long expiresNanos = in.readLong();
       int length = in.readInt();
       Answer answer = length < 0 ? null : new Answer(offset, in.readNBytes(length));
-      add(new Known(id, offset, digest, expiresNanos, answer, null));
+      add(new StoredRequest(id, offset, digest, expiresNanos, answer, null));
     }
   }
 }

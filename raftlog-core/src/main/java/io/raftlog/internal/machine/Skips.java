@@ -145,10 +145,10 @@ final class Skips {
 
   /** Completes the calls whose skip has succeeded or failed. */
   void work(MachineFeed.@Nullable Stop stop) {
-    calls.removeIf(call -> settle(call, stop != null && stop.offset() == call.offset()));
+    calls.removeIf(call -> tryFinish(call, stop != null && stop.offset() == call.offset()));
   }
 
-  private boolean settle(Call call, boolean isStoppedThere) {
+  private boolean tryFinish(Call call, boolean isStoppedThere) {
     // Also succeed if the skip was appended and this state machine is past the command. It may have
     // continued from a later snapshot, in which case it never reads the skip record.
     boolean isAgreed = call.job().isDone() && !call.job().isCompletedExceptionally();

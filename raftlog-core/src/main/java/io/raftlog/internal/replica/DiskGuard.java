@@ -58,7 +58,7 @@ final class DiskGuard {
   private volatile Optional<DiskSpace> space = Optional.empty();
 
   /** The disk report in the leader's last append request. */
-  private DiskReport ofLeader = DiskReport.NONE;
+  private DiskReport leaderReport = DiskReport.NONE;
 
   /**
    * Bit mask of the members whose full disks make this node reject records. {@link #blockingIds}
@@ -90,7 +90,7 @@ final class DiskGuard {
     this.core = core;
     // Only the application's logs are guarded. The internal catalog log may use the disk reserve,
     // because deleting a log and replacing a node, the remedies for a full disk, both write to it.
-    this.disk = config.isOfUser() ? storage::space : Optional::empty;
+    this.disk = config.isApplicationLog() ? storage::space : Optional::empty;
     this.tail = tail;
     this.accumulator = accumulator;
     this.log = log;
@@ -168,14 +168,14 @@ final class DiskGuard {
   void received(Envelope envelope) {
     int sender = members.indexOf(envelope.from());
     if (envelope.message() instanceof AppendRequest) {
-      ofLeader = envelope.disks();
+      leaderReport = envelope.disks();
     } else if (sender >= 0) {
       reports[sender] = envelope.disks();
     }
   }
 
   /** Adds the disk report to an outgoing message. */
-  Envelope stamp(Envelope envelope) {
+  Envelope withDiskReport(Envelope envelope) {
     if (envelope.message() instanceof AppendRequest) {
       return blocking == 0 ? envelope : envelope.with(new DiskReport(blocking, blocksInternal, 0));
     }
@@ -198,17 +198,17 @@ final class DiskGuard {
             ? new DiskReport(1 << self, isExhausted, tail.appliedEndOffset())
             : DiskReport.NONE;
     if (admission != null) {
-      lead(admission, nowNanos);
+      workAsLeader(admission, nowNanos);
     } else {
       committedEnd = tail.appliedEndOffset();
       handoverNanos = nowNanos;
-      DiskReport said = core.role().leader() == null ? DiskReport.NONE : ofLeader;
+      DiskReport said = core.role().leader() == null ? DiskReport.NONE : leaderReport;
       rejectFor(
           said.fullMembers() | (isExhausted ? 1 << self : 0), said.isExhausted() || isExhausted);
     }
   }
 
-  private void lead(Admission admission, long nowNanos) {
+  private void workAsLeader(Admission admission, long nowNanos) {
     long timeout = core.config().electionTimeoutNanos();
     int reachable = 0;
     int full = 0;
@@ -222,7 +222,7 @@ final class DiskGuard {
     }
     boolean takesRecords = !isAnyNeeded(exhausted, reachable);
     rejectFor(isAnyNeeded(full, reachable) ? full : 0, !takesRecords);
-    admission.takeRecords(takesRecords);
+    admission.setAcceptsRecords(takesRecords);
     if (takesRecords) {
       committedEnd = tail.appliedEndOffset();
     }
@@ -237,7 +237,7 @@ final class DiskGuard {
     } else if (nowNanos - handoverNanos >= HANDOVER_TIMEOUTS * timeout) {
       handoverNanos = nowNanos;
       core.transferLeadership(
-          node -> has(candidates, node) && core.role().matchIndex(node) >= core.commitIndex(),
+          node -> isInMask(candidates, node) && core.role().matchIndex(node) >= core.commitIndex(),
           nowNanos);
     }
   }
@@ -263,7 +263,7 @@ final class DiskGuard {
     return Integer.bitCount(mask & voters) > Integer.bitCount(voters) / 2;
   }
 
-  private boolean has(int mask, NodeId node) {
+  private boolean isInMask(int mask, NodeId node) {
     return (mask & (1 << members.indexOf(node))) != 0;
   }
 
@@ -291,7 +291,7 @@ final class DiskGuard {
     }
     blocking = mask;
     blocksInternal = internalToo;
-    blockingIds = members.stream().filter(node -> has(mask, node)).toList();
+    blockingIds = members.stream().filter(node -> isInMask(mask, node)).toList();
     accumulator.rejectRecords(blockingIds, internalToo);
     if (mask == 0) {
       log.info("accepts appends again");

@@ -78,7 +78,10 @@ final class EntryScan {
     if (nowNanos - steppedNanos >= stepNanos) {
       long steps = (nowNanos - steppedNanos) / stepNanos;
       steppedNanos += steps * stepNanos;
-      due = Math.min(due + settledEntries() * Math.min(steps, STEPS), settledEntries() * STEPS);
+      due =
+          Math.min(
+              due + durableCommittedEntries() * Math.min(steps, STEPS),
+              durableCommittedEntries() * STEPS);
     }
     if (!isUrgent && due < STEPS) {
       return;
@@ -86,7 +89,7 @@ final class EntryScan {
     if (toIndex == 0) {
       // Start the first pass at an arbitrary entry. Otherwise a node that restarts daily would
       // never reach the end.
-      begin(Math.floorMod(parts.config().session(), STEPS) * settledEntries() / STEPS);
+      begin(Math.floorMod(parts.config().session(), STEPS) * durableCommittedEntries() / STEPS);
     }
     fromIndex = Math.max(fromIndex, core.baseIndex() + 1);
     if (fromIndex >= toIndex) {
@@ -94,20 +97,20 @@ final class EntryScan {
       return;
     }
     long index = fromIndex;
-    reads.tryRead(index, entries -> passed(index, entries.size()), cause -> skip(index, cause));
+    reads.tryRead(index, entries -> onScanned(index, entries.size()), cause -> skip(index, cause));
   }
 
-  private long settledEntries() {
+  private long durableCommittedEntries() {
     return Math.max(0, Math.min(core.commitIndex(), core.durableIndex()) - core.baseIndex());
   }
 
   private void begin(long skippedEntries) {
     fromIndex = core.baseIndex() + 1 + skippedEntries;
-    toIndex = core.baseIndex() + 1 + settledEntries();
+    toIndex = core.baseIndex() + 1 + durableCommittedEntries();
     unreadable = 0;
   }
 
-  private void passed(long index, int entries) {
+  private void onScanned(long index, int entries) {
     if (index == fromIndex) { // Ignore the read if another pass began while it was in progress.
       fromIndex += entries;
       due -= isUrgent ? 0 : (long) entries * STEPS;
@@ -122,7 +125,7 @@ final class EntryScan {
               "cannot read entry %s: %s. A read of it will stop this replica. Check this node's disk"
                   .formatted(index, AppendFailures.reason(cause)));
     }
-    passed(index, 1);
+    onScanned(index, 1);
   }
 
   private void end() {

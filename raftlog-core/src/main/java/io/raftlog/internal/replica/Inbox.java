@@ -35,7 +35,7 @@ final class Inbox implements Executor {
    * The maximum number of urgent tasks per <i>round</i>, which is one iteration of the event loop.
    * Without a limit, other threads could add tasks fast enough to keep a round from ending.
    */
-  static final int MAX_TASKS_OF_A_ROUND = 4096;
+  static final int MAX_TASKS_PER_ROUND = 4096;
 
   /**
    * The estimated heap size of a message without its body, in bytes. The same amount is added for
@@ -55,7 +55,7 @@ final class Inbox implements Executor {
   private final AtomicLong bytes = new AtomicLong();
 
   /** Peers for which a disconnect event is already queued, so that it is not queued twice. */
-  private final Set<NodeId> lost = ConcurrentHashMap.newKeySet();
+  private final Set<NodeId> queuedDisconnects = ConcurrentHashMap.newKeySet();
 
   Inbox(Runnable wakeUp) {
     this.wakeUp = wakeUp;
@@ -66,7 +66,7 @@ final class Inbox implements Executor {
    * for another round. Loop thread only.
    */
   void runRound() {
-    int tasksLeft = MAX_TASKS_OF_A_ROUND;
+    int tasksLeft = MAX_TASKS_PER_ROUND;
     long bytesLeft = ReplicaConfig.MAX_ROUND_BYTES;
     while (true) {
       if (tasksLeft > 0 && !urgent.isEmpty()) {
@@ -144,10 +144,10 @@ final class Inbox implements Executor {
    * event, the peer would seem to be alive.
    */
   void disconnected(NodeId peer, Runnable handler) {
-    if (lost.add(peer)) {
+    if (queuedDisconnects.add(peer)) {
       Runnable task =
           () -> {
-            lost.remove(peer);
+            queuedDisconnects.remove(peer);
             handler.run();
           };
       bulk.add(new Queued(task, 0));

@@ -73,7 +73,7 @@ record Received(Envelope envelope, List<LogEntry> entries, ByteBuffer body) {
     long index = prevIndex;
     long term = prevTerm;
     while (body.hasRemaining()) {
-      LogEntry entry = LogEntry.parse(body).mustBe(++index).checkBody();
+      LogEntry entry = LogEntry.parse(body).requireIndex(++index).checkBody();
       EntryHeader header = entry.header();
       if (header.term() < term || header.term() > maxTerm) {
         throw new MalformedEntryException(

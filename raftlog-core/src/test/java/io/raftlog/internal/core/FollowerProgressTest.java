@@ -104,7 +104,7 @@ final class FollowerProgressTest {
   @DisplayName("a heartbeat that overtook the probe says nothing of where the probe begins")
   void shouldKeepProbingWhenTheLogsAgreeOnlyUpToAnEarlierIndex() {
     probe(0);
-    progress.probeCarries(205, 400);
+    progress.recordProbeEntries(205, 400);
 
     progress.matched(150, PROBE, TAIL);
 
@@ -161,7 +161,7 @@ final class FollowerProgressTest {
   @Test
   void shouldCountTheProbeAsInFlightWhenPipeliningBegins() {
     probe(0);
-    progress.probeCarries(205, 400);
+    progress.recordProbeEntries(205, 400);
 
     progress.matched(200, PROBE, TAIL);
 

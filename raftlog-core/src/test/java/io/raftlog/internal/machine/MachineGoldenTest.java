@@ -101,7 +101,7 @@ class MachineGoldenTest {
     byte[] snapshot = hex("02" + SNAPSHOT.substring(2));
     MachineState<OneByte> applied = new MachineState<>(OneByte::new);
     applied.apply(record(7, "616263", request("72")), 3, false);
-    applied.requests().useOwnExpiries();
+    applied.requests().useIndividualExpiry();
     MachineState<OneByte> loaded = new MachineState<>(OneByte::new);
     loaded.load(new ByteArrayInputStream(snapshot));
 

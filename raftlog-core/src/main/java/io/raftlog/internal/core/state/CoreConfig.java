@@ -43,7 +43,7 @@ public record CoreConfig(
    * @param nanos monotonic clock
    * @return the first multiple of the interval after {@code nanos}
    */
-  public long nextBeatNanos(long nanos) {
+  public long nextHeartbeatNanos(long nanos) {
     return (Math.floorDiv(nanos, heartbeatNanos) + 1) * heartbeatNanos;
   }
 }

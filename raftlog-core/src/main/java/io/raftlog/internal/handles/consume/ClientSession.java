@@ -10,7 +10,7 @@ public interface ClientSession {
   String principal();
 
   /** The client's connection epoch, which starts at 1 and increases at each reconnect. */
-  long attachment();
+  long connectionEpoch();
 
   boolean mayConsume(String logId, String name);
 
@@ -18,5 +18,5 @@ public interface ClientSession {
   void sendAssignment(ByteBuffer report);
 
   /** Rejects one of the client's consumers, because it lacks permissions or a limit is reached. */
-  void reject(long consumer, boolean lacksRights, String why);
+  void rejectConsumer(long consumer, boolean lacksRights, String why);
 }

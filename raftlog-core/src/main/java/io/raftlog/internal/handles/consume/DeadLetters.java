@@ -70,7 +70,7 @@ public final class DeadLetters {
   private final String name;
   private volatile @Nullable Subscription leftoverHold;
   private volatile @Nullable Producer producer;
-  private volatile long unsettledOffset = -1;
+  private volatile long unfinishedMoveOffset = -1;
 
   DeadLetters(ConsumeCall call, SubscriptionId slice, String targetId) {
     this.call = call;
@@ -170,14 +170,14 @@ public final class DeadLetters {
               producer = registered;
               long last = registered.lastOffset();
               return last < 0
-                  ? none()
+                  ? noOffset()
                   : isHeld(target)
-                      .thenCompose(held -> held ? sourceOffsetOf(target, last) : none());
+                      .thenCompose(held -> held ? sourceOffsetOf(target, last) : noOffset());
             })
-        .thenAccept(offset -> unsettledOffset = offset);
+        .thenAccept(offset -> unfinishedMoveOffset = offset);
   }
 
-  private static CompletableFuture<Long> none() {
+  private static CompletableFuture<Long> noOffset() {
     return CompletableFuture.completedFuture(-1L);
   }
 
@@ -208,7 +208,7 @@ public final class DeadLetters {
         .exceptionallyCompose(
             thrown ->
                 Futures.cause(thrown) instanceof OffsetTrimmedException
-                    ? none()
+                    ? noOffset()
                     : CompletableFuture.failedFuture(thrown));
   }
 
@@ -216,10 +216,10 @@ public final class DeadLetters {
    * Finishes the previous owner's last move to the dead-letter log (steps 4 and 5), and returns the
    * source's committed offset after that.
    */
-  CompletableFuture<Long> settle(long position, Source source) {
+  CompletableFuture<Long> finishPreviousMove(long position, Source source) {
     Subscription hold = leftoverHold;
-    long next = position == unsettledOffset ? position + 1 : position;
-    CompletableFuture<?> passed = next > position ? source.commit(next) : none();
+    long next = position == unfinishedMoveOffset ? position + 1 : position;
+    CompletableFuture<?> passed = next > position ? source.commit(next) : noOffset();
     return (hold == null ? passed : passed.thenCompose(done -> hold.remove()))
         .thenApply(done -> next);
   }

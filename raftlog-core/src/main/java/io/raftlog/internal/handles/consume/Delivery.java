@@ -90,7 +90,7 @@ final class Delivery {
         SliceBatch batch = new SliceBatch(part, slice);
         long nextOffset = to < records.size() ? records.get(to).offset() : chunk.nextOffset();
         running = new Running(batch, now);
-        if (!tryHandle(batch, mayHandle) || !tryPass(batch, nextOffset)) {
+        if (!tryHandle(batch, mayHandle) || !tryAdvance(batch, nextOffset)) {
           return;
         }
         onHandled.accept(to - from);
@@ -121,7 +121,7 @@ final class Delivery {
   }
 
   /** Moves the slice past a successful call, unless the call was abandoned. */
-  private boolean tryPass(SliceBatch batch, long nextOffset) {
+  private boolean tryAdvance(SliceBatch batch, long nextOffset) {
     lock.lock();
     try {
       running = null;

@@ -41,10 +41,10 @@ final class Peers {
       List<MemberState> states, List<ConsumerHeartbeat.SliceAssignment> assignments) {}
 
   private final ConsumerPorts ports;
-  private final Runnable onNews;
+  private final Runnable onChange;
   private final long session;
   private boolean isClosed;
-  private final Map<NodeId, Heard> heard = new ConcurrentSkipListMap<>();
+  private final Map<NodeId, Heard> lastHeartbeats = new ConcurrentSkipListMap<>();
 
   /**
    * For each peer that has restarted, its last heartbeat before the restart. It is kept because the
@@ -64,13 +64,14 @@ final class Peers {
   private final Map<NodeId, Long> askedNanos = new HashMap<>();
 
   /** The peers that the next round asks for an immediate heartbeat. */
-  private final Set<NodeId> toAsk = new HashSet<>();
+  private final Set<NodeId> peersToPoll = new HashSet<>();
 
   /**
-   * Creates the instance. {@code onNews} runs for each heartbeat that does more than renew leases.
+   * Creates the instance. {@code onChange} runs for each heartbeat that does more than renew
+   * leases.
    */
-  Peers(ConsumerPorts ports, Runnable onNews) {
-    this.onNews = onNews;
+  Peers(ConsumerPorts ports, Runnable onChange) {
+    this.onChange = onChange;
     this.ports = ports;
     this.session = ports.nonce();
   }
@@ -81,7 +82,7 @@ final class Peers {
    * since it started.
    */
   boolean receive(NodeId from, ConsumerHeartbeat heartbeat, long nowNanos) {
-    Heard last = heard.get(from);
+    Heard last = lastHeartbeats.get(from);
     boolean isKnown = last != null && last.heartbeat.session() == heartbeat.session();
     if (last != null && isKnown && heartbeat.stampNanos() - last.heartbeat.stampNanos() < 0) {
       return false;
@@ -91,7 +92,7 @@ final class Peers {
     }
     Long asked = askedNanos.get(from);
     boolean wasAwaited = asked != null && !hasAnsweredSince(from, asked);
-    heard.put(from, new Heard(heartbeat, nowNanos));
+    lastHeartbeats.put(from, new Heard(heartbeat, nowNanos));
     boolean knowsUs = heartbeat.echo().session() == session;
     if (!isKnown || !knowsUs) {
       unanswered.add(from);
@@ -102,7 +103,7 @@ final class Peers {
         || wasAwaited
         || heartbeat.isLast()
         || !states(last.live(nowNanos)).equals(states(heartbeat.consumers().stream()))) {
-      onNews.run();
+      onChange.run();
     }
     return knowsUs;
   }
@@ -116,7 +117,7 @@ final class Peers {
    */
   long nextLeaseEnd(long nowNanos, long latestNanos) {
     beforeRestart.values().removeIf(last -> last.live(nowNanos).findAny().isEmpty());
-    return Stream.concat(heard.values().stream(), beforeRestart.values().stream())
+    return Stream.concat(lastHeartbeats.values().stream(), beforeRestart.values().stream())
         .flatMapToLong(
             last ->
                 last.live(nowNanos).mapToLong(entry -> last.nanos() + entry.member().leaseNanos()))
@@ -132,7 +133,7 @@ final class Peers {
    * sinceNanos}. That proves that the peer's report is at least that recent.
    */
   boolean hasAnsweredSince(NodeId peer, long sinceNanos) {
-    Heard last = heard.get(peer);
+    Heard last = lastHeartbeats.get(peer);
     return last != null
         && last.heartbeat.echo().session() == session
         && last.heartbeat.echo().stampNanos() - sinceNanos >= 0;
@@ -143,7 +144,7 @@ final class Peers {
    * since.
    */
   boolean hasClosedSince(NodeId peer, long sinceNanos) {
-    Heard last = heard.get(peer);
+    Heard last = lastHeartbeats.get(peer);
     return last != null && last.heartbeat.isLast() && last.nanos - sinceNanos >= 0;
   }
 
@@ -160,13 +161,14 @@ final class Peers {
     Long asked = askedNanos.get(peer);
     if (asked == null || asked - sinceNanos < 0) {
       askedNanos.put(peer, nowNanos);
-      toAsk.add(peer);
+      peersToPoll.add(peer);
     }
   }
 
   /** Calls an action for each consumer of another node whose lease has not expired. */
   void forEachLive(long nowNanos, BiConsumer<NodeId, ConsumerHeartbeat.Entry> action) {
-    heard.forEach((node, last) -> last.live(nowNanos).forEach(entry -> action.accept(node, entry)));
+    lastHeartbeats.forEach(
+        (node, last) -> last.live(nowNanos).forEach(entry -> action.accept(node, entry)));
     beforeRestart.forEach(
         (node, last) -> last.liveOfClients(nowNanos).forEach(entry -> action.accept(node, entry)));
   }
@@ -182,12 +184,12 @@ final class Peers {
     if (isClosed) {
       // Announce the close to every known node, so that the next leader does not wait for this
       // node.
-      all.addAll(heard.keySet());
+      all.addAll(lastHeartbeats.keySet());
     }
     for (NodeId peer : all) {
       Leases.Renewal renewal = round.renewalOf(peer);
       Sent next = new Sent(states, renewal.assignments);
-      boolean asks = toAsk.remove(peer) && heard.containsKey(peer);
+      boolean asks = peersToPoll.remove(peer) && lastHeartbeats.containsKey(peer);
       if (asks) {
         // Request a response by sending a heartbeat without an echo, to which every version
         // responds immediately.
@@ -210,7 +212,7 @@ final class Peers {
    * timestamp, so the timestamp is moved back when the leases must be shorter.
    */
   private ConsumerHeartbeat.Echo echoOf(NodeId peer, Leases.Renewal renewal) {
-    Heard last = heard.get(peer);
+    Heard last = lastHeartbeats.get(peer);
     return last == null
         ? ConsumerHeartbeat.Echo.NONE
         : new ConsumerHeartbeat.Echo(

@@ -101,7 +101,7 @@ final class RemoteConsumers {
       RemoteConsumer last = remoteConsumers.get(member.id());
       if (admits(connection, member, last, capacity)) {
         capacity -= last == null ? 1 : 0;
-        ConsumerHeartbeat.Entry named = entry.of(connection.client(), connection.attachment());
+        ConsumerHeartbeat.Entry named = entry.of(connection.client(), connection.connectionEpoch());
         remoteConsumers.put(member.id(), new RemoteConsumer(named, connection, echo, nowNanos));
         isNews |= last == null || !last.entry().member().equals(member);
         if (last != null && last.entry().attachment() != named.attachment()) {
@@ -111,7 +111,7 @@ final class RemoteConsumers {
           assignments.remove(member.id());
           isNews = true;
         }
-        pass(member.id(), nowNanos);
+        sendAssignment(member.id(), nowNanos);
       }
     }
     return isNews;
@@ -128,7 +128,7 @@ final class RemoteConsumers {
   private boolean admits(
       ClientSession connection, GroupMember member, @Nullable RemoteConsumer last, long capacity) {
     if (!connection.mayConsume(member.logId(), member.name())) {
-      connection.reject(
+      connection.rejectConsumer(
           member.id(),
           true,
           "principal \"%s\" may not consume \"%s\" on log %s; it needs the read and subscribe permissions"
@@ -137,10 +137,10 @@ final class RemoteConsumers {
     }
     if (last != null) {
       return last.connection().principal().equals(connection.principal())
-          && last.entry().attachment() <= connection.attachment();
+          && last.entry().attachment() <= connection.connectionEpoch();
     }
     if (capacity <= 0) {
-      connection.reject(
+      connection.rejectConsumer(
           member.id(),
           false,
           "member %s rejected the consumer: consumer limit reached (%s for all clients, and half as many per principal)"
@@ -159,12 +159,12 @@ final class RemoteConsumers {
       ReceivedAssignment last =
           assignments.put(assignment.consumer(), new ReceivedAssignment(assignment, sinceNanos));
       if (last == null || !last.assignment().equals(assignment)) {
-        pass(assignment.consumer(), nowNanos);
+        sendAssignment(assignment.consumer(), nowNanos);
       }
     }
   }
 
-  private void pass(long id, long nowNanos) {
+  private void sendAssignment(long id, long nowNanos) {
     RemoteConsumer remote = remoteConsumers.get(id);
     ReceivedAssignment received = assignments.get(id);
     if (remote != null && received != null) {

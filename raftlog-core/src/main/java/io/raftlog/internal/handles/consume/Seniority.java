@@ -17,7 +17,7 @@ final class Seniority {
   private record Departure(long leftNanos, long joinedNanos) {}
 
   private Map<Long, Long> joinedNanos = Map.of();
-  private @Nullable Departure last;
+  private @Nullable Departure lastDeparture;
 
   void update(List<GroupMember> live, long nowNanos) {
     Map<Long, Long> next = new HashMap<>();
@@ -26,15 +26,15 @@ final class Seniority {
         .filter(old -> !next.containsKey(old.getKey()))
         .mapToLong(old -> nowNanos - old.getValue())
         .min()
-        .ifPresent(age -> last = new Departure(nowNanos, nowNanos - age));
+        .ifPresent(age -> lastDeparture = new Departure(nowNanos, nowNanos - age));
     joinedNanos = next;
   }
 
   boolean isEstablished(GroupMember consumer, long nowNanos) {
     long joined = joinedNanos.getOrDefault(consumer.id(), nowNanos);
-    return last == null
-        || nowNanos - last.leftNanos >= Timings.CAUTION_NANOS
-        || joined - last.joinedNanos <= 0
+    return lastDeparture == null
+        || nowNanos - lastDeparture.leftNanos >= Timings.DEPARTURE_COOLDOWN_NANOS
+        || joined - lastDeparture.joinedNanos <= 0
         || nowNanos - joined >= Timings.ESTABLISHED_NANOS;
   }
 }

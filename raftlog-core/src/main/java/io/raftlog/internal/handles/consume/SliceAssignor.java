@@ -99,7 +99,8 @@ final class SliceAssignor {
           Comparator.<GroupMember>comparingInt(each -> shares.of(each).cardinality())
               .thenComparingInt(loads::of);
       List<GroupMember> receivers = prefer(takers, each -> seniority.isEstablished(each, nowNanos));
-      free.stream().forEach(slice -> give(slice, Collections.min(receivers, byShare), shares));
+      free.stream()
+          .forEach(slice -> assignSlice(slice, Collections.min(receivers, byShare), shares));
       if (knowsAll) {
         balance(takers, receivers, byShare, shares);
       }
@@ -136,7 +137,7 @@ final class SliceAssignor {
         setTarget(slice, NO_CONSUMER);
         free.set(slice);
       } else {
-        give(slice, owner, shares);
+        assignSlice(slice, owner, shares);
       }
     }
     return free;
@@ -175,11 +176,11 @@ final class SliceAssignor {
       }
       int slice = confirmed.length() - 1;
       share.clear(slice);
-      give(slice, poorest, shares);
+      assignSlice(slice, poorest, shares);
     }
   }
 
-  private void give(int slice, GroupMember to, Shares shares) {
+  private void assignSlice(int slice, GroupMember to, Shares shares) {
     setTarget(slice, to.id());
     shares.of(to).set(slice);
   }

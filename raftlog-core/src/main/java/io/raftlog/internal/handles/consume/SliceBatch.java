@@ -19,7 +19,7 @@ final class SliceBatch extends AbstractList<LogRecord> implements Batch, RandomA
     this.records = records;
     this.slice = slice;
     this.from = slice.batchFrom;
-    this.confirmed = slice.claim.confirmed();
+    this.confirmed = slice.claim.confirmedOffset();
   }
 
   @Override

@@ -34,21 +34,21 @@ final class SliceClaim {
    * The commit in flight, or null. It is not one of the slice's states, because a commit may
    * overlap with a delivery or a wait.
    */
-  Slice.@Nullable Writing commit;
+  Slice.@Nullable Writing commitInFlight;
 
   private final ConsumeCall call;
   private volatile long generation;
   private volatile Start storedMarker = new Start(-1, AttemptMarker.NONE);
   private volatile boolean isClosed;
-  private long committed = -1;
+  private long committedOffset = -1;
 
   /** See {@link Batch#confirmed}. It may be ahead of the value stored in the log. */
-  private volatile long confirmed = ControlRun.UNTRACKED;
+  private volatile long confirmedOffset = ControlRun.UNTRACKED;
 
   private @Nullable DeadLetters deadLetters;
 
   /** For each earlier slice count, the offsets that its slices had reached. */
-  private final Map<Integer, long[]> earlier = new TreeMap<>();
+  private final Map<Integer, long[]> offsetsByOldSliceCount = new TreeMap<>();
 
   SliceClaim(ConsumeCall call, SubscriptionId id) {
     this.call = call;
@@ -59,7 +59,7 @@ final class SliceClaim {
    * Claims the slice: fences the previous owner, and finishes its last move to the dead-letter log.
    * The previous owner may be this consumer.
    */
-  CompletableFuture<Start> take() {
+  CompletableFuture<Start> acquire() {
     Optional.ofNullable(deadLetters).ifPresent(DeadLetters::close);
     DeadLetters writer =
         call.options().deadLetters().map(target -> new DeadLetters(call, id, target)).orElse(null);
@@ -73,7 +73,7 @@ final class SliceClaim {
         .thenCompose(
             start ->
                 writer
-                    .settle(start.offset, this::commit)
+                    .finishPreviousMove(start.offset, this::commit)
                     .thenApply(
                         offset ->
                             offset == start.offset ? start : new Start(offset, AttemptMarker.NONE)))
@@ -109,13 +109,14 @@ final class SliceClaim {
             });
   }
 
-  /** Loads the slice's stored progress. Must be called when {@link #take} has succeeded. */
-  void taken(long offset) {
-    committed = offset;
-    confirmed = Math.max(confirmed, storedConfirmed());
+  /** Loads the slice's stored progress. Must be called when {@link #acquire} has succeeded. */
+  void onAcquired(long offset) {
+    committedOffset = offset;
+    confirmedOffset = Math.max(confirmedOffset, storedConfirmedOffset());
     for (GroupMarks.Progress old : call.log().positions().marks().progressOf(call.group())) {
       if (old.offset() > offset) {
-        earlier.computeIfAbsent(old.count(), count -> new long[old.count()])[old.index()] =
+        offsetsByOldSliceCount
+                .computeIfAbsent(old.count(), count -> new long[old.count()])[old.index()] =
             old.offset();
       }
     }
@@ -128,16 +129,16 @@ final class SliceClaim {
   }
 
   boolean isHeld() {
-    return committed >= 0;
+    return committedOffset >= 0;
   }
 
-  boolean hasNoEarlierSlices() {
-    return earlier.isEmpty();
+  boolean hasNoOldSlices() {
+    return offsetsByOldSliceCount.isEmpty();
   }
 
   /** Whether a record was handled before the slice count changed. */
-  boolean wasHandledEarlier(LogRecord record) {
-    for (long[] offsets : earlier.values()) {
+  boolean wasHandledByOldSlice(LogRecord record) {
+    for (long[] offsets : offsetsByOldSliceCount.values()) {
       if (record.offset() < offsets[Batch.sliceOf(record, offsets.length)]) {
         return true;
       }
@@ -168,11 +169,11 @@ final class SliceClaim {
    */
   private ControlRun.Position commitOf(long offset) {
     var commit = new ControlRun.Position(id, generation, offset);
-    long reached = Math.min(confirmed, offset);
-    return reached > storedConfirmed() ? commit.confirming(reached) : commit;
+    long reached = Math.min(confirmedOffset, offset);
+    return reached > storedConfirmedOffset() ? commit.confirming(reached) : commit;
   }
 
-  private long storedConfirmed() {
+  private long storedConfirmedOffset() {
     Subscribed known = call.log().positions().get(id);
     return known == null ? ControlRun.UNTRACKED : known.confirmed();
   }
@@ -186,8 +187,8 @@ final class SliceClaim {
     return known != null && known.isTracked();
   }
 
-  long confirmed() {
-    return confirmed;
+  long confirmedOffset() {
+    return confirmedOffset;
   }
 
   /**
@@ -196,16 +197,16 @@ final class SliceClaim {
    */
   void confirm(long offset) {
     if (call.options().store().isPresent() && isTracked()) {
-      confirmed = offset;
+      confirmedOffset = offset;
     }
   }
 
-  void committed(long offset) {
-    committed = Math.max(committed, offset);
+  void onCommitted(long offset) {
+    committedOffset = Math.max(committedOffset, offset);
   }
 
   boolean hasCommitted(long offset) {
-    return offset <= committed;
+    return offset <= committedOffset;
   }
 
   boolean hasStoredMarker(long offset, AttemptMarker marker) {
@@ -218,7 +219,7 @@ final class SliceClaim {
     // Wait for the commit in flight. A marker is stored by a new claim, which counts as a change of
     // the owner and would fence that commit.
     CompletableFuture<?> before =
-        commit == null ? CompletableFuture.completedFuture(null) : commit.then();
+        commitInFlight == null ? CompletableFuture.completedFuture(null) : commitInFlight.then();
     CompletableFuture<?> reached =
         hasCommitted(offset) ? before : CompletableFuture.allOf(before, commit(offset));
     return hasStoredMarker(offset, marker)

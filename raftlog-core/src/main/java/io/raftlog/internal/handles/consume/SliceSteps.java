@@ -14,9 +14,9 @@ record SliceSteps(ConsumeCall call, SliceOwner owner) {
     slice.state =
         write(
             Slice.Write.CLAIM,
-            slice.claim.take(),
+            slice.claim.acquire(),
             start -> {
-              slice.claim.taken(start.offset());
+              slice.claim.onAcquired(start.offset());
               slice.moveTo(start.offset());
               then.accept(start.marker());
             },
@@ -31,7 +31,7 @@ record SliceSteps(ConsumeCall call, SliceOwner owner) {
             Slice.Write.MARKER,
             slice.claim.storeMarker(position, marker),
             done -> {
-              slice.claim.committed(position);
+              slice.claim.onCommitted(position);
               then.run();
             },
             cause -> retire(slice, cause));
@@ -45,7 +45,7 @@ record SliceSteps(ConsumeCall call, SliceOwner owner) {
   }
 
   boolean tryCommit(Slice slice) {
-    if (slice.claim.commit != null || !mayWrite(slice)) {
+    if (slice.claim.commitInFlight != null || !mayWrite(slice)) {
       return false;
     }
     // Clear the flag before reading the position. A delivery sets the flag after it advances the
@@ -55,11 +55,11 @@ record SliceSteps(ConsumeCall call, SliceOwner owner) {
     if (slice.claim.hasCommitted(position)) {
       return false;
     }
-    slice.claim.commit =
+    slice.claim.commitInFlight =
         write(
             Slice.Write.COMMIT,
             slice.isRetired ? slice.claim.commit(position) : slice.claim.commitSoon(position),
-            done -> slice.claim.committed(position),
+            done -> slice.claim.onCommitted(position),
             cause -> retire(slice, cause),
             () -> {
               // Wake the consumer only if this slice has more to do. Otherwise the next step or

@@ -55,7 +55,7 @@ final class Stalls {
         && nowNanos - state.delivery().queuedNanos >= Timings.SLOW_NANOS) {
       return "no handler thread has been free for 10 s; a thread dump shows which subscribers occupy them";
     }
-    return isSlow(slice.state, nowNanos) || isSlow(slice.claim.commit, nowNanos)
+    return isSlow(slice.state, nowNanos) || isSlow(slice.claim.commitInFlight, nowNanos)
         ? "a claim, commit or dead letter has not been acknowledged for 10 s; check this instance's network, disk and callback executor"
         : null;
   }

@@ -101,7 +101,7 @@ final class StoreChecks {
   }
 
   /** Whether {@link #advance} has nothing to do unless a slice is claimed. */
-  boolean isAtRest(long nowNanos) {
+  boolean isQuiescent(long nowNanos) {
     return call.options().store().isEmpty()
         || (waitingSinceNanos.isEmpty() && nowNanos - nextNanos < 0);
   }

@@ -46,7 +46,7 @@ public final class Timings {
    * The delay before a client's heartbeat is processed, which bounds the work that a client can
    * cause.
    */
-  static final long CLIENT_NEWS_NANOS = MILLISECONDS.toNanos(10);
+  static final long CLIENT_HEARTBEAT_DELAY_NANOS = MILLISECONDS.toNanos(10);
 
   /** How often a lease is renewed within its duration, so that it survives lost heartbeats. */
   static final int RENEWALS = 5;
@@ -81,7 +81,7 @@ public final class Timings {
    * find the cause; if those deliveries take this long in total, {@link Attempts} may switch to
    * small batches.
    */
-  static final long PROMPT_NANOS = SECONDS.toNanos(1);
+  static final long SLOW_HANDLER_NANOS = SECONDS.toNanos(1);
 
   /**
    * The long-poll timeout of a read. Another read follows, so this only bounds the read's lifetime.
@@ -110,7 +110,7 @@ public final class Timings {
    * The time after a consumer has left during which recently started consumers receive no slices;
    * see {@link Seniority}.
    */
-  static final long CAUTION_NANOS = SECONDS.toNanos(5);
+  static final long DEPARTURE_COOLDOWN_NANOS = SECONDS.toNanos(5);
 
   /**
    * A backoff longer than this is stored when it begins, so that it survives a crash. A shorter

@@ -16,7 +16,7 @@ public interface DeliveryThreads {
   TaskTimer timer();
 
   /** Whether tasks are waiting for a thread, in which case a long-running task should yield. */
-  boolean areShort();
+  boolean hasWaitingTasks();
 
   /** Returns an action that interrupts the calling thread. */
   default Runnable interrupter() {

@@ -77,7 +77,7 @@ public final class PooledDeliveries implements DeliveryThreads {
     if (mayRunNow(task)) {
       start(first);
     } else {
-      shortage.begins(this::areShort, this::warnOfShortage);
+      shortage.begins(this::hasWaitingTasks, this::warnOfShortage);
     }
   }
 
@@ -149,7 +149,7 @@ public final class PooledDeliveries implements DeliveryThreads {
   }
 
   @Override
-  public boolean areShort() {
+  public boolean hasWaitingTasks() {
     return !waiting.isEmpty();
   }
 

@@ -34,7 +34,7 @@ public interface RecordSource {
    *
    * @return null if delivery may continue
    */
-  default @Nullable RaftLogException over() {
+  default @Nullable RaftLogException stopCause() {
     return null;
   }
 

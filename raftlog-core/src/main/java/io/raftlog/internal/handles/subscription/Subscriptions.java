@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 public final class Subscriptions {
   private final DeliveryThreads threads;
   private final AtomicLong numbers;
-  private final Shortage ofMemory;
+  private final Shortage memoryShortage;
 
   /** The parent set, which holds all of the node's subscriptions; null if this is that set. */
-  private final @Nullable Subscriptions all;
+  private final @Nullable Subscriptions parent;
 
   /** The live subscriptions by their numbers. A close ends them in this order. */
   private final ConcurrentSkipListMap<Long, LogSubscription> live = new ConcurrentSkipListMap<>();
@@ -28,15 +28,16 @@ public final class Subscriptions {
     this(threads, new AtomicLong(), null);
   }
 
-  private Subscriptions(DeliveryThreads threads, AtomicLong numbers, @Nullable Subscriptions all) {
+  private Subscriptions(
+      DeliveryThreads threads, AtomicLong numbers, @Nullable Subscriptions parent) {
     this.threads = threads;
     this.numbers = numbers;
-    this.all = all;
-    this.ofMemory = all == null ? new Shortage(threads.timer()) : all.ofMemory;
+    this.parent = parent;
+    this.memoryShortage = parent == null ? new Shortage(threads.timer()) : parent.memoryShortage;
   }
 
   /** Creates a child set, which can be closed on its own, and is also closed with this set. */
-  public Subscriptions some() {
+  public Subscriptions newChild() {
     return new Subscriptions(threads, numbers, this);
   }
 
@@ -45,8 +46,8 @@ public final class Subscriptions {
   }
 
   /** The warning about a memory shortage, shared by the whole node. */
-  Shortage ofMemory() {
-    return ofMemory;
+  Shortage memoryShortage() {
+    return memoryShortage;
   }
 
   long nextNumber() {
@@ -55,8 +56,8 @@ public final class Subscriptions {
 
   void add(long number, LogSubscription subscription) {
     live.put(number, subscription);
-    if (all != null) {
-      all.add(number, subscription);
+    if (parent != null) {
+      parent.add(number, subscription);
     }
     RaftLogException cause = closed;
     if (cause != null) {
@@ -67,8 +68,8 @@ public final class Subscriptions {
 
   void remove(long number) {
     live.remove(number);
-    if (all != null) {
-      all.remove(number);
+    if (parent != null) {
+      parent.remove(number);
     }
   }
 

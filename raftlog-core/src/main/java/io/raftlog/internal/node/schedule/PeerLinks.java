@@ -32,13 +32,13 @@ final class PeerLinks {
   volatile boolean hasManyLogs;
 
   /** The number of peers whose links work in both directions, as of the last heartbeat. */
-  int reach;
+  int reachablePeers;
 
   /**
    * Whether one of this node's links has failed, and a peer that is eligible to lead reaches more
    * nodes than this node does.
    */
-  boolean isOutreached;
+  boolean hasBetterConnectedPeer;
 
   /**
    * Whether a log's leader or a peer's tokens (see {@link ScheduledLog}) have changed since the
@@ -63,7 +63,7 @@ final class PeerLinks {
   void count(ScheduledLog log) {
     intervalNanos = Math.min(intervalNanos, log.core.config().heartbeatNanos());
     timeoutNanos = Math.min(timeoutNanos, log.core.config().electionTimeoutNanos());
-    userLogs += log.isOfUser() ? 1 : 0;
+    userLogs += log.isApplicationLog() ? 1 : 0;
     hasManyLogs = userLogs >= MANY_LOGS;
   }
 
@@ -127,24 +127,25 @@ final class PeerLinks {
    * rely on its heartbeats. This happens in less than an election timeout, so that those replicas
    * are awake in time to start an election.
    */
-  void beat(boolean mayLead, long nowNanos) {
+  void sendHeartbeats(boolean mayLead, long nowNanos) {
     // A pause of this process must not count as an outage of its peers.
     long elapsedNanos = Math.min(nowNanos - beatNanos, intervalNanos);
     runningAtBeatNanos = runningNanos(nowNanos);
     beatNanos = nowNanos;
     for (PeerLink link : links.values()) {
       if (link.isAlive && nowNanos - link.heardNanos >= (intervalNanos + timeoutNanos) / 2) {
-        link.fallSilent();
+        link.markSilent();
       }
     }
     measureReach();
     boolean isFitToLead = isFitToLead(mayLead);
     for (PeerLink link : links.values()) {
       link.probation.observe(
-          link.isTwoWay, link.reach > 0 && link.reach < reach, elapsedNanos, timeoutNanos);
+          link.isTwoWay, link.reach > 0 && link.reach < reachablePeers, elapsedNanos, timeoutNanos);
       if (link.isUsed()) {
         send.accept(
-            link.peer, link.nextHeartbeat(isFitToLead, mayLead ? reach : 0, nowNanos).encode());
+            link.peer,
+            link.nextHeartbeat(isFitToLead, mayLead ? reachablePeers : 0, nowNanos).encode());
       }
     }
     links.values().removeIf(link -> !link.isAlive && !link.isUsed());
@@ -152,20 +153,20 @@ final class PeerLinks {
 
   /** Whether this node takes part in leader balancing. */
   boolean isFitToLead(boolean mayLead) {
-    return mayLead && hasManyLogs && !isOutreached;
+    return mayLead && hasManyLogs && !hasBetterConnectedPeer;
   }
 
   private void measureReach() {
     int peers = 0;
     int best = 0;
-    reach = 0;
+    reachablePeers = 0;
     for (PeerLink link : links.values()) {
       if (link.logs > 0) {
         peers++;
-        reach += link.isTwoWay ? 1 : 0;
+        reachablePeers += link.isTwoWay ? 1 : 0;
         best = Math.max(best, link.reach);
       }
     }
-    isOutreached = reach < Math.min(peers, best);
+    hasBetterConnectedPeer = reachablePeers < Math.min(peers, best);
   }
 }

@@ -121,8 +121,8 @@ public final class ScheduledLog {
     }
   }
 
-  boolean isOfUser() {
-    return replica.config().isOfUser();
+  boolean isApplicationLog() {
+    return replica.config().isApplicationLog();
   }
 
   void run(long nowNanos) {
@@ -130,12 +130,14 @@ public final class ScheduledLog {
       isAsleep = false;
       sleepPolicy.slept(links.runningNanos(nowNanos) - ranNanos);
     }
-    vouch(nowNanos);
+    applyNodeHeartbeats(nowNanos);
     replica.doWork(nowNanos);
     publish(nowNanos);
     awaitsElection = links.hasManyLogs && sleepPolicy.awaitsOnlyAnElection();
     long sleepNanos =
-        token != NONE && vouch(nowNanos) ? sleepPolicy.longestSleepNanos(nowNanos) : 0;
+        token != NONE && applyNodeHeartbeats(nowNanos)
+            ? sleepPolicy.longestSleepNanos(nowNanos)
+            : 0;
     if (sleepNanos > 0) {
       isAsleep = true;
       ranNanos = links.runningNanos(nowNanos);
@@ -154,11 +156,13 @@ public final class ScheduledLog {
    * A leader also need not send heartbeats to a node that has been down for an election timeout: if
    * the leader needed that node for its quorum, it would already have stepped down.
    */
-  boolean vouch(long nowNanos) {
+  boolean applyNodeHeartbeats(long nowNanos) {
     boolean isCovered = true;
     for (PeerLink link : partners) {
-      if (link.hasSaid(token)) {
-        isCovered &= sleepPolicy.vouch(link.peer, link.heardNanos, link.confirmedNanos, nowNanos);
+      if (link.hasPeerToken(token)) {
+        isCovered &=
+            sleepPolicy.applyNodeHeartbeat(
+                link.peer, link.heardNanos, link.confirmedNanos, nowNanos);
       } else {
         isCovered &=
             leads()
@@ -176,7 +180,7 @@ public final class ScheduledLog {
    */
   void refreshTenure(long nowNanos) {
     if (isAsleep && leads()) {
-      vouch(nowNanos);
+      applyNodeHeartbeats(nowNanos);
       replica.tenure().refresh(nowNanos);
     }
   }
@@ -209,7 +213,7 @@ public final class ScheduledLog {
       links.hasPlacementChanged = true;
     }
     links.hasPlacementChanged |= isLinked && core.isChangingMembers();
-    long next = current != null && sleepPolicy.isSettled(nowNanos) ? hashOfState() : NONE;
+    long next = current != null && sleepPolicy.isQuiescent(nowNanos) ? hashOfState() : NONE;
     if (next != state) {
       withdraw();
       state = next;
@@ -219,7 +223,7 @@ public final class ScheduledLog {
         && nowNanos - stateNanos >= core.config().heartbeatNanos() / 2) {
       partners = (leads() ? peers : List.of(current)).stream().map(links::to).toList();
       token = state;
-      partners.forEach(link -> link.show(token, this));
+      partners.forEach(link -> link.advertise(token, this));
     }
   }
 
@@ -243,7 +247,7 @@ public final class ScheduledLog {
     for (NodeId peer : peers) {
       links.to(peer).logs++;
       if (yielded) {
-        links.to(peer).show(yieldToken, this);
+        links.to(peer).advertise(yieldToken, this);
       }
     }
   }
@@ -262,7 +266,8 @@ public final class ScheduledLog {
    */
   void onWithdrawn(PeerLink link, long withdrawn) {
     if (withdrawn == token) {
-      sleepPolicy.vouch(link.peer, link.heardNanos, link.confirmedNanos, link.heardNanos);
+      sleepPolicy.applyNodeHeartbeat(
+          link.peer, link.heardNanos, link.confirmedNanos, link.heardNanos);
       slot.enqueue();
     }
   }

@@ -56,14 +56,14 @@ final class Handover {
 
   void onMemberClosing() {
     link.search.cancel();
-    begin(Cause.SHUTDOWN, () -> link.leave("the member is shutting down"));
+    begin(Cause.SHUTDOWN, () -> link.disconnect("the member is shutting down"));
   }
 
   /** Fails over to whichever member the dialer reaches next. */
   void failOver(String why) {
     if (plan == null || plan.cause() == Cause.REBALANCE) {
       link.search.cancel();
-      begin(Cause.FAILURE, () -> link.leave(why));
+      begin(Cause.FAILURE, () -> link.disconnect(why));
     }
   }
 

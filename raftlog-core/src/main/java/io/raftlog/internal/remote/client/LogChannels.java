@@ -69,8 +69,8 @@ final class LogChannels {
 
   /** Called with the names of the logs that the member has. */
   void listed(Set<String> logIds) {
-    logIds.stream().map(dormant::get).filter(Objects::nonNull).forEach(LogChannel::listed);
-    active().stream().filter(log -> logIds.contains(log.logId)).forEach(LogChannel::listed);
+    logIds.stream().map(dormant::get).filter(Objects::nonNull).forEach(LogChannel::onListed);
+    active().stream().filter(log -> logIds.contains(log.logId)).forEach(LogChannel::onListed);
   }
 
   void retireMissing() {

@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 final class Budget {
   /** One client's use of the budget. */
   final class Share {
-    private long own;
+    private long usage;
 
     /**
      * Whether the client is within its share and may take more. The size of the next amount is not
@@ -19,19 +19,20 @@ final class Budget {
      */
     boolean hasCapacity() {
       long max = capacity.getAsLong();
-      return used <= max / 3 || (used < max && own <= max / 3 * 2 / (users + (own == 0 ? 1 : 0)));
+      return used <= max / 3
+          || (used < max && usage <= max / 3 * 2 / (users + (usage == 0 ? 1 : 0)));
     }
 
     /** Takes an amount, or releases it if it is negative. */
     void add(long amount) {
-      users -= own == 0 ? 0 : 1;
-      own += amount;
+      users -= usage == 0 ? 0 : 1;
+      usage += amount;
       used += amount;
-      users += own == 0 ? 0 : 1;
+      users += usage == 0 ? 0 : 1;
     }
 
-    long taken() {
-      return own;
+    long usage() {
+      return usage;
     }
   }
 

@@ -13,14 +13,14 @@ record Moves(Endpoint endpoint) {
    * A client moves here for load balancing only if the two members' client counts differ by at
    * least 1/8 of the other member's count.
    */
-  private static final int TOLERANCE_PARTS = 8;
+  private static final int TOLERANCE_DIVISOR = 8;
 
   /**
    * Whether to authenticate a client that asks to move here, instead of declining immediately.
    * While token checks are queuing, a move that only balances the load is declined, because clients
    * without any connection take priority.
    */
-  boolean considers(Move move) {
+  boolean shouldAuthenticate(Move move) {
     return !move.getFrom().equals(endpoint.host.id().value())
         && (move.hasMachine() || !endpoint.tokens.isBusy());
   }
@@ -29,7 +29,7 @@ record Moves(Endpoint endpoint) {
     if (move.hasMachine()) {
       return who.maySee(move.getMachine()) && isHealthy(move.getMachine());
     }
-    int tolerance = Math.max(Messages.MIN_CLIENT_IMBALANCE, move.getClients() / TOLERANCE_PARTS);
+    int tolerance = Math.max(Messages.MIN_CLIENT_IMBALANCE, move.getClients() / TOLERANCE_DIVISOR);
     return move.getClients() >= endpoint.connections() + tolerance
         && endpoint.host.logIds().stream().filter(who::maySee).allMatch(this::isHealthy);
   }

@@ -23,16 +23,16 @@ final class QueryGate {
    * Runs one query unless too many results are in transit, and counts its result until {@link
    * #release}.
    */
-  final class Pass implements Function<Supplier<byte[]>, byte[]> {
+  final class Permit implements Function<Supplier<byte[]>, byte[]> {
     private final AtomicLong held = new AtomicLong();
 
     /** Whether the query was skipped, because too many results were in transit. */
-    volatile boolean isTurnedAway;
+    volatile boolean isRejected;
 
     @Override
     public byte[] apply(Supplier<byte[]> query) {
       if (ownBytes.get() > MAX_OWN_BYTES || allBytes.get() > MAX_ALL_BYTES) {
-        isTurnedAway = true;
+        isRejected = true;
         return new byte[0];
       }
       byte[] result = query.get();
@@ -59,8 +59,8 @@ final class QueryGate {
     this.allBytes = allBytes;
   }
 
-  Pass newPass() {
-    return new Pass();
+  Permit newPermit() {
+    return new Permit();
   }
 
   private void count(long bytes) {

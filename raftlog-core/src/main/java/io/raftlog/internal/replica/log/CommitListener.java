@@ -13,7 +13,7 @@ public interface CommitListener {
    *
    * @param subject the producer or durable subscription that the operation belongs to
    */
-  void settle(Subject subject);
+  void completeFinished(Subject subject);
 
   /**
    * Called when all entries up to an index are applied; the index may be the same as before.

@@ -67,8 +67,8 @@ public final class CacheBudget {
   }
 
   /**
-   * Registers a task that evicts a cache's entries that are due for eviction. {@link #relieve} runs
-   * the task, on any thread.
+   * Registers a task that evicts a cache's entries that are due for eviction. {@link
+   * #evictIfOverfull} runs the task, on any thread.
    */
   public void onOverfull(Runnable removeStale) {
     removals.add(removeStale);
@@ -84,7 +84,7 @@ public final class CacheBudget {
   }
 
   /** Runs the registered removal tasks if the caches are overfull. */
-  public void relieve() {
+  public void evictIfOverfull() {
     if (isOverfull()) {
       removals.forEach(Runnable::run);
     }

@@ -13,16 +13,16 @@ public final class HeapShares {
    * Appends in flight may use 1/8 of the heap. Each node also receives the other nodes' appends, so
    * in a cluster of three, each heap may hold up to four times that amount.
    */
-  private static final int IN_FLIGHT_PARTS = 8;
+  private static final int IN_FLIGHT_DIVISOR = 8;
 
   /**
    * The cache of the newest entries may use 1/16 of the heap. The cache of older entries that were
    * read from storage may use another 1/16.
    */
-  private static final int CACHE_PARTS = 16;
+  private static final int CACHE_DIVISOR = 16;
 
   /** Records that are kept in memory for readers may use 1/8 of the heap. */
-  private static final int READ_PARTS = 8;
+  private static final int READ_DIVISOR = 8;
 
   /**
    * The minimum memory for each purpose: 16 MiB, which is the largest batch and the lower limit of
@@ -59,9 +59,9 @@ public final class HeapShares {
    */
   public HeapShares(Collection<LogOptions> logs, long heapBytes) {
     this.heapBytes = heapBytes;
-    budget = new MemoryBudget(1, 0, 0, Math.max(SMALLEST_SHARE_BYTES, heapBytes / READ_PARTS));
-    inFlightBytes = Math.max(SMALLEST_SHARE_BYTES, heapBytes / IN_FLIGHT_PARTS);
-    cacheBytes = Math.max(SMALLEST_SHARE_BYTES, heapBytes / CACHE_PARTS);
+    budget = new MemoryBudget(1, 0, 0, Math.max(SMALLEST_SHARE_BYTES, heapBytes / READ_DIVISOR));
+    inFlightBytes = Math.max(SMALLEST_SHARE_BYTES, heapBytes / IN_FLIGHT_DIVISOR);
+    cacheBytes = Math.max(SMALLEST_SHARE_BYTES, heapBytes / CACHE_DIVISOR);
     divide();
     logs.forEach(this::add);
   }
@@ -78,8 +78,8 @@ public final class HeapShares {
   private void count(int change, LogOptions options) {
     logs += change;
     inFlightBytes +=
-        change * beyond(LogOptions.DEFAULT_MAX_IN_FLIGHT_BYTES, options.maxInFlightBytes());
-    cacheBytes += change * beyond(LogOptions.DEFAULT_CACHE_BYTES, options.cacheBytes());
+        change * excessOver(LogOptions.DEFAULT_MAX_IN_FLIGHT_BYTES, options.maxInFlightBytes());
+    cacheBytes += change * excessOver(LogOptions.DEFAULT_CACHE_BYTES, options.cacheBytes());
     divide();
   }
 
@@ -88,7 +88,7 @@ public final class HeapShares {
     budget.resize(Math.max(1, logs), inFlightBytes, cacheBytes);
   }
 
-  private static long beyond(long usual, long asked) {
+  private static long excessOver(long usual, long asked) {
     return Math.max(0, Math.min(asked, MAX_OPTION_BYTES) - usual);
   }
 
@@ -102,7 +102,7 @@ public final class HeapShares {
    * heap size, because the follower keeps these bytes in memory until they are durable.
    */
   public long maxFollowerBytes() {
-    long share = heapBytes / IN_FLIGHT_PARTS / Math.max(1, logs);
+    long share = heapBytes / IN_FLIGHT_DIVISOR / Math.max(1, logs);
     return Math.max(MIN_FOLLOWER_BYTES, Math.min(MAX_FOLLOWER_BYTES, share));
   }
 

@@ -11,7 +11,7 @@ public final class MemoryBudget {
    * A quarter of the in-flight limit is divided into guaranteed quotas per log; the rest is a
    * shared pool.
    */
-  private static final int OWN_PARTS = 4;
+  private static final int GUARANTEED_DIVISOR = 4;
 
   /**
    * The caches are sized to hold the in-flight appends of this many nodes. In a larger cluster, the
@@ -45,7 +45,7 @@ public final class MemoryBudget {
    * new limits is not reclaimed.
    */
   public void resize(int logs, long inFlightBytes, long cacheBytes) {
-    long own = inFlightBytes / OWN_PARTS / logs;
+    long own = inFlightBytes / GUARANTEED_DIVISOR / logs;
     long shared = inFlightBytes - own * logs;
     ownInFlightBytes.set(own);
     lendableInFlightBytes.addAndGet(shared - sharedInFlightBytes);

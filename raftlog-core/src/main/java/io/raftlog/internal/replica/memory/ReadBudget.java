@@ -39,10 +39,10 @@ public final class ReadBudget {
   public static final int OBJECT_BYTES = 128;
 
   /** A short result may use 1/64 of the free bytes, so that memory is left for other readers. */
-  private static final int COPY_PARTS = 64;
+  private static final int COPY_DIVISOR = 64;
 
   /** A result is small if it uses at most 1/2048 of the budget: 8 KiB of 16 MiB. */
-  private static final int SMALL_PARTS = 2_048;
+  private static final int SMALL_RESULT_DIVISOR = 2_048;
 
   /**
    * A log entry that several results may refer to, with its size. A pool counts the entry only
@@ -92,7 +92,7 @@ public final class ReadBudget {
      * Whether the pool accepts a result. A full pool still accepts a result whose entries it
      * already counts.
      */
-    private boolean takes(Cost cost) {
+    private boolean accepts(Cost cost) {
       return freeBytes() > 0 || (!cost.shared().isEmpty() && addedBytes(cost) == cost.ownBytes());
     }
 
@@ -128,7 +128,7 @@ public final class ReadBudget {
     this.capacityBytes = capacityBytes;
     this.common = new Pool(Math.max(1, capacityBytes / 16 * 11));
     this.reserve = new Pool(capacityBytes / 16 * 2);
-    this.small = new Pool(capacityBytes / 16 - capacityBytes / SMALL_PARTS);
+    this.small = new Pool(capacityBytes / 16 - capacityBytes / SMALL_RESULT_DIVISOR);
     this.ofCallers = new Pool(capacityBytes);
   }
 
@@ -147,13 +147,13 @@ public final class ReadBudget {
    * prompt, the result must also be no larger than a short result.
    */
   public boolean tryHoldEntries(ReadLease lease, Cost cost) {
-    return changing(
+    return updateAndResume(
         () -> {
           long bytes = common.addedBytes(cost);
           boolean fits =
               common.heldBytes + bytes <= capacityBytes / 2
                   && (lease.kind() != ReadLease.Kind.SLOW
-                      || bytes <= common.freeBytes() / COPY_PARTS);
+                      || bytes <= common.freeBytes() / COPY_DIVISOR);
           return hold(lease, fits ? common : null, cost);
         });
   }
@@ -176,8 +176,9 @@ public final class ReadBudget {
     lock.lock();
     try {
       long inReserve = lease.kind() == ReadLease.Kind.PROMPT ? reserve.freeBytes() : 0;
-      long anySize = Math.max(common.freeBytes(), inReserve) / COPY_PARTS;
-      long smallSize = Math.min(capacityBytes / SMALL_PARTS, small.freeBytes() / COPY_PARTS);
+      long anySize = Math.max(common.freeBytes(), inReserve) / COPY_DIVISOR;
+      long smallSize =
+          Math.min(capacityBytes / SMALL_RESULT_DIVISOR, small.freeBytes() / COPY_DIVISOR);
       return lease.hold != null ? 0 : Math.max(anySize, smallSize);
     } finally {
       lock.unlock();
@@ -189,7 +190,7 @@ public final class ReadBudget {
    * capacity, or if memory was reserved for the lease after a wait.
    */
   public boolean tryHold(ReadLease lease, Cost cost) {
-    return changing(
+    return updateAndResume(
         () -> {
           Hold setAside = lease.hold;
           List<Pool> pools = poolsFor(lease, cost.bytes());
@@ -201,14 +202,14 @@ public final class ReadBudget {
           giveBack(lease);
           return hold(
               lease,
-              pools.stream().filter(pool -> pool.takes(cost)).findFirst().orElse(null),
+              pools.stream().filter(pool -> pool.accepts(cost)).findFirst().orElse(null),
               cost);
         });
   }
 
   /** Returns the pools that may hold a result, in order of preference. */
   private List<Pool> poolsFor(ReadLease lease, long bytes) {
-    boolean isSmall = bytes <= capacityBytes / SMALL_PARTS;
+    boolean isSmall = bytes <= capacityBytes / SMALL_RESULT_DIVISOR;
     return switch (lease.kind()) {
       case CALLER -> List.of(common, ofCallers);
       case PROMPT -> isSmall ? List.of(common, small, reserve) : List.of(common, reserve);
@@ -239,7 +240,7 @@ public final class ReadBudget {
   public void await(ReadLease lease, long bytes, Runnable resume) {
     Waiter waiter = new Waiter(lease, bytes, resume);
     boolean isQueued =
-        changing(
+        updateAndResume(
             () -> {
               if (!lease.joins(this)) {
                 return false;
@@ -258,7 +259,7 @@ public final class ReadBudget {
   void release(ReadLease lease) {
     List<Runnable> ended = new ArrayList<>(0);
     var unused =
-        changing(
+        updateAndResume(
             () -> {
               giveBack(lease);
               Waiter waiter = lease.waiter;
@@ -278,14 +279,14 @@ public final class ReadBudget {
   /**
    * Makes a change under the lock, and then resumes the waiters for which memory has become free.
    */
-  private boolean changing(BooleanSupplier change) {
+  private boolean updateAndResume(BooleanSupplier change) {
     List<Runnable> resumed = new ArrayList<>(0);
     lock.lock();
     try {
       boolean result = change.getAsBoolean();
-      setAside(common, resumed);
-      setAside(small, resumed);
-      setAside(reserve, resumed);
+      reserveForWaiters(common, resumed);
+      reserveForWaiters(small, resumed);
+      reserveForWaiters(reserve, resumed);
       return result;
     } finally {
       lock.unlock();
@@ -293,7 +294,7 @@ public final class ReadBudget {
     }
   }
 
-  private void setAside(Pool pool, List<Runnable> resumed) {
+  private void reserveForWaiters(Pool pool, List<Runnable> resumed) {
     while (pool.freeBytes() > 0 && !pool.waiters.isEmpty()) {
       Waiter first = pool.waiters.iterator().next();
       resumed.add(dequeue(first));

@@ -15,7 +15,7 @@ final class ReadDeadlines {
       new PriorityQueue<>((left, right) -> Long.signum(left.deadlineNanos - right.deadlineNanos));
 
   /** The number of reads that have ended, but are still in the queue. */
-  private int over;
+  private int endedCount;
 
   void add(WaitingRead read) {
     reads.add(read);
@@ -30,10 +30,10 @@ final class ReadDeadlines {
    * accumulated.
    */
   void ended(int count) {
-    over += count;
-    if (over >= MIN_SWEPT && over > reads.size() / 2) {
-      reads.removeIf(WaitingRead::isOver);
-      over = 0;
+    endedCount += count;
+    if (endedCount >= MIN_SWEPT && endedCount > reads.size() / 2) {
+      reads.removeIf(WaitingRead::hasEnded);
+      endedCount = 0;
     }
   }
 
@@ -52,9 +52,9 @@ final class ReadDeadlines {
   /** The read with the earliest deadline, or null if there is none. */
   @Nullable WaitingRead first() {
     WaitingRead first = reads.peek();
-    while (first != null && first.isOver()) {
+    while (first != null && first.hasEnded()) {
       reads.poll();
-      over--;
+      endedCount--;
       first = reads.peek();
     }
     return first;

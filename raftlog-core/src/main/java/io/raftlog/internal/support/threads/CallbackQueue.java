@@ -160,7 +160,7 @@ public final class CallbackQueue implements Callbacks {
   public void watch(long nowNanos) {
     lock.lock();
     try {
-      look(nowNanos);
+      checkProgress(nowNanos);
     } catch (Throwable e) {
       // The JVM ran out of memory or could not start a thread. The next call tries again.
     } finally {
@@ -168,7 +168,7 @@ public final class CallbackQueue implements Callbacks {
     }
   }
 
-  private void look(long now) {
+  private void checkProgress(long now) {
     Batch batch = running;
     if (batch == null) {
       seen = null;

@@ -25,7 +25,7 @@ class SliceReadsTest {
             ConsumeOptions.DEFAULT,
             Handling.ofRecords(record -> {}));
     Slice slice = new Slice(call, 0, 1);
-    slice.claim.committed(0);
+    slice.claim.onCommitted(0);
     slices.add(slice);
 
     // when

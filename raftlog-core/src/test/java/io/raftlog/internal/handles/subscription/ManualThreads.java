@@ -39,7 +39,7 @@ final class ManualThreads implements DeliveryThreads, TaskTimer {
   }
 
   @Override
-  public boolean areShort() {
+  public boolean hasWaitingTasks() {
     return shortOfThreads;
   }
 

@@ -56,17 +56,17 @@ class PooledDeliveriesTest {
     }
     // then
     await().atMost(SOON).until(() -> running.get() == MAX);
-    assertThat(deliveries.areShort()).isFalse();
+    assertThat(deliveries.hasWaitingTasks()).isFalse();
     // when
     for (int i = 0; i < 10; i++) {
       deliveries.execute(this::block);
     }
     // then
-    assertThat(deliveries.areShort()).isTrue();
+    assertThat(deliveries.hasWaitingTasks()).isTrue();
     assertThat(running).hasValue(MAX);
     gate.countDown();
     await().atMost(SOON).until(() -> done.get() == MAX + 10);
-    assertThat(deliveries.areShort()).isFalse();
+    assertThat(deliveries.hasWaitingTasks()).isFalse();
   }
 
   @Test

@@ -9,24 +9,24 @@ class QueryGateTest {
   private final AtomicLong all = new AtomicLong();
   private final QueryGate gate = new QueryGate(all);
 
-  private static boolean runs(QueryGate.Pass pass, int resultBytes) {
-    return pass.apply(() -> new byte[resultBytes]).length == resultBytes && !pass.isTurnedAway;
+  private static boolean runs(QueryGate.Permit pass, int resultBytes) {
+    return pass.apply(() -> new byte[resultBytes]).length == resultBytes && !pass.isRejected;
   }
 
   @Test
   void shouldRejectOnlyTheConnectionWithALargeResultInFlight() {
-    QueryGate.Pass large = gate.newPass();
+    QueryGate.Permit large = gate.newPermit();
     assertThat(runs(large, 2 << 20)).isTrue();
 
-    assertThat(runs(gate.newPass(), 1)).isFalse();
-    assertThat(runs(new QueryGate(all).newPass(), 1)).isTrue();
+    assertThat(runs(gate.newPermit(), 1)).isFalse();
+    assertThat(runs(new QueryGate(all).newPermit(), 1)).isTrue();
     large.release();
-    assertThat(runs(gate.newPass(), 1)).isTrue();
+    assertThat(runs(gate.newPermit(), 1)).isTrue();
   }
 
   @Test
   void shouldNotCountTheResultOfACancelledQuery() {
-    QueryGate.Pass cancelled = gate.newPass();
+    QueryGate.Permit cancelled = gate.newPermit();
     cancelled.release();
 
     assertThat(runs(cancelled, 100)).isTrue();

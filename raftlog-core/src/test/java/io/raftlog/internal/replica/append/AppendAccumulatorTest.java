@@ -127,10 +127,10 @@ class AppendAccumulatorTest {
     }
     // when, then
     List<AppendBatch> taken = new ArrayList<>();
-    accumulator.takeInto(taken, 3 * payload);
+    accumulator.drainTo(taken, 3 * payload);
     assertThat(taken).hasSize(3);
     assertThat(accumulator.waitingBytes()).isGreaterThan(7 * payload);
-    accumulator.takeInto(taken, Long.MAX_VALUE);
+    accumulator.drainTo(taken, Long.MAX_VALUE);
     assertThat(taken).hasSize(10);
     assertThat(accumulator.waitingBytes()).isZero();
   }
@@ -154,11 +154,11 @@ class AppendAccumulatorTest {
           }
         };
     // when
-    assertThatThrownBy(() -> accumulator.takeInto(taken, Long.MAX_VALUE))
+    assertThatThrownBy(() -> accumulator.drainTo(taken, Long.MAX_VALUE))
         .isInstanceOf(OutOfMemoryError.class);
     // then
     List<AppendBatch> others = new ArrayList<>();
-    accumulator.takeInto(others, Long.MAX_VALUE);
+    accumulator.drainTo(others, Long.MAX_VALUE);
     assertThat(others).hasSize(2).doesNotContainAnyElementsOf(taken);
     assertThat(accumulator.waitingBytes()).isZero();
   }
@@ -173,7 +173,7 @@ class AppendAccumulatorTest {
 
   private AppendBatch takeOne() {
     List<AppendBatch> batches = new ArrayList<>();
-    accumulator.takeInto(batches, Long.MAX_VALUE);
+    accumulator.drainTo(batches, Long.MAX_VALUE);
     assertThat(batches).hasSize(1);
     return batches.get(0);
   }

@@ -39,7 +39,7 @@ class AppendFailuresTest {
               .isInstanceOf(NoLeaderException.class)
               .hasMessageStartingWith("log orders: " + called)
               .hasMessageNotContainingAny("sequence", "[", "nonce", "generation");
-          call.handedOn(1);
+          call.markSent(1);
           assertThat(failures.expired(call, true))
               .isInstanceOf(AppendOutcomeUnknownException.class)
               .hasMessageStartingWith("log orders: " + called)

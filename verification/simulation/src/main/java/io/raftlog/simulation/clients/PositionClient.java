@@ -63,7 +63,7 @@ final class PositionClient {
   private long highestSent;
 
   /** The offset commit with result records whose outcome is still unknown, or null. */
-  private ControlRun.@Nullable Position unsettled;
+  private ControlRun.@Nullable Position pendingCommit;
 
   PositionClient(World world, LogClients log, SeededRandom random, Shared shared) {
     this.world = world;
@@ -105,9 +105,9 @@ final class PositionClient {
       }
     } else if (random.chance(shared.removes)) {
       call(current, new ControlRun.Removal(shared.id, generation));
-    } else if (unsettled != null && unsettled.generation() == generation) {
+    } else if (pendingCommit != null && pendingCommit.generation() == generation) {
       if (!waitsFor(current)) {
-        call(current, unsettled);
+        call(current, pendingCommit);
       }
     } else {
       commit(current);
@@ -123,7 +123,7 @@ final class PositionClient {
       run =
           run.with(
               List.of(log.payloads().of(Payloads.firstResult(run), (int) random.between(1, 3))));
-      unsettled = run;
+      pendingCommit = run;
       withResults.add(run);
     }
     highestSent = Math.max(highestSent, to);
@@ -160,13 +160,14 @@ final class PositionClient {
                         () -> {
                           waiting.merge(life, -1, (all, one) -> all + one == 0 ? null : all + one);
                           if (results != null) {
-                            note(results, outcome, failure);
+                            recordOutcome(results, outcome, failure);
                           }
                           completed(life, run, outcome, failure, committedBefore);
                         }));
   }
 
-  private void note(Append results, @Nullable ControlOutcome outcome, @Nullable Throwable failure) {
+  private void recordOutcome(
+      Append results, @Nullable ControlOutcome outcome, @Nullable Throwable failure) {
     if (outcome != null && outcome.isDone()) {
       world.counters.add("client.positions.results.done");
       log.history().acknowledged(results, -1, "committed");
@@ -213,8 +214,8 @@ final class PositionClient {
       generation = outcome.currentEpoch();
       position = outcome.next();
     } else if (run instanceof ControlRun.Position moved) {
-      if (moved.equals(unsettled)) {
-        unsettled = null;
+      if (moved.equals(pendingCommit)) {
+        pendingCommit = null;
       }
       position = Math.max(position, moved.position());
       if (shared.removes == 0) {

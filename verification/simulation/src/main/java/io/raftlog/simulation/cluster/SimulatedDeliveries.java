@@ -62,7 +62,7 @@ final class SimulatedDeliveries implements DeliveryThreads, TaskTimer {
   }
 
   @Override
-  public boolean areShort() {
+  public boolean hasWaitingTasks() {
     return random.chance(0.2);
   }
 

@@ -77,7 +77,7 @@ public final class MemberChanges {
     Membership first =
         new Membership(voters, List.of(), world.settings.replica().log(), MemberPlan.FIRST_AGREED);
     UUID formation = new UUID(random.nextLong(), random.nextLong());
-    world.onOpen(replica -> replica.members().found(formation, first));
+    world.onOpen(replica -> replica.members().bootstrap(formation, first));
     found(MemberPlan.FIRST_AGREED);
     cluster.members().forEach(node -> node.learn(settled));
   }

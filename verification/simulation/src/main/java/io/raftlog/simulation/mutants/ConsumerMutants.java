@@ -59,13 +59,13 @@ public final class ConsumerMutants {
                   "a commit confirms its whole offset",
                   "an idle slice reports that its database has lost commits",
                   "handles/consume/SliceClaim.java",
-                  "Math.min(confirmed, offset)",
-                  "confirmed < 0 ? confirmed : offset"),
+                  "Math.min(confirmedOffset, offset)",
+                  "confirmedOffset < 0 ? confirmedOffset : offset"),
               Mutant.of(
                   "a commit leaves out the confirmed offset",
                   "a database loses commits unnoticed",
                   "handles/consume/SliceClaim.java",
-                  "reached > storedConfirmed() ? commit.confirming(reached) : commit",
+                  "reached > storedConfirmedOffset() ? commit.confirming(reached) : commit",
                   "commit"),
               Mutant.of(
                   "a seek does not fence",

@@ -213,14 +213,14 @@ public final class MachineMutants {
                       "a command in doubt is repeated after its producer was evicted",
                       "an expired session turned a retry into a new command",
                       "machine/Submissions.java",
-                      "isForgotten ? !first.isDoubtful : repeats && mayPass",
+                      "isForgotten ? !first.mayBeInLog : repeats && mayPass",
                       "isForgotten || (repeats && mayPass)")
                   .andIsSlow(),
               Mutant.of(
                   "the rule of expiry is not in the snapshot",
                   "a switch of behaviour was lost in a restore",
                   "machine/MachineState.java",
-                  "requests.hasOwnExpiries() ? OWN_EXPIRIES : EXPIRY_IN_ORDER",
+                  "requests.hasIndividualExpiry() ? OWN_EXPIRIES : EXPIRY_IN_ORDER",
                   "EXPIRY_IN_ORDER"))
           .map(Mutant::andRunsMachines)
           .toList();

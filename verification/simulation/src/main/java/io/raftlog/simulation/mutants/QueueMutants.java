@@ -17,7 +17,7 @@ public final class QueueMutants {
                       "a new owner ignores an unsettled dead letter",
                       "the record is in the dead-letter log twice",
                       "handles/consume/DeadLetters.java",
-                      "position == unsettledOffset ? position + 1 : position",
+                      "position == unfinishedMoveOffset ? position + 1 : position",
                       "position")
                   .andIsSlow())
           .map(Mutant::andRunsQueues)

@@ -110,7 +110,8 @@ final class Application {
   }
 
   private void appendOn(NodeProcess process) {
-    List<Replica> logs = process.logs.replicas().filter(log -> log.config().isOfUser()).toList();
+    List<Replica> logs =
+        process.logs.replicas().filter(log -> log.config().isApplicationLog()).toList();
     if (!logs.isEmpty()) {
       openAppends.removeIf(Script.Call::hasEnded);
       openAppends.add(new Script.Call("append", process, append(process, random.pick(logs))));

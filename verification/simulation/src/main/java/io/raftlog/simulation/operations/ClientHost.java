@@ -91,7 +91,7 @@ final class ClientHost implements Host {
         .logs
         .replicas()
         .map(Replica::config)
-        .filter(ReplicaConfig::isOfUser)
+        .filter(ReplicaConfig::isApplicationLog)
         .map(ReplicaConfig::logId)
         .collect(Collectors.toCollection(TreeSet::new));
   }

@@ -52,7 +52,7 @@ final class Groups {
             process
                 .logs
                 .replicas()
-                .filter(log -> log.config().isOfUser() && log.status().isAlive())
+                .filter(log -> log.config().isApplicationLog() && log.status().isAlive())
                 .forEach(log -> of(log).forEach(one -> world.watch(() -> one.step(process, log))));
           }
           keepConsuming();

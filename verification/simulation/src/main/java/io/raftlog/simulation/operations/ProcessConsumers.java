@@ -189,7 +189,7 @@ final class ProcessConsumers implements ConsumerPorts, DeliveryThreads, TaskTime
   }
 
   @Override
-  public boolean areShort() {
+  public boolean hasWaitingTasks() {
     return false;
   }
 

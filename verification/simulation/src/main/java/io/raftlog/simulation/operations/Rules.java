@@ -112,7 +112,7 @@ final class Rules {
             .orElseThrow()
             .logs
             .replicas()
-            .filter(log -> log.config().isOfUser())
+            .filter(log -> log.config().isApplicationLog())
             .toList();
     return logs.stream().map(log -> log.config().logId()).toList().equals(List.copyOf(names))
         && logs.stream()
