@@ -4,9 +4,14 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * Options of a state machine. Immutable; start from {@link #DEFAULT}. Nodes may use different
- * options: a command with a request id is stored with the limits of the node that accepted it, so
- * all nodes apply the same limits to that command.
+ * Options of a state machine. Immutable; start from {@link #DEFAULT}.
+ *
+ * <p>A caller can give a command a <i>request id</i>. The nodes keep the id and the response, so
+ * that a retried command is applied only once.
+ *
+ * <p>Nodes may safely use different options. The node that accepts a command with a request id
+ * writes its own {@code requestExpiry}, {@code maxRequests} and {@code maxRequestBytes} to the log
+ * with the command, and all nodes use those values for that command.
  *
  * @param snapshotBytes how many bytes of commands trigger a snapshot. If the last snapshot was
  *     larger than this value, the snapshot's size is used as the threshold instead. Each command

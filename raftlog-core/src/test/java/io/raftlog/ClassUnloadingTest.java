@@ -24,7 +24,7 @@ class ClassUnloadingTest {
 
   /** Regression: a JVM-wide JDK thread retained the first deployment's class loader. */
   @Test
-  void shouldBeUnloadedWithTheApplicationWhenItsNodeIsClosed() throws Exception {
+  void shouldNotLeakTheApplicationClassLoaderAfterTheNodeCloses() throws Exception {
     WeakReference<ClassLoader> application = deployAndStop();
     replaceTypesThatTheJdkRemembers();
     clearSoftReferences();

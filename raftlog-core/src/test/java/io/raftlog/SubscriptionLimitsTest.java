@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A client's consumer group that exceeds a subscription limit says what to change. */
+/**
+ * Tests the limits on durable subscriptions, against which each slice of a consumer group counts.
+ * When a client's group would exceed a limit, the error must tell the user how to fix the problem.
+ */
 class SubscriptionLimitsTest {
   private static final ConsumeOptions SIXTEEN = ConsumeOptions.DEFAULT.withSlices(16);
 
@@ -46,7 +49,7 @@ class SubscriptionLimitsTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldEndANewGroupAndNameTheRemedy(Limit limit) {
+  void shouldFailWithAdviceWhenANewGroupExceedsALimit(Limit limit) {
     RaftLog log = leaveTenSlices(limit);
 
     ConsumerFeed feed = log.consume("shop-new", SIXTEEN, record -> {});
@@ -59,7 +62,7 @@ class SubscriptionLimitsTest {
   @ParameterizedTest
   @EnumSource
   @Tag("slow")
-  void shouldNameTheRemedyWhenAGroupCannotGrow(Limit limit) {
+  void shouldReportAdviceWhenAddingSlicesExceedsALimit(Limit limit) {
     RaftLog log = leaveTenSlices(limit);
     create("shop-old", 2);
 
@@ -69,7 +72,7 @@ class SubscriptionLimitsTest {
   @ParameterizedTest
   @EnumSource(names = {"PRINCIPAL", "ALL_CLIENTS"})
   @Tag("slow")
-  void shouldGrowAGroupOnceTheAdvisedQuotaIsSet(Limit limit) {
+  void shouldAddSlicesAfterTheQuotaIsRaisedAsAdvised(Limit limit) {
     RaftLog log = leaveTenSlices(limit);
     create("shop-old", 2);
     ConsumerFeed feed = log.consume("shop-old", SIXTEEN, record -> {});
@@ -102,7 +105,10 @@ class SubscriptionLimitsTest {
     soon(() -> output.text().contains(limit.advice));
   }
 
-  /** Fills the log to ten slices below a limit, and returns it as a client sees it. */
+  /**
+   * Creates consumer groups until only ten more slices fit within the limit, and returns a client's
+   * handle for the log.
+   */
   private RaftLog leaveTenSlices(Limit limit) {
     for (int left = limit.slices - 10; left > 0; left -= 250) {
       create((limit == Limit.PRINCIPAL ? "shop-" : "other-") + left, Math.min(left, 250));

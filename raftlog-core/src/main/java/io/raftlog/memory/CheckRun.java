@@ -56,9 +56,10 @@ final class CheckRun {
   private record Setting(Locale locale, ZoneOffset zone, boolean savesOften) {}
 
   /**
-   * How a later run differs from the first run, with the likely cause of a differing result. Every
-   * variation runs later than the first run, so the causes listed for {@code LATER} can affect
-   * every variation.
+   * A condition that is changed when the first run is repeated. Each constant has two texts for the
+   * failure message: what was changed, and the likely bug if the results differ. All repeats happen
+   * after the first run, so a bug listed for {@code LATER}, such as reading the wall clock, can
+   * make any variation fail.
    */
   enum Variation {
     LATER(

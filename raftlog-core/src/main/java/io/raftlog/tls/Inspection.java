@@ -104,8 +104,12 @@ final class Inspection {
   }
 
   /**
-   * Returns why a client that trusts this exact certificate, ignoring its validity period, would
-   * fail to connect to the host.
+   * Runs a test handshake in which the client trusts the node's own certificates directly, so that
+   * neither the issuer nor the validity period is checked.
+   *
+   * @param host the host name that the certificate must match, or null to skip hostname
+   *     verification
+   * @return why the handshake failed, or empty if it succeeded
    */
   Optional<String> failureWhenTrusted(@Nullable String host) {
     try {

@@ -3,9 +3,12 @@ package io.raftlog.internal.core;
 import java.util.OptionalLong;
 
 /**
- * Tracks the latest time at which a follower is known to have still been in its leader's term. That
- * time is when the leader sent a request that the follower has since answered. The arrival of the
- * response cannot be used, because the response may have been delayed. Owned by the loop thread.
+ * Tracks the latest time at which a follower is known to have still been in its leader's term.
+ *
+ * <p>A response proves that the follower had not moved to a newer term when the leader sent the
+ * request, so this class records the request's send time. The response's arrival time would be
+ * unsafe, because the follower may have voted for another leader while the response was in transit.
+ * Owned by the loop thread.
  */
 final class Confirmation {
   private static final long NO_REQUEST = Long.MAX_VALUE;

@@ -24,8 +24,9 @@ import java.util.function.Consumer;
  * <p>There are two queues. Messages with a body are slow to handle, and go to the <i>bulk</i>
  * queue. Messages without a body go to the <i>urgent</i> queue, which runs first. Otherwise the
  * followers' responses could wait behind large messages until the leader considers the followers
- * unreachable. Append requests always go to the bulk queue, because a heartbeat that overtook
- * earlier entries would be rejected.
+ * unreachable. Append requests and snapshot requests go to the bulk queue even without a body, so
+ * that they stay in order. For example, a heartbeat that overtook earlier entries would be
+ * rejected.
  */
 final class Inbox implements Executor {
   /** The maximum bytes of messages that wait for the loop: 128 MiB, four of the largest frames. */
@@ -49,7 +50,10 @@ final class Inbox implements Executor {
   private final Runnable wakeUp;
   private final Queue<Queued> urgent = new ConcurrentLinkedQueue<>();
 
-  /** Messages with a body, append requests, and tasks that must not overtake them. */
+  /**
+   * Messages with a body, all append and snapshot requests, and disconnect events, which must not
+   * overtake those messages.
+   */
   private final Queue<Queued> bulk = new ConcurrentLinkedQueue<>();
 
   private final AtomicLong bytes = new AtomicLong();
@@ -85,8 +89,9 @@ final class Inbox implements Executor {
   }
 
   /**
-   * Runs a queue's first task. If the task throws, the replica stops. The task stays queued and
-   * runs once more, so that it can see that the replica has stopped, and fail its caller's future.
+   * Runs a queue's first task, and removes the task only if it returns normally. A task that throws
+   * stops the replica, and may leave its caller's future incomplete. The task therefore stays
+   * queued: on its second run, it finds the replica stopped and fails the future.
    */
   private void runFirst(Queue<Queued> queue) {
     queue.element().task().run();

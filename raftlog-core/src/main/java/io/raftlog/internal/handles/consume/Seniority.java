@@ -6,10 +6,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a group's slices from bouncing from one short-lived instance to the next. For a while after
- * a consumer has left, slices go preferably to <i>established</i> consumers, which joined no later
- * than the departed consumer or have been running for a long time. Used only by the timer's thread
- * on the leader.
+ * Decides which consumers a rebalance should prefer, so that a group's slices (its partitions) do
+ * not bounce from one short-lived instance to the next.
+ *
+ * <p>For {@link Timings#DEPARTURE_COOLDOWN_NANOS} after a consumer leaves, <i>established</i>
+ * consumers are preferred. A consumer is established if it joined no later than the consumer that
+ * left, or has been in the group for {@link Timings#ESTABLISHED_NANOS}. Outside this cooldown,
+ * every consumer counts as established. Used only by the timer thread on the leader.
  */
 final class Seniority {
 

@@ -16,23 +16,31 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A consumer's ownership of one {@link Slice}, which it acquires by appending a <i>claim</i> to the
- * log. Also makes the writes that only the owner may make, such as offset commits. Used only by the
- * serial tasks of its {@link GroupConsumer}, except that a claim in progress sets the volatile
- * fields.
+ * A consumer's ownership of one {@link Slice}, which is like a partition of a consumer group. The
+ * consumer becomes the owner by appending a <i>claim</i> to the log, which fences the previous
+ * owner. Only the owner may store the following values:
+ *
+ * <ul>
+ *   <li>The <i>committed offset</i>, at which the next owner resumes.
+ *   <li>The <i>attempt marker</i>: the number of delivery attempts and the backoff of the record at
+ *       the committed offset.
+ *   <li>The <i>confirmed offset</i>: the end of the last batch that the consumer's external store,
+ *       such as a database, has committed. The log keeps this offset to detect a store that has
+ *       lost commits.
+ * </ul>
+ *
+ * <p>Used only by the tasks of its {@link GroupConsumer}, which run one at a time, unless a method
+ * says otherwise. The callbacks of a claim in flight may set the volatile fields on other threads.
  */
 final class SliceClaim {
-  /**
-   * The offset at which a claimed slice continues, and the previous owner's marker about that
-   * record.
-   */
+  /** The offset at which a slice resumes, and the attempt marker of the record at that offset. */
   record Start(long offset, AttemptMarker marker) {}
 
   final SubscriptionId id;
 
   /**
-   * The commit in flight, or null. It is not one of the slice's states, because a commit may
-   * overlap with a delivery or a wait.
+   * The offset commit in flight, or null. It is tracked separately from the slice's state, because
+   * the slice may deliver records or wait during a commit.
    */
   Slice.@Nullable Writing commitInFlight;
 
@@ -42,12 +50,18 @@ final class SliceClaim {
   private volatile boolean isClosed;
   private long committedOffset = -1;
 
-  /** See {@link Batch#confirmed}. It may be ahead of the value stored in the log. */
+  /**
+   * How far the external store has committed this slice; see {@link Batch#confirmed}. The log's
+   * copy may lag, because it is updated with the next offset commit.
+   */
   private volatile long confirmedOffset = ControlRun.UNTRACKED;
 
   private @Nullable DeadLetters deadLetters;
 
-  /** For each earlier slice count, the offsets that its slices had reached. */
+  /**
+   * For each slice count that the group used before, the offset that each old slice had reached.
+   * Used to skip records that an old slice has already handled.
+   */
   private final Map<Integer, long[]> offsetsByOldSliceCount = new TreeMap<>();
 
   SliceClaim(ConsumeCall call, SubscriptionId id) {
@@ -56,8 +70,9 @@ final class SliceClaim {
   }
 
   /**
-   * Claims the slice: fences the previous owner, and finishes its last move to the dead-letter log.
-   * The previous owner may be this consumer.
+   * Claims the slice, which fences the previous owner. If the previous owner was interrupted while
+   * sending a record to the dead-letter log, also finishes that operation. The previous owner may
+   * be this same consumer.
    */
   CompletableFuture<Start> acquire() {
     Optional.ofNullable(deadLetters).ifPresent(DeadLetters::close);
@@ -147,7 +162,8 @@ final class SliceClaim {
   }
 
   /**
-   * Whether this instance knows of a later claim, a seek or a removal. Any thread may call this.
+   * Whether the local view of the log shows that this claim has been fenced: the slice was claimed
+   * again, or its subscription was moved by a seek or removed. Any thread may call this.
    */
   boolean isReplaced() {
     Subscribed known = call.log().positions().get(id);
@@ -158,7 +174,10 @@ final class SliceClaim {
     return append(commitOf(offset));
   }
 
-  /** Commits an offset together with the other writes of the next few milliseconds. */
+  /**
+   * Commits an offset, allowing a delay of a few milliseconds to batch the commit with other
+   * writes.
+   */
   CompletableFuture<ControlOutcome> commitSoon(long offset) {
     return append(commitOf(offset).deferrable());
   }
@@ -214,10 +233,10 @@ final class SliceClaim {
     return marker.equals(last.offset == offset ? last.marker : AttemptMarker.NONE);
   }
 
-  /** Commits an offset, and stores a marker about the record there. */
+  /** Commits an offset, and stores the attempt marker of the record at that offset. */
   CompletableFuture<?> storeMarker(long offset, AttemptMarker marker) {
-    // Wait for the commit in flight. A marker is stored by a new claim, which counts as a change of
-    // the owner and would fence that commit.
+    // Wait for the offset commit in flight. Storing an attempt marker claims the slice again, and
+    // the new claim would fence that commit.
     CompletableFuture<?> before =
         commitInFlight == null ? CompletableFuture.completedFuture(null) : commitInFlight.then();
     CompletableFuture<?> reached =
@@ -255,8 +274,8 @@ final class SliceClaim {
   }
 
   /**
-   * Prevents further writes for this slice. Writes in flight may still succeed, and the next claim
-   * finds out whether they did.
+   * Prevents further writes for this slice. Writes in flight may still succeed; the slice's next
+   * owner sees their results when it claims the slice.
    */
   void close() {
     isClosed = true;

@@ -25,7 +25,10 @@ public final class StoredLevels {
     }
   }
 
-  /** Changes a stopped log's hard state as if a build of the given level had used that level. */
+  /**
+   * Sets the highest used feature level in a stopped log's hard state. This simulates a log that
+   * was written by a raftlog version with that feature level.
+   */
   public static void use(NodeStorage storage, String logId, int level) {
     LogStorage log = storage.openLog(logId, new Journal(() -> {}));
     HardStateCodec.Stored old = HardStateCodec.decode(log.storedState().hardState());

@@ -11,7 +11,7 @@ class HeapSharesTest {
   private static final long MIB = 1 << 20;
 
   @Test
-  void shouldGiveOneLogWhatItsOptionsAllow() {
+  void shouldGiveASingleLogItsConfiguredInFlightLimit() {
     LogOptions options = LogOptions.builder().maxInFlightBytes(16 * MIB).build();
 
     HeapShares shares = new HeapShares(List.of(options), 256 * MIB);
@@ -31,7 +31,7 @@ class HeapSharesTest {
   }
 
   @Test
-  void shouldGrowTheShareWhenOptionsExceedTheDefault() {
+  void shouldRaiseTheMemoryBudgetWhenMaxInFlightBytesExceedsTheDefault() {
     long asked = LogOptions.DEFAULT_MAX_IN_FLIGHT_BYTES + 100 * MIB;
     LogOptions options = LogOptions.builder().maxInFlightBytes(asked).build();
 

@@ -83,7 +83,10 @@ final class PositionClient {
     stopped = true;
   }
 
-  /** Whether a call on this process has no outcome yet. */
+  /**
+   * Whether this client has a call in flight on {@code life}, which is one run of a node from its
+   * start to its stop or crash.
+   */
   boolean waitsFor(Life life) {
     return waiting.containsKey(life);
   }

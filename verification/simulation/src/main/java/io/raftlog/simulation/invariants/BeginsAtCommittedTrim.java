@@ -28,8 +28,9 @@ final class BeginsAtCommittedTrim implements Invariant {
     long index = applier.isRestoring() ? applier.marks().last().index() : applier.appliedIndex();
     long start = applier.view().startOffset();
     long agreed = committed.trimAt(index).startOffset();
-    // The start offset may be ahead, because an older snapshot can replace a newer snapshot whose
-    // restore has not finished.
+    // Also accept the start offset of a later committed trim. A replica that is still restoring a
+    // snapshot may receive an older snapshot in its place, and then keeps the higher start offset
+    // of the first snapshot.
     Violation.unless(
         start == agreed || (start > agreed && committed.hasBegunAt(start)),
         name(),

@@ -76,7 +76,8 @@ class MutantsTest {
                 edit.file(), Files.readString(MutantLoader.SOURCES.resolve(edit.file())));
         assertThat(source)
             .withFailMessage(
-                "mutant \"%s\": must stand once in %s: %s", mutant, edit.file(), edit.original())
+                "mutant \"%s\": its original text must occur exactly once in %s; update the mutant to match the source: %s",
+                mutant, edit.file(), edit.original())
             .containsOnlyOnce(edit.original());
         edited.put(edit.file(), source.replace(edit.original(), edit.replacement()));
       }
@@ -195,16 +196,16 @@ class MutantsTest {
             """
             # Mutants
 
-            A mutant is raftlog's code with one bug, compiled from the present sources in tests only. The simulator must find
-            all %d. Those of consensus, producers and storage repeat bugs that other systems have shipped; those of state
-            machines, members, consumers, clients, tables and compression are typical mistakes. [Their source](../../verification/simulation/src/main/java/io/raftlog/simulation/mutants)
-            names each bug.
+            A mutant is a copy of raftlog with one deliberate bug, which the tests compile from the current sources. The simulator must detect
+            all %d. The consensus, producer and storage mutants reproduce bugs that other systems have shipped. The mutants for state
+            machines, membership, consumers, clients, tables and compression are typical mistakes. [Their source code](../../verification/simulation/src/main/java/io/raftlog/simulation/mutants)
+            describes each bug.
 
-            `mvn verify` checks that every mutant fits the sources, and CI runs a share. A run of all writes this page:
+            `mvn verify` checks that every mutant still matches the sources, and CI runs a sample. This command runs all mutants and regenerates this page:
 
                 mvn -pl verification/simulation -am verify -Deffort=full -Dmutants=true -Dtest.seconds=0 -Dtest=MutantsTest -Dsurefire.failIfNoSpecifiedTests=false
 
-            The number in brackets counts the seeds of %d virtual seconds, from seed 1, until a check failed.
+            The number in parentheses is how many seeds ran, starting with seed 1, until a check failed. Each seed simulates %d seconds.
 
             | caught by | what is broken |
             | --- | --- |
