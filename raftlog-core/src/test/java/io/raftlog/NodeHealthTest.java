@@ -8,6 +8,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftlog.ChaosNetwork.Fate;
 import io.raftlog.spi.StorageException;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
@@ -111,6 +113,23 @@ class NodeHealthTest {
       await().atMost(SOON).until(node::isReady);
     }
     awaitReady("added");
+  }
+
+  @Test
+  void shouldBeReadyWhileALogWithAStateMachineIsAddedNodeByNode() {
+    // given
+    cluster.startAll();
+    awaitReady();
+    List<Replicated<Ledger>> ledgers = new ArrayList<>();
+    for (String id : cluster.members()) {
+      // when
+      cluster.stop(id);
+      RaftLogNode node = startWith(id, "added");
+      ledgers.add(node.replicated("added", () -> new Ledger(line -> {})));
+      // then
+      await().atMost(SOON).until(node::isReady);
+    }
+    await().atMost(SOON).until(() -> ledgers.stream().allMatch(each -> each.status().isReady()));
   }
 
   @Test
