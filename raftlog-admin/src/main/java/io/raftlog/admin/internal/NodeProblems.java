@@ -42,8 +42,36 @@ public final class NodeProblems {
           .distinct()
           .map(Finding::of)
           .forEach(problems::add);
+      problems.addAll(logsBeingAdded(nodes));
     }
     return problems;
+  }
+
+  private static List<Finding> logsBeingAdded(Collection<NodeView> nodes) {
+    return nodes.stream()
+        .flatMap(node -> node.logs().stream().filter(log -> isBeingAdded(node, log, nodes)))
+        .map(
+            log ->
+                "log %s cannot bootstrap until it is also configured on %s"
+                    .formatted(log.log(), nodesWithout(log, nodes)))
+        .distinct()
+        .map(Finding::of)
+        .toList();
+  }
+
+  /**
+   * Whether a rolling update has added a log to this node, but not yet to all nodes. A node that
+   * has instead lost the log with its disk is not ready.
+   */
+  private static boolean isBeingAdded(NodeView node, NodeView.Log log, Collection<NodeView> nodes) {
+    return node.ready() && !log.formed() && !nodesWithout(log, nodes).isEmpty();
+  }
+
+  private static List<String> nodesWithout(NodeView.Log log, Collection<NodeView> nodes) {
+    return nodes.stream()
+        .filter(node -> node.logs().stream().noneMatch(own -> own.log().equals(log.log())))
+        .map(NodeView::node)
+        .toList();
   }
 
   private static void findProblemsForAnUpdate(NodeView node, List<String> found) {
@@ -105,6 +133,9 @@ public final class NodeProblems {
                 + " is not ready: it is joining, or a state machine is restoring or has stopped");
       }
       for (NodeView.Log log : node.logs()) {
+        if (hasAllLogs && isBeingAdded(node, log, nodes)) {
+          continue;
+        }
         Consumer<String> found =
             problem ->
                 logsByProblem.computeIfAbsent(problem, first -> new TreeSet<>()).add(log.log());
