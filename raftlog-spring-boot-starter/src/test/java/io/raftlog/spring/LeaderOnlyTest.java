@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftlog.RaftLog;
+import io.raftlog.RaftLogClient;
 import io.raftlog.RaftLogs;
 import io.raftlog.Retention;
 import io.raftlog.spring.actuate.RaftLogActuatorAutoConfiguration;
@@ -19,6 +20,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.aop.framework.Advised;
@@ -63,7 +65,7 @@ class LeaderOnlyTest {
     private int count;
 
     @RaftLogLeaderOnly
-    @Scheduled(cron = "-")
+    @Scheduled(cron = "${job.cron:0 0 0 30 2 *}") // by default on February 30, so never
     void run() {
       count++;
     }
@@ -119,6 +121,15 @@ class LeaderOnlyTest {
         settings);
   }
 
+  private AnnotationConfigApplicationContext member() {
+    return start(
+        Object.class,
+        "in-memory=true",
+        "table.log=shared",
+        "serve.address=127.0.0.1:0",
+        "serve.token=" + TOKEN);
+  }
+
   private AnnotationConfigApplicationContext client(
       AnnotationConfigApplicationContext member, String id, String application) {
     return start(
@@ -156,13 +167,7 @@ class LeaderOnlyTest {
 
   @Test
   void shouldRunOnOneClientAndHandOverWhenItCloses() throws Exception {
-    try (var member =
-            start(
-                Object.class,
-                "in-memory=true",
-                "table.log=shared",
-                "serve.address=127.0.0.1:0",
-                "serve.token=" + TOKEN);
+    try (var member = member();
         var first = client(member, "first", "shop")) {
       await(electionOf(first)::isLeader);
       try (var second = client(member, "second", "shop")) {
@@ -179,6 +184,33 @@ class LeaderOnlyTest {
       }
       assertThatThrownBy(() -> client(member, "third", ""))
           .hasStackTraceContaining("needs spring.application.name");
+    }
+  }
+
+  @Test
+  void shouldNotBeACandidateWhileItsMethodsAreDisabledAndUncalled() {
+    try (var context = start(Manual.class, "in-memory=true", "table.log=shared", "JOB_CRON=-")) {
+      assertThat(context.getBean(Table.class).elections()).isEmpty();
+
+      context.getBean(Manual.class).run();
+
+      assertThat(context.getBean(Manual.class).count()).isOne();
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldRunTheFirstFiringAfterARestartThatFindsItsOwnOldLease() throws Exception {
+    try (var member = member()) {
+      try (var crashed = client(member, "first", "shop")) {
+        await(electionOf(crashed)::isLeader);
+        crashed.getBean(RaftLogClient.class).close(); // leaves the lease in the table
+      }
+      try (var restarted = client(member, "first", "shop")) {
+        restarted.getBean(Manual.class).run();
+
+        assertThat(restarted.getBean(Manual.class).count()).isOne();
+      }
     }
   }
 
@@ -276,6 +308,7 @@ class LeaderOnlyTest {
         .hasMessageContaining("raftlog.enabled=false");
     assertThatThrownBy(
             () -> start(Manual.class, "in-memory=true", "table.log=shared", "table.lease=10ms"))
-        .hasStackTraceContaining("lease must be from 100 ms");
+        .hasStackTraceContaining("lease must be from 100 ms")
+        .hasStackTraceContaining("raftlog.table.lease");
   }
 }
