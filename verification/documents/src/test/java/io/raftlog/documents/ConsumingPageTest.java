@@ -108,7 +108,7 @@ class ConsumingPageTest {
     // snippet slices
     ConsumerFeed index = log.consume("index", ConsumeOptions.DEFAULT.withSlices(16), record -> {});
     // end
-    // A pause that outlasts the lease causes redeliveries, so only the committed offsets are exact.
+
     await()
         .atMost(Duration.ofSeconds(60))
         .untilAsserted(
@@ -118,7 +118,7 @@ class ConsumingPageTest {
                       new SubscriptionStatus("index", RECORDS, 0),
                       new SubscriptionStatus("mails", RECORDS, 0));
               assertThat(List.of(mails, index))
-                  .allMatch(feed -> feed.status().handled() >= RECORDS);
+                  .allMatch(feed -> feed.status().handled() == RECORDS);
             });
   }
 
