@@ -29,7 +29,7 @@ public final class Pipeline {
   /** The name prefix of the figures that are measured with {@code linger.ms=0}. */
   public static final String NO_LINGER = "`linger.ms=0`, ";
 
-  /** The figure that counts the warm-ups that reached their time limit. */
+  /** The figure that counts the warm-ups whose last rates still varied. */
   public static final String UNSTEADY = "warm-ups that ended before the rate was steady";
 
   /** The figure that counts lost and reordered records. */
@@ -58,7 +58,7 @@ public final class Pipeline {
    * What to measure.
    *
    * @param backlog the number of records in the backlog
-   * @param warmUp the time limit of the live warm-up; later warm-ups get a part of it
+   * @param warmUp the duration of the live warm-up; later warm-ups get a part of it
    * @param duration the minimum time of each measurement
    */
   public record Plan(
@@ -216,8 +216,8 @@ public final class Pipeline {
     wrong += arrivals.skipped();
   }
 
-  private void warmUp(Duration limit, WarmUp.Pass pass) throws InterruptedException {
-    unsteady += WarmUp.untilSteady(limit, pass) ? 0 : 1;
+  private void warmUp(Duration duration, WarmUp.Pass pass) throws InterruptedException {
+    unsteady += WarmUp.run(duration, pass) ? 0 : 1;
   }
 
   private void put(String name, double value) {

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Repeats a load until its rate is steady. */
+/** Repeats a load for a fixed time, and checks whether its rate has become steady. */
 final class WarmUp {
   private static final int STEADY_PASSES = 3;
   private static final double STEADY_RATIO = 1.1;
@@ -18,13 +18,14 @@ final class WarmUp {
   private WarmUp() {}
 
   /**
-   * Repeats the pass until three consecutive rates are within 10% of each other. Returns false if
-   * the time limit is reached first.
+   * Repeats the pass for the whole duration, and returns whether the last three rates are within
+   * 10% of each other. A steady rate does not end the warm-up early, because the rate can plateau
+   * while the JIT compiler is still busy.
    */
-  static boolean untilSteady(Duration limit, Pass pass) throws InterruptedException {
+  static boolean run(Duration duration, Pass pass) throws InterruptedException {
     List<Double> rates = new ArrayList<>();
     long startNanos = System.nanoTime();
-    while (!isSteady(rates) && System.nanoTime() - startNanos < limit.toNanos()) {
+    while (System.nanoTime() - startNanos < duration.toNanos()) {
       rates.add(pass.run());
     }
     System.err.println(
