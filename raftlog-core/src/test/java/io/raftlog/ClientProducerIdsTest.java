@@ -63,8 +63,8 @@ class ClientProducerIdsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"n1", "n2"})
-  void shouldNeitherCountNorEvictIdsThatMatchALongerPrefix(String member, @TempDir Path folder)
-      throws IOException {
+  void shouldNeitherCountNorEvictIdsThatMatchAnotherPrincipalsMoreSpecificAcl(
+      String member, @TempDir Path folder) throws IOException {
     Path rules =
         Files.writeString(
             folder.resolve("rules"),
@@ -109,7 +109,7 @@ class ClientProducerIdsTest {
       for (int i = 0; i < 3; i++) {
         get(cluster.node("n1").log(LOG).append("member-" + i, 0, bytes("x")));
       }
-      // A new endpoint counts the members' ids immediately.
+      // Restart the client endpoint, so that its quota check sees n1's new producer ids.
       cluster.serve("n2", token -> Optional.of(cluster.rights.get(token)));
       cluster.payloads("n2");
       RaftLog other = cluster.client("other", "any", "n2").log(LOG);
@@ -140,7 +140,7 @@ class ClientProducerIdsTest {
   }
 
   @Test
-  void shouldExpireIdsWhenTheOnlyWriterIsRejected() {
+  void shouldExpireIdleProducerIdsEvenWhileTheQuotaRejectsEveryAppend() {
     LogOptions options =
         TestCluster.calm()
             .appendTimeout(Duration.ofSeconds(1))
@@ -176,7 +176,7 @@ class ClientProducerIdsTest {
   }
 
   @Test
-  void shouldAdmitAPrincipalWhenClosedIdsOfAnotherFillTheClientsShare() {
+  void shouldAdmitAProducerWhenAnotherPrincipalsClosedProducersFillTheSharedQuota() {
     try (ServedCluster cluster = new ServedCluster(TestCluster.calm().maxProducers(12).build())) {
       RaftLog shop = client(cluster, "shop", 25).log(LOG);
       for (int i = 0; i < 9; i++) {

@@ -85,7 +85,8 @@ class DamageTest {
   }
 
   @Test
-  void shouldFailOnlyTheReadAndRepairWhenACopyComesBack() throws IOException {
+  void shouldFailACorruptReadButAcceptAppendsAndRepairOnceAnIntactReplicaReturns()
+      throws IOException {
     restartAll();
     nodes.get("n3").close();
     flip("n1", 3);

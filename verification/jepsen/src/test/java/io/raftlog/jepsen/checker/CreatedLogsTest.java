@@ -21,7 +21,7 @@ class CreatedLogsTest {
   }
 
   @Test
-  void shouldAcceptALogThatIsEmptyAgainAfterItsDeletion() {
+  void shouldAcceptARecreatedLogThatStartsEmpty() {
     script.inLog("a@y").failed(script.append("c/1v0", 1, 1), "fail", "NoSuchLog", -1);
     endWith("a@y");
 
@@ -76,7 +76,7 @@ class CreatedLogsTest {
   }
 
   @Test
-  void shouldCatchADeletedLogThatIsFoundAgain() {
+  void shouldCatchACreateCallThatReturnsADeletedLogsId() {
     delete("a#2");
     create("a#3", "a@y");
 
