@@ -8,7 +8,7 @@ import java.util.Objects;
  * and the order of headers is preserved.
  *
  * @param name 1 to 255 bytes of UTF-8
- * @param value read-only, from position 0 to its limit
+ * @param value the buffer whose remaining bytes are the value; it is not copied
  */
 public record Header(String name, ByteBuffer value) {
   /** Rejects null components. */
@@ -20,7 +20,7 @@ public record Header(String name, ByteBuffer value) {
   /**
    * Returns a view of the value with an independent position.
    *
-   * @return read-only, from position 0 to its limit
+   * @return the view; for a header that was read from a log, it is read-only and has position 0
    */
   @Override
   public ByteBuffer value() {

@@ -25,11 +25,10 @@ final class ReplaySelection {
     this.pending = pending;
     for (List<ReplayPlan.Pending> failures :
         pending.stream().collect(Collectors.groupingBy(ReplayPlan.Pending::origin)).values()) {
-      // Skip all dead letters of this source record if it has succeeded since, and otherwise all
-      // but the newest. It has succeeded if it was redelivered after its last failure. A lagging
-      // clock can make that failure look older than the seek that caused it, so also require that
-      // the number of deliveries (the original one plus the redeliveries) exceeds the number of
-      // failures.
+      // Replay only the source record's newest dead letter, or none if a redelivery succeeded.
+      // Assume success if a seek redelivered the record after its last failure, and there were more
+      // deliveries (including the first) than failures. The second check is needed because clock
+      // skew can make a failed redelivery look older than its seek.
       boolean isSettled =
           failures.get(failures.size() - 1).redeliveries() > 0
               && failures.get(0).redeliveries() >= failures.size();

@@ -34,7 +34,10 @@ final class LocalLog {
   private volatile WeakReference<@Nullable StateMachine> lastState = new WeakReference<>(null);
   private volatile boolean hadMachine;
 
-  /** Whether a state machine has provided its command codec, or has turned out to be untyped. */
+  /**
+   * Whether this node knows how to validate commands: either it has the state machine's codec, or
+   * it has found that the state machine uses no codec.
+   */
   private volatile boolean isCodecKnown;
 
   LocalLog(NodeLog api, ReplicaBackend backend, LogOptions options, ErasableLog storage) {

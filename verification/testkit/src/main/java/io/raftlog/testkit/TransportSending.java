@@ -58,7 +58,7 @@ abstract class TransportSending extends TransportDelivery {
     sendForAWhile(first, stranger);
     sendForAWhile(stranger, first);
 
-    // then: a frame from n3 would also be a violation at the recorder of n1
+    // then: no frames pass between n1 and n3, in either direction
     connect(first, second);
     assertThat(stranger.recorder().senders()).isEmpty();
     assertThat(first.recorder().senders()).containsExactly(second.id());

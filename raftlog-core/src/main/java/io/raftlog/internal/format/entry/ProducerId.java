@@ -31,8 +31,8 @@ public final class ProducerId implements Subject {
    *
    * @param name what the application calls its producer
    * @return the id
-   * @throws IllegalArgumentException when it is empty or longer than {@link
-   *     EntryLayout#MAX_PRODUCER_ID_BYTES} bytes of UTF-8
+   * @throws IllegalArgumentException when the name is empty, is not valid Unicode, or is longer
+   *     than {@link EntryLayout#MAX_PRODUCER_ID_BYTES} bytes of UTF-8
    */
   public static ProducerId of(String name) {
     byte[] utf8 = encode(name);

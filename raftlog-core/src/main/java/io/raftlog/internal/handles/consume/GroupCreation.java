@@ -21,7 +21,8 @@ final class GroupCreation {
   private final Seeks seeks;
 
   /**
-   * The start offset with which an unfinished attempt may have created the group, or {@link #NONE}.
+   * The start offset in the last request to create the group, or {@link #NONE}. It is kept after a
+   * failed attempt, because that request may still have created the group.
    */
   private volatile long proposedOffset = NONE;
 

@@ -19,8 +19,8 @@ final class SendWindow {
   private static final long LOCAL_BYTES = 384 << 10;
 
   /**
-   * The time to send one byte at 25 MB/s. On a high-latency link, the window may grow to the bytes
-   * sent at this rate in one round trip, measured without queuing delay.
+   * The time to send one byte at 25 MB/s. On a high-latency link, the window may grow to the
+   * bandwidth-delay product: this rate times the round-trip time without queuing.
    */
   private static final long NANOS_PER_BYTE = 40;
 
@@ -126,8 +126,9 @@ final class SendWindow {
       rebaseNanos = nowNanos + Math.max(REBASE_NANOS, REBASE_ROUND_TRIPS * baseNanos);
       return;
     }
-    // Aim for a queuing delay of 250 ms, or half the base round trip if that is longer. Echoes free
-    // the window in steps, so a high-latency link needs a longer queue to stay busy.
+    // Aim for a queuing delay of 250 ms, or half the base round trip if that is longer. Window
+    // space is freed only when an echo arrives, so a high-latency link needs a longer queue to stay
+    // busy.
     long targetNanos = baseNanos + Math.max(QUEUE_NANOS, baseNanos / 2);
     double factor = Math.min(MAX_GROWTH, (double) targetNanos / roundTripNanos);
     long fitting = Math.min(usefulBytes(), (long) (probe.inTransitBytes * factor) + EXTRA_BYTES);

@@ -16,8 +16,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * raftlog with Netty and RocksDB, all with default settings. Appends go through one {@code
- * Producer} on the leader's node.
+ * raftlog with Netty and RocksDB, all with default settings. By default, appends go through one
+ * {@code Producer} on the leader's node.
  */
 final class RaftLogContender implements Contender {
   private final List<RaftLogReplica> replicas = new ArrayList<>();

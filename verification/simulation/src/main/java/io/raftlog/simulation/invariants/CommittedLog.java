@@ -30,8 +30,9 @@ public final class CommittedLog {
    */
   public record Committed(StoredEntry entry, long prefixHash, long inTerm) {
     /**
-     * Returns the runs of a records entry. They are read from the decompressed bytes, so that no
-     * check relies on the summary that a compressed entry carries.
+     * Returns the entry's runs, each of which holds consecutive records of one producer or one
+     * control operation. They are read from the decompressed bytes, so that no check relies on the
+     * summary that a compressed entry carries.
      */
     public RunCursor runs() {
       return new RunCursor(LogEntry.parse(entry.bytes()).decompressed().bytes());
@@ -40,7 +41,7 @@ public final class CommittedLog {
 
   private final List<Committed> entries = new ArrayList<>();
 
-  /** The state of each trim entry, by its index. */
+  /** The start offset and retention that each trim entry sets, by Raft index. */
   private final TreeMap<Long, TrimState> trims = new TreeMap<>(Map.of(0L, TrimState.NONE));
 
   private final Set<Long> startOffsets = new HashSet<>(Set.of(0L));
@@ -61,7 +62,10 @@ public final class CommittedLog {
     }
   }
 
-  /** Checks that voters change only through a joint membership, and never to an older plan (§6). */
+  /**
+   * Checks that voters change only through joint consensus (Raft §6), and that the version of the
+   * cluster's intended voter list never decreases.
+   */
   private void changeTo(Membership next) {
     Membership last = membership;
     Violation.unless(
@@ -104,7 +108,7 @@ public final class CommittedLog {
     return trims.values().stream().anyMatch(trim -> retention.equals(trim.retention()));
   }
 
-  /** The offset after the records up to an index. */
+  /** The log's end offset after the entry at {@code index}. */
   public long endOffsetAt(long index) {
     return index == 0 ? 0 : at(index).entry().firstOffset() + at(index).entry().recordCount();
   }

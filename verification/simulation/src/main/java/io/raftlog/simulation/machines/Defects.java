@@ -8,7 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the application's code throw or hang, whatever the command. Owned by the run's thread. */
+/**
+ * Injects exceptions and hangs into the simulated state machine, regardless of which command it is
+ * applying. Owned by the simulation thread.
+ */
 final class Defects {
   /** The end time of a permanent defect, or the duration of a permanent hang. */
   static final long NEVER = SimulatedThreads.NEVER;
@@ -19,7 +22,7 @@ final class Defects {
   /** A call of the application's code. */
   enum Step {
     APPLY,
-    /** A save on the background thread. */
+    /** Saving a snapshot on the background thread. */
     SNAPSHOT,
     /** A save on the apply thread, made to compare states. */
     COMPARISON,
