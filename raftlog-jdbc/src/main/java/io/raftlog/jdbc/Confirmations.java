@@ -7,6 +7,7 @@ import io.raftlog.UnfitInstanceException;
 import java.sql.SQLException;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 
 /**
@@ -24,12 +25,6 @@ final class Confirmations {
   private final Group group;
   private final PositionTable table;
   private final boolean startsLate;
-
-  /**
-   * The confirmed offsets at the last check: one list for each slice count that the group has used,
-   * indexed by slice number.
-   */
-  private volatile List<List<Long>> lastConfirmed = List.of();
 
   /**
    * The lowest committed offset at the first check. Newly created offset rows must not start beyond
@@ -58,9 +53,8 @@ final class Confirmations {
           Problems.RETRY_DELAY,
           null);
     }
-    lastConfirmed = List.copyOf(expected.confirmed().values());
     List<Positions.Row> rows = connections.autoCommit(table::checkedRows);
-    blockIfLost(rows, firstLost(rows));
+    blockIfLost(rows, firstLost(rows, expected.confirmed()));
     if (firstCommitted == Long.MAX_VALUE) {
       firstCommitted = Collections.min(group.committedOffsets());
     }
@@ -73,11 +67,14 @@ final class Confirmations {
    * if the group has not committed the offsets in that gap to the log.
    */
   void align(Batch batch, long confirmed) throws SQLException, InterruptedException {
+    // Read the log first. Otherwise a concurrent commit of another slice would appear to be lost.
+    Map<Integer, List<Long>> confirmedInGroup = batch.confirmedInGroup();
     List<Positions.Row> rows = connections.autoCommit(table::checkedRows);
     long next = next(rows, batch.slices(), batch.slice());
-    // Check all slices, not only this one. Rows created for a new slice count would otherwise skip
-    // records that the old slices have lost.
-    blockIfLost(rows, Math.min(firstLost(rows), next < confirmed ? next : NOTHING_LOST));
+    // Check all slices, not only this one. The advised seek must cover the losses of all slices,
+    // and the rows for a new slice count must not skip records that the old slices have lost.
+    blockIfLost(
+        rows, Math.min(firstLost(rows, confirmedInGroup), next < confirmed ? next : NOTHING_LOST));
     List<Long> offsets = group.committedOffsets();
     if (next < batch.from()
         && (offsets.size() != batch.slices() || offsets.get(batch.slice()) < batch.from())) {
@@ -99,9 +96,10 @@ final class Confirmations {
    * Returns the lowest offset of any row that is behind its confirmed offset, or {@link
    * #NOTHING_LOST}.
    */
-  private long firstLost(List<Positions.Row> rows) {
+  private static long firstLost(
+      List<Positions.Row> rows, Map<Integer, List<Long>> confirmedInGroup) {
     long first = NOTHING_LOST;
-    for (List<Long> confirmed : lastConfirmed) {
+    for (List<Long> confirmed : confirmedInGroup.values()) {
       for (int slice = 0; slice < confirmed.size(); slice++) {
         long next = next(rows, confirmed.size(), slice);
         if (next < confirmed.get(slice)) {

@@ -4,6 +4,7 @@ import io.raftlog.Batch;
 import io.raftlog.LogRecord;
 import java.util.AbstractList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 
 /** The records of a redelivered batch that the database has not applied yet. Immutable. */
@@ -44,6 +45,11 @@ final class PendingBatch extends AbstractList<LogRecord> implements Batch {
   @Override
   public OptionalLong confirmed() {
     return delivered.confirmed();
+  }
+
+  @Override
+  public Map<Integer, List<Long>> confirmedInGroup() {
+    return delivered.confirmedInGroup();
   }
 
   @Override

@@ -47,6 +47,23 @@ abstract class LostCommitsContract extends DatabaseFixture {
   }
 
   @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldAdviseASeekThatAlsoCoversTheLossOfAnIdleSlice(boolean onClient) throws Exception {
+    useClientIf(onClient);
+    ConsumerFeed feed = startBilling(QUICK.withSlices(2));
+    appendAndAwait(0, 10);
+    backUp();
+    appendAndAwait(10, 13);
+    restore();
+    // Only slice 1 gets a batch. Its row is at offset 10, but the row of slice 0 is at offset 9.
+    append("13");
+
+    followAdvice(feed);
+
+    assertBilled(items(0, 14));
+  }
+
+  @ParameterizedTest
   @ValueSource(ints = {0, 20})
   void shouldBlockARestartedConsumerThatIsIdle(int recordsInBackup) throws Exception {
     ConsumerFeed feed = startBilling(SLICED);

@@ -87,7 +87,7 @@ final class Delivery {
         int to = Math.min(limit, from + (offset < singlyUntil ? 1 : call.handling().maxRecords()));
         List<LogRecord> part =
             to - from == 1 ? List.of(records.get(from)) : List.copyOf(records.subList(from, to));
-        SliceBatch batch = new SliceBatch(part, slice);
+        SliceBatch batch = new SliceBatch(call, part, slice);
         long nextOffset = to < records.size() ? records.get(to).offset() : chunk.nextOffset();
         running = new Running(batch, now);
         if (!tryHandle(batch, mayHandle) || !tryAdvance(batch, nextOffset)) {

@@ -5,17 +5,20 @@ import io.raftlog.LogRecord;
 import io.raftlog.internal.support.ConsumerProblem;
 import java.util.AbstractList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.RandomAccess;
 
 /** Implements {@link Batch}. Immutable. */
 final class SliceBatch extends AbstractList<LogRecord> implements Batch, RandomAccess {
+  private final ConsumeCall call;
   private final List<LogRecord> records;
   private final Slice slice;
   private final long from;
   private final long confirmed;
 
-  SliceBatch(List<LogRecord> records, Slice slice) {
+  SliceBatch(ConsumeCall call, List<LogRecord> records, Slice slice) {
+    this.call = call;
     this.records = records;
     this.slice = slice;
     this.from = slice.batchFrom;
@@ -50,6 +53,11 @@ final class SliceBatch extends AbstractList<LogRecord> implements Batch, RandomA
   @Override
   public OptionalLong confirmed() {
     return confirmed < 0 ? OptionalLong.empty() : OptionalLong.of(confirmed);
+  }
+
+  @Override
+  public Map<Integer, List<Long>> confirmedInGroup() {
+    return ConfirmedOffsets.read(call, slice.count);
   }
 
   @Override

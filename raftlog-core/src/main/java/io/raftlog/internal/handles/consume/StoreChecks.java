@@ -7,23 +7,18 @@ import io.raftlog.StoreTracking;
 import io.raftlog.UnfitInstanceException;
 import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.format.entry.SubscriptionId;
-import io.raftlog.internal.replica.tables.GroupMarks;
-import io.raftlog.internal.replica.tables.PositionTable;
 import io.raftlog.internal.replica.tables.Subscribed;
 import io.raftlog.internal.support.ConsumerProblem;
 import io.raftlog.internal.support.Futures;
 import io.raftlog.internal.support.RateLimit;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -145,28 +140,14 @@ final class StoreChecks {
     if (known == null) {
       return CompletableFuture.completedFuture(false);
     }
-    Expected expected = expected(known, slice.count);
+    Expected expected =
+        new Expected(
+            Optional.ofNullable(known.storeId()),
+            ConfirmedOffsets.read(call, slice.count),
+            slice.count);
     CompletableFuture<UUID> storeId = new CompletableFuture<>();
     call.ports().threads().execute(() -> check(store, expected, storeId));
     return storeId.thenCompose(id -> bind(slice, known, id));
-  }
-
-  private Expected expected(Subscribed known, int count) {
-    PositionTable table = call.log().positions();
-    List<GroupMarks.Progress> all = new ArrayList<>(table.marks().confirmedOf(call.group()));
-    for (int index = 0; index < count; index++) {
-      Subscribed slice = table.get(call.group().slice(index, count));
-      all.add(new GroupMarks.Progress(count, index, slice == null ? 0 : slice.confirmed()));
-    }
-    Map<Integer, List<Long>> confirmed = new TreeMap<>();
-    for (GroupMarks.Progress each : all) {
-      List<Long> offsets =
-          confirmed.computeIfAbsent(each.count(), n -> new ArrayList<>(Collections.nCopies(n, 0L)));
-      offsets.set(each.index(), Math.max(offsets.get(each.index()), each.offset()));
-    }
-    confirmed.replaceAll((n, offsets) -> List.copyOf(offsets));
-    return new Expected(
-        Optional.ofNullable(known.storeId()), Collections.unmodifiableMap(confirmed), count);
   }
 
   /**
