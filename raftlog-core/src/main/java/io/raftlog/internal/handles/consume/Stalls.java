@@ -9,8 +9,13 @@ final class Stalls {
 
   private Stalls() {}
 
-  /** Returns what blocks a slice's next record, or null. */
-  static @Nullable ConsumerProblem ofRecord(Slice slice, ConsumeOptions options, long nowNanos) {
+  /**
+   * Returns what blocks a slice's next record, or null. While a store check blocks the slice, its
+   * record is not retried. The record's last failure is then out of date, and must not hide the
+   * check's problem.
+   */
+  static @Nullable ConsumerProblem ofRecord(
+      Slice slice, StoreChecks store, ConsumeOptions options, long nowNanos) {
     SliceBatch hung = hungBatch(slice, options, nowNanos);
     if (hung != null) {
       return ConsumerProblem.hung(hung.firstOffset(), hung.lastOffset());
@@ -20,7 +25,7 @@ final class Stalls {
           "the dead letter for offset %s has not been acknowledged for 10 s; check the leader and the disks of log %s"
               .formatted(slice.position, options.deadLetters().orElseThrow()));
     }
-    if (slice.isRetired) {
+    if (slice.isRetired || store.blocks(slice)) {
       return null;
     }
     ConsumerProblem failure = slice.attempts.problem(slice.position);

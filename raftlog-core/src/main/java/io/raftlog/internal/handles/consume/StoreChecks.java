@@ -88,6 +88,11 @@ final class StoreChecks {
     return passed.contains(slice) || !needsCheck(slice);
   }
 
+  /** Whether a slice is waiting because of the {@link #problem}. */
+  boolean blocks(Slice slice) {
+    return !permits(slice) && problem() != null;
+  }
+
   private boolean needsCheck(Slice slice) {
     return call.options().store().isPresent()
         && slice.claim.isHeld()
