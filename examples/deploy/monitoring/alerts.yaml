@@ -1,4 +1,4 @@
-# Prometheus alert rules for raftlog. They assume one job for each cluster; see docs/operate/metrics.md.
+# Prometheus alert rules for raftlog. They assume one job for each cluster; see docs/reference/metrics.md.
 groups:
   - name: raftlog
     rules:

@@ -1,4 +1,4 @@
-// The types that the console's modules share. docs/operate/http.md describes the responses.
+// The types that the console's modules share. docs/reference/http.md describes the responses.
 
 export type Params = Record<string, string | number | bigint | boolean | undefined>;
 export type Tone = "good" | "warn" | "bad" | "neutral";

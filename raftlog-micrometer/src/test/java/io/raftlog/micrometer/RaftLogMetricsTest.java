@@ -408,7 +408,7 @@ class RaftLogMetricsTest {
   }
 
   private void checkThatMetersAreDocumented() throws Exception {
-    String page = Files.readString(Path.of("../docs/operate/metrics.md"));
+    String page = Files.readString(Path.of("../docs/reference/metrics.md"));
     registry.forEachMeter(meter -> assertThat(page).contains("`" + meter.getId().getName() + "`"));
   }
 

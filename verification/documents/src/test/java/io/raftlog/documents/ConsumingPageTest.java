@@ -31,8 +31,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the examples of docs/use/consuming.md. {@link DocumentedCodeTest} checks that the marked
- * snippets match the documentation.
+ * Tests the examples of docs/use/consuming.md and docs/use/reading.md. {@link DocumentedCodeTest}
+ * checks that the marked snippets match the documentation.
  */
 class ConsumingPageTest {
   private static final int RECORDS = 30;

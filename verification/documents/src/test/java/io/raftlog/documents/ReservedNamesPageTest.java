@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
  */
 class ReservedNamesPageTest {
   private static final Path PROJECT = Path.of("..", "..");
-  private static final Path PAGE = PROJECT.resolve("docs/operate/reserved-names.md");
+  private static final Path PAGE = PROJECT.resolve("docs/reference/reserved-names.md");
 
   /** The first cell of a table row. */
   private static final Pattern LISTED = Pattern.compile("(?m)^\\| `([^`]+)` \\|");
