@@ -5,7 +5,7 @@ import io.raftlog.internal.cluster.catalog.CatalogState;
 import io.raftlog.internal.cluster.catalog.CreatedLog;
 import io.raftlog.internal.cluster.catalog.LogTemplate;
 import io.raftlog.internal.cluster.catalog.StoredCatalog;
-import io.raftlog.internal.handles.consume.DeadLetters;
+import io.raftlog.internal.handles.consume.deadletters.DeadLetters;
 import io.raftlog.internal.replica.log.ImportState;
 import io.raftlog.internal.replica.log.ReplicatedTables;
 import io.raftlog.internal.replica.log.ShiftedStorage;

@@ -3,7 +3,7 @@ package io.raftlog.internal.node;
 import io.raftlog.NodeClosedException;
 import io.raftlog.NodeId;
 import io.raftlog.internal.handles.consume.Consumers;
-import io.raftlog.internal.handles.consume.Timings;
+import io.raftlog.internal.handles.consume.call.Timings;
 import io.raftlog.internal.handles.subscription.PooledDeliveries;
 import io.raftlog.internal.handles.subscription.Subscriptions;
 import io.raftlog.internal.support.Callbacks;

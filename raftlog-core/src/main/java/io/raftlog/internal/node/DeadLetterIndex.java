@@ -2,7 +2,7 @@ package io.raftlog.internal.node;
 
 import io.raftlog.DeadLetter;
 import io.raftlog.LogRecord;
-import io.raftlog.internal.handles.consume.DeadLetters;
+import io.raftlog.internal.handles.consume.deadletters.DeadLetters;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;

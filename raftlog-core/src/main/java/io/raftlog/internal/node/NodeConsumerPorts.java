@@ -6,7 +6,7 @@ import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
 import io.raftlog.internal.handles.NodeLog;
 import io.raftlog.internal.handles.ObservedReads;
-import io.raftlog.internal.handles.consume.ConsumerPorts;
+import io.raftlog.internal.handles.consume.call.ConsumerPorts;
 import io.raftlog.internal.handles.port.LogPort;
 import io.raftlog.internal.handles.subscription.DeliveryThreads;
 import io.raftlog.internal.replica.memory.ReadLease;

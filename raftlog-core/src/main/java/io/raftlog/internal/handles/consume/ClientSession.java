@@ -14,7 +14,7 @@ public interface ClientSession {
 
   boolean mayConsume(String logId, String name);
 
-  /** Sends the client an encoded {@link ConsumerHeartbeat} with an assignment. */
+  /** Sends the client an encoded {@code ConsumerHeartbeat} with an assignment. */
   void sendAssignment(ByteBuffer report);
 
   /** Rejects one of the client's consumers, because it lacks permissions or a limit is reached. */

@@ -2,6 +2,8 @@ package io.raftlog.internal.handles.consume;
 
 import io.raftlog.StartAt;
 import io.raftlog.StoreTracking;
+import io.raftlog.internal.handles.consume.call.ConsumeCall;
+import io.raftlog.internal.handles.consume.delivery.StoreChecks;
 import io.raftlog.internal.handles.subscription.Offsets;
 import io.raftlog.internal.support.Futures;
 import java.util.concurrent.CompletableFuture;

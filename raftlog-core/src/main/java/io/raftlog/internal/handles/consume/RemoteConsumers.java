@@ -2,6 +2,9 @@ package io.raftlog.internal.handles.consume;
 
 import io.raftlog.ConsumeOptions;
 import io.raftlog.NodeId;
+import io.raftlog.internal.handles.consume.assignment.ConsumerHeartbeat;
+import io.raftlog.internal.handles.consume.assignment.GroupMember;
+import io.raftlog.internal.handles.consume.call.ConsumerPorts;
 import io.raftlog.internal.support.ConsumerProblem;
 import io.raftlog.internal.support.Nanos;
 import java.nio.ByteBuffer;

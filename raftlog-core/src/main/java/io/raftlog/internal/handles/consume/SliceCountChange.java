@@ -1,6 +1,8 @@
 package io.raftlog.internal.handles.consume;
 
 import io.raftlog.TooManySubscriptionsException;
+import io.raftlog.internal.handles.consume.call.ConsumeCall;
+import io.raftlog.internal.handles.consume.call.Timings;
 import io.raftlog.internal.support.ConsumerProblem;
 import io.raftlog.internal.support.Futures;
 import java.util.concurrent.CompletableFuture;

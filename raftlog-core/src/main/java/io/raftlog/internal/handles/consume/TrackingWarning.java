@@ -2,6 +2,10 @@ package io.raftlog.internal.handles.consume;
 
 import io.raftlog.ConsumerStatus;
 import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.handles.consume.assignment.ConsumerHeartbeat;
+import io.raftlog.internal.handles.consume.assignment.GroupMember;
+import io.raftlog.internal.handles.consume.call.ConsumeCall;
+import io.raftlog.internal.handles.consume.call.ConsumerPorts;
 import io.raftlog.internal.handles.port.LogPort;
 import io.raftlog.internal.replica.tables.Subscribed;
 import io.raftlog.internal.support.ConsumerProblem;

@@ -6,6 +6,7 @@ import io.raftlog.ConsumeOptions;
 import io.raftlog.ConsumerStatus;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
+import io.raftlog.internal.handles.consume.assignment.ConsumerHeartbeat;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
 import java.time.Duration;

@@ -10,6 +10,7 @@ import io.raftlog.RaftLogNode;
 import io.raftlog.StartAt;
 import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.handles.consume.delivery.AttemptMarker;
 import io.raftlog.internal.handles.port.LogPort;
 import io.raftlog.internal.replica.tables.Subscribed;
 import io.raftlog.memory.MemoryNetwork;

@@ -6,9 +6,9 @@ import java.util.stream.Stream;
 /** Typical bugs of consumers and seeks. The simulator must find every one of them. */
 public final class ConsumerMutants {
   private static final String TABLE = "replica/tables/PositionTable.java";
-  private static final String DELIVERY = "handles/consume/Delivery.java";
-  private static final String READS = "handles/consume/SliceReads.java";
-  private static final String WORK = "handles/consume/SliceWork.java";
+  private static final String DELIVERY = "handles/consume/delivery/Delivery.java";
+  private static final String READS = "handles/consume/delivery/SliceReads.java";
+  private static final String WORK = "handles/consume/delivery/SliceWork.java";
 
   public static final List<Mutant> ALL =
       Stream.of(
@@ -27,7 +27,7 @@ public final class ConsumerMutants {
               Mutant.of(
                   "a consumer goes on after a batch that has failed",
                   "the records of the batch are lost",
-                  "handles/consume/Retries.java",
+                  "handles/consume/delivery/Retries.java",
                   "slice.attempts.batchFailed(failed.batch());",
                   "slice.restartAt(failed.batch().lastOffset());"),
               Mutant.of(
@@ -58,13 +58,13 @@ public final class ConsumerMutants {
               Mutant.of(
                   "a commit confirms its whole offset",
                   "an idle slice reports that its database has lost commits",
-                  "handles/consume/SliceClaim.java",
+                  "handles/consume/delivery/SliceClaim.java",
                   "Math.min(confirmedOffset, offset)",
                   "confirmedOffset < 0 ? confirmedOffset : offset"),
               Mutant.of(
                   "a commit leaves out the confirmed offset",
                   "a database loses commits unnoticed",
-                  "handles/consume/SliceClaim.java",
+                  "handles/consume/delivery/SliceClaim.java",
                   "reached > storedConfirmedOffset() ? commit.confirming(reached) : commit",
                   "commit"),
               Mutant.of(
@@ -123,19 +123,19 @@ public final class ConsumerMutants {
               Mutant.of(
                   "the lease of a dead consumer never ends",
                   "its slices get no other owner",
-                  "handles/consume/Peers.java",
+                  "handles/consume/assignment/Peers.java",
                   "nowNanos - nanos < entry.member().leaseNanos()",
                   "true"),
               Mutant.of(
                   "no consumer gives a slice up",
                   "new instances get no work",
-                  "handles/consume/SliceAssignor.java",
+                  "handles/consume/assignment/SliceAssignor.java",
                   "balance(takers, receivers, byShare, shares);",
                   ""),
               Mutant.of(
                   "a renewal does not extend the owner's lease",
                   "idle consumers claim their slices again and again",
-                  "handles/consume/Assignment.java",
+                  "handles/consume/assignment/Assignment.java",
                   "leaseEndNanos = sinceNanos +",
                   "leaseEndNanos = hasLease(call.nowNanos()) && !assignment.slices().isEmpty() ? leaseEndNanos : sinceNanos +"))
           .map(Mutant::andRunsAgents)

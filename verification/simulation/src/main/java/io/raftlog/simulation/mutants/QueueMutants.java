@@ -16,7 +16,7 @@ public final class QueueMutants {
               Mutant.of(
                       "a new owner ignores an unsettled dead letter",
                       "the record is in the dead-letter log twice",
-                      "handles/consume/DeadLetters.java",
+                      "handles/consume/deadletters/DeadLetters.java",
                       "position == unfinishedMoveOffset ? position + 1 : position",
                       "position")
                   .andIsSlow())

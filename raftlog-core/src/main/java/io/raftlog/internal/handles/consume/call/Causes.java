@@ -1,0 +1,24 @@
+package io.raftlog.internal.handles.consume.call;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Lists the causes of an exception that an application's code has thrown. */
+public final class Causes {
+  /** Bounds the search through an exception's causes, which may form a cycle. */
+  private static final int MAX_CAUSES = 16;
+
+  private Causes() {}
+
+  /** Returns an exception and its causes, from the outermost to the root cause. */
+  public static Stream<Throwable> of(Throwable thrown) {
+    List<Throwable> causes = new ArrayList<>();
+    for (Throwable each = thrown;
+        each != null && causes.size() < MAX_CAUSES;
+        each = each.getCause()) {
+      causes.add(each);
+    }
+    return causes.stream();
+  }
+}

@@ -1,0 +1,52 @@
+package io.raftlog.internal.handles.consume.call;
+
+import io.raftlog.NodeId;
+import io.raftlog.RaftLog;
+import io.raftlog.ReadOptions;
+import io.raftlog.ReadResult;
+import io.raftlog.internal.handles.port.LogPort;
+import io.raftlog.internal.handles.subscription.DeliveryThreads;
+import io.raftlog.internal.replica.memory.ReadLease;
+import io.raftlog.internal.support.SliceFilter;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The services that consumers need from their node or client. Thread-safe. */
+public interface ConsumerPorts {
+  NodeId self();
+
+  /** A random number above 0. */
+  long nonce();
+
+  /**
+   * Returns the wall-clock time, which is used only for delayed delivery and for the due times of
+   * retries.
+   */
+  long wallMillis();
+
+  /** The clock, the threads for handlers, and the timer, whose tasks run one at a time. */
+  DeliveryThreads threads();
+
+  /** Runs a task that completes a future of the application. */
+  void complete(Runnable task);
+
+  /** Sends an encoded {@code ConsumerHeartbeat}, which may be lost. */
+  void send(NodeId to, ByteBuffer report);
+
+  Optional<LogPort> port(String logId);
+
+  /** Looks up a log, for use as a dead-letter log. */
+  Optional<RaftLog> log(String logId);
+
+  /** Reads a log, and returns the underlying future so that the caller can cancel the read. */
+  default CompletableFuture<ReadResult> read(
+      LogPort log,
+      long offset,
+      ReadOptions options,
+      ReadLease lease,
+      @Nullable SliceFilter filter) {
+    return log.read(offset, options, lease, filter);
+  }
+}

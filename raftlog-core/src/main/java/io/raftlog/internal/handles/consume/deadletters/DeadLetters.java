@@ -1,0 +1,314 @@
+package io.raftlog.internal.handles.consume.deadletters;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.raftlog.AppendResult;
+import io.raftlog.Consistency;
+import io.raftlog.DeadLetter;
+import io.raftlog.Header;
+import io.raftlog.LogRecord;
+import io.raftlog.Message;
+import io.raftlog.OffsetTrimmedException;
+import io.raftlog.Producer;
+import io.raftlog.RaftLog;
+import io.raftlog.StartAt;
+import io.raftlog.SubscribeOptions;
+import io.raftlog.Subscription;
+import io.raftlog.internal.format.entry.EntryLayout;
+import io.raftlog.internal.format.entry.RecordBodies;
+import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.handles.consume.call.Causes;
+import io.raftlog.internal.handles.consume.call.ConsumeCall;
+import io.raftlog.internal.support.Futures;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Moves a slice's failed records to the dead-letter log (the target), each exactly once. Calls must
+ * not overlap, but may come from any thread.
+ *
+ * <p>No append is atomic across two logs, so moving a record takes five steps:
+ *
+ * <ol>
+ *   <li>Commit the source up to the record.
+ *   <li>Claim the retention hold, which is a durable subscription on the target. The hold marks the
+ *       move as unfinished, and keeps retention from trimming the dead-letter record.
+ *   <li>Append the dead-letter record, with the source offset in a header.
+ *   <li>Commit the source past the record.
+ *   <li>Remove the hold.
+ * </ol>
+ *
+ * <p>The next owner fences the producer. If it finds a hold, and the last dead-letter record is a
+ * copy of the record at the source's committed offset, the previous owner stopped after step 3. The
+ * next owner then performs steps 4 and 5.
+ */
+public final class DeadLetters {
+  /**
+   * Matches every name that {@link #writerName} returns, and captures the source log and the
+   * consumer group.
+   */
+  private static final Pattern HOLD = Pattern.compile("(?s)dead-letters(?:-[0-9]+)?/([^/]+)/(.+)");
+
+  private static final int MAX_EXCEPTION_CHARS = 1_000;
+
+  /** The header in which a dead-letter record keeps the request id of a state machine command. */
+  private static final String SOURCE_REQUEST = "raftlog-source-request";
+
+  /** Commits an offset in the source log. */
+  public interface Source {
+    CompletableFuture<?> commit(long position);
+  }
+
+  private final ConsumeCall call;
+  private final String targetId;
+  private final String name;
+  private volatile @Nullable Subscription leftoverHold;
+  private volatile @Nullable Producer producer;
+  private volatile long unfinishedMoveOffset = -1;
+
+  public DeadLetters(ConsumeCall call, SubscriptionId slice, String targetId) {
+    this.call = call;
+    this.targetId = targetId;
+    this.name = writerName(call.logId(), call.group(), slice.sliceIndex(), slice.sliceCount());
+  }
+
+  /**
+   * Returns the name that a slice uses in the dead-letter log, both as its producer id and for its
+   * retention hold. The name is stored in that log.
+   */
+  private static String writerName(String logId, SubscriptionId group, int slice, int slices) {
+    return "dead-letters" + (slices == 1 ? "" : "-" + slice) + "/" + logId + "/" + group;
+  }
+
+  /**
+   * Whether a subscription is a retention hold on a dead-letter log. Such a subscription exists
+   * only while a record is being moved to that log.
+   */
+  public static boolean isHold(SubscriptionId id) {
+    return HOLD.matcher(id.toString()).matches();
+  }
+
+  /**
+   * Tests the source log and the consumer group that appear in the name of a dead-letter producer
+   * or retention hold. Returns false for any other name.
+   */
+  public static boolean isOf(String name, BiPredicate<String, String> source) {
+    Matcher parts = HOLD.matcher(name);
+    return parts.matches() && source.test(parts.group(1), parts.group(2));
+  }
+
+  /**
+   * Applies a function to the source log and the consumer group that appear in the name of a
+   * dead-letter producer or retention hold. Returns empty for any other name.
+   */
+  public static <T> Optional<T> sourceOf(String name, BiFunction<String, String, T> function) {
+    Matcher parts = HOLD.matcher(name);
+    return parts.matches()
+        ? Optional.of(function.apply(parts.group(1), parts.group(2)))
+        : Optional.empty();
+  }
+
+  /** Rejects a call of {@code consume} whose dead-letter log cannot be used. */
+  public static void check(ConsumeCall call) {
+    call.options()
+        .deadLetters()
+        .ifPresent(target -> check(call.logId(), call.group(), call.options().slices(), target));
+  }
+
+  private static void check(String logId, SubscriptionId group, int slices, String targetId) {
+    if (targetId.equals(logId)) {
+      throw new IllegalArgumentException(
+          "log %s cannot store its own dead letters, because they would be redelivered; choose another dead-letter log"
+              .formatted(logId));
+    }
+    int excess =
+        writerName(logId, group, slices - 1, slices).getBytes(UTF_8).length
+            - EntryLayout.MAX_PRODUCER_ID_BYTES;
+    if (excess > 0) {
+      throw new IllegalArgumentException(
+          "the group's name is %s bytes too long to be used with a dead-letter log; shorten it"
+              .formatted(excess));
+    }
+  }
+
+  /**
+   * Returns the dead-letter log. It is looked up each time, because it may have been deleted and
+   * created again.
+   */
+  private CompletableFuture<RaftLog> target() {
+    return call.ports()
+        .log(targetId)
+        .map(CompletableFuture::completedFuture)
+        .orElseGet(
+            () ->
+                CompletableFuture.failedFuture(
+                    new IllegalStateException(
+                        "the dead-letter log %s does not exist on this instance"
+                            .formatted(targetId))));
+  }
+
+  /**
+   * Fences the previous owner's writes to the dead-letter log, and finds out whether that owner
+   * left a move unfinished. The caller must claim the source slice afterwards, because only then
+   * does the slice's committed offset reflect all finished moves.
+   */
+  public CompletableFuture<Void> takeOver() {
+    return target().thenCompose(this::takeOver);
+  }
+
+  private CompletableFuture<Void> takeOver(RaftLog target) {
+    // Claim the retention hold before registering the producer. A newer owner's claim then fences
+    // ours, so we cannot remove its hold.
+    return isHeld(target)
+        .thenCompose(
+            held ->
+                held
+                    ? claimHold(target).thenAccept(hold -> leftoverHold = hold)
+                    : CompletableFuture.<Void>completedFuture(null))
+        .thenCompose(claimed -> target.producer(name))
+        .thenCompose(
+            registered -> {
+              producer = registered;
+              long last = registered.lastOffset();
+              return last < 0
+                  ? noOffset()
+                  : isHeld(target)
+                      .thenCompose(held -> held ? sourceOffsetOf(target, last) : noOffset());
+            })
+        .thenAccept(offset -> unfinishedMoveOffset = offset);
+  }
+
+  private static CompletableFuture<Long> noOffset() {
+    return CompletableFuture.completedFuture(-1L);
+  }
+
+  private CompletableFuture<Boolean> isHeld(RaftLog target) {
+    return target
+        .endOffset(Consistency.LINEARIZABLE)
+        .thenApply(
+            end -> target.subscriptions().stream().anyMatch(status -> status.name().equals(name)));
+  }
+
+  private CompletableFuture<Subscription> claimHold(RaftLog target) {
+    return target.subscription(name, StartAt.latest(), SubscribeOptions.DEFAULT);
+  }
+
+  /**
+   * Returns the offset that a dead-letter record had in the source log, or -1 if the dead-letter
+   * record was trimmed. A trimmed record must precede the retention hold, so it does not belong to
+   * the unfinished move.
+   */
+  private static CompletableFuture<Long> sourceOffsetOf(RaftLog target, long deadLetterOffset) {
+    return target
+        .read(deadLetterOffset, 1)
+        .thenApply(
+            result ->
+                DeadLetter.header(result.records().get(0), DeadLetter.OFFSET)
+                    .map(Long::valueOf)
+                    .orElse(-1L))
+        .exceptionallyCompose(
+            thrown ->
+                Futures.cause(thrown) instanceof OffsetTrimmedException
+                    ? noOffset()
+                    : CompletableFuture.failedFuture(thrown));
+  }
+
+  /**
+   * Finishes the previous owner's last move to the dead-letter log (steps 4 and 5), and returns the
+   * source's committed offset after that.
+   */
+  public CompletableFuture<Long> finishPreviousMove(long position, Source source) {
+    Subscription hold = leftoverHold;
+    long next = position == unfinishedMoveOffset ? position + 1 : position;
+    CompletableFuture<?> passed = next > position ? source.commit(next) : noOffset();
+    return (hold == null ? passed : passed.thenCompose(done -> hold.remove()))
+        .thenApply(done -> next);
+  }
+
+  public CompletableFuture<Void> move(LogRecord record, Throwable failure, Source source) {
+    return source
+        .commit(record.offset())
+        .thenCompose(committed -> target())
+        .thenCompose(this::claimHold)
+        .thenCompose(
+            hold ->
+                appendOrRelease(record, failure, hold)
+                    .thenCompose(appended -> source.commit(record.offset() + 1))
+                    .thenCompose(committed -> hold.remove())
+                    .whenComplete((removed, thrown) -> hold.close()));
+  }
+
+  /**
+   * Appends the dead-letter record. If the record is too large to be sent, removes the retention
+   * hold, which would otherwise keep the dead-letter log from being trimmed.
+   */
+  private CompletableFuture<AppendResult> appendOrRelease(
+      LogRecord record, Throwable failure, Subscription hold) {
+    try {
+      return append(record, failure);
+    } catch (IllegalArgumentException tooLarge) {
+      return hold.remove().thenCompose(removed -> CompletableFuture.failedFuture(tooLarge));
+    }
+  }
+
+  private CompletableFuture<AppendResult> append(LogRecord record, Throwable failure) {
+    Producer writer = Objects.requireNonNull(producer);
+    Message copy = Message.of(record.payloadBytes());
+    ByteBuffer key = record.key();
+    if (key != null) {
+      copy = copy.withKey(bytesOf(key));
+    }
+    for (Header header : record.headers()) {
+      // Rename the header: only a member may write a request id, and the dead-letter record is not
+      // a command.
+      boolean isRequestId = header.name().equals(RecordBodies.REQUEST_HEADER);
+      copy = copy.withHeader(isRequestId ? SOURCE_REQUEST : header.name(), bytesOf(header.value()));
+    }
+    try {
+      return writer.append(
+          withSource(copy, record, failure)
+              .withHeader(
+                  DeadLetter.ROOT_CAUSE,
+                  textOf(Causes.of(failure).reduce((outer, inner) -> inner).orElse(failure)))
+              .withHeader(DeadLetter.INSTANCE, call.ports().self().value().getBytes(UTF_8)));
+    } catch (IllegalArgumentException e) {
+      // The record is too large for the headers that describe the failure, so they go into an empty
+      // record after it. Add only the four headers of withSource, because an earlier release cannot
+      // replay the record correctly otherwise.
+      return writer.appendMessages(
+          List.of(copy, withSource(Message.of(new byte[0]), record, failure)));
+    }
+  }
+
+  private static byte[] bytesOf(ByteBuffer buffer) {
+    byte[] bytes = new byte[buffer.remaining()];
+    buffer.duplicate().get(bytes);
+    return bytes;
+  }
+
+  private Message withSource(Message message, LogRecord record, Throwable failure) {
+    return message
+        .withHeader(DeadLetter.LOG, call.logId().getBytes(UTF_8))
+        .withHeader(DeadLetter.SUBSCRIPTION, call.group().toString().getBytes(UTF_8))
+        .withHeader(DeadLetter.OFFSET, Long.toString(record.offset()).getBytes(UTF_8))
+        .withHeader(DeadLetter.EXCEPTION, textOf(failure));
+  }
+
+  private static byte[] textOf(Throwable failure) {
+    String text = failure.toString();
+    return text.substring(0, Math.min(text.length(), MAX_EXCEPTION_CHARS)).getBytes(UTF_8);
+  }
+
+  public void close() {
+    Optional.ofNullable(producer).ifPresent(Producer::close);
+    Optional.ofNullable(leftoverHold).ifPresent(Subscription::close);
+  }
+}

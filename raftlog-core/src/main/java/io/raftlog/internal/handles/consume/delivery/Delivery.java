@@ -1,0 +1,189 @@
+package io.raftlog.internal.handles.consume.delivery;
+
+import io.raftlog.LogRecord;
+import io.raftlog.RetryLaterException;
+import io.raftlog.internal.handles.consume.call.Causes;
+import io.raftlog.internal.handles.consume.call.ConsumeCall;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntConsumer;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes the records of a slice's first buffered chunk to the handler, on a handler thread. The
+ * consumer monitors the delivery, and may abandon it, for example after a timeout. A lock ensures
+ * that an abandoned delivery never advances the slice, and that an interrupt reaches only the
+ * handler call for which it was meant.
+ */
+final class Delivery {
+  /** A call of the handler that is running. */
+  record Running(SliceBatch batch, long sinceNanos) {}
+
+  /**
+   * A call of the handler that has thrown.
+   *
+   * @param wasReleasing whether the consumer had already begun to release the slice
+   */
+  record Failed(
+      SliceBatch batch,
+      Throwable cause,
+      boolean mayRetry,
+      @Nullable RetryLaterException later,
+      boolean wasReleasing) {}
+
+  final long queuedNanos;
+
+  /** The number of records to deliver. */
+  final int limit;
+
+  private final ConsumeCall call;
+  private final Slice slice;
+  private final Slice.Chunk chunk;
+
+  private final long singlyUntil;
+  private final ReentrantLock lock = new ReentrantLock();
+  private volatile @Nullable Running running;
+  private volatile @Nullable Runnable interrupt;
+  private volatile @Nullable Failed failed;
+  private volatile boolean isDone;
+  private boolean isAbandoned;
+
+  Delivery(ConsumeCall call, Slice slice, int limit) {
+    this.call = call;
+    this.slice = slice;
+    this.chunk = slice.chunks.element();
+    this.limit = limit;
+    this.singlyUntil = slice.attempts.singlyUntil();
+    this.queuedNanos = call.nowNanos();
+  }
+
+  /**
+   * Delivers the records. Stops at the first failure, and marks the slice for release when the
+   * consumer no longer owns it.
+   *
+   * @param mayHandle tests whether the consumer may start a handler call at the given time
+   * @param mustYield tests whether the remaining records must wait
+   * @param onHandled receives the number of records of each successful handler call
+   */
+  void run(LongPredicate mayHandle, LongPredicate mustYield, IntConsumer onHandled) {
+    try {
+      interrupt = call.ports().threads().interrupter();
+      List<LogRecord> records = chunk.records();
+      for (int from = 0; from < limit; ) {
+        long now = call.nowNanos();
+        if (slice.isRetired || !mayHandle.test(now) || slice.claim.isReplaced()) {
+          slice.isRetired = true;
+          return;
+        }
+        if (from > 0 && mustYield.test(now)) {
+          return;
+        }
+        long offset = records.get(from).offset();
+        int to = Math.min(limit, from + (offset < singlyUntil ? 1 : call.handling().maxRecords()));
+        List<LogRecord> part =
+            to - from == 1 ? List.of(records.get(from)) : List.copyOf(records.subList(from, to));
+        SliceBatch batch = new SliceBatch(call, part, slice);
+        long nextOffset = to < records.size() ? records.get(to).offset() : chunk.nextOffset();
+        running = new Running(batch, now);
+        if (!tryHandle(batch, mayHandle) || !tryAdvance(batch, nextOffset)) {
+          return;
+        }
+        onHandled.accept(to - from);
+        from = to;
+      }
+    } finally {
+      lock.lock();
+      try {
+        running = null;
+        isDone = true;
+      } finally {
+        lock.unlock();
+      }
+      call.ports().threads().clearInterrupt();
+    }
+  }
+
+  private boolean tryHandle(SliceBatch batch, LongPredicate mayHandle) {
+    try {
+      call.handling().handler().handle(batch);
+      return true;
+    } catch (Throwable e) {
+      RetryLaterException later = findRetryLater(e);
+      boolean isReleasing = slice.isRetired || !mayHandle.test(call.nowNanos());
+      failed = new Failed(batch, e, later != null || mayRetry(e), later, isReleasing);
+      return false;
+    }
+  }
+
+  /** Moves the slice past a successful call, unless the call was abandoned. */
+  private boolean tryAdvance(SliceBatch batch, long nextOffset) {
+    lock.lock();
+    try {
+      running = null;
+      // Clear the interrupt flag, because a leftover interrupt would make the next handler call
+      // fail.
+      call.ports().threads().clearInterrupt();
+      if (isAbandoned) {
+        return false;
+      }
+      slice.batchFrom = batch.lastOffset() + 1;
+      // Update batchFrom and the confirmed offset before the position. A concurrent commit reads
+      // the position first, and must then see values that are at least as new.
+      slice.claim.confirm(slice.batchFrom);
+      slice.position = nextOffset;
+      return true;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  static @Nullable RetryLaterException findRetryLater(Throwable thrown) {
+    return Causes.of(thrown)
+        .filter(RetryLaterException.class::isInstance)
+        .map(RetryLaterException.class::cast)
+        .findFirst()
+        .orElse(null);
+  }
+
+  private boolean mayRetry(Throwable failure) {
+    try {
+      return call.options().retryIf().test(failure);
+    } catch (Throwable e) {
+      return true; // a faulty predicate must not send the record to the dead-letter log
+    }
+  }
+
+  /** Abandons a running handler call. Returns false if the call has already finished. */
+  // The comparison is by identity, to check that the same handler call is still running.
+  @SuppressWarnings("ReferenceEquality")
+  boolean tryAbandon(Running slow, boolean interrupts) {
+    lock.lock();
+    try {
+      isAbandoned = running == slow;
+      if (isAbandoned && interrupts) {
+        Objects.requireNonNull(interrupt).run();
+      }
+      return isAbandoned;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  boolean hasThread() {
+    return interrupt != null;
+  }
+
+  @Nullable Running running() {
+    return running;
+  }
+
+  boolean isDone() {
+    return isDone;
+  }
+
+  @Nullable Failed failed() {
+    return failed;
+  }
+}

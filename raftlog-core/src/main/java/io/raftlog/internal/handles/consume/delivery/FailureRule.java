@@ -1,0 +1,76 @@
+package io.raftlog.internal.handles.consume.delivery;
+
+import io.raftlog.RetryLaterException;
+import io.raftlog.UnfitInstanceException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides what happens after a failed handler call. {@code FailureRuleTest} lists all cases, and
+ * {@link Retries} carries out the decision. Integrations such as raftlog-jdbc select a case through
+ * the exception that they throw.
+ */
+final class FailureRule {
+  /** How a handler call has failed. */
+  enum Failure {
+    /** The handler threw an exception that none of the other constants covers. */
+    EXCEPTION,
+    /** The handler exceeded its timeout. */
+    TIMEOUT,
+    /** The handler threw {@link RetryLaterException}. */
+    ENVIRONMENT,
+    /** The handler threw {@link UnfitInstanceException}. */
+    INSTANCE;
+
+    static Failure thrown(@Nullable RetryLaterException later) {
+      if (later == null) {
+        return EXCEPTION;
+      }
+      return later instanceof UnfitInstanceException ? INSTANCE : ENVIRONMENT;
+    }
+  }
+
+  /** What happens to the records of the call. */
+  enum Next {
+    /** The records are redelivered one at a time. No attempt is used. */
+    DELIVER_SINGLY,
+    /**
+     * The failure counts as an attempt. A backoff follows, or the dead-letter log after the last
+     * attempt.
+     */
+    USE_ATTEMPT,
+    /** The slice waits as long as the handler has requested. No attempt is used. */
+    WAIT,
+    /** The next owner gets the records. No attempt is used. */
+    HAND_OVER
+  }
+
+  /**
+   * The decision about a failed handler call.
+   *
+   * @param isUnfit whether the failure makes this instance unfit, so that its slices move to other
+   *     instances
+   */
+  record Outcome(Next next, boolean isUnfit) {}
+
+  private FailureRule() {}
+
+  /**
+   * Decides what follows a failed call.
+   *
+   * @param records the number of records in the call
+   * @param usedAttempts the attempts that the first record had used before the call
+   * @param isReleasing whether a rebalance, pause or close has begun, which may have caused an
+   *     exception
+   */
+  static Outcome decide(Failure failure, int records, int usedAttempts, boolean isReleasing) {
+    Next blamed = records > 1 ? Next.DELIVER_SINGLY : Next.USE_ATTEMPT;
+    return switch (failure) {
+      case EXCEPTION -> new Outcome(isReleasing ? Next.HAND_OVER : blamed, false);
+      // A timeout makes the instance unfit only on the first attempt of a single record. If the
+      // record has failed before, the record is the more likely cause.
+      case TIMEOUT -> new Outcome(blamed, records == 1 && usedAttempts == 0);
+      case ENVIRONMENT -> new Outcome(Next.WAIT, false);
+      case INSTANCE -> new Outcome(Next.WAIT, true);
+    };
+  }
+}

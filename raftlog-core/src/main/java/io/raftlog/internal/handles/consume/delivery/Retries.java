@@ -1,0 +1,281 @@
+package io.raftlog.internal.handles.consume.delivery;
+
+import io.raftlog.CorruptedLogException;
+import io.raftlog.Failure;
+import io.raftlog.LogRecord;
+import io.raftlog.NodeId;
+import io.raftlog.OffsetTrimmedException;
+import io.raftlog.OnTrimmed;
+import io.raftlog.RetryLaterException;
+import io.raftlog.internal.handles.consume.call.ConsumeCall;
+import io.raftlog.internal.handles.consume.call.Timings;
+import io.raftlog.internal.support.ConsumerProblem;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Handles a slice's failure by retrying, waiting or sending the record to the dead-letter log. For
+ * handler failures, {@link FailureRule} makes that choice. Used only by the serial tasks of its
+ * {@code GroupConsumer}; any thread may read the counts.
+ */
+public final class Retries {
+  private static final Logger LOG = LoggerFactory.getLogger(Retries.class);
+
+  /**
+   * The number of consecutive temporary read failures that are retried before the consumer's status
+   * reports a problem.
+   */
+  private static final int QUIET_READ_FAILURES = 10;
+
+  public final AtomicLong failures = new AtomicLong();
+  public final AtomicLong deadLetters = new AtomicLong();
+
+  private final ConsumeCall call;
+  private final SliceSteps steps;
+  private final Fitness fitness;
+
+  Retries(ConsumeCall call, SliceSteps steps, Fitness fitness) {
+    this.call = call;
+    this.steps = steps;
+    this.fitness = fitness;
+  }
+
+  /**
+   * Restores the attempt count and any unfinished backoff that the slice's previous owner has
+   * stored in the log.
+   */
+  void inherit(Slice slice, AttemptMarker marker) {
+    long offset = slice.position;
+    slice.attempts.inherit(marker, offset);
+    if (slice.attempts.hasCrashed(offset)) {
+      LOG.warn(
+          "{} offset={} the previous owner ended during attempt {} of this record",
+          call.label(),
+          offset,
+          marker.attempts());
+      if (call.options().deadLetters().isEmpty() && slice.attempts.areExhausted(offset)) {
+        // Wait before the next attempt, so that an operator has time to skip the record.
+        steps.waitFor(slice, call.options().maxBackoff().toNanos());
+      }
+    } else if (slice.attempts.isSuspect(offset)) {
+      LOG.info(
+          "{} offset={} an earlier owner ended before it committed; the next records are delivered one at a time, in case one of them caused that",
+          call.label(),
+          offset);
+    } else if (marker.isWait()) {
+      continueWait(slice, marker);
+    } else if (marker.attempts() > 0) {
+      // The previous owner stored no due time, as happens with earlier releases.
+      waitOnAnyOwner(slice, AttemptMarker.Kind.BACKOFF, call.backoffNanos(marker.attempts()), 0);
+    }
+  }
+
+  /**
+   * Resumes the previous owner's wait. A backoff is capped at this instance's maximum, so that a
+   * shorter setting applies immediately.
+   */
+  private void continueWait(Slice slice, AttemptMarker marker) {
+    long nanos = TimeUnit.MILLISECONDS.toNanos(marker.dueMillis() - call.ports().wallMillis());
+    if (marker.kind() == AttemptMarker.Kind.BACKOFF) {
+      nanos = Math.min(nanos, call.options().maxBackoff().toNanos());
+    }
+    slice.attempts.waits(
+        slice.position, marker.kind(), call.ports().wallMillis() + nanos / 1_000_000);
+    if (nanos > 0) {
+      steps.waitFor(slice, nanos);
+    }
+  }
+
+  /**
+   * Makes a slice wait for {@code nanos}, and records the due time so that a new owner would
+   * continue the wait. This owner waits for at least {@code minNanos}.
+   */
+  private void waitOnAnyOwner(Slice slice, AttemptMarker.Kind kind, long nanos, long minNanos) {
+    // Add 2 ms so that the wait never ends early, because both this duration and the wall clock are
+    // rounded down to milliseconds.
+    long millis = TimeUnit.NANOSECONDS.toMillis(nanos) + 2;
+    slice.attempts.waits(slice.position, kind, call.ports().wallMillis() + millis);
+    steps.waitFor(slice, Math.max(nanos, minNanos));
+  }
+
+  void onHandlerFailure(Slice slice, Delivery.Failed failed) {
+    applyFailureRule(
+        slice,
+        FailureRule.Failure.thrown(failed.later()),
+        failed,
+        failed.later() == null
+            ? failed.cause().getClass().getName()
+            : String.valueOf(failed.later().getMessage()));
+  }
+
+  void timedOut(Slice slice, SliceBatch batch) {
+    String text =
+        "the handler exceeded its timeout of %s ms"
+            .formatted(call.options().handlerTimeout().orElseThrow().toMillis());
+    applyFailureRule(
+        slice,
+        FailureRule.Failure.TIMEOUT,
+        new Delivery.Failed(batch, new TimeoutException(text), true, null, slice.isRetired),
+        text);
+  }
+
+  private void applyFailureRule(
+      Slice slice, FailureRule.Failure failure, Delivery.Failed failed, String text) {
+    slice.attempts.survived(slice.position);
+    FailureRule.Outcome outcome =
+        FailureRule.decide(
+            failure,
+            failed.batch().size(),
+            slice.attempts.failedAttempts(slice.position),
+            failed.wasReleasing());
+    if (outcome.isUnfit()) {
+      fitness.stalled(text, failure == FailureRule.Failure.INSTANCE);
+    }
+    // If the failure is blamed on this instance, wait long enough for the leader to assign the
+    // slice to another instance.
+    long minNanos = outcome.isUnfit() ? Timings.WRITE_NANOS : 0;
+    switch (outcome.next()) {
+      case DELIVER_SINGLY -> deliverSingly(slice, failed);
+      case USE_ATTEMPT -> useAttempt(slice, failed, text, minNanos);
+      case WAIT ->
+          waitAsRequested(slice, Objects.requireNonNull(failed.later()), outcome.isUnfit());
+      case HAND_OVER -> {}
+    }
+  }
+
+  private void deliverSingly(Slice slice, Delivery.Failed failed) {
+    failures.incrementAndGet();
+    slice.attempts.batchFailed(failed.batch());
+    LOG.warn(
+        "{} offset={} a batch has failed; its records are redelivered one at a time",
+        call.label(),
+        slice.position,
+        failed.cause());
+  }
+
+  private void useAttempt(Slice slice, Delivery.Failed failed, String text, long minWaitNanos) {
+    failures.incrementAndGet();
+    long offset = slice.position;
+    boolean hasDeadLetters = call.options().deadLetters().isPresent();
+    slice.attempts.failed(offset, failed.cause(), text, failed.mayRetry() || !hasDeadLetters);
+    if (!hasDeadLetters || !slice.attempts.areExhausted(offset)) {
+      int used = slice.attempts.failedAttempts(offset);
+      LOG.warn(
+          "{} offset={} attempt {} has failed; the record is retried after a backoff",
+          call.label(),
+          offset,
+          used,
+          failed.cause());
+      waitOnAnyOwner(slice, AttemptMarker.Kind.BACKOFF, call.backoffNanos(used), minWaitNanos);
+    }
+  }
+
+  private void waitAsRequested(Slice slice, RetryLaterException later, boolean isUnfit) {
+    long requested = TimeUnit.NANOSECONDS.convert(later.delay());
+    long nanos = Math.max(Timings.TICK_NANOS, Math.min(requested, Timings.MAX_RETRY_LATER_NANOS));
+    long offset = slice.position;
+    if (isUnfit) {
+      slice.attempts.postponed(offset, ConsumerProblem.reported(later));
+      // Do not store this wait in the log. The problem is specific to this instance, so a new owner
+      // need not wait.
+      steps.waitFor(slice, nanos);
+    } else {
+      slice.attempts.postponed(
+          offset, ConsumerProblem.retryLater(offset, String.valueOf(later.getMessage())));
+      waitOnAnyOwner(slice, AttemptMarker.Kind.POSTPONED, nanos, 0);
+    }
+  }
+
+  /**
+   * Starts to send a record to the dead-letter log if the consumer has such a log and the record
+   * has no attempts left. Returns true in that case, even if the write must wait, because the
+   * handler must not get the record again.
+   */
+  boolean tryDeadLetter(Slice slice, LogRecord record) {
+    String target = call.options().deadLetters().orElse(null);
+    long offset = record.offset();
+    if (target == null || !slice.attempts.areExhausted(offset)) {
+      return false;
+    }
+    List<NodeId> full =
+        call.ports().port(target).map(log -> log.status().fullDisks()).orElse(List.of());
+    if (!full.isEmpty()) {
+      slice.attempts.postponed(
+          offset,
+          ConsumerProblem.at(
+              offset,
+              "cannot write the dead letter to log %s, because the disks of %s are full; free disk space, or skip the record"
+                  .formatted(target, full)));
+      steps.waitFor(slice, Timings.WRITE_NANOS);
+      return true;
+    }
+    Throwable cause = slice.attempts.cause(offset);
+    slice.state =
+        steps.write(
+            Slice.Write.DEAD_LETTER,
+            slice.claim.sendToDeadLetters(record, cause),
+            done -> {
+              deadLetters.incrementAndGet();
+              LOG.error(
+                  "{} offset={} sent the record to the dead-letter log {}",
+                  call.label(),
+                  offset,
+                  target,
+                  cause);
+              slice.advancePast(offset);
+              slice.claim.onCommitted(offset + 1);
+            },
+            failure -> deadLetterFailed(slice, target, failure));
+    return true;
+  }
+
+  /**
+   * Handles a failed write to the dead-letter log. The write may have succeeded nevertheless, so
+   * after a backoff the slice is claimed again, which reveals whether the record reached that log.
+   * The record gets no new attempts.
+   */
+  private void deadLetterFailed(Slice slice, String target, Throwable failure) {
+    long offset = slice.position;
+    long nanos =
+        Timings.DEAD_LETTER_BACKOFF.delayNanos(slice.attempts.consecutiveFailures(offset) - 1L);
+    slice.attempts.postponed(
+        offset,
+        ConsumerProblem.at(
+            offset,
+            "cannot write the dead letter to log %s; fix the cause, or skip the record: %s"
+                .formatted(target, failure)));
+    slice.restartAt(offset);
+    steps.waitFor(slice, nanos, () -> steps.claim(slice, marker -> {}));
+  }
+
+  /** Handles a failed read at the slice's position. */
+  void readFailed(Slice slice, Throwable cause) {
+    long offset = slice.position;
+    OnTrimmed onTrimmed = call.options().onTrimmed();
+    if (cause instanceof OffsetTrimmedException trimmed && onTrimmed != OnTrimmed.FAIL) {
+      long next = onTrimmed == OnTrimmed.EARLIEST ? trimmed.startOffset() : call.log().endOffset();
+      LOG.warn("{} skips trimmed records: from={} to={}", call.label(), offset, next);
+      slice.moveTo(next);
+      slice.isCommitDue = true;
+      return;
+    }
+    int setbacks = slice.attempts.consecutiveFailures(offset);
+    boolean isTemporary = Failure.of(cause).retry() == Failure.Retry.LATER;
+    ConsumerProblem problem = slice.attempts.problem(offset);
+    if (cause instanceof OffsetTrimmedException || cause instanceof CorruptedLogException) {
+      problem = ConsumerProblem.at(offset, cause.toString());
+    } else if (offset < call.log().endOffset()
+        && (!isTemporary || setbacks >= QUIET_READ_FAILURES)) {
+      problem = ConsumerProblem.of("cannot read offset %s: %s".formatted(offset, cause));
+    }
+    slice.attempts.postponed(offset, problem);
+    slice.restartAt(offset);
+    steps.waitFor(
+        slice, isTemporary ? Timings.RETRY_PAUSE_NANOS : call.backoffNanos(setbacks + 1L));
+  }
+}

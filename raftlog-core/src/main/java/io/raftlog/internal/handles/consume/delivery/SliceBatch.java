@@ -1,0 +1,76 @@
+package io.raftlog.internal.handles.consume.delivery;
+
+import io.raftlog.Batch;
+import io.raftlog.LogRecord;
+import io.raftlog.internal.handles.consume.call.ConsumeCall;
+import io.raftlog.internal.support.ConsumerProblem;
+import java.util.AbstractList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.RandomAccess;
+
+/** Implements {@link Batch}. Immutable. */
+final class SliceBatch extends AbstractList<LogRecord> implements Batch, RandomAccess {
+  private final ConsumeCall call;
+  private final List<LogRecord> records;
+  private final Slice slice;
+  private final long from;
+  private final long confirmed;
+
+  SliceBatch(ConsumeCall call, List<LogRecord> records, Slice slice) {
+    this.call = call;
+    this.records = records;
+    this.slice = slice;
+    this.from = slice.batchFrom;
+    this.confirmed = slice.claim.confirmedOffset();
+  }
+
+  @Override
+  public LogRecord get(int index) {
+    return records.get(index);
+  }
+
+  @Override
+  public int size() {
+    return records.size();
+  }
+
+  @Override
+  public int slice() {
+    return slice.index;
+  }
+
+  @Override
+  public int slices() {
+    return slice.count;
+  }
+
+  @Override
+  public long from() {
+    return from;
+  }
+
+  @Override
+  public OptionalLong confirmed() {
+    return confirmed < 0 ? OptionalLong.empty() : OptionalLong.of(confirmed);
+  }
+
+  @Override
+  public Map<Integer, List<Long>> confirmedInGroup() {
+    return ConfirmedOffsets.read(call, slice.count);
+  }
+
+  @Override
+  public void warn(String text) {
+    slice.warning.set(ConsumerProblem.warning(text));
+  }
+
+  long firstOffset() {
+    return get(0).offset();
+  }
+
+  long lastOffset() {
+    return get(size() - 1).offset();
+  }
+}

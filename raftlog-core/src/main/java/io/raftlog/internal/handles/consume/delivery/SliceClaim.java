@@ -1,0 +1,286 @@
+package io.raftlog.internal.handles.consume.delivery;
+
+import io.raftlog.Batch;
+import io.raftlog.LogRecord;
+import io.raftlog.SubscriptionFencedException;
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.handles.consume.call.ConsumeCall;
+import io.raftlog.internal.handles.consume.deadletters.DeadLetters;
+import io.raftlog.internal.replica.log.ControlOutcome;
+import io.raftlog.internal.replica.tables.GroupMarks;
+import io.raftlog.internal.replica.tables.Subscribed;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A consumer's ownership of one {@link Slice}, which is like a partition of a consumer group. The
+ * consumer becomes the owner by appending a <i>claim</i> to the log, which fences the previous
+ * owner. Only the owner may store the following values:
+ *
+ * <ul>
+ *   <li>The <i>committed offset</i>, at which the next owner resumes.
+ *   <li>The <i>attempt marker</i>: the number of delivery attempts and the backoff of the record at
+ *       the committed offset.
+ *   <li>The <i>confirmed offset</i>: the end of the last batch that the consumer's external store,
+ *       such as a database, has committed. The log keeps this offset to detect a store that has
+ *       lost commits.
+ * </ul>
+ *
+ * <p>Used only by the tasks of its {@code GroupConsumer}, which run one at a time, unless a method
+ * says otherwise. The callbacks of a claim in flight may set the volatile fields on other threads.
+ */
+public final class SliceClaim {
+  /** The offset at which a slice resumes, and the attempt marker of the record at that offset. */
+  record Start(long offset, AttemptMarker marker) {}
+
+  final SubscriptionId id;
+
+  /**
+   * The offset commit in flight, or null. It is tracked separately from the slice's state, because
+   * the slice may deliver records or wait during a commit.
+   */
+  Slice.@Nullable Writing commitInFlight;
+
+  private final ConsumeCall call;
+  private volatile long generation;
+  private volatile Start storedMarker = new Start(-1, AttemptMarker.NONE);
+  private volatile boolean isClosed;
+  private long committedOffset = -1;
+
+  /**
+   * How far the external store has committed this slice; see {@link Batch#confirmed}. The log's
+   * copy may lag, because it is updated with the next offset commit.
+   */
+  private volatile long confirmedOffset = ControlRun.UNTRACKED;
+
+  private @Nullable DeadLetters deadLetters;
+
+  /**
+   * For each slice count that the group used before, the offset that each old slice had reached.
+   * Used to skip records that an old slice has already handled.
+   */
+  private final Map<Integer, long[]> offsetsByOldSliceCount = new TreeMap<>();
+
+  SliceClaim(ConsumeCall call, SubscriptionId id) {
+    this.call = call;
+    this.id = id;
+  }
+
+  /**
+   * Claims the slice, which fences the previous owner. If the previous owner was interrupted while
+   * sending a record to the dead-letter log, also finishes that operation. The previous owner may
+   * be this same consumer.
+   */
+  CompletableFuture<Start> acquire() {
+    Optional.ofNullable(deadLetters).ifPresent(DeadLetters::close);
+    DeadLetters writer =
+        call.options().deadLetters().map(target -> new DeadLetters(call, id, target)).orElse(null);
+    deadLetters = writer;
+    if (writer == null) {
+      return claim();
+    }
+    return writer
+        .takeOver()
+        .thenCompose(done -> claim())
+        .thenCompose(
+            start ->
+                writer
+                    .finishPreviousMove(start.offset, this::commit)
+                    .thenApply(
+                        offset ->
+                            offset == start.offset ? start : new Start(offset, AttemptMarker.NONE)))
+        .whenComplete(
+            (start, thrown) -> {
+              if (isClosed) {
+                writer.close();
+              }
+            });
+  }
+
+  private CompletableFuture<Start> claim() {
+    Subscribed known = call.log().positions().get(id);
+    if (known == null || (generation != 0 && known.generation() != generation)) {
+      return CompletableFuture.failedFuture(fenced());
+    }
+    long now = call.ports().wallMillis();
+    AttemptMarker marker =
+        AttemptMarker.decode(known.nonce(), known.position(), now)
+            .afterClaim(known.position() < call.log().endOffset(), now);
+    return claim(known.generation(), known.position(), marker)
+        .thenApply(offset -> new Start(offset, AttemptMarker.decode(known.nonce(), offset, now)));
+  }
+
+  private CompletableFuture<Long> claim(long replaces, long offset, AttemptMarker marker) {
+    long encoded = marker.encode(offset, call.ports().nonce(), call.ports().wallMillis());
+    return append(new ControlRun.Claim(id, replaces, encoded, 0))
+        .thenApply(
+            outcome -> {
+              generation = outcome.currentEpoch();
+              storedMarker = new Start(offset, marker);
+              return outcome.next();
+            });
+  }
+
+  /** Loads the slice's stored progress. Must be called when {@link #acquire} has succeeded. */
+  void onAcquired(long offset) {
+    committedOffset = offset;
+    confirmedOffset = Math.max(confirmedOffset, storedConfirmedOffset());
+    for (GroupMarks.Progress old : call.log().positions().marks().progressOf(call.group())) {
+      if (old.offset() > offset) {
+        offsetsByOldSliceCount
+                .computeIfAbsent(old.count(), count -> new long[old.count()])[old.index()] =
+            old.offset();
+      }
+    }
+  }
+
+  /** Whether the record at the committed offset has been trimmed. */
+  public boolean isTrimmed() {
+    long offset = call.log().positions().positionOf(id);
+    return offset >= 0 && offset < call.log().startOffset();
+  }
+
+  public boolean isHeld() {
+    return committedOffset >= 0;
+  }
+
+  boolean hasNoOldSlices() {
+    return offsetsByOldSliceCount.isEmpty();
+  }
+
+  /** Whether a record was handled before the slice count changed. */
+  boolean wasHandledByOldSlice(LogRecord record) {
+    for (long[] offsets : offsetsByOldSliceCount.values()) {
+      if (record.offset() < offsets[Batch.sliceOf(record, offsets.length)]) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Whether the local view of the log shows that this claim has been fenced: the slice was claimed
+   * again, or its subscription was moved by a seek or removed. Any thread may call this.
+   */
+  boolean isReplaced() {
+    Subscribed known = call.log().positions().get(id);
+    return known == null || known.generation() != generation;
+  }
+
+  CompletableFuture<ControlOutcome> commit(long offset) {
+    return append(commitOf(offset));
+  }
+
+  /**
+   * Commits an offset, allowing a delay of a few milliseconds to batch the commit with other
+   * writes.
+   */
+  CompletableFuture<ControlOutcome> commitSoon(long offset) {
+    return append(commitOf(offset).deferrable());
+  }
+
+  /**
+   * Builds the commit for an offset. Omits the confirmed offset (how far the consumer's database
+   * has committed) if the log already has it, so that the commit can use the compact encoding.
+   */
+  private ControlRun.Position commitOf(long offset) {
+    var commit = new ControlRun.Position(id, generation, offset);
+    long reached = Math.min(confirmedOffset, offset);
+    return reached > storedConfirmedOffset() ? commit.confirming(reached) : commit;
+  }
+
+  private long storedConfirmedOffset() {
+    Subscribed known = call.log().positions().get(id);
+    return known == null ? ControlRun.UNTRACKED : known.confirmed();
+  }
+
+  /**
+   * Whether the log records how far the consumer's external store, such as a database, has
+   * committed this slice. Any thread may call this.
+   */
+  boolean isTracked() {
+    Subscribed known = call.log().positions().get(id);
+    return known != null && known.isTracked();
+  }
+
+  long confirmedOffset() {
+    return confirmedOffset;
+  }
+
+  /**
+   * Advances the confirmed offset, if the external store is tracked, after the handler has returned
+   * for all records before {@code offset}. Called on the handler's thread.
+   */
+  void confirm(long offset) {
+    if (call.options().store().isPresent() && isTracked()) {
+      confirmedOffset = offset;
+    }
+  }
+
+  void onCommitted(long offset) {
+    committedOffset = Math.max(committedOffset, offset);
+  }
+
+  boolean hasCommitted(long offset) {
+    return offset <= committedOffset;
+  }
+
+  boolean hasStoredMarker(long offset, AttemptMarker marker) {
+    Start last = storedMarker;
+    return marker.equals(last.offset == offset ? last.marker : AttemptMarker.NONE);
+  }
+
+  /** Commits an offset, and stores the attempt marker of the record at that offset. */
+  CompletableFuture<?> storeMarker(long offset, AttemptMarker marker) {
+    // Wait for the offset commit in flight. Storing an attempt marker claims the slice again, and
+    // the new claim would fence that commit.
+    CompletableFuture<?> before =
+        commitInFlight == null ? CompletableFuture.completedFuture(null) : commitInFlight.then();
+    CompletableFuture<?> reached =
+        hasCommitted(offset) ? before : CompletableFuture.allOf(before, commit(offset));
+    return hasStoredMarker(offset, marker)
+        ? reached
+        : reached.thenCompose(done -> claim(generation, offset, marker));
+  }
+
+  CompletableFuture<Void> sendToDeadLetters(LogRecord record, Throwable cause) {
+    return Objects.requireNonNull(deadLetters).move(record, cause, this::commit);
+  }
+
+  private CompletableFuture<ControlOutcome> append(ControlRun run) {
+    if (isClosed) {
+      return CompletableFuture.failedFuture(fenced());
+    }
+    return call.log()
+        .append(run)
+        .thenApply(
+            outcome -> {
+              if (!outcome.isDone()) {
+                throw fenced();
+              }
+              return outcome;
+            });
+  }
+
+  private SubscriptionFencedException fenced() {
+    return new SubscriptionFencedException(call.group().toString());
+  }
+
+  boolean isClosed() {
+    return isClosed;
+  }
+
+  /**
+   * Prevents further writes for this slice. Writes in flight may still succeed; the slice's next
+   * owner sees their results when it claims the slice.
+   */
+  void close() {
+    isClosed = true;
+    Optional.ofNullable(deadLetters).ifPresent(DeadLetters::close);
+  }
+}

@@ -1,0 +1,328 @@
+package io.raftlog.internal.handles.consume.delivery;
+
+import io.raftlog.Batch;
+import io.raftlog.ConsumeOptions;
+import io.raftlog.DeadLetter;
+import io.raftlog.LogRecord;
+import io.raftlog.ReadOptions;
+import io.raftlog.ReadResult;
+import io.raftlog.internal.handles.consume.call.ConsumeCall;
+import io.raftlog.internal.handles.consume.call.Timings;
+import io.raftlog.internal.replica.memory.ReadLease;
+import io.raftlog.internal.support.Futures;
+import io.raftlog.internal.support.RateLimit;
+import io.raftlog.internal.support.ReadSize;
+import io.raftlog.internal.support.SliceFilter;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the log for the slices of one consumer. Each read names the slices that it is for, so a
+ * client receives only its own records. Used only by the serial tasks of its {@code GroupConsumer}.
+ *
+ * <p>A slow or blocked slice falls behind and then uses a separate read, so it delays no other
+ * slice. Since every read scans the log, slices share a read again as soon as they are close to
+ * each other.
+ */
+public final class SliceReads {
+  private static final int READ_RECORDS = ConsumeOptions.MAX_BATCH;
+  private static final ReadOptions READ =
+      ReadOptions.DEFAULT.withMaxRecords(READ_RECORDS).withWaitFor(Timings.READ_WAIT);
+
+  /**
+   * The maximum distance, in offsets, between slices that share a read. A slice that is further
+   * than this from the log's end counts as having a backlog.
+   */
+  private static final int NEAR_OFFSETS = 8_192;
+
+  /** A slice with fewer buffered chunks (results of earlier reads) than this triggers a read. */
+  private static final int FEW_CHUNKS = 2;
+
+  /** A slice with this many buffered chunks accepts no more. */
+  private static final int MAX_CHUNKS = 4;
+
+  /**
+   * The limit on reading ahead, in bytes. A consumer that has buffered this much reads more only
+   * when a handler thread is idle.
+   */
+  private static final long READ_AHEAD_BYTES = 8 << 20;
+
+  /**
+   * One read. Its records count against the node's memory budget until the last slice is done with
+   * them.
+   */
+  private final class Read {
+    final ReadLease lease =
+        new ReadLease(
+            heldBytes < READ_AHEAD_BYTES / 4 ? kind : ReadLease.Kind.SLOW,
+            full -> waitsForMemory = true);
+    final long from;
+    final CompletableFuture<ReadResult> result;
+    final boolean beganAtEnd;
+
+    /** The offset from which this read fetches each slice's records. */
+    final Map<Slice, Long> cursors = new LinkedHashMap<>();
+
+    int records;
+    int users = 1;
+    long arrivedNanos;
+    long bytes;
+    volatile boolean waitsForMemory;
+
+    /** When the log was first seen to have records for this read. */
+    OptionalLong dueNanos = OptionalLong.empty();
+
+    /**
+     * Starts a read for slices that are sorted by their cursors, the next offsets that they need.
+     */
+    Read(List<Slice> readers) {
+      this.from = readers.get(0).cursor;
+      this.beganAtEnd = from >= call.log().endOffset();
+      readers.forEach(slice -> cursors.put(slice, slice.cursor));
+      // Let a client's read grow only if one of its slices is making steady progress. A slice that
+      // retries or delays a record may have to discard the records that it has read.
+      boolean mayGrow =
+          call.log().isRemote() && readers.stream().anyMatch(slice -> slice.isStreaming);
+      ReadOptions options = mayGrow ? READ.withMaxRecords(size.records()) : READ;
+      this.result = call.ports().read(call.log(), from, options, lease, filterOf(readers));
+    }
+
+    boolean serves(Slice slice) {
+      Long asked = cursors.get(slice);
+      return asked != null && asked == slice.cursor && slice.acceptsRecords();
+    }
+
+    void cancel() {
+      inFlight.remove(this);
+      result.cancel(false);
+      lease.release();
+    }
+
+    void release() {
+      if (--users == 0) {
+        heldBytes -= bytes;
+        lease.release();
+        if (records > 0) {
+          long nanos = call.nowNanos() - arrivedNanos;
+          kind = nanos < Timings.SLOW_HANDLER_NANOS ? ReadLease.Kind.PROMPT : ReadLease.Kind.SLOW;
+          size.handled(records, nanos);
+        }
+      }
+    }
+  }
+
+  private final ConsumeCall call;
+  private final Collection<Slice> slices;
+  private final Runnable wakeUp;
+  private final List<Read> inFlight = new ArrayList<>();
+  private final ReadSize size = new ReadSize(READ_RECORDS);
+  private final RateLimit parallelScans = new RateLimit(Timings.PARALLEL_SCAN_NANOS);
+  private ReadLease.Kind kind = ReadLease.Kind.SLOW;
+  private long heldBytes;
+
+  /** The memory reservation of the last successful read, used to check the node's memory budget. */
+  private @Nullable ReadLease lastLease;
+
+  public SliceReads(ConsumeCall call, Collection<Slice> slices, Runnable wakeUp) {
+    this.call = call;
+    this.slices = slices;
+    this.wakeUp = wakeUp;
+  }
+
+  /** Hands the records of the finished reads to the slices. */
+  public void collect() {
+    for (Read read : List.copyOf(inFlight)) {
+      if (read.result.isDone()) {
+        ended(read);
+      }
+    }
+  }
+
+  /**
+   * Returns why a read is overdue although the log has its records, or null. Must be called on each
+   * tick.
+   */
+  @Nullable String stall(long nowNanos) {
+    for (Read read : inFlight) {
+      if (read.from < call.log().endOffset() && !read.result.isDone()) {
+        long dueNanos = read.dueNanos.orElse(nowNanos);
+        read.dueNanos = OptionalLong.of(dueNanos);
+        if (nowNanos - dueNanos >= Timings.SLOW_NANOS
+            && (read.waitsForMemory
+                || nowNanos - dueNanos >= Timings.DOWNLOAD_NANOS
+                || !call.log().isDownloading())
+            && slices.stream()
+                .anyMatch(
+                    slice -> slice.isIdle() && slice.chunks.isEmpty() && read.serves(slice))) {
+          return read.waitsForMemory
+              ? "a read has waited 10 s for memory that slow handlers hold; lower their withThreads, or increase the heap"
+              : "a read has not completed for 10 s; check this instance's network, disk and callback executor";
+        }
+      }
+    }
+    return null;
+  }
+
+  /** Begins the reads that are needed, and cancels the others. */
+  public void fetch(int freeThreads) {
+    slices.forEach(this::maybeDropWaitingRecords);
+    for (Read read : List.copyOf(inFlight)) {
+      if (slices.stream().noneMatch(read::serves)) {
+        read.cancel();
+      }
+    }
+    if (heldBytes >= READ_AHEAD_BYTES && freeThreads <= 0) {
+      return;
+    }
+    boolean mayScanInParallel = false;
+    for (Slice slice : unserved()) {
+      if (!hasSpace(slice, FEW_CHUNKS) || isServed(slice)) {
+        continue;
+      }
+      if (hasBacklog(slice.cursor) && inFlight.stream().anyMatch(read -> hasBacklog(read.from))) {
+        mayScanInParallel = mayScanInParallel || parallelScans.isDue(call.nowNanos());
+        if (!mayScanInParallel) {
+          continue;
+        }
+      }
+      readNear(slice.cursor);
+    }
+  }
+
+  /**
+   * Drops a waiting slice's buffered records when memory is tight, so that they do not block
+   * readers that could make progress. Trimmed records are dropped too, so that the next read
+   * reports the gap.
+   */
+  private void maybeDropWaitingRecords(Slice slice) {
+    if (slice.state instanceof Slice.Waiting
+        && !slice.chunks.isEmpty()
+        && ((lastLease != null && lastLease.isBudgetTight())
+            || slice.position < call.log().startOffset())) {
+      slice.restartAt(slice.position);
+    }
+  }
+
+  /** Returns the slices that can take records and have no read, sorted by their cursors. */
+  private List<Slice> unserved() {
+    List<Slice> found = new ArrayList<>();
+    for (Slice slice : slices) {
+      if (slice.acceptsRecords() && hasSpace(slice, MAX_CHUNKS) && !isServed(slice)) {
+        found.add(slice);
+      }
+    }
+    found.sort(Comparator.comparingLong(slice -> slice.cursor));
+    return found;
+  }
+
+  private boolean isServed(Slice slice) {
+    for (Read read : inFlight) {
+      if (read.serves(slice)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean hasBacklog(long offset) {
+    return call.log().endOffset() - offset > NEAR_OFFSETS;
+  }
+
+  private boolean hasSpace(Slice slice, int chunks) {
+    return slice.chunks.size() < (heldBytes < READ_AHEAD_BYTES ? chunks : 1);
+  }
+
+  private void readNear(long offset) {
+    long first = offset;
+    if (offset >= call.log().endOffset()) {
+      // Cancel the other reads that wait at the end of the log. One read can wait for all slices
+      // that have caught up.
+      for (Read read : List.copyOf(inFlight)) {
+        if (read.beganAtEnd && !read.result.isDone() && !read.waitsForMemory) {
+          first = Math.min(first, read.from);
+          read.cancel();
+        }
+      }
+    }
+    long from = first;
+    List<Slice> readers = unserved();
+    readers.removeIf(slice -> slice.cursor < from || slice.cursor - offset >= NEAR_OFFSETS);
+    if (readers.isEmpty()) {
+      // A handler thread has just marked the slice for release, so there is nothing to read.
+      return;
+    }
+    Read read = new Read(readers);
+    inFlight.add(read);
+    var unused = read.result.whenComplete((result, thrown) -> wakeUp.run());
+  }
+
+  /** Returns the filter for these slices' records, or null if they need every record. */
+  private static @Nullable SliceFilter filterOf(List<Slice> readers) {
+    Slice first = readers.get(0);
+    if (readers.size() == first.count && readers.get(first.count - 1).cursor == first.cursor) {
+      return null;
+    }
+    return new SliceFilter(
+        first.count,
+        readers.stream().collect(Collectors.toMap(slice -> slice.index, slice -> slice.cursor)));
+  }
+
+  private void ended(Read read) {
+    inFlight.remove(read);
+    read.arrivedNanos = call.nowNanos();
+    try {
+      Throwable thrown = Futures.failureOf(read.result);
+      if (thrown == null) {
+        distribute(read, read.result.join());
+        read.bytes = read.lease.heldBytes();
+        heldBytes += read.bytes;
+        lastLease = read.bytes > 0 ? read.lease : lastLease;
+      } else {
+        slices.stream()
+            .filter(slice -> read.serves(slice) && slice.cursor == read.from)
+            .forEach(slice -> slice.readFailure = Futures.cause(thrown));
+      }
+    } finally {
+      read.release();
+    }
+  }
+
+  private void distribute(Read read, ReadResult result) {
+    int count = slices.stream().mapToInt(slice -> slice.count).findAny().orElse(1);
+    String group = call.group().toString();
+    List<LogRecord> wanted = new ArrayList<>(result.records());
+    wanted.removeIf(record -> DeadLetter.isReplayForOtherGroup(record, group));
+    Map<Integer, List<LogRecord>> bySlice =
+        count == 1
+            ? Map.of(0, wanted)
+            : wanted.stream()
+                .collect(Collectors.groupingBy(record -> Batch.sliceOf(record, count)));
+    for (Slice slice : slices) {
+      if (read.serves(slice) && slice.cursor < result.nextOffset()) {
+        long next = result.nextOffset();
+        List<LogRecord> all = bySlice.getOrDefault(slice.index, List.of());
+        List<LogRecord> records =
+            slice.cursor == read.from && slice.claim.hasNoOldSlices()
+                ? all
+                : all.stream()
+                    .filter(record -> record.offset() >= slice.cursor)
+                    .filter(record -> !slice.claim.wasHandledByOldSlice(record))
+                    .toList();
+        if (!records.isEmpty()) {
+          read.users++;
+          read.records += records.size();
+          slice.chunks.add(new Slice.Chunk(records, next, read::release));
+        }
+        slice.cursor = next;
+      }
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package io.raftlog.internal.handles.consume.delivery;
+
+import io.raftlog.ConsumeOptions;
+import io.raftlog.internal.handles.consume.call.Timings;
+import io.raftlog.internal.support.ConsumerProblem;
+import org.jspecify.annotations.Nullable;
+
+/** Derives from a slice's state why it is not advancing. */
+public final class Stalls {
+
+  private Stalls() {}
+
+  /**
+   * Returns what blocks a slice's next record, or null. While a store check blocks the slice, its
+   * record is not retried. The record's last failure is then out of date, and must not hide the
+   * check's problem.
+   */
+  public static @Nullable ConsumerProblem ofRecord(
+      Slice slice, StoreChecks store, ConsumeOptions options, long nowNanos) {
+    SliceBatch hung = hungBatch(slice, options, nowNanos);
+    if (hung != null) {
+      return ConsumerProblem.hung(hung.firstOffset(), hung.lastOffset());
+    }
+    if (slice.isWriting(Slice.Write.DEAD_LETTER) && isSlow(slice.state, nowNanos)) {
+      return ConsumerProblem.of(
+          "the dead letter for offset %s has not been acknowledged for 10 s; check the leader and the disks of log %s"
+              .formatted(slice.position, options.deadLetters().orElseThrow()));
+    }
+    if (slice.isRetired || store.blocks(slice)) {
+      return null;
+    }
+    ConsumerProblem failure = slice.attempts.problem(slice.position);
+    if (failure != null) {
+      return failure;
+    }
+    if (slice.state instanceof Slice.Waiting waiting && waiting.isDelay()) {
+      return ConsumerProblem.DELAY;
+    }
+    return slice.attempts.isExamining(slice.position)
+        ? ConsumerProblem.examining(slice.index)
+        : null;
+  }
+
+  static @Nullable SliceBatch hungBatch(Slice slice, ConsumeOptions options, long nowNanos) {
+    Delivery.Running call =
+        slice.state instanceof Slice.Delivering state ? state.delivery().running() : null;
+    return call != null
+            && nowNanos - call.sinceNanos() >= Timings.HUNG_NANOS
+            && options.handlerTimeout().isEmpty()
+        ? call.batch()
+        : null;
+  }
+
+  /**
+   * Returns why a slice is stalled if the cause lies with this instance, so that another instance
+   * might make progress. Returns null otherwise.
+   */
+  static @Nullable String ofInstance(Slice slice, long nowNanos) {
+    if (slice.state instanceof Slice.Delivering state
+        && !state.delivery().hasThread()
+        && nowNanos - state.delivery().queuedNanos >= Timings.SLOW_NANOS) {
+      return "no handler thread has been free for 10 s; a thread dump shows which subscribers occupy them";
+    }
+    return isSlow(slice.state, nowNanos) || isSlow(slice.claim.commitInFlight, nowNanos)
+        ? "a claim, commit or dead letter has not been acknowledged for 10 s; check this instance's network, disk and callback executor"
+        : null;
+  }
+
+  private static boolean isSlow(Slice.@Nullable State state, long nowNanos) {
+    return state instanceof Slice.Writing write
+        && nowNanos - write.sinceNanos() >= Timings.SLOW_NANOS;
+  }
+}
