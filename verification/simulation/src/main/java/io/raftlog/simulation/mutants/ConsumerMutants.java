@@ -17,13 +17,13 @@ public final class ConsumerMutants {
                   "a crash in the handler loses the record",
                   DELIVERY,
                   "long offset = records.get(from).offset();",
-                  "long offset = records.get(from).offset(); slice.position = offset + 1;"),
+                  "long offset = records.get(from).offset(); slice.batchHandled(offset, offset + 1);"),
               Mutant.of(
                   "a consumer commits what it has only read",
                   "records that wait for a thread are lost",
-                  WORK,
-                  "next == null ? slice.cursor : next.records().get(0).offset();",
-                  "slice.cursor;"),
+                  "handles/consume/delivery/Slice.java",
+                  "next == null ? cursor : next.records().get(0).offset();",
+                  "cursor;"),
               Mutant.of(
                   "a consumer goes on after a batch that has failed",
                   "the records of the batch are lost",
@@ -34,13 +34,13 @@ public final class ConsumerMutants {
                   "a slice takes records past a gap",
                   "a slice that has fallen behind loses records",
                   READS,
-                  "asked != null && asked == slice.cursor && ",
+                  "asked != null && asked == slice.cursor() && ",
                   ""),
               Mutant.of(
                       "a slice takes records before its cursor",
                       "records of a key are redelivered out of order",
                       READS,
-                      "record -> record.offset() >= slice.cursor",
+                      "record -> record.offset() >= slice.cursor()",
                       "record -> true")
                   .and(READS, "lease, filterOf(readers))", "lease, null)"),
               Mutant.of(
@@ -118,7 +118,7 @@ public final class ConsumerMutants {
                   "a position that has passed only other slices' records is not committed",
                   "a slice without records holds back trimming",
                   "handles/consume/GroupConsumer.java",
-                  "slice -> slice.isCommitDue = true",
+                  "Slice::requestCommit",
                   "slice -> {}"),
               Mutant.of(
                   "the lease of a dead consumer never ends",

@@ -93,10 +93,10 @@ public final class CommitSchedule {
    * </ul>
    */
   private boolean isUrgent(Slice slice, long now) {
-    return (slice.isCommitDue
-            && slice.attempts.problem(slice.position) != null
-            && !slice.claim.hasCommitted(slice.position))
-        || (slice.position < backlogEnd
+    return (slice.isCommitDue()
+            && slice.attempts.problem(slice.position()) != null
+            && !slice.claim.hasCommitted(slice.position()))
+        || (slice.position() < backlogEnd
             && now - claimedNanos < Timings.SWEEP_NANOS + 2 * intervalNanos);
   }
 }

@@ -53,7 +53,7 @@ final class Delivery {
   Delivery(ConsumeCall call, Slice slice, int limit) {
     this.call = call;
     this.slice = slice;
-    this.chunk = slice.chunks.element();
+    this.chunk = slice.firstChunk();
     this.limit = limit;
     this.singlyUntil = slice.attempts.singlyUntil();
     this.queuedNanos = call.nowNanos();
@@ -73,8 +73,8 @@ final class Delivery {
       List<LogRecord> records = chunk.records();
       for (int from = 0; from < limit; ) {
         long now = call.nowNanos();
-        if (slice.isRetired || !mayHandle.test(now) || slice.claim.isReplaced()) {
-          slice.isRetired = true;
+        if (slice.isRetired() || !mayHandle.test(now) || slice.claim.isReplaced()) {
+          slice.retire(Slice.RetireReason.LOST);
           return;
         }
         if (from > 0 && mustYield.test(now)) {
@@ -111,7 +111,7 @@ final class Delivery {
       return true;
     } catch (Throwable e) {
       RetryLaterException later = findRetryLater(e);
-      boolean isReleasing = slice.isRetired || !mayHandle.test(call.nowNanos());
+      boolean isReleasing = slice.isRetired() || !mayHandle.test(call.nowNanos());
       failed = new Failed(batch, e, later != null || mayRetry(e), later, isReleasing);
       return false;
     }
@@ -128,11 +128,7 @@ final class Delivery {
       if (isAbandoned) {
         return false;
       }
-      slice.batchFrom = batch.lastOffset() + 1;
-      // Update batchFrom and the confirmed offset before the position. A concurrent commit reads
-      // the position first, and must then see values that are at least as new.
-      slice.claim.confirm(slice.batchFrom);
-      slice.position = nextOffset;
+      slice.batchHandled(batch.lastOffset(), nextOffset);
       return true;
     } finally {
       lock.unlock();

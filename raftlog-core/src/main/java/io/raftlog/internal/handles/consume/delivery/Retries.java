@@ -50,7 +50,7 @@ public final class Retries {
    * stored in the log.
    */
   void inherit(Slice slice, AttemptMarker marker) {
-    long offset = slice.position;
+    long offset = slice.position();
     slice.attempts.inherit(marker, offset);
     if (slice.attempts.hasCrashed(offset)) {
       LOG.warn(
@@ -85,7 +85,7 @@ public final class Retries {
       nanos = Math.min(nanos, call.options().maxBackoff().toNanos());
     }
     slice.attempts.waits(
-        slice.position, marker.kind(), call.ports().wallMillis() + nanos / 1_000_000);
+        slice.position(), marker.kind(), call.ports().wallMillis() + nanos / 1_000_000);
     if (nanos > 0) {
       steps.waitFor(slice, nanos);
     }
@@ -99,7 +99,7 @@ public final class Retries {
     // Add 2 ms so that the wait never ends early, because both this duration and the wall clock are
     // rounded down to milliseconds.
     long millis = TimeUnit.NANOSECONDS.toMillis(nanos) + 2;
-    slice.attempts.waits(slice.position, kind, call.ports().wallMillis() + millis);
+    slice.attempts.waits(slice.position(), kind, call.ports().wallMillis() + millis);
     steps.waitFor(slice, Math.max(nanos, minNanos));
   }
 
@@ -120,18 +120,18 @@ public final class Retries {
     applyFailureRule(
         slice,
         FailureRule.Failure.TIMEOUT,
-        new Delivery.Failed(batch, new TimeoutException(text), true, null, slice.isRetired),
+        new Delivery.Failed(batch, new TimeoutException(text), true, null, slice.isRetired()),
         text);
   }
 
   private void applyFailureRule(
       Slice slice, FailureRule.Failure failure, Delivery.Failed failed, String text) {
-    slice.attempts.survived(slice.position);
+    slice.attempts.survived(slice.position());
     FailureRule.Outcome outcome =
         FailureRule.decide(
             failure,
             failed.batch().size(),
-            slice.attempts.failedAttempts(slice.position),
+            slice.attempts.failedAttempts(slice.position()),
             failed.wasReleasing());
     if (outcome.isUnfit()) {
       fitness.stalled(text, failure == FailureRule.Failure.INSTANCE);
@@ -154,13 +154,13 @@ public final class Retries {
     LOG.warn(
         "{} offset={} a batch has failed; its records are redelivered one at a time",
         call.label(),
-        slice.position,
+        slice.position(),
         failed.cause());
   }
 
   private void useAttempt(Slice slice, Delivery.Failed failed, String text, long minWaitNanos) {
     failures.incrementAndGet();
-    long offset = slice.position;
+    long offset = slice.position();
     boolean hasDeadLetters = call.options().deadLetters().isPresent();
     slice.attempts.failed(offset, failed.cause(), text, failed.mayRetry() || !hasDeadLetters);
     if (!hasDeadLetters || !slice.attempts.areExhausted(offset)) {
@@ -178,7 +178,7 @@ public final class Retries {
   private void waitAsRequested(Slice slice, RetryLaterException later, boolean isUnfit) {
     long requested = TimeUnit.NANOSECONDS.convert(later.delay());
     long nanos = Math.max(Timings.TICK_NANOS, Math.min(requested, Timings.MAX_RETRY_LATER_NANOS));
-    long offset = slice.position;
+    long offset = slice.position();
     if (isUnfit) {
       slice.attempts.postponed(offset, ConsumerProblem.reported(later));
       // Do not store this wait in the log. The problem is specific to this instance, so a new owner
@@ -215,7 +215,7 @@ public final class Retries {
       return true;
     }
     Throwable cause = slice.attempts.cause(offset);
-    slice.state =
+    slice.enter(
         steps.write(
             Slice.Write.DEAD_LETTER,
             slice.claim.sendToDeadLetters(record, cause),
@@ -230,7 +230,7 @@ public final class Retries {
               slice.advancePast(offset);
               slice.claim.onCommitted(offset + 1);
             },
-            failure -> deadLetterFailed(slice, target, failure));
+            failure -> deadLetterFailed(slice, target, failure)));
     return true;
   }
 
@@ -240,7 +240,7 @@ public final class Retries {
    * The record gets no new attempts.
    */
   private void deadLetterFailed(Slice slice, String target, Throwable failure) {
-    long offset = slice.position;
+    long offset = slice.position();
     long nanos =
         Timings.DEAD_LETTER_BACKOFF.delayNanos(slice.attempts.consecutiveFailures(offset) - 1L);
     slice.attempts.postponed(
@@ -255,13 +255,13 @@ public final class Retries {
 
   /** Handles a failed read at the slice's position. */
   void readFailed(Slice slice, Throwable cause) {
-    long offset = slice.position;
+    long offset = slice.position();
     OnTrimmed onTrimmed = call.options().onTrimmed();
     if (cause instanceof OffsetTrimmedException trimmed && onTrimmed != OnTrimmed.FAIL) {
       long next = onTrimmed == OnTrimmed.EARLIEST ? trimmed.startOffset() : call.log().endOffset();
       LOG.warn("{} skips trimmed records: from={} to={}", call.label(), offset, next);
       slice.moveTo(next);
-      slice.isCommitDue = true;
+      slice.requestCommit();
       return;
     }
     int setbacks = slice.attempts.consecutiveFailures(offset);

@@ -36,6 +36,27 @@ public final class Slice {
   /** Waits for a write to the log. The future's value is the step that follows. */
   record Writing(Write what, CompletableFuture<Runnable> then, long sinceNanos) implements State {}
 
+  /** Why a consumer gives a slice up. */
+  public enum RetireReason {
+    /**
+     * The leader has assigned the slice to another consumer, or the group is paused, or the
+     * consumer is closing.
+     */
+    UNASSIGNED,
+    /** The lease has expired, so another consumer may have owned the slice meanwhile. */
+    LEASE_EXPIRED,
+    /** Another claim, a seek or a removal has replaced this owner. */
+    FENCED,
+    /** A delivery has found that the consumer may no longer call the handler for this slice. */
+    LOST,
+    /** A claim, a commit or an attempt marker could not be written. */
+    WRITE_FAILED,
+    /** An OutOfMemoryError may have left the slice's state inconsistent. */
+    OUT_OF_MEMORY,
+    /** The consumer is about to change the group's slice count. */
+    COUNT_CHANGE
+  }
+
   /** The kinds of log writes that a slice makes. */
   enum Write {
     CLAIM,
@@ -64,30 +85,30 @@ public final class Slice {
   final Attempts attempts;
 
   /** Records that were read and not yet handled. A delivery works on the first chunk. */
-  final ArrayDeque<Chunk> chunks = new ArrayDeque<>();
+  private final ArrayDeque<Chunk> chunks = new ArrayDeque<>();
 
-  State state = IDLE;
+  private State state = IDLE;
 
   /** The next offset to read. */
-  long cursor;
+  private long cursor;
 
   /**
    * Whether the slice has handled a whole chunk since it last discarded its buffered records. Only
    * then may a client increase the size of its reads for this slice.
    */
-  boolean isStreaming;
+  private boolean isStreaming;
 
   /**
    * Why the read at the cursor failed. The failure is processed only after all earlier records have
    * been handled.
    */
-  @Nullable Throwable readFailure;
+  private @Nullable Throwable readFailure;
 
   /** All records of this slice before this offset are handled. */
-  volatile long position;
+  private volatile long position;
 
   /** See {@link io.raftlog.Batch#from}. */
-  volatile long batchFrom;
+  private volatile long batchFrom;
 
   /** A warning from the handler that the status does not show yet. */
   public final AtomicReference<@Nullable ConsumerProblem> warning = new AtomicReference<>();
@@ -96,10 +117,10 @@ public final class Slice {
    * Whether the position should be committed soon. Stays false while the position has advanced only
    * by skipping other slices' records.
    */
-  public volatile boolean isCommitDue;
+  private volatile boolean isCommitDue;
 
-  /** Whether the slice is being released. Once true, no further record is handled. */
-  public volatile boolean isRetired;
+  /** Why the slice is being released, or null. Once it is set, no further record is handled. */
+  private volatile @Nullable RetireReason retireReason;
 
   public Slice(ConsumeCall call, int index, int count) {
     this.index = index;
@@ -107,6 +128,122 @@ public final class Slice {
     this.hasOldCount = count != call.options().slices();
     this.claim = new SliceClaim(call, call.group().slice(index, count));
     this.attempts = new Attempts(call);
+  }
+
+  State state() {
+    return state;
+  }
+
+  /**
+   * Changes the state. A slice passes through {@link Idle} between any two other states, except
+   * that it may interrupt a wait to store an attempt marker.
+   *
+   * @throws IllegalStateException if the transition is illegal, which is a bug
+   */
+  void enter(State next) {
+    boolean storesWait =
+        state instanceof Waiting && next instanceof Writing writing && writing.what == Write.MARKER;
+    if (!isIdle() && !(next instanceof Idle) && !storesWait) {
+      throw new IllegalStateException(
+          "slice %s at offset %s cannot change from %s to %s"
+              .formatted(index, position, state, next));
+    }
+    state = next;
+  }
+
+  /** Marks the slice for release. Has no effect on a retired slice. Any thread may call this. */
+  public void retire(RetireReason reason) {
+    if (retireReason == null) {
+      retireReason = reason;
+    }
+  }
+
+  public boolean isRetired() {
+    return retireReason != null;
+  }
+
+  @Nullable RetireReason retireReason() {
+    return retireReason;
+  }
+
+  public long position() {
+    return position;
+  }
+
+  long batchFrom() {
+    return batchFrom;
+  }
+
+  long cursor() {
+    return cursor;
+  }
+
+  boolean isStreaming() {
+    return isStreaming;
+  }
+
+  boolean hasRecords() {
+    return !chunks.isEmpty();
+  }
+
+  int chunkCount() {
+    return chunks.size();
+  }
+
+  Chunk firstChunk() {
+    return chunks.element();
+  }
+
+  /**
+   * Buffers this slice's part of a read, and moves the cursor to the end of that read.
+   *
+   * @param release runs when the records are no longer needed; never runs if there are no records
+   */
+  void received(List<LogRecord> records, long nextOffset, Runnable release) {
+    if (!records.isEmpty()) {
+      chunks.add(new Chunk(records, nextOffset, release));
+    }
+    cursor = nextOffset;
+  }
+
+  void readFailed(Throwable cause) {
+    readFailure = cause;
+  }
+
+  @Nullable Throwable readFailure() {
+    return readFailure;
+  }
+
+  /** Advances the position past the records of other slices. No delivery may be running. */
+  void skipToNextRecord() {
+    Chunk next = chunks.peek();
+    position = next == null ? cursor : next.records().get(0).offset();
+  }
+
+  /** Advances past a batch for which the handler has returned. Called on the handler's thread. */
+  void batchHandled(long lastOffset, long nextOffset) {
+    batchFrom = lastOffset + 1;
+    // Update batchFrom and the confirmed offset before the position. A concurrent commit reads
+    // the position first, and must then see values that are at least as new.
+    claim.confirm(batchFrom);
+    position = nextOffset;
+  }
+
+  /** Asks for the position to be committed soon. Any thread may call this. */
+  public void requestCommit() {
+    isCommitDue = true;
+  }
+
+  boolean isCommitDue() {
+    return isCommitDue;
+  }
+
+  /** Returns the position to commit, and clears the request for a commit. */
+  long beginCommit() {
+    // Clear the flag before reading the position. A delivery sets the flag after it advances the
+    // position, so a concurrent advance then triggers another commit.
+    isCommitDue = false;
+    return position;
   }
 
   /** Drops the buffered records, and continues reading at an offset. No delivery may be running. */
@@ -172,7 +309,7 @@ public final class Slice {
    * accepts none until the wait ends.
    */
   boolean acceptsRecords() {
-    return claim.isHeld() && !isRetired && readFailure == null && (isIdle() || !chunks.isEmpty());
+    return claim.isHeld() && !isRetired() && readFailure == null && (isIdle() || !chunks.isEmpty());
   }
 
   /** Whether another claim, a seek or a removal has replaced this owner. */

@@ -22,7 +22,7 @@ final class SliceBatch extends AbstractList<LogRecord> implements Batch, RandomA
     this.call = call;
     this.records = records;
     this.slice = slice;
-    this.from = slice.batchFrom;
+    this.from = slice.batchFrom();
     this.confirmed = slice.claim.confirmedOffset();
   }
 

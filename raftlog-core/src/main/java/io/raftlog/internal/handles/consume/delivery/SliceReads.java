@@ -84,20 +84,19 @@ public final class SliceReads {
      * Starts a read for slices that are sorted by their cursors, the next offsets that they need.
      */
     Read(List<Slice> readers) {
-      this.from = readers.get(0).cursor;
+      this.from = readers.get(0).cursor();
       this.beganAtEnd = from >= call.log().endOffset();
-      readers.forEach(slice -> cursors.put(slice, slice.cursor));
+      readers.forEach(slice -> cursors.put(slice, slice.cursor()));
       // Let a client's read grow only if one of its slices is making steady progress. A slice that
       // retries or delays a record may have to discard the records that it has read.
-      boolean mayGrow =
-          call.log().isRemote() && readers.stream().anyMatch(slice -> slice.isStreaming);
+      boolean mayGrow = call.log().isRemote() && readers.stream().anyMatch(Slice::isStreaming);
       ReadOptions options = mayGrow ? READ.withMaxRecords(size.records()) : READ;
       this.result = call.ports().read(call.log(), from, options, lease, filterOf(readers));
     }
 
     boolean serves(Slice slice) {
       Long asked = cursors.get(slice);
-      return asked != null && asked == slice.cursor && slice.acceptsRecords();
+      return asked != null && asked == slice.cursor() && slice.acceptsRecords();
     }
 
     void cancel() {
@@ -160,8 +159,7 @@ public final class SliceReads {
                 || nowNanos - dueNanos >= Timings.DOWNLOAD_NANOS
                 || !call.log().isDownloading())
             && slices.stream()
-                .anyMatch(
-                    slice -> slice.isIdle() && slice.chunks.isEmpty() && read.serves(slice))) {
+                .anyMatch(slice -> slice.isIdle() && !slice.hasRecords() && read.serves(slice))) {
           return read.waitsForMemory
               ? "a read has waited 10 s for memory that slow handlers hold; lower their withThreads, or increase the heap"
               : "a read has not completed for 10 s; check this instance's network, disk and callback executor";
@@ -187,13 +185,13 @@ public final class SliceReads {
       if (!hasSpace(slice, FEW_CHUNKS) || isServed(slice)) {
         continue;
       }
-      if (hasBacklog(slice.cursor) && inFlight.stream().anyMatch(read -> hasBacklog(read.from))) {
+      if (hasBacklog(slice.cursor()) && inFlight.stream().anyMatch(read -> hasBacklog(read.from))) {
         mayScanInParallel = mayScanInParallel || parallelScans.isDue(call.nowNanos());
         if (!mayScanInParallel) {
           continue;
         }
       }
-      readNear(slice.cursor);
+      readNear(slice.cursor());
     }
   }
 
@@ -203,11 +201,11 @@ public final class SliceReads {
    * reports the gap.
    */
   private void maybeDropWaitingRecords(Slice slice) {
-    if (slice.state instanceof Slice.Waiting
-        && !slice.chunks.isEmpty()
+    if (slice.state() instanceof Slice.Waiting
+        && slice.hasRecords()
         && ((lastLease != null && lastLease.isBudgetTight())
-            || slice.position < call.log().startOffset())) {
-      slice.restartAt(slice.position);
+            || slice.position() < call.log().startOffset())) {
+      slice.restartAt(slice.position());
     }
   }
 
@@ -219,7 +217,7 @@ public final class SliceReads {
         found.add(slice);
       }
     }
-    found.sort(Comparator.comparingLong(slice -> slice.cursor));
+    found.sort(Comparator.comparingLong(Slice::cursor));
     return found;
   }
 
@@ -237,7 +235,7 @@ public final class SliceReads {
   }
 
   private boolean hasSpace(Slice slice, int chunks) {
-    return slice.chunks.size() < (heldBytes < READ_AHEAD_BYTES ? chunks : 1);
+    return slice.chunkCount() < (heldBytes < READ_AHEAD_BYTES ? chunks : 1);
   }
 
   private void readNear(long offset) {
@@ -254,7 +252,7 @@ public final class SliceReads {
     }
     long from = first;
     List<Slice> readers = unserved();
-    readers.removeIf(slice -> slice.cursor < from || slice.cursor - offset >= NEAR_OFFSETS);
+    readers.removeIf(slice -> slice.cursor() < from || slice.cursor() - offset >= NEAR_OFFSETS);
     if (readers.isEmpty()) {
       // A handler thread has just marked the slice for release, so there is nothing to read.
       return;
@@ -267,12 +265,12 @@ public final class SliceReads {
   /** Returns the filter for these slices' records, or null if they need every record. */
   private static @Nullable SliceFilter filterOf(List<Slice> readers) {
     Slice first = readers.get(0);
-    if (readers.size() == first.count && readers.get(first.count - 1).cursor == first.cursor) {
+    if (readers.size() == first.count && readers.get(first.count - 1).cursor() == first.cursor()) {
       return null;
     }
     return new SliceFilter(
         first.count,
-        readers.stream().collect(Collectors.toMap(slice -> slice.index, slice -> slice.cursor)));
+        readers.stream().collect(Collectors.toMap(slice -> slice.index, slice -> slice.cursor())));
   }
 
   private void ended(Read read) {
@@ -287,8 +285,8 @@ public final class SliceReads {
         lastLease = read.bytes > 0 ? read.lease : lastLease;
       } else {
         slices.stream()
-            .filter(slice -> read.serves(slice) && slice.cursor == read.from)
-            .forEach(slice -> slice.readFailure = Futures.cause(thrown));
+            .filter(slice -> read.serves(slice) && slice.cursor() == read.from)
+            .forEach(slice -> slice.readFailed(Futures.cause(thrown)));
       }
     } finally {
       read.release();
@@ -306,22 +304,21 @@ public final class SliceReads {
             : wanted.stream()
                 .collect(Collectors.groupingBy(record -> Batch.sliceOf(record, count)));
     for (Slice slice : slices) {
-      if (read.serves(slice) && slice.cursor < result.nextOffset()) {
+      if (read.serves(slice) && slice.cursor() < result.nextOffset()) {
         long next = result.nextOffset();
         List<LogRecord> all = bySlice.getOrDefault(slice.index, List.of());
         List<LogRecord> records =
-            slice.cursor == read.from && slice.claim.hasNoOldSlices()
+            slice.cursor() == read.from && slice.claim.hasNoOldSlices()
                 ? all
                 : all.stream()
-                    .filter(record -> record.offset() >= slice.cursor)
+                    .filter(record -> record.offset() >= slice.cursor())
                     .filter(record -> !slice.claim.wasHandledByOldSlice(record))
                     .toList();
         if (!records.isEmpty()) {
           read.users++;
           read.records += records.size();
-          slice.chunks.add(new Slice.Chunk(records, next, read::release));
         }
-        slice.cursor = next;
+        slice.received(records, next, read::release);
       }
     }
   }

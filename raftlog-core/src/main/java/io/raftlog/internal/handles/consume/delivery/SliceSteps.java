@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 record SliceSteps(ConsumeCall call, SliceOwner owner) {
   /** Claims a slice, then passes the previous owner's {@link AttemptMarker} to {@code then}. */
   void claim(Slice slice, Consumer<AttemptMarker> then) {
-    slice.state =
+    slice.enter(
         write(
             Slice.Write.CLAIM,
             slice.claim.acquire(),
@@ -22,13 +22,13 @@ record SliceSteps(ConsumeCall call, SliceOwner owner) {
               slice.moveTo(start.offset());
               then.accept(start.marker());
             },
-            cause -> retire(slice, cause));
+            cause -> retire(slice, cause)));
   }
 
   /** Commits the slice's position together with an {@link AttemptMarker}. */
   void storeMarker(Slice slice, AttemptMarker marker, Runnable then) {
-    long position = slice.position;
-    slice.state =
+    long position = slice.position();
+    slice.enter(
         write(
             Slice.Write.MARKER,
             slice.claim.storeMarker(position, marker),
@@ -36,13 +36,13 @@ record SliceSteps(ConsumeCall call, SliceOwner owner) {
               slice.claim.onCommitted(position);
               then.run();
             },
-            cause -> retire(slice, cause));
+            cause -> retire(slice, cause)));
   }
 
   boolean mayWrite(Slice slice) {
     return slice.claim.isHeld()
         && !slice.claim.isClosed()
-        && !(slice.state instanceof Slice.Writing)
+        && !(slice.state() instanceof Slice.Writing)
         && !slice.isFenced();
   }
 
@@ -50,24 +50,21 @@ record SliceSteps(ConsumeCall call, SliceOwner owner) {
     if (slice.claim.commitInFlight != null || !mayWrite(slice)) {
       return false;
     }
-    // Clear the flag before reading the position. A delivery sets the flag after it advances the
-    // position, so a concurrent advance then triggers another commit.
-    slice.isCommitDue = false;
-    long position = slice.position;
+    long position = slice.beginCommit();
     if (slice.claim.hasCommitted(position)) {
       return false;
     }
     slice.claim.commitInFlight =
         write(
             Slice.Write.COMMIT,
-            slice.isRetired ? slice.claim.commit(position) : slice.claim.commitSoon(position),
+            slice.isRetired() ? slice.claim.commit(position) : slice.claim.commitSoon(position),
             done -> slice.claim.onCommitted(position),
             cause -> retire(slice, cause),
             () -> {
               // Wake the consumer only if this slice has more to do. Otherwise the next step or
               // tick is soon enough, and a wake-up for each slice's commit would take quadratic
               // time.
-              if (slice.isRetired || slice.isCommitDue) {
+              if (slice.isRetired() || slice.isCommitDue()) {
                 owner.wakeUp();
               }
             });
@@ -99,7 +96,7 @@ record SliceSteps(ConsumeCall call, SliceOwner owner) {
   }
 
   private void retire(Slice slice, Throwable cause) {
-    slice.isRetired = true;
+    slice.retire(Slice.RetireReason.WRITE_FAILED);
     slice.claim.close();
     owner.failed(cause);
   }
@@ -120,8 +117,8 @@ record SliceSteps(ConsumeCall call, SliceOwner owner) {
   private void startWait(Slice slice, long nanos, boolean isDelay, Runnable then) {
     // Commit up to the waiting record, because an operator can skip only the record at the
     // committed offset.
-    slice.isCommitDue = true;
-    slice.state = new Slice.Waiting(call.nowNanos() + nanos, isDelay, then);
+    slice.requestCommit();
+    slice.enter(new Slice.Waiting(call.nowNanos() + nanos, isDelay, then));
     // Schedule a wake-up only for a short wait. The periodic tick ends longer waits, because a
     // pending timer task would keep the timer of a closed node alive.
     if (nanos < Timings.TICK_NANOS) {

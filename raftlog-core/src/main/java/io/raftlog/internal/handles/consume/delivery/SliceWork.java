@@ -69,25 +69,25 @@ public final class SliceWork {
     boolean hasCommitted = false;
     for (Slice slice : slices) {
       finishState(slice, now);
-      if (slice.isIdle() && !slice.isRetired) {
-        Slice.Chunk next = slice.chunks.peek();
-        slice.position = next == null ? slice.cursor : next.records().get(0).offset();
-        if (next != null) {
+      if (slice.isIdle() && !slice.isRetired()) {
+        slice.skipToNextRecord();
+        Throwable readFailure = slice.readFailure();
+        if (slice.hasRecords()) {
           ready.add(slice);
-        } else if (slice.readFailure != null) {
-          retries.readFailed(slice, slice.readFailure);
+        } else if (readFailure != null) {
+          retries.readFailed(slice, readFailure);
         }
       }
       freeThreads -=
-          slice.state instanceof Slice.Delivering || slice.isWriting(Slice.Write.MARKER) ? 1 : 0;
+          slice.state() instanceof Slice.Delivering || slice.isWriting(Slice.Write.MARKER) ? 1 : 0;
       hasCommitted |=
-          (slice.isRetired || (slice.isCommitDue && mayCommit)) && steps.tryCommit(slice);
+          (slice.isRetired() || (slice.isCommitDue() && mayCommit)) && steps.tryCommit(slice);
     }
     if (hasCommitted && mayCommit) {
       commits.committed(slices, now);
     }
     store.advance(slices, now);
-    ready.sort(Comparator.comparingLong(slice -> slice.position));
+    ready.sort(Comparator.comparingLong(Slice::position));
     for (Slice slice : ready) {
       if (freeThreads > 0 && fitness.mayCallHandler() && tryStart(slice, now)) {
         freeThreads--;
@@ -102,17 +102,17 @@ public final class SliceWork {
       slice.claim.commitInFlight = null;
       commit.then().getNow(slice.claim::close).run();
     }
-    if (slice.state instanceof Slice.Writing writing && hasEnded(slice, writing, now)) {
-      slice.state = Slice.IDLE;
+    if (slice.state() instanceof Slice.Writing writing && hasEnded(slice, writing, now)) {
+      slice.enter(Slice.IDLE);
       writing.then().getNow(slice.claim::close).run();
     }
-    if (slice.state instanceof Slice.Delivering delivering) {
+    if (slice.state() instanceof Slice.Delivering delivering) {
       watch(slice, delivering.delivery(), now);
     }
-    if (slice.state instanceof Slice.Waiting waiting) {
-      if (slice.isRetired || now - waiting.untilNanos() >= 0) {
-        slice.state = Slice.IDLE;
-        if (!slice.isRetired) {
+    if (slice.state() instanceof Slice.Waiting waiting) {
+      if (slice.isRetired() || now - waiting.untilNanos() >= 0) {
+        slice.enter(Slice.IDLE);
+        if (!slice.isRetired()) {
           waiting.then().run();
         }
       } else if (!waiting.isDelay() && waiting.untilNanos() - now > Timings.STORED_WAIT_NANOS) {
@@ -126,22 +126,22 @@ public final class SliceWork {
    * only at the slice's release would lose it if this process crashes or all members stop.
    */
   private void maybeStore(Slice slice, Slice.Waiting waiting) {
-    AttemptMarker marker = slice.attempts.marker(slice.position);
+    AttemptMarker marker = slice.attempts.marker(slice.position());
     if (marker.isWait()
-        && !slice.claim.hasStoredMarker(slice.position, marker)
+        && !slice.claim.hasStoredMarker(slice.position(), marker)
         && steps.mayWrite(slice)) {
-      steps.storeMarker(slice, marker, () -> slice.state = waiting);
+      steps.storeMarker(slice, marker, () -> slice.enter(waiting));
     }
   }
 
   private static boolean hasEnded(Slice slice, Slice.Writing write, long now) {
     return write.then().isDone()
-        || (slice.isRetired && now - write.sinceNanos() >= Timings.LAST_WRITE_NANOS);
+        || (slice.isRetired() && now - write.sinceNanos() >= Timings.LAST_WRITE_NANOS);
   }
 
   /** Starts to work on a slice's next record. Returns whether that takes a handler thread. */
   private boolean tryStart(Slice slice, long now) {
-    List<LogRecord> records = slice.chunks.element().records();
+    List<LogRecord> records = slice.firstChunk().records();
     LogRecord first = records.get(0);
     if (!store.permits(slice)) {
       if (store.blocks(slice)) {
@@ -187,7 +187,7 @@ public final class SliceWork {
 
   private void deliver(Slice slice, int records) {
     Delivery delivery = new Delivery(call, slice, records);
-    slice.state = new Slice.Delivering(delivery);
+    slice.enter(new Slice.Delivering(delivery));
     call.ports()
         .threads()
         .execute(
@@ -206,8 +206,8 @@ public final class SliceWork {
    */
   private void handled(Slice slice, int records, boolean mayContinue) {
     handled.add(records);
-    if (!slice.isCommitDue) {
-      slice.isCommitDue = true;
+    if (!slice.isCommitDue()) {
+      slice.requestCommit();
       if (mayContinue) {
         owner.wakeUp();
       }
@@ -215,9 +215,11 @@ public final class SliceWork {
   }
 
   private void watch(Slice slice, Delivery delivery, long now) {
-    if (delivery.isDone() || (slice.isRetired && !delivery.hasThread())) {
+    if (delivery.isDone() || (slice.isRetired() && !delivery.hasThread())) {
       Delivery.Failed failed = delivery.failed();
-      slice.isRetired |= failed != null && failed.wasReleasing();
+      if (failed != null && failed.wasReleasing()) {
+        slice.retire(Slice.RetireReason.LOST);
+      }
       delivered(
           slice,
           delivery,
@@ -239,7 +241,7 @@ public final class SliceWork {
     // is fenced. Otherwise a skip, a seek or a close could not free a slice whose handler never
     // returns.
     boolean isUnwanted =
-        slice.isRetired
+        slice.isRetired()
             && (owner.isCloseOverdue() || (nanos >= Timings.HUNG_NANOS && slice.isFenced()));
     if (isTimedOut && delivery.tryAbandon(running, true)) {
       fitness.abandoned(delivery);
@@ -248,7 +250,7 @@ public final class SliceWork {
       LOG.warn(
           "{} offset={} releases a slice although its handler has not returned",
           call.label(),
-          slice.position);
+          slice.position());
       delivered(slice, delivery, () -> {});
     }
   }
@@ -258,10 +260,10 @@ public final class SliceWork {
    * an attempt marker before the slice's next record is delivered.
    */
   private void delivered(Slice slice, Delivery delivery, Runnable countFailure) {
-    long first = slice.chunks.element().records().get(0).offset();
-    boolean hasAdvanced = slice.position > first;
+    long first = slice.firstChunk().records().get(0).offset();
+    boolean hasAdvanced = slice.position() > first;
     boolean wasSuspect = slice.attempts.isSuspect(first);
-    slice.state = Slice.IDLE;
+    slice.enter(Slice.IDLE);
     slice.dropHandled();
     if (hasAdvanced) {
       fitness.succeeded();
@@ -269,21 +271,21 @@ public final class SliceWork {
     countFailure.run();
     // If the record has no attempts left, start the dead-letter write now, even if the slice is
     // being released. Otherwise each new owner would make one more attempt.
-    Slice.Chunk rest = slice.chunks.peek();
-    boolean isDeadLetter = rest != null && retries.tryDeadLetter(slice, rest.records().get(0));
+    boolean isDeadLetter =
+        slice.hasRecords() && retries.tryDeadLetter(slice, slice.firstChunk().records().get(0));
     if (isDeadLetter || !wasSuspect) {
       suspects.end(slice);
-    } else if (!slice.isRetired) {
-      Slice.State next = slice.state;
+    } else if (!slice.isRetired()) {
+      Slice.State next = slice.state();
       if (hasAdvanced) {
         slice.attempts.suspectsSucceeded(delivery.limit, call.nowNanos() - delivery.queuedNanos);
       }
       steps.storeMarker(
           slice,
-          hasAdvanced ? AttemptMarker.NONE : slice.attempts.marker(slice.position),
+          hasAdvanced ? AttemptMarker.NONE : slice.attempts.marker(slice.position()),
           () -> {
             suspects.end(slice);
-            slice.state = next;
+            slice.enter(next);
           });
     }
   }
@@ -293,15 +295,16 @@ public final class SliceWork {
    * log. Returns whether the slice was released.
    */
   public boolean tryRelease(Slice slice) {
-    if (!slice.isRetired || !slice.isIdle() || slice.claim.commitInFlight != null) {
+    if (!slice.isRetired() || !slice.isIdle() || slice.claim.commitInFlight != null) {
       return false;
     }
-    AttemptMarker marker = slice.attempts.marker(slice.position);
-    if (steps.mayWrite(slice) && !slice.claim.hasStoredMarker(slice.position, marker)) {
+    AttemptMarker marker = slice.attempts.marker(slice.position());
+    if (steps.mayWrite(slice) && !slice.claim.hasStoredMarker(slice.position(), marker)) {
       steps.storeMarker(slice, marker, () -> {});
       return false;
     }
-    slice.restartAt(slice.position);
+    LOG.debug("{} releases slice {}: {}", call.label(), slice.index, slice.retireReason());
+    slice.restartAt(slice.position());
     slice.claim.close();
     suspects.end(slice);
     return true;

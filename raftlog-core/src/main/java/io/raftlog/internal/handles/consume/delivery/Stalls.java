@@ -21,29 +21,29 @@ public final class Stalls {
     if (hung != null) {
       return ConsumerProblem.hung(hung.firstOffset(), hung.lastOffset());
     }
-    if (slice.isWriting(Slice.Write.DEAD_LETTER) && isSlow(slice.state, nowNanos)) {
+    if (slice.isWriting(Slice.Write.DEAD_LETTER) && isSlow(slice.state(), nowNanos)) {
       return ConsumerProblem.of(
           "the dead letter for offset %s has not been acknowledged for 10 s; check the leader and the disks of log %s"
-              .formatted(slice.position, options.deadLetters().orElseThrow()));
+              .formatted(slice.position(), options.deadLetters().orElseThrow()));
     }
-    if (slice.isRetired || store.blocks(slice)) {
+    if (slice.isRetired() || store.blocks(slice)) {
       return null;
     }
-    ConsumerProblem failure = slice.attempts.problem(slice.position);
+    ConsumerProblem failure = slice.attempts.problem(slice.position());
     if (failure != null) {
       return failure;
     }
-    if (slice.state instanceof Slice.Waiting waiting && waiting.isDelay()) {
+    if (slice.state() instanceof Slice.Waiting waiting && waiting.isDelay()) {
       return ConsumerProblem.DELAY;
     }
-    return slice.attempts.isExamining(slice.position)
+    return slice.attempts.isExamining(slice.position())
         ? ConsumerProblem.examining(slice.index)
         : null;
   }
 
   static @Nullable SliceBatch hungBatch(Slice slice, ConsumeOptions options, long nowNanos) {
     Delivery.Running call =
-        slice.state instanceof Slice.Delivering state ? state.delivery().running() : null;
+        slice.state() instanceof Slice.Delivering state ? state.delivery().running() : null;
     return call != null
             && nowNanos - call.sinceNanos() >= Timings.HUNG_NANOS
             && options.handlerTimeout().isEmpty()
@@ -56,12 +56,12 @@ public final class Stalls {
    * might make progress. Returns null otherwise.
    */
   static @Nullable String ofInstance(Slice slice, long nowNanos) {
-    if (slice.state instanceof Slice.Delivering state
+    if (slice.state() instanceof Slice.Delivering state
         && !state.delivery().hasThread()
         && nowNanos - state.delivery().queuedNanos >= Timings.SLOW_NANOS) {
       return "no handler thread has been free for 10 s; a thread dump shows which subscribers occupy them";
     }
-    return isSlow(slice.state, nowNanos) || isSlow(slice.claim.commitInFlight, nowNanos)
+    return isSlow(slice.state(), nowNanos) || isSlow(slice.claim.commitInFlight, nowNanos)
         ? "a claim, commit or dead letter has not been acknowledged for 10 s; check this instance's network, disk and callback executor"
         : null;
   }

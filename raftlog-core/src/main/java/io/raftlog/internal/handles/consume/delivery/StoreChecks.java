@@ -98,7 +98,7 @@ public final class StoreChecks {
   private boolean needsCheck(Slice slice) {
     return call.options().store().isPresent()
         && slice.claim.isHeld()
-        && !slice.isRetired
+        && !slice.isRetired()
         && (call.options().storeTracking() == StoreTracking.ON || slice.claim.isTracked());
   }
 

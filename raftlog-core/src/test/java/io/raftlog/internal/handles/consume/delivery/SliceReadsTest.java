@@ -34,7 +34,7 @@ class SliceReadsTest {
     new SliceReads(call, slices, () -> {}).fetch(1);
 
     // then
-    assertThat(slice.isRetired).isTrue();
+    assertThat(slice.isRetired()).isTrue();
   }
 
   /**
@@ -47,7 +47,7 @@ class SliceReadsTest {
             new Class<?>[] {LogPort.class},
             (proxy, method, arguments) -> {
               assertThat(method.getName()).isEqualTo("endOffset");
-              slices.forEach(slice -> slice.isRetired = true);
+              slices.forEach(slice -> slice.retire(Slice.RetireReason.FENCED));
               return 1L;
             });
   }
