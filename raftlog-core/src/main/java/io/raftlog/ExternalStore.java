@@ -18,6 +18,7 @@ import java.util.UUID;
  * confirmed offsets to at most its target. The log stores them only for the groups that {@link
  * StoreTracking} selects.
  */
+@ModuleHook
 @FunctionalInterface
 public interface ExternalStore {
   /**

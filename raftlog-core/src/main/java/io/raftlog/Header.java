@@ -1,6 +1,7 @@
 package io.raftlog;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
 /**
@@ -25,5 +26,14 @@ public record Header(String name, ByteBuffer value) {
   @Override
   public ByteBuffer value() {
     return value.duplicate();
+  }
+
+  /**
+   * Returns the value as text, as {@link Message#withTextHeader} has stored it.
+   *
+   * @return the value decoded as UTF-8, with U+FFFD in place of malformed bytes
+   */
+  public String text() {
+    return StandardCharsets.UTF_8.decode(value()).toString();
   }
 }

@@ -1,7 +1,9 @@
 package io.raftlog;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,8 +85,43 @@ public record LogRecord(
    * @return its bytes
    */
   public byte[] payloadBytes() {
-    byte[] bytes = new byte[payload.remaining()];
-    payload.get(payload.position(), bytes);
+    return copy(payload);
+  }
+
+  /**
+   * Returns the payload as text, as {@link Message#ofText} has stored it.
+   *
+   * @return the payload decoded as UTF-8, with U+FFFD in place of malformed bytes
+   */
+  public String text() {
+    return new String(payloadBytes(), StandardCharsets.UTF_8);
+  }
+
+  /**
+   * Returns a copy of the key.
+   *
+   * @return its bytes; null when the record has no key
+   */
+  public byte @Nullable [] keyBytes() {
+    return key == null ? null : copy(key);
+  }
+
+  /**
+   * Returns the last header with the given name. {@link #headers} also lists earlier headers with
+   * that name.
+   *
+   * @param name the header's name, which is case-sensitive
+   * @return the header; empty when the record has none with that name
+   */
+  public Optional<Header> header(String name) {
+    return headers.stream()
+        .filter(header -> name.equals(header.name()))
+        .reduce((earlier, later) -> later);
+  }
+
+  private static byte[] copy(ByteBuffer buffer) {
+    byte[] bytes = new byte[buffer.remaining()];
+    buffer.get(buffer.position(), bytes);
     return bytes;
   }
 }

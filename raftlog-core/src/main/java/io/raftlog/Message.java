@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * but does not interpret them. Immutable.
  *
  * <pre>{@code
- * Message.of(payload).withKey(customerId).withHeader("content-type", utf8("application/json"))
+ * Message.ofText("3 teas").withTextKey("customer 7").withTextHeader("type", "order")
  * }</pre>
  */
 public final class Message {
@@ -45,6 +45,18 @@ public final class Message {
   }
 
   /**
+   * Creates a message whose payload is text, without key and headers. {@link LogRecord#text} reads
+   * the text.
+   *
+   * @param text stored as UTF-8; may be empty
+   * @return the message
+   * @throws IllegalArgumentException when the text is not valid Unicode
+   */
+  public static Message ofText(String text) {
+    return new Message(utf8(text, "payload"), null, List.of());
+  }
+
+  /**
    * Returns a copy of this message with the given key, which replaces any earlier key.
    *
    * @param newKey copied; may be empty
@@ -53,6 +65,17 @@ public final class Message {
   public Message withKey(byte[] newKey) {
     Objects.requireNonNull(newKey, "key must not be null");
     return new Message(payload, newKey.clone(), headers);
+  }
+
+  /**
+   * Returns a copy of this message with the given text as its key, which replaces any earlier key.
+   *
+   * @param newKey stored as UTF-8; may be empty
+   * @return the message
+   * @throws IllegalArgumentException when the key is not valid Unicode
+   */
+  public Message withTextKey(String newKey) {
+    return new Message(payload, utf8(newKey, "key"), headers);
   }
 
   /**
@@ -81,6 +104,34 @@ public final class Message {
     List<Header> more = new ArrayList<>(headers);
     more.add(new Header(name, ByteBuffer.wrap(value.clone()).asReadOnlyBuffer()));
     return new Message(payload, key, List.copyOf(more));
+  }
+
+  /**
+   * Returns a copy of this message with one more header at the end, whose value is text. {@link
+   * Header#text} reads the text.
+   *
+   * @param name 1 to 255 bytes of UTF-8
+   * @param value stored as UTF-8; may be empty
+   * @return the message
+   * @throws IllegalArgumentException when the value is not valid Unicode, or as in {@link
+   *     #withHeader}
+   */
+  public Message withTextHeader(String name, String value) {
+    return withHeader(name, utf8(value, "header value"));
+  }
+
+  /** Encodes text. {@link String#getBytes} would silently store "?" for an unpaired surrogate. */
+  private static byte[] utf8(String text, String part) {
+    CharBuffer chars = CharBuffer.wrap(Objects.requireNonNull(text, part + " must not be null"));
+    try {
+      ByteBuffer encoded = StandardCharsets.UTF_8.newEncoder().encode(chars);
+      byte[] bytes = new byte[encoded.remaining()];
+      encoded.get(bytes);
+      return bytes;
+    } catch (CharacterCodingException e) {
+      throw new IllegalArgumentException(
+          part + " contains an unpaired surrogate at index " + chars.position(), e);
+    }
   }
 
   /**

@@ -28,6 +28,7 @@ public final class OutboxBacklog {
    * @return the backlog
    * @throws IllegalArgumentException if a value is negative
    */
+  @ModuleHook
   public static OutboxBacklog of(long dueRows, long delayedRows, Duration oldestAge) {
     if (dueRows < 0 || delayedRows < 0 || oldestAge.isNegative()) {
       throw new IllegalArgumentException(

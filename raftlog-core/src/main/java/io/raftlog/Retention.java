@@ -123,12 +123,29 @@ public record Retention(Duration age, long bytes, long heldBytes, long maxBytes)
    *
    * @param bytes the minimum retained size
    * @return the retention
+   * @deprecated The name suggests a limit. Use {@link #ofMinBytes} for the same retention, or
+   *     {@link #ofMaxBytes} for a limit.
    */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // core does not depend on Error Prone's annotations
   public static Retention ofBytes(long bytes) {
     return ofMinBytes(bytes);
   }
 
-  /** {@return the minimum retained size, which is the same as {@link #bytes}} */
+  /**
+   * Equivalent to {@link #minBytes}: the size is a minimum, not a limit.
+   *
+   * @return the minimum retained size
+   * @deprecated The name suggests a limit. Use {@link #minBytes} for the same value, or {@link
+   *     #maxBytes} for the limit.
+   */
+  @Deprecated
+  @Override
+  public long bytes() {
+    return bytes;
+  }
+
+  /** {@return the minimum retained size} */
   public long minBytes() {
     return bytes;
   }

@@ -15,16 +15,16 @@
  *   <li><b>Subscribing:</b> {@link Feed}, {@link StartAt}, {@link SubscribeOptions}, {@link
  *       OnTrimmed}, {@link GapListener}, {@link Subscription}
  *   <li><b>Consuming:</b> {@link ConsumeHandler}, {@link ConsumeOptions}, {@link ConsumerFeed},
- *       {@link ConsumerStatus}, {@link GroupStatus}, {@link ExternalStore}, {@link StoreTracking},
- *       {@link Batch}, {@link RetryLaterException}, {@link UnfitInstanceException}, {@link
- *       ProblemKind}, {@link DeadLetter}
+ *       {@link ConsumerStatus}, {@link GroupStatus}, {@link StoreTracking}, {@link Batch}, {@link
+ *       RetryLaterException}, {@link UnfitInstanceException}, {@link ProblemKind}, {@link
+ *       DeadLetter}
  *   <li><b>Blocking calls:</b> {@link BlockingRaftLog}, {@link BlockingProducer}
  *   <li><b>State machines:</b> {@link StateMachine}, {@link StateOptions}, {@link Replicated},
  *       {@link Answer}
  *   <li><b>State machines with types:</b> {@link TypedStateMachine}, {@link Codec}, {@link
  *       TypedReplicated}, {@link TypedCommands}, {@link TypedAnswer}
  *   <li><b>Operating:</b> {@link Members}, {@link ClusterBackup}, {@link LogBackup}, {@link
- *       Backlog}, {@link Redeliveries}
+ *       Backlog}
  *   <li><b>Status:</b> {@link LogStatus}, {@link PeerStatus}, {@link SubscriptionStatus}, {@link
  *       StateStatus}, {@link ClusterStatus}, {@link MemberStatus}, {@link DiskSpace}, {@link
  *       CertificateStatus}, {@link OutboxBacklog}
@@ -39,6 +39,8 @@
  *       {@link SubscriptionFencedException}, {@link TooManySubscriptionsException}
  *   <li><b>Failures of state machines:</b> {@link CommandSkippedException}, {@link
  *       StateMachineStoppedException}, {@link UnreadableAnswerException}
+ *   <li><b>Hooks for raftlog's own modules:</b> {@link ModuleHook}, {@link ExternalStore}, {@link
+ *       Redeliveries}
  * </ul>
  */
 @NullMarked

@@ -166,7 +166,7 @@ class FullDiskMachineTest {
 
     failure(cluster.on(writer).snapshot(), RaftLogException.class);
 
-    get(nodes.log(writer).changeRetention(Retention.ofBytes(1L << 30)));
+    get(nodes.log(writer).changeRetention(Retention.ofMinBytes(1L << 30)));
     assertThat(failure(cluster.on(writer).snapshot(), BackpressureException.class))
         .hasMessageContainingAll("reserve", "diskReserveBytes");
     fill(nodes.running(), Level.FULL);

@@ -52,7 +52,7 @@ class RetentionContractTest {
       cluster.append(cluster.leader(), 300);
       cluster.restartAll();
       long entryBytes = cluster.nodes.stored("n1").entries().get(1).bytes().remaining();
-      Retention retention = Retention.ofBytes(10 * entryBytes);
+      Retention retention = Retention.ofMinBytes(10 * entryBytes);
 
       get(cluster.leader().changeRetention(retention));
 

@@ -5,6 +5,7 @@ import io.raftlog.ConsumeOptions;
 import io.raftlog.ConsumerFeed;
 import io.raftlog.ExternalStore;
 import io.raftlog.LogRecord;
+import io.raftlog.ModuleHook;
 import io.raftlog.RaftLog;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -222,6 +223,7 @@ public final class Database {
    * @return a handler that must receive each batch as the log delivers it, not a copy. It is also
    *     an {@link ExternalStore}: if you wrap it, pass it to {@link ConsumeOptions#withStore}
    */
+  @ModuleHook
   public ConsumeHandler<List<LogRecord>> transactional(
       RaftLog log,
       String name,

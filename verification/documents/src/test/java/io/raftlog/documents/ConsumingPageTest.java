@@ -64,7 +64,7 @@ class ConsumingPageTest {
     ReadResult result = log.read(0, 500).join();
     while (!result.records().isEmpty()) {
       for (LogRecord record : result.records()) {
-        orders.add(new String(record.payloadBytes(), UTF_8));
+        orders.add(record.text());
       }
       result = log.read(result.nextOffset(), 500).join();
     }
@@ -144,7 +144,7 @@ class ConsumingPageTest {
     List<Message> invoices =
         batch.records().stream()
             .filter(record -> !record.producerId().equals("invoicing")) // skip its own results
-            .map(record -> Message.of(("invoice " + record.offset()).getBytes(UTF_8)))
+            .map(record -> Message.ofText("invoice " + record.offset()))
             .toList();
     log.whenRoom(() -> invoicing.commit(batch.nextOffset(), invoices)).join();
     // end

@@ -1,6 +1,5 @@
 package io.raftlog.documents;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -46,7 +45,7 @@ class ExactlyOncePageTest {
         ReadResult results = invoices.read(offset, 500).join();
         for (LogRecord result : results.records()) {
           if (result.producerId().equals(writer.id())) {
-            String next = UTF_8.decode(result.headers().get(0).value()).toString();
+            String next = result.header("next-order").orElseThrow().text();
             progress.commit(Long.parseLong(next)).join();
           }
         }
@@ -60,11 +59,11 @@ class ExactlyOncePageTest {
       ReadOptions fresh = ReadOptions.DEFAULT.withConsistency(Consistency.LINEARIZABLE);
       ReadResult batch =
           orders.read(progress.position(), fresh.withWaitFor(Duration.ofSeconds(1))).join();
-      byte[] next = Long.toString(batch.nextOffset()).getBytes(UTF_8);
+      String next = Long.toString(batch.nextOffset());
       List<Message> results =
           batch.records().stream()
               .filter(order -> !DeadLetter.isReplayForOtherGroup(order, "invoicer"))
-              .map(order -> Message.of(order.payloadBytes()).withHeader("next-order", next))
+              .map(order -> Message.of(order.payloadBytes()).withTextHeader("next-order", next))
               .toList();
       if (!results.isEmpty()) {
         writer.appendMessages(results).join(); // atomic: all results or none

@@ -15,7 +15,6 @@ import io.raftlog.RaftLog;
 import io.raftlog.RaftLogException;
 import io.raftlog.RaftLogNode;
 import io.raftlog.SequenceGapException;
-import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -76,13 +75,13 @@ class ProducingPageTest {
   void shouldAppendAListAndAMessage() {
     // snippet message
     log.append("transfers", 0, List.of(payload, payload)).join(); // takes 0 and 1
-    byte[] key = "customer 7".getBytes(UTF_8);
-    Message message = Message.of(payload).withKey(key).withHeader("type", "order".getBytes(UTF_8));
+    Message message =
+        Message.ofText("3 teas").withTextKey("customer 7").withTextHeader("type", "order");
     long offset = log.append("transfers", 2, message).join().offset();
     // end
     LogRecord record = log.read(offset).join().records().get(0);
     assertThat(record.offset()).isEqualTo(2);
-    assertThat(record.key()).isEqualTo(ByteBuffer.wrap(key));
+    assertThat(record.key()).isEqualTo(UTF_8.encode("customer 7"));
     assertThat(record.headers()).hasSize(1);
   }
 

@@ -20,7 +20,6 @@ class ReadmeProgramTest {
   /** Runs README's lines as three instances, until their group has handled all three orders. */
   private static final String INSTANCES =
       """
-      import static java.nio.charset.StandardCharsets.UTF_8;
       import io.raftlog.*;
       import io.raftlog.netty.NettyTransport;
       import io.raftlog.rocksdb.RocksDbStorage;
@@ -30,15 +29,12 @@ class ReadmeProgramTest {
 
       public class Hello {
         static final CountDownLatch HANDLED = new CountDownLatch(3);
-        static final java.util.Set<Long> SEEN = ConcurrentHashMap.newKeySet();
 
-        static void handle(LogRecord record) {
-          if (!SEEN.add(record.offset())) return; // delivery is at least once
-          System.out.println(record.producerId());
-          HANDLED.countDown();
+        static void bill(String order) {
+          if (order.equals("3 teas")) HANDLED.countDown();
         }
 
-        static RaftLogNode instance(String id) {
+        static RaftLogNode instance(String id) throws InterruptedException {
           README
           return node;
         }
@@ -50,6 +46,10 @@ class ReadmeProgramTest {
           threads.shutdown();
           for (Future<RaftLogNode> node : nodes) node.get();
           HANDLED.await();
+          ReadOptions all = ReadOptions.DEFAULT.withConsistency(Consistency.LINEARIZABLE);
+          for (LogRecord record : nodes.get(0).get().log("orders").read(0, all).join().records()) {
+            System.out.println(record.producerId());
+          }
           for (Future<RaftLogNode> node : nodes) node.get().close();
         }
       }

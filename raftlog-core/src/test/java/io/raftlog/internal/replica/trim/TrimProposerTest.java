@@ -36,7 +36,7 @@ class TrimProposerTest {
 
       // when
       int bySize =
-          (int) TrimProposer.startOffset(Retention.ofBytes(size), marks, now, Long.MAX_VALUE);
+          (int) TrimProposer.startOffset(Retention.ofMinBytes(size), marks, now, Long.MAX_VALUE);
       int byAge =
           (int)
               TrimProposer.startOffset(

@@ -27,7 +27,7 @@ public final class MetricsScenario implements Scenario {
   private static final Duration SETTLING = Duration.ofMillis(25);
 
   private static final LogOptions OPTIONS =
-      LogOptions.builder().retention(Retention.ofBytes(256L << 20)).build();
+      LogOptions.builder().retention(Retention.ofMinBytes(256L << 20)).build();
 
   /** The appends per second in one block, without and with metrics. */
   private record Block(double without, double with) {}

@@ -98,7 +98,7 @@ public final class RetentionScenario implements Scenario {
   public List<Observation> run(Setting setting) throws Exception {
     LogOptions options =
         LogOptions.builder()
-            .retention(Retention.ofBytes(keptBytes).withHeldBytes(0))
+            .retention(Retention.ofMinBytes(keptBytes).withHeldBytes(0))
             .maxProducers(producers)
             .build();
     try (LocalCluster cluster =

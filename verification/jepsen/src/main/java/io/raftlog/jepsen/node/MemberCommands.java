@@ -55,7 +55,7 @@ final class MemberCommands extends Commands {
       case "health" -> reply.accept(("ok " + whatHasStopped()).strip());
       case "retain" ->
           answer(
-              log.changeRetention(Retention.ofBytes(Long.parseLong(fields[2]))),
+              log.changeRetention(Retention.ofMinBytes(Long.parseLong(fields[2]))),
               nothing -> "ok",
               reply);
       case "add", "remove", "replace" -> answer(change(fields), nothing -> "ok", reply);

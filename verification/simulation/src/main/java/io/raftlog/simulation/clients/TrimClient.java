@@ -88,7 +88,7 @@ final class TrimClient {
     Retention retention =
         random.chance(0.1) ? Retention.FOREVER : TrimSettings.drawRetention(random);
     model.called(retention);
-    world.trace("retain", life.session(), retention.bytes(), retention::toString);
+    world.trace("retain", life.session(), retention.minBytes(), retention::toString);
     await(
         life,
         life.replica(log.logId()).trims().changeRetention(retention, life.nowNanos()),

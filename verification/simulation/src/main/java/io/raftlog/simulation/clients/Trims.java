@@ -101,7 +101,7 @@ final class Trims {
     int at = places.size() - 1;
     Mark end = places.get(at);
     while (at > 0
-        && (end.bytes() - places.get(at).bytes() < retention.bytes()
+        && (end.bytes() - places.get(at).bytes() < retention.minBytes()
             || end.logTimeNanos() - places.get(at).logTimeNanos() < retention.age().toNanos())) {
       at--;
     }
