@@ -43,7 +43,11 @@ public final class ProgressScenarios {
           new Scenario("restartsDuringBackoff", ProgressScenarios::restartsDuringBackoff),
           new Scenario("restartsDuringSlowCalls", ProgressScenarios::restartsDuringSlowCalls),
           new Scenario("isolatedLeader", ProgressScenarios::isolatedLeader),
-          new Scenario("ownerUnheardByNewLeader", ProgressScenarios::ownerUnheardByNewLeader));
+          new Scenario("ownerUnheardByNewLeader", ProgressScenarios::ownerUnheardByNewLeader),
+          new Scenario(
+              "hangingRecordWithoutDeadLetters",
+              ProgressScenarios::hangingRecordWithoutDeadLetters),
+          new Scenario("slowRecords", ProgressScenarios::slowRecords));
 
   /** The number of scenarios. Any run of this many consecutive seeds covers each scenario once. */
   public static final int COUNT = ALL.size();
@@ -172,6 +176,75 @@ public final class ProgressScenarios {
     requireCallsAtMost(calls);
   }
 
+  /** One record hangs in every call, until the operator skips it or the cause ends. */
+  private void hangingRecordWithoutDeadLetters() {
+    site.handlersMayBlock = true;
+    Duration backoff = Duration.ofMillis(10);
+    group.options =
+        group
+            .options
+            .withSlices(4)
+            .withHandlerTimeout(Duration.ofMillis(100))
+            .withBackoff(backoff, backoff);
+    load.start();
+    excuseSpecialSliceAsLag();
+    long offset = appendSpecial(anyOwner(), ProgressScenarios::hang).offset();
+    load.runFor(15);
+    // Each instance makes three calls, and one more whenever the first call's age has doubled.
+    requireCallsAtMost(site.running().size() * 12);
+    script.await(
+        "StallsAreReported", group::toString, () -> group.isBlockedBy("have not returned"));
+    if (random.chance(0.5)) {
+      group.excuseAsLag(job -> true);
+      group.mayRedeliver = true; // a skip fences the owners
+      group.skipped(offset);
+      load.await("the skip", log(any(process -> true)).skip(group.name, offset));
+    } else {
+      onSpecial(process -> {});
+      group.boundNanos += 20 * Site.SECOND; // the next call is due when the age has doubled
+    }
+    group.endExcuse();
+    load.runFor(20);
+  }
+
+  /**
+   * Two records exceed the timeout once each, while another call on the same instance succeeds. The
+   * instance is healthy, so it must keep its share of the slices.
+   */
+  private void slowRecords() {
+    site.handlersMayBlock = true;
+    group.options = group.options.withSlices(6).withMaxBatch(1).withHandlerTimeout(HANDLER_TIMEOUT);
+    group.boundNanos += 2 * HANDLER_TIMEOUT.toNanos();
+    load.start();
+    for (int records = 0; records < 2; records++) {
+      NodeProcess owner = hangNextSpecialCall(FOREVER_NANOS);
+      script.sleep(HANDLER_TIMEOUT.toNanos() / 2);
+      byte key = keyOfAnotherSlice(owner);
+      CompletableFuture<Void> called = new CompletableFuture<>();
+      group.behavior =
+          (process, record) -> {
+            if (ProgressGroup.keyOf(record) == key && called.complete(null)) {
+              process.consumerPorts.sleep(HANDLER_TIMEOUT.toNanos() * 3 / 4);
+            }
+          };
+      load.await("the append", load.append(owner, key, ProgressLoad.PAYLOAD_BYTES));
+      load.runFor(6);
+      group.require(
+          group.isBalanced(), "SlicesEvenOut", () -> "a healthy instance has lost its slices");
+    }
+  }
+
+  /** Returns a key of a process's slices, other than the special key's slice. */
+  private byte keyOfAnotherSlice(NodeProcess owner) {
+    for (byte key = 0; key < ProgressLoad.SPECIAL_KEY; key++) {
+      int slice = new ProgressGroup.Job(0, key).slice(group.options.slices());
+      if (slice != specialSlice() && group.slicesOf(owner).contains(slice)) {
+        return key;
+      }
+    }
+    throw new IllegalStateException(owner.session() + " owns no other slice of " + group);
+  }
+
   private void hungHandler() {
     hangOnce(66 * Site.SECOND);
     group.excuse(
@@ -193,12 +266,20 @@ public final class ProgressScenarios {
     site.handlersMayBlock = true;
     load.start();
     excuseSpecialSliceAsLag();
+    NodeProcess owner = hangNextSpecialCall(nanos);
+    site.handlersMayBlock = false;
+    return owner;
+  }
+
+  /**
+   * Appends a record with the special key, blocks its first call, and returns that call's process.
+   */
+  private NodeProcess hangNextSpecialCall(long nanos) {
     CompletableFuture<NodeProcess> hung = new CompletableFuture<>();
     appendSpecial(
         anyOwner(),
         process -> {
           if (hung.complete(process)) {
-            site.handlersMayBlock = false;
             process.consumerPorts.sleep(nanos);
           }
         });

@@ -215,6 +215,12 @@ final class Attempts {
     return last.offset == offset ? last.consecutiveFailures : 0;
   }
 
+  /** Whether the record goes to the dead-letter log if its next attempt fails. */
+  boolean isLastAttempt(long offset) {
+    return call.options().deadLetters().isPresent()
+        && failedAttempts(offset) + 1 >= call.options().attempts();
+  }
+
   boolean areExhausted(long offset) {
     int limit = call.options().attempts();
     return failedAttempts(offset)

@@ -5,9 +5,7 @@ import io.raftlog.LogStatus;
 import io.raftlog.internal.handles.consume.call.ConsumeCall;
 import io.raftlog.internal.handles.consume.call.Timings;
 import io.raftlog.internal.support.ConsumerProblem;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -17,25 +15,23 @@ import org.jspecify.annotations.Nullable;
  * {@code GroupConsumer}.
  */
 public final class Fitness {
-  /**
-   * The limit on timed-out handler calls that ignore their interrupt. Each occupies one of the
-   * instance's 256 delivery threads.
-   */
-  private static final int MAX_ABANDONED_CALLS = 64;
+  /** A past stall, which keeps the consumer unfit for {@link Timings#PROBATION_NANOS}. */
+  private record Stall(String why, long atNanos) {}
+
+  final AbandonedCalls abandoned = new AbandonedCalls();
 
   private final ConsumeCall call;
-  private final List<Delivery> abandoned = new ArrayList<>(0);
   private OptionalLong laggingSinceNanos = OptionalLong.empty();
   private OptionalLong unclaimedSinceNanos = OptionalLong.empty();
   private @Nullable String cause;
-  private @Nullable String lastStall;
-  private long lastStallNanos;
 
   /**
-   * Whether the next successful handler call clears {@link #lastStall}. That is the case if the
-   * stall was caused by the handler, or by the check of the consumer's database.
+   * The last stuck read, claim or commit, or a lack of threads. A successful call does not end it.
    */
-  private boolean endsWithSuccess;
+  private @Nullable Stall ofInstance;
+
+  /** The last stall of the handler or of the check of its database. A successful call ends it. */
+  private @Nullable Stall ofHandler;
 
   /**
    * The reason that the application has given for declaring this instance unfit, or null. It stays
@@ -54,7 +50,7 @@ public final class Fitness {
   public void check(
       LogStatus log, Collection<Slice> slices, SliceReads reads, boolean isUnclaimed) {
     long now = call.nowNanos();
-    abandoned.removeIf(Delivery::isDone);
+    abandoned.removeReturned();
     laggingSinceNanos = since(log.leader().isPresent() && !log.caughtUp(), laggingSinceNanos, now);
     unclaimedSinceNanos = since(isUnclaimed, unclaimedSinceNanos, now);
     if (hasExhaustedDisk(log)) {
@@ -62,19 +58,22 @@ public final class Fitness {
     } else if (now - laggingSinceNanos.orElse(now) >= Timings.MAX_LAG_NANOS) {
       cause =
           "the replica that serves this instance has been behind the leader for 5 s; check its disk and network";
-    } else if (!mayCallHandler()) {
+    } else if (abandoned.isFull()) {
       cause =
           "%s handler calls have timed out and never returned; restart this instance"
-              .formatted(abandoned.size());
+              .formatted(abandoned.count());
     } else {
       cause = findStall(slices, reads, now);
       if (cause != null) {
         stalled(cause, false);
       }
     }
-    if (now - lastStallNanos >= Timings.PROBATION_NANOS) {
-      lastStall = null;
-    }
+    ofInstance = unlessExpired(ofInstance, now);
+    ofHandler = unlessExpired(ofHandler, now);
+  }
+
+  private static @Nullable Stall unlessExpired(@Nullable Stall stall, long now) {
+    return stall == null || now - stall.atNanos >= Timings.PROBATION_NANOS ? null : stall;
   }
 
   private static OptionalLong since(boolean holds, OptionalLong sinceNanos, long now) {
@@ -102,19 +101,12 @@ public final class Fitness {
         : reads.stall(now);
   }
 
-  /** Counts a timed-out call until its thread is free again. */
-  void abandoned(Delivery delivery) {
-    abandoned.add(delivery);
-  }
-
   public void setReported(@Nullable String why) {
     reported = why;
   }
 
   void succeeded() {
-    if (endsWithSuccess) {
-      lastStall = null;
-    }
+    ofHandler = null;
   }
 
   /**
@@ -122,17 +114,16 @@ public final class Fitness {
    * untilSuccess} is true, a successful handler call ends that time early.
    */
   void stalled(String why, boolean untilSuccess) {
-    endsWithSuccess = untilSuccess;
-    lastStall = why;
-    lastStallNanos = call.nowNanos();
-  }
-
-  boolean mayCallHandler() {
-    return abandoned.size() < MAX_ABANDONED_CALLS;
+    Stall stall = new Stall(why, call.nowNanos());
+    if (untilSuccess) {
+      ofHandler = stall;
+    } else {
+      ofInstance = stall;
+    }
   }
 
   public boolean isFit() {
-    return cause == null && lastStall == null && reported == null;
+    return cause == null && ofInstance == null && ofHandler == null && reported == null;
   }
 
   /**
@@ -152,6 +143,8 @@ public final class Fitness {
    * consumer has no slices.
    */
   public @Nullable ConsumerProblem problem(boolean hasSlices) {
+    Stall last = ofHandler != null ? ofHandler : ofInstance;
+    String lastStall = last == null ? null : last.why;
     String why = cause != null ? cause : reported != null || hasSlices ? reported : lastStall;
     return why == null ? null : ConsumerProblem.unfit(why, hasSlices);
   }

@@ -113,10 +113,28 @@ public final class Retries {
             : String.valueOf(failed.later().getMessage()));
   }
 
+  /**
+   * Counts an attempt as timed out without calling the handler, if too many calls with the record
+   * still hang. Returns true in that case. The last attempt before the dead-letter log is always a
+   * real call, because the cause may have ended.
+   */
+  boolean tryWithhold(Slice slice, LogRecord record, long nowNanos) {
+    if (fitness.abandoned.permits(record.offset(), nowNanos)
+        || slice.attempts.isLastAttempt(record.offset())) {
+      return false;
+    }
+    timedOut(slice, new SliceBatch(call, List.of(record), slice));
+    return true;
+  }
+
   void timedOut(Slice slice, SliceBatch batch) {
     String text =
-        "the handler exceeded its timeout of %s ms"
-            .formatted(call.options().handlerTimeout().orElseThrow().toMillis());
+        "the handler exceeded its timeout of %s ms%s"
+            .formatted(
+                call.options().handlerTimeout().orElseThrow().toMillis(),
+                fitness.abandoned.isRationed(batch.firstOffset())
+                    ? "; several calls with this record have not returned, so it is delivered less and less often. A thread dump shows why they hang. Fix the cause, or skip the record"
+                    : "");
     applyFailureRule(
         slice,
         FailureRule.Failure.TIMEOUT,
@@ -134,7 +152,7 @@ public final class Retries {
             slice.attempts.failedAttempts(slice.position()),
             failed.wasReleasing());
     if (outcome.isUnfit()) {
-      fitness.stalled(text, failure == FailureRule.Failure.INSTANCE);
+      fitness.stalled(text, true);
     }
     // If the failure is blamed on this instance, wait long enough for the leader to assign the
     // slice to another instance.

@@ -89,7 +89,7 @@ public final class SliceWork {
     store.advance(slices, now);
     ready.sort(Comparator.comparingLong(Slice::position));
     for (Slice slice : ready) {
-      if (freeThreads > 0 && fitness.mayCallHandler() && tryStart(slice, now)) {
+      if (freeThreads > 0 && !fitness.abandoned.isFull() && tryStart(slice, now)) {
         freeThreads--;
       }
     }
@@ -157,6 +157,9 @@ public final class SliceWork {
     int due = dueTimes.countDue(records);
     if (due == 0) {
       steps.waitForDelay(slice, dueTimes.nanosUntilDue(first));
+      return false;
+    }
+    if (retries.tryWithhold(slice, first, now)) {
       return false;
     }
     if (!suspects.tryBegin(slice, slice.attempts.hasCrashed(first.offset()), now)) {
@@ -244,7 +247,7 @@ public final class SliceWork {
         slice.isRetired()
             && (owner.isCloseOverdue() || (nanos >= Timings.HUNG_NANOS && slice.isFenced()));
     if (isTimedOut && delivery.tryAbandon(running, true)) {
-      fitness.abandoned(delivery);
+      fitness.abandoned.add(delivery, running);
       delivered(slice, delivery, () -> retries.timedOut(slice, running.batch()));
     } else if (isUnwanted && delivery.tryAbandon(running, false)) {
       LOG.warn(
