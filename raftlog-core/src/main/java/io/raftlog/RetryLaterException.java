@@ -12,7 +12,9 @@ import org.jspecify.annotations.Nullable;
  * this exception when another exception wraps it.
  *
  * <p>Until the handler succeeds, the consumer reports {@code BLOCKED} with this exception's
- * message. Operators see that message, so do not put a payload into it.
+ * message. Operators see that message, so do not put a payload into it. The wait survives restarts
+ * and rebalances. To end it early, {@linkplain RaftLog#pause pause} and {@linkplain RaftLog#resume
+ * resume} the group.
  */
 public class RetryLaterException extends RuntimeException {
   private static final long serialVersionUID = 1L;

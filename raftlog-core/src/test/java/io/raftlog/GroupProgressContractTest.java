@@ -129,6 +129,64 @@ class GroupProgressContractTest {
   }
 
   @Test
+  void shouldEndARequestedWaitWhenTheGroupIsResumed() {
+    RaftLog log = logWith(1);
+    ConsumerFeed feed = consumeUntilItWaits(log);
+    assertThat(feed.status().problem())
+        .contains("no database", "waiting until 2", "pause and resume");
+
+    get(log.pause("g"));
+    get(log.resume("g"));
+
+    soon(() -> handled.size() == 1 && feed.status().problem().isEmpty());
+  }
+
+  @Test
+  void shouldEndARequestedWaitWhileNoConsumerRuns() {
+    RaftLog log = logWith(1);
+    ConsumerFeed feed = consumeUntilItWaits(log);
+    feed.close();
+    get(feed.stopped());
+
+    get(log.pause("g"));
+    get(log.resume("g"));
+
+    log.consume("g", QUICK, this::handle);
+    soon(() -> handled.size() == 1);
+  }
+
+  @Test
+  void shouldKeepARequestedWaitAcrossAHandover() {
+    RaftLog log = logWith(1);
+    ConsumerFeed first = consumeUntilItWaits(log);
+    first.close();
+    get(first.stopped());
+    get(log.resume("g"));
+
+    ConsumerFeed second = log.consume("g", QUICK, this::handle);
+
+    soon(() -> second.status().problem().contains("waiting until"));
+    assertThat(handled).isEmpty();
+  }
+
+  /** Starts a consumer whose first call requests a wait of an hour, with a long reason. */
+  private ConsumerFeed consumeUntilItWaits(RaftLog log) {
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    ConsumerFeed feed =
+        log.consume(
+            "g",
+            QUICK,
+            record -> {
+              if (isFirst.getAndSet(false)) {
+                throw new RetryLaterException("no database" + ".".repeat(500), Duration.ofHours(1));
+              }
+              handle(record);
+            });
+    soon(() -> feed.status().problem().contains("waiting until"));
+    return feed;
+  }
+
+  @Test
   void shouldInterruptAHungHandlerAndHandItsSliceOver() {
     RaftLog log = logWith(2);
     AtomicBoolean wasInterrupted = new AtomicBoolean();

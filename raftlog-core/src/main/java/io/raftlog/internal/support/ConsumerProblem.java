@@ -3,6 +3,7 @@ package io.raftlog.internal.support;
 import io.raftlog.ProblemKind;
 import io.raftlog.RetryLaterException;
 import io.raftlog.UnfitInstanceException;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -137,6 +138,18 @@ public record ConsumerProblem(String text, OptionalLong offset, boolean isBlocki
 
   public static ConsumerProblem retryLater(long offset, String reason) {
     return of(RETRY_LATER + " at offset %s: %s".formatted(offset, reason));
+  }
+
+  /**
+   * Adds when a requested wait ends, and how to end it early. Shortens a long text to make that
+   * fit.
+   */
+  public ConsumerProblem waitingUntil(long dueMillis) {
+    String suffix =
+        " (waiting until %s; to retry now, pause and resume the group)"
+            .formatted(Instant.ofEpochSecond(dueMillis / 1_000));
+    int kept = Math.min(text.length(), MAX_CHARS - suffix.length());
+    return new ConsumerProblem(text.substring(0, kept) + suffix, offset, isBlocking);
   }
 
   /**

@@ -71,6 +71,13 @@ public record AttemptMarker(Kind kind, int attempts, long dueMillis) {
     this(kind, attempts, 0);
   }
 
+  /**
+   * Whether this marker describes a wait that the handler has requested, and that has not ended.
+   */
+  boolean isRequestedWait(long nowMillis) {
+    return kind == Kind.POSTPONED && dueMillis > nowMillis;
+  }
+
   boolean isWait() {
     return kind == Kind.BACKOFF || kind == Kind.POSTPONED;
   }

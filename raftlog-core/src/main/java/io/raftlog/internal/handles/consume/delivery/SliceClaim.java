@@ -231,8 +231,12 @@ public final class SliceClaim {
   }
 
   boolean hasStoredMarker(long offset, AttemptMarker marker) {
+    return marker.equals(storedMarkerAt(offset));
+  }
+
+  AttemptMarker storedMarkerAt(long offset) {
     Start last = storedMarker;
-    return marker.equals(last.offset == offset ? last.marker : AttemptMarker.NONE);
+    return last.offset == offset ? last.marker : AttemptMarker.NONE;
   }
 
   /** Commits an offset, and stores the attempt marker of the record at that offset. */

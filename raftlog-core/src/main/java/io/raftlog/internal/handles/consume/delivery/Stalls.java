@@ -1,6 +1,7 @@
 package io.raftlog.internal.handles.consume.delivery;
 
 import io.raftlog.ConsumeOptions;
+import io.raftlog.internal.handles.consume.call.ConsumeCall;
 import io.raftlog.internal.handles.consume.call.Timings;
 import io.raftlog.internal.support.ConsumerProblem;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,8 @@ public final class Stalls {
    * check's problem.
    */
   public static @Nullable ConsumerProblem ofRecord(
-      Slice slice, StoreChecks store, ConsumeOptions options, long nowNanos) {
+      Slice slice, StoreChecks store, ConsumeCall call, long nowNanos) {
+    ConsumeOptions options = call.options();
     SliceBatch hung = hungBatch(slice, options, nowNanos);
     if (hung != null) {
       return ConsumerProblem.hung(hung.firstOffset(), hung.lastOffset());
@@ -31,7 +33,11 @@ public final class Stalls {
     }
     ConsumerProblem failure = slice.attempts.problem(slice.position());
     if (failure != null) {
-      return failure;
+      // Name the remedy only once the wait is in the log, where a resume can find it.
+      AttemptMarker stored = slice.claim.storedMarkerAt(slice.position());
+      return stored.isRequestedWait(call.ports().wallMillis())
+          ? failure.waitingUntil(stored.dueMillis())
+          : failure;
     }
     if (slice.state() instanceof Slice.Waiting waiting && waiting.isDelay()) {
       return ConsumerProblem.DELAY;

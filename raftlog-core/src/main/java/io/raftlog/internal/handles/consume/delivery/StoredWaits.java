@@ -1,0 +1,53 @@
+package io.raftlog.internal.handles.consume.delivery;
+
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.handles.consume.call.ConsumerPorts;
+import io.raftlog.internal.handles.port.LogPort;
+import io.raftlog.internal.handles.subscription.Offsets;
+import io.raftlog.internal.replica.tables.Subscribed;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Ends the waits that a group's handlers have requested, and that their consumers have stored in
+ * the log as {@linkplain AttemptMarker attempt markers}. Thread-safe.
+ */
+public record StoredWaits(LogPort log, ConsumerPorts ports) {
+  /**
+   * Ends the requested waits of a group, and keeps the attempt counts. This instance must have
+   * caught up.
+   */
+  public CompletableFuture<Void> end(SubscriptionId group) {
+    return CompletableFuture.allOf(
+        log.positions().slicesOf(group).stream()
+            .map(this::endWait)
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  /**
+   * Claims a waiting slice with a marker that is already due. The claim fences an owner that is
+   * still waiting, which then claims the slice again and finds the new marker.
+   */
+  private CompletableFuture<Void> endWait(SubscriptionId slice) {
+    Subscribed known = log.positions().get(slice);
+    long now = ports.wallMillis();
+    AttemptMarker stored =
+        known == null
+            ? AttemptMarker.NONE
+            : AttemptMarker.decode(known.nonce(), known.position(), now);
+    if (known == null || !stored.isRequestedWait(now)) {
+      return CompletableFuture.completedFuture(null);
+    }
+    // Store a backoff that has ended. After a clean marker, the next owner would wait for the whole
+    // backoff of the record's last attempt.
+    long nonce =
+        new AttemptMarker(AttemptMarker.Kind.BACKOFF, stored.attempts(), now)
+            .encode(known.position(), ports.nonce(), now);
+    return log.append(new ControlRun.Claim(slice, known.generation(), nonce, 0))
+        .thenCompose(
+            outcome ->
+                outcome.isDone()
+                    ? CompletableFuture.completedFuture(null)
+                    : new Offsets(log).caughtUp().thenCompose(end -> endWait(slice)));
+  }
+}
