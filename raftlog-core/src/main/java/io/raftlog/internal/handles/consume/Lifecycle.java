@@ -91,6 +91,10 @@ final class Lifecycle {
     isClosedByApplication = true;
   }
 
+  boolean isClosedByApplication() {
+    return isClosedByApplication;
+  }
+
   void stopped() {
     phase.updateAndGet(last -> last.tryBecome(State.STOPPED));
   }
