@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the log for the slices of one consumer. Each read names the slices that it is for, so a
- * client receives only its own records. Used only by the serial tasks of its {@code GroupConsumer}.
+ * client normally receives only its own records. Used only by the serial tasks of its {@code
+ * GroupConsumer}.
  *
  * <p>A slow or blocked slice falls behind and then uses a separate read, so it delays no other
  * slice. Since every read scans the log, slices share a read again as soon as they are close to
@@ -182,7 +183,7 @@ public final class SliceReads {
     }
     boolean mayScanInParallel = false;
     for (Slice slice : unserved()) {
-      if (!hasSpace(slice, FEW_CHUNKS) || isServed(slice)) {
+      if (!needsRead(slice) || isServed(slice)) {
         continue;
       }
       if (hasBacklog(slice.cursor()) && inFlight.stream().anyMatch(read -> hasBacklog(read.from))) {
@@ -203,8 +204,7 @@ public final class SliceReads {
   private void maybeDropWaitingRecords(Slice slice) {
     if (slice.state() instanceof Slice.Waiting
         && slice.hasRecords()
-        && ((lastLease != null && lastLease.isBudgetTight())
-            || slice.position() < call.log().startOffset())) {
+        && (isMemoryTight() || slice.position() < call.log().startOffset())) {
       slice.restartAt(slice.position());
     }
   }
@@ -213,7 +213,7 @@ public final class SliceReads {
   private List<Slice> unserved() {
     List<Slice> found = new ArrayList<>();
     for (Slice slice : slices) {
-      if (slice.acceptsRecords() && hasSpace(slice, MAX_CHUNKS) && !isServed(slice)) {
+      if (slice.acceptsRecords() && hasSpace(slice) && !isServed(slice)) {
         found.add(slice);
       }
     }
@@ -234,8 +234,24 @@ public final class SliceReads {
     return call.log().endOffset() - offset > NEAR_OFFSETS;
   }
 
-  private boolean hasSpace(Slice slice, int chunks) {
-    return slice.chunkCount() < (heldBytes < READ_AHEAD_BYTES ? chunks : 1);
+  private boolean needsRead(Slice slice) {
+    return slice.chunkCount() < (heldBytes < READ_AHEAD_BYTES ? FEW_CHUNKS : 1);
+  }
+
+  /**
+   * Whether a slice may share a read. Beyond the limit on reading ahead, a slice that is on its
+   * last chunk still shares a read, or each slice would scan the log separately. A slow slice then
+   * holds two reads, so this applies only while the instance has enough memory.
+   */
+  private boolean hasSpace(Slice slice) {
+    if (heldBytes < READ_AHEAD_BYTES) {
+      return slice.chunkCount() < MAX_CHUNKS;
+    }
+    return slice.chunkCount() < (isMemoryTight() ? 1 : FEW_CHUNKS);
+  }
+
+  private boolean isMemoryTight() {
+    return lastLease != null && lastLease.isBudgetTight();
   }
 
   private void readNear(long offset) {
@@ -262,10 +278,16 @@ public final class SliceReads {
     var unused = read.result.whenComplete((result, thrown) -> wakeUp.run());
   }
 
-  /** Returns the filter for these slices' records, or null if they need every record. */
-  private static @Nullable SliceFilter filterOf(List<Slice> readers) {
+  /**
+   * Returns the filter for these slices' records, or null to read every record. A backlog is read
+   * unfiltered if more than three quarters of the slices need it. A member then sends its entries
+   * as they are stored, which is so much faster that these slices can catch up with a slice that is
+   * ahead.
+   */
+  private @Nullable SliceFilter filterOf(List<Slice> readers) {
     Slice first = readers.get(0);
-    if (readers.size() == first.count && readers.get(first.count - 1).cursor() == first.cursor()) {
+    int needed = hasBacklog(first.cursor()) ? first.count * 3 / 4 + 1 : first.count;
+    if (readers.size() >= needed && readers.get(needed - 1).cursor() == first.cursor()) {
       return null;
     }
     return new SliceFilter(
