@@ -17,8 +17,6 @@
 
   <properties>
     <module.name>io.raftlog.table</module.name>
-    <!-- The API baseline does not include this module. -->
-    <japicmp.skip>true</japicmp.skip>
   </properties>
 
   <dependencies>
