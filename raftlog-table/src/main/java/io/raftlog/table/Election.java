@@ -91,15 +91,15 @@ public final class Election implements AutoCloseable {
   /**
    * Ends this instance's term, interrupts the task, and lets another instance take over when the
    * task has returned. Waits for that for at most one lease, unless the task itself calls this
-   * method. Call it before you close the member or client; otherwise the other instances must wait
-   * until the lease expires.
+   * method. Once the task has returned, it does not wait beyond the expiry of the current lease.
+   * Call it before you close the member or client; otherwise the other instances must wait until
+   * the lease expires.
    */
   @Override
   public void close() {
     candidacy.close();
     try {
-      if (!Thread.currentThread().equals(taskThread)
-          && !finished.await(leaseNanos, TimeUnit.NANOSECONDS)) {
+      if (!Thread.currentThread().equals(taskThread) && !awaitHandover()) {
         LOG.warn(
             "{} closed without a handover, because the task has not returned or the table is unreachable",
             label);
@@ -108,6 +108,18 @@ public final class Election implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /** Waits for the task to return and for the release, and returns whether both have happened. */
+  private boolean awaitHandover() throws InterruptedException {
+    long endNanos = System.nanoTime() + leaseNanos;
+    Thread running = taskThread;
+    if (running != null && finished.getCount() > 0) {
+      TimeUnit.NANOSECONDS.timedJoin(running, leaseNanos);
+    }
+    return finished.await(
+        Math.min(endNanos - System.nanoTime(), candidacy.releaseMattersNanos()),
+        TimeUnit.NANOSECONDS);
   }
 
   void start(Runnable onFinish) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -111,5 +112,21 @@ class ElectionTest {
 
     cluster.await(() -> table.elections().isEmpty());
     assertThat(election.isLeader()).isFalse();
+  }
+
+  @Test
+  void shouldNotWaitForAHandoverAfterTheLeaseHasExpired() {
+    var client = cluster.addClient();
+    Table table = Table.of(client, "shared");
+    List<Election> elections =
+        IntStream.range(0, 8).mapToObj(i -> table.elect("job-" + i, LEASE, this::lead)).toList();
+    cluster.await(() -> elections.stream().allMatch(Election::isLeader));
+    cluster.isolate(client);
+    long beganNanos = System.nanoTime();
+
+    elections.forEach(Election::close);
+
+    // Waiting one lease for each election would take eight leases.
+    assertThat(Duration.ofNanos(System.nanoTime() - beganNanos)).isLessThan(LEASE.multipliedBy(6));
   }
 }

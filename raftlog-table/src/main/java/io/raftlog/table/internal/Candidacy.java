@@ -68,6 +68,9 @@ public final class Candidacy {
   /** Whether a claim was sent, and no later response has shown another owner or none. */
   private boolean mayBeOwner;
 
+  /** When this candidate last sent a claim, or received a new version that names it as owner. */
+  private long lastWriteNanos;
+
   private boolean isClosed;
 
   /** Why the last call failed; null if it succeeded. */
@@ -143,7 +146,10 @@ public final class Candidacy {
   private void send(Action action) {
     long sentNanos = nanoTime.getAsLong();
     nextCallNanos = sentNanos + self.leaseNanos() / 10;
-    mayBeOwner |= action == Action.CLAIM;
+    if (action == Action.CLAIM) {
+      mayBeOwner = true;
+      lastWriteNanos = sentNanos;
+    }
     CompletableFuture<Outcome> response;
     try {
       handle = handle == null ? handles.get() : handle;
@@ -190,7 +196,9 @@ public final class Candidacy {
     mayBeOwner = self.equals(outcome.owner());
     if (seen == null || seen.version != outcome.version()) {
       seen = new Seen(outcome.version(), outcome.owner(), nanoTime.getAsLong());
-      if (!mayBeOwner && outcome.owner() != null) {
+      if (mayBeOwner) {
+        lastWriteNanos = seen.sinceNanos;
+      } else if (outcome.owner() != null) {
         termFailure = null;
         // Another candidate's write shows that the table works, but not that this one may write.
         claimFailure = claimFailure instanceof AccessRefusedException ? claimFailure : null;
@@ -286,6 +294,15 @@ public final class Candidacy {
   /** Whether the candidate is closed, its task has returned, and it has nothing left to release. */
   public synchronized boolean isFinished() {
     return isClosed && lease == null && !mayBeOwner;
+  }
+
+  /**
+   * Returns for how much longer a release would let another candidate take over sooner. That time
+   * ends when the last lease that this candidate has written expires. If there is nothing to
+   * release, returns a whole lease, because the driver is then about to finish.
+   */
+  public synchronized long releaseMattersNanos() {
+    return self.leaseNanos() - (mayBeOwner ? ageOf(lastWriteNanos) : 0);
   }
 
   /** See {@code Election.leader}. */
