@@ -10,7 +10,9 @@ import io.raftlog.ChaosNetwork.Fate;
 import io.raftlog.spi.StorageException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -154,5 +156,34 @@ class NodeHealthTest {
     // then
     awaitReady();
     assertThat(cluster.log(behind).status().endOffset()).isEqualTo(1);
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldNotBeReadyWhileTheEventLoopIsStuck() {
+    // given
+    cluster.startAll();
+    awaitReady();
+    RaftLogNode stuck = cluster.node("n1");
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    try {
+      // when: the loop blocks while it sends a frame
+      cluster.network.rule(
+          (from, to, frame) -> {
+            if (from.equals(stuck.id())) {
+              released.join();
+            }
+            return Fate.DELIVER;
+          });
+      // then
+      await().atMost(SOON).until(() -> !stuck.isReady());
+      assertThat(cluster.log("n1").status().isReady()).isFalse();
+      assertThat(cluster.log("n1").status().storageDelay()).isLessThan(LogStatus.MAX_STORAGE_DELAY);
+      assertThat(stuck.eventLoopDelay()).isGreaterThanOrEqualTo(LogStatus.MAX_STORAGE_DELAY);
+      assertThat(stuck.isAlive()).isTrue();
+    } finally {
+      released.complete(null);
+    }
+    awaitReady();
   }
 }

@@ -69,6 +69,10 @@ final class NodeMeters {
         () -> ofDisk(known -> known.totalBytes() - known.freeBytes()));
     meters.gauge(
         "raftlog.disk.level", "0 ok, 1 low, 2 full, 3 exhausted", () -> ofDisk(NodeMeters::level));
+    meters.duration(
+        "raftlog.node.loop.delay",
+        "Age of the event loop's current iteration",
+        node::eventLoopDelay);
     meters.gauge(
         "raftlog.clients", "Clients connected to this member", () -> node.clients().size());
     if (!node.certificates().isEmpty()) {

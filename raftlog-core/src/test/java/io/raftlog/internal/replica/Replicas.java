@@ -74,6 +74,7 @@ final class Replicas {
             random,
             () -> {},
             Map::of,
+            () -> false,
             memory,
             ReadPauses.NONE);
     return new Replica(config, new WireCodec(), ports, journal, 0);

@@ -9,6 +9,7 @@ import io.raftlog.spi.PeerConnection;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -28,6 +29,8 @@ import java.util.random.RandomGenerator;
  * @param wakeUp makes the loop run a round soon; called from any thread
  * @param connections reports the state of the connections to the other members; called from any
  *     thread
+ * @param isLoopStuck whether the event loop has been in one round for seconds; called from any
+ *     thread
  * @param memory limits the memory of all replicas of the node together
  * @param readPauses throttles readers that catch up from storage
  */
@@ -41,6 +44,7 @@ public record ReplicaPorts(
     RandomGenerator random,
     Runnable wakeUp,
     Supplier<Map<NodeId, PeerConnection>> connections,
+    BooleanSupplier isLoopStuck,
     MemoryBudget memory,
     ReadPauses readPauses) {
   /** Creates ports without a node-wide memory budget, read throttling or connection status. */
@@ -63,6 +67,7 @@ public record ReplicaPorts(
         random,
         wakeUp,
         Map::of,
+        () -> false,
         MemoryBudget.unlimited(),
         ReadPauses.NONE);
   }
@@ -79,6 +84,7 @@ public record ReplicaPorts(
         random,
         wakeUp,
         connections,
+        isLoopStuck,
         memory,
         readPauses);
   }

@@ -110,6 +110,7 @@ final class VirtualCluster {
                 random.split(),
                 slot::wakeUp,
                 Map::of,
+                () -> false,
                 memory,
                 ReadPauses.NONE);
         ReplicaConfig config =

@@ -160,6 +160,7 @@ public final class Life implements SimulatedProcess {
             world.newReplicaRandom(),
             this::wakeUp,
             Map::of,
+            () -> false,
             memory,
             ReadPauses.NONE);
     Replica replica = new Replica(config(logId), codec, ports, journal, clock.steadyNanos());

@@ -157,6 +157,7 @@ final class ProcessLogs implements LogHost {
             random.fork(),
             slot::wakeUp,
             process.transport::connections,
+            () -> false,
             MemoryBudget.unlimited(),
             ReadPauses.NONE);
     Replica replica =
