@@ -7,6 +7,7 @@ import static io.raftlog.TrimmedCluster.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
@@ -80,5 +81,23 @@ class FeedContractTest {
           .isPresent()
           .isEqualTo(log.status().formationId());
     }
+  }
+
+  @Test
+  void shouldCallBackWithTheClassLoaderOfTheThreadThatStartedTheInstance() throws Exception {
+    get(log.append("p", 0, bytes("a")));
+    CompletableFuture<ClassLoader> seen = new CompletableFuture<>();
+    Thread caller =
+        new Thread(
+            () ->
+                log.subscribe(
+                    StartAt.earliest(),
+                    record -> seen.complete(Thread.currentThread().getContextClassLoader())));
+    caller.setContextClassLoader(new ClassLoader(null) {});
+
+    caller.start();
+
+    assertThat(get(seen)).isSameAs(Thread.currentThread().getContextClassLoader());
+    caller.join();
   }
 }

@@ -4,6 +4,7 @@ import io.raftlog.Feed;
 import io.raftlog.LogRecord;
 import io.raftlog.NodeClosedException;
 import io.raftlog.internal.replica.port.LogDroppedException;
+import io.raftlog.internal.support.FeedEnd;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
@@ -17,16 +18,22 @@ public final class RecordFeed implements Feed, Flow.Subscriber<LogRecord> {
 
   private final String logId;
   private final Consumer<? super LogRecord> consumer;
-  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private final FeedEnd ended;
 
   public RecordFeed(String logId, Consumer<? super LogRecord> consumer) {
     this.logId = logId;
+    this.ended = new FeedEnd("log=" + logId + " a subscriber");
     this.consumer = Objects.requireNonNull(consumer, "consumer must not be null");
   }
 
   @Override
   public CompletableFuture<Void> ended() {
     return ended;
+  }
+
+  @Override
+  public void close() {
+    ended.close();
   }
 
   @Override
@@ -47,7 +54,7 @@ public final class RecordFeed implements Feed, Flow.Subscriber<LogRecord> {
           logId,
           record.offset(),
           e);
-      ended.completeExceptionally(e);
+      ended.fail(e);
     }
   }
 
@@ -58,7 +65,7 @@ public final class RecordFeed implements Feed, Flow.Subscriber<LogRecord> {
       LOG.error(
           "log={} a subscriber was stopped because the log could not be read", logId, failure);
     }
-    ended.completeExceptionally(failure);
+    ended.fail(failure);
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.raftlog.LogStatus;
 import io.raftlog.NodeClosedException;
 import io.raftlog.RaftLogException;
 import io.raftlog.internal.replica.StatusListeners;
+import io.raftlog.internal.support.FeedEnd;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -33,7 +34,7 @@ final class StatusFeed implements Feed {
   private final Supplier<LogStatus> source;
   private final Executor threads;
   private final Consumer<? super LogStatus> listener;
-  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private final FeedEnd ended;
   private final ReentrantLock lock = new ReentrantLock();
 
   /**
@@ -51,6 +52,7 @@ final class StatusFeed implements Feed {
       Executor threads,
       Consumer<? super LogStatus> listener) {
     this.name = name;
+    this.ended = new FeedEnd(name + " a status listener");
     this.source = source;
     this.threads = threads;
     this.listener = listener;
@@ -59,6 +61,11 @@ final class StatusFeed implements Feed {
   @Override
   public CompletableFuture<Void> ended() {
     return ended;
+  }
+
+  @Override
+  public void close() {
+    ended.close();
   }
 
   /**
@@ -99,12 +106,12 @@ final class StatusFeed implements Feed {
       for (LogStatus status = first; status != null && !ended.isDone(); status = next()) {
         listener.accept(status);
         if (!status.isAlive()) {
-          ended.completeExceptionally(failure(status));
+          ended.fail(failure(status));
         }
       }
     } catch (Throwable e) {
       LOG.error("{} a status listener was stopped because it threw an exception", name, e);
-      ended.completeExceptionally(e);
+      ended.fail(e);
     }
   }
 

@@ -5,6 +5,7 @@ import io.raftlog.NodeClosedException;
 import io.raftlog.NodeId;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
+import io.raftlog.internal.support.FeedEnd;
 import io.raftlog.internal.support.RateLimit;
 import io.raftlog.internal.support.threads.RoundThread;
 import io.raftlog.spi.NodeObserver;
@@ -30,6 +31,7 @@ public final class Observers {
   private final ReentrantLock lock = new ReentrantLock(true);
   private final Map<String, ObservedLog> logs = new ConcurrentHashMap<>();
   private final List<Observation> observations = new CopyOnWriteArrayList<>();
+  private final @Nullable ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
   private boolean isClosed;
 
   /** The thread that refreshes the observers once a second; null while there are no observers. */
@@ -89,6 +91,7 @@ public final class Observers {
   private Thread newThread(Runnable task) {
     Thread thread = new Thread(null, task, "raftlog-" + node + "-observers", 0, false);
     thread.setDaemon(true);
+    thread.setContextClassLoader(classLoader);
     return thread;
   }
 
@@ -134,7 +137,7 @@ public final class Observers {
 
   private final class Observation implements Feed {
     final NodeObserver observer;
-    final CompletableFuture<Void> ended = new CompletableFuture<>();
+    final FeedEnd ended = new FeedEnd("node=" + node + " an observer");
 
     Observation(NodeObserver observer) {
       this.observer = observer;
@@ -148,12 +151,12 @@ public final class Observers {
     @Override
     public void close() {
       locked(() -> end(this));
-      ended.complete(null);
+      ended.close();
     }
 
     void nodeClosed() {
       locked(() -> end(this));
-      ended.completeExceptionally(new NodeClosedException("node %s is closed".formatted(node)));
+      ended.fail(new NodeClosedException("node %s is closed".formatted(node)));
     }
   }
 }
