@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -95,27 +96,71 @@ class AppendContractTest {
 
   @Test
   void shouldAcknowledgeAnOldDuplicateWithAnUnknownOffset() {
-    // given: so many later records that the first record's offset and checksum are evicted
-    get(log("n1").append(p, 0, bytes("old")));
-    AppendResult last = get(log("n1").append(p, 1, bytes("last")));
+    // given
+    get(log("n1").append(p, 0, List.of(bytes("first"), bytes("second"), bytes("old"))));
+    AppendResult last = get(log("n1").append(p, 3, bytes("last")));
+    evictOffsetsAndChecksums();
+    long end = log("n1").status().endOffset();
+    for (String id : cluster.members()) {
+      // when
+      AppendResult old = get(log(id).append(p, 2, bytes("old")));
+      // then
+      assertThat(old.outcome()).isEqualTo(Outcome.DUPLICATE);
+      assertThat(old.offset()).isEqualTo(AppendResult.OFFSET_UNKNOWN);
+      // and: each producer's last record is always remembered
+      AppendResult lastAgain = get(log(id).append(p, 3, bytes("last")));
+      assertThat(lastAgain.outcome()).isEqualTo(Outcome.DUPLICATE);
+      assertThat(lastAgain.offset()).isEqualTo(last.offset());
+      assertThat(log(id).status().endOffset()).isEqualTo(end);
+    }
+  }
+
+  /** Appends so many records that the log no longer remembers the details of earlier ones. */
+  private void evictOffsetsAndChecksums() {
     List<byte[]> list = Collections.nCopies(1_000, new byte[0]);
     for (int i = 0; i <= ProducerTable.REMEMBERED_RECORDS / list.size(); i++) {
       get(log("n1").append(p + " other", (long) i * list.size(), list));
     }
     cluster.awaitLevel();
-    long end = log("n1").status().endOffset();
-    for (String id : cluster.members()) {
-      // when
-      AppendResult old = get(log(id).append(p, 0, bytes("old")));
-      // then
-      assertThat(old.outcome()).isEqualTo(Outcome.DUPLICATE);
-      assertThat(old.offset()).isEqualTo(AppendResult.OFFSET_UNKNOWN);
-      // and: each producer's last record is always remembered
-      AppendResult lastAgain = get(log(id).append(p, 1, bytes("last")));
-      assertThat(lastAgain.outcome()).isEqualTo(Outcome.DUPLICATE);
-      assertThat(lastAgain.offset()).isEqualTo(last.offset());
-      assertThat(log(id).status().endOffset()).isEqualTo(end);
+  }
+
+  @Test
+  void shouldRejectEveryNewRecordOfAWriterThatRestartsItsSequences() {
+    // given
+    appendFromZero("monday").forEach(TestCluster::get);
+    evictOffsetsAndChecksums();
+    // when: the first record is the same after every start
+    List<CompletableFuture<AppendResult>> restarted = appendFromZero("tuesday");
+    // then
+    assertThat(get(restarted.get(0)).outcome()).isEqualTo(Outcome.DUPLICATE);
+    restarted.stream().skip(1).forEach(append -> failure(append, SequenceReusedException.class));
+    // and true retries still succeed
+    assertThat(appendFromZero("monday"))
+        .allMatch(retry -> get(retry).outcome() == Outcome.DUPLICATE);
+  }
+
+  @Test
+  void shouldRejectTheRetryOfARejectedRecordButNotOfTheStoredRecord() {
+    // given
+    appendFromZero("monday").forEach(TestCluster::get);
+    evictOffsetsAndChecksums();
+    RaftLog log = log("n2");
+    for (int sequence = 1; sequence <= 3; sequence++) {
+      for (int attempt = 0; attempt < 2; attempt++) {
+        // when and then
+        failure(
+            log.append(p, sequence, bytes("tuesday " + sequence)), SequenceReusedException.class);
+      }
     }
+    assertThat(get(log.append(p, 3, bytes("monday 3"))).outcome()).isEqualTo(Outcome.DUPLICATE);
+    assertThat(get(log.append(p, 9, bytes("monday 9"))).outcome()).isEqualTo(Outcome.DUPLICATE);
+    failure(log.append(p, 4, bytes("tuesday 4")), SequenceReusedException.class);
+  }
+
+  private List<CompletableFuture<AppendResult>> appendFromZero(String day) {
+    return IntStream.range(0, 50)
+        .mapToObj(i -> log("n2").append(p, i, bytes(i == 0 ? "hello" : day + " " + i)))
+        .toList();
   }
 
   @Test

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -84,6 +85,64 @@ class ProducerContractTest {
     assertThat(failure(flushed, LogFailedException.class))
         .isSameAs(failure(append, LogFailedException.class));
     cluster.others("n1").forEach(id -> cluster.stored(id).resume());
+  }
+
+  @Test
+  void shouldFailAFlushAfterAnEarlierAppendHasFailed() {
+    // given
+    Producer fenced = get(cluster.log("n1").producer("p"));
+    get(cluster.log("n2").producer("p"));
+    // when
+    RaftLogException first = failure(fenced.append(bytes("a")), ProducerFencedException.class);
+    // then
+    assertThat(failure(fenced.flush(), ProducerFencedException.class)).isSameAs(first);
+    failure(fenced.flush(), ProducerFencedException.class);
+  }
+
+  @Test
+  void shouldFailAFlushAfterAnEndedProducerHasRejectedAnAppend() {
+    // given
+    Producer producer = get(cluster.log("n1").producer("p"));
+    get(producer.append(bytes("a")));
+    assertThatThrownBy(() -> producer.append(List.of()))
+        .isInstanceOf(IllegalArgumentException.class);
+    producer.close();
+    get(producer.flush());
+    // when
+    failure(producer.append(bytes("b")), NodeClosedException.class);
+    // then
+    failure(producer.flush(), NodeClosedException.class);
+  }
+
+  @Test
+  void shouldFlushAppendsWhoseCallersHaveGivenUp() {
+    // given: nothing can be committed
+    Producer producer = get(cluster.log("n1").producer("p"));
+    cluster.members().forEach(id -> cluster.stored(id).hang());
+    producer.append(bytes("a")).complete(null);
+    producer.append(bytes("b")).cancel(false);
+    CompletableFuture<AppendResult> late = producer.append(bytes("c"));
+    producer.flush().cancel(false);
+    // when
+    CompletableFuture<Void> flushed = producer.flush();
+    late.completeExceptionally(new TimeoutException());
+    // then
+    assertThat(flushed).isNotDone();
+    cluster.members().forEach(id -> cluster.stored(id).resume());
+    get(flushed);
+    assertThat(producer.lastSequence()).isEqualTo(2);
+  }
+
+  @Test
+  void shouldCompleteAFlushImmediatelyInTheCallbackOfTheLastAppend() {
+    Producer producer = get(cluster.log("n1").producer("p"));
+    cluster.members().forEach(id -> cluster.stored(id).hang());
+    CompletableFuture<Boolean> isFlushed =
+        producer.append(bytes("a")).thenApply(appended -> producer.flush().isDone());
+
+    cluster.members().forEach(id -> cluster.stored(id).resume());
+
+    assertThat(get(isFlushed)).isTrue();
   }
 
   @Test

@@ -10,6 +10,7 @@ import io.raftlog.spring.internal.observation.Observations;
 import io.raftlog.spring.internal.payloads.Payloads;
 import io.raftlog.spring.internal.payloads.TypeNames;
 import io.raftlog.spring.internal.template.AppendFailures;
+import io.raftlog.spring.internal.template.FirstAppends;
 import io.raftlog.spring.internal.template.LazyProducer;
 import io.raftlog.spring.internal.template.NumberedAppend;
 import java.time.Duration;
@@ -48,6 +49,7 @@ public final class RaftLogTemplate implements AutoCloseable {
   private final Observations observations;
   private final Map<String, LazyProducer> producers = new ConcurrentHashMap<>();
   private final AppendFailures failures;
+  private final FirstAppends firstAppends = new FirstAppends();
   private volatile Consumer<RaftLog> beforeAppend = log -> {};
   private volatile boolean closed;
 
@@ -195,7 +197,8 @@ public final class RaftLogTemplate implements AutoCloseable {
     Message message = typedMessage(value);
     RaftLog log = node.log(logId);
     beforeAppend.accept(log);
-    NumberedAppend append = new NumberedAppend(log, senderId, sequence, message, failures);
+    NumberedAppend append =
+        new NumberedAppend(log, senderId, sequence, message, firstAppends, failures);
     return observations.append(logId, List.of(message), traced -> append.send(traced.get(0)));
   }
 

@@ -17,10 +17,12 @@ import io.raftlog.DeadLetter;
 import io.raftlog.SequenceReusedException;
 import io.raftlog.junit.RaftLogCluster;
 import io.raftlog.junit.TestCluster;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 @RaftLogCluster(nodes = 1)
@@ -126,6 +128,40 @@ class MicrometerObservationsTest {
       assertThat(cluster.await(cluster.leader().log("test").read(0)).records())
           .extracting(record -> DeadLetter.header(record, "trace").orElseThrow())
           .containsExactly("first");
+    }
+  }
+
+  @Test
+  void shouldTellOldTracedRetriesFromASenderThatRestartsItsSequences(TestCluster cluster) {
+    registry.observationConfig().observationHandler(new Tracer());
+    try (var context =
+        Contexts.start(
+            beans -> {
+              beans.getBeanFactory().registerSingleton("node", cluster.leader());
+              beans.getBeanFactory().registerSingleton("registry", registry);
+            })) {
+      RaftLogTemplate template = context.getBean(RaftLogTemplate.class);
+      BiFunction<String, String, List<CompletableFuture<AppendResult>>> sendFromZero =
+          (trace, day) ->
+              Observation.createNotStarted(trace, registry)
+                  .observe(
+                      () ->
+                          IntStream.range(0, 6)
+                              .mapToObj(i -> template.appendOnce("test", "shop", i, day + i))
+                              .toList());
+      sendFromZero.apply("first", "monday").forEach(cluster::await);
+      List<byte[]> list = Collections.nCopies(1_000, new byte[0]);
+      for (int i = 0; i < 70; i++) {
+        cluster.await(cluster.leader().log("test").append("other", i * 1_000L, list));
+      }
+
+      assertThat(sendFromZero.apply("retry", "monday"))
+          .allMatch(retry -> cluster.await(retry).outcome() == AppendResult.Outcome.DUPLICATE);
+      assertThat(sendFromZero.apply("restart", "tuesday"))
+          .allSatisfy(
+              append ->
+                  assertThatThrownBy(append::join)
+                      .hasCauseInstanceOf(SequenceReusedException.class));
     }
   }
 

@@ -1,9 +1,19 @@
 package io.raftlog.internal.replica.tables;
 
 import io.raftlog.internal.format.entry.ProducerId;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The state of one producer in a {@link ProducerTable}. Owned by its table. */
 final class ProducerState {
+  /**
+   * How many of a producer's first records are remembered permanently. One is too few, because a
+   * service may begin with the same record after every start. With three, the largest table would
+   * not fit into a checkpoint.
+   */
+  private static final int FIRST_RECORDS = 2;
+
   final ProducerId id;
   long lastSequence = -1;
 
@@ -34,6 +44,12 @@ final class ProducerState {
    */
   int orderedRuns;
 
+  /**
+   * This producer's first records, each as a run of its own. They reveal a writer that has
+   * restarted its sequence numbers at 0, however long ago they were appended.
+   */
+  final List<RememberedRun> firstRecords = new ArrayList<>(0);
+
   /** Whether the producer has expired or been evicted. */
   boolean evicted;
 
@@ -44,6 +60,24 @@ final class ProducerState {
     this.id = id;
   }
 
+  /** Copies a run's records into {@link #firstRecords}, if they are among the first. */
+  void rememberFirstRecords(RememberedRun run) {
+    long end = Math.min(run.lastSequence() + 1, FIRST_RECORDS);
+    for (long sequence = run.firstSequence(); sequence < end; sequence++) {
+      firstRecords.add(run.only(sequence));
+    }
+  }
+
+  /** Returns a run that holds a sequence number, or null if that record is not remembered. */
+  @Nullable RememberedRun runOf(long sequence) {
+    for (RememberedRun first : firstRecords) {
+      if (first.firstSequence() == sequence) {
+        return first;
+      }
+    }
+    return runs.of(sequence);
+  }
+
   ProducerState copy() {
     ProducerState copy = new ProducerState(id);
     copy.lastSequence = lastSequence;
@@ -51,6 +85,7 @@ final class ProducerState {
     copy.nonce = nonce;
     copy.lastUsedNanos = lastUsedNanos;
     copy.runs.addAll(runs);
+    copy.firstRecords.addAll(firstRecords);
     copy.orderedRuns = orderedRuns;
     return copy;
   }

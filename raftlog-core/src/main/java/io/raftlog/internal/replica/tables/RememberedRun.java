@@ -17,9 +17,9 @@ record RememberedRun(long firstSequence, long firstOffset, long timestamp, int[]
     return firstOffset + crcs.length - 1;
   }
 
-  RememberedRun lastRecordOnly() {
-    int last = crcs.length - 1;
-    return new RememberedRun(
-        firstSequence + last, firstOffset + last, timestamp, new int[] {crcs[last]});
+  /** Returns a run of the one record that has the given sequence number. */
+  RememberedRun only(long sequence) {
+    int at = (int) (sequence - firstSequence);
+    return new RememberedRun(sequence, firstOffset + at, timestamp, new int[] {crcs[at]});
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlog.internal.format.entry.LogSettings;
 import io.raftlog.internal.format.entry.ProducerId;
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,23 @@ class ProducerTableEncoderTest {
       expected.put(table.encoder(), joined(table.copy().encoder().step(Long.MAX_VALUE)));
     }
     assertThat(expected).as("encoders under way").hasSizeBetween(2, 12);
+  }
+
+  @Test
+  void shouldKeepTheFirstTwoRecordsOfAProducerInACheckpoint() {
+    ProducerTable table = new ProducerTable(new LogSettings(10, 50));
+    ProducerId producer = ProducerId.of("p");
+    table.apply(producer, 0, new int[] {10, 11, 12}, 0, 1);
+    table.apply(producer, 3, new int[] {13}, 2L * ProducerTable.REMEMBERED_RECORDS, 2);
+    byte[] encoded = joined(table.encoder().step(Long.MAX_VALUE));
+
+    ProducerTable decoded = ProducerTableCodec.decode(ByteBuffer.wrap(encoded), 2);
+
+    assertThat(joined(decoded.encoder().step(Long.MAX_VALUE))).isEqualTo(encoded);
+    assertThat(decoded.check(producer, 0, 0, new int[] {10, 99}))
+        .isEqualTo(new Check(Check.Kind.REUSED, 1, 1, 0));
+    assertThat(decoded.check(producer, 0, 2, new int[] {99}))
+        .isEqualTo(new Check(Check.Kind.DUPLICATE, 0, -1, 0));
   }
 
   private static byte[] joined(List<byte[]> parts) {
