@@ -26,6 +26,14 @@ public interface AppendCaller {
         records);
   }
 
+  /**
+   * Whether the append's sequence numbers have certainly never been sent. Asked by the thread that
+   * hands the append to the log.
+   */
+  default boolean isFirstAttempt() {
+    return false;
+  }
+
   /** A caller that completes a future. */
   static AppendCaller completing(CompletableFuture<AppendResult> future) {
     return new AppendCaller() {
