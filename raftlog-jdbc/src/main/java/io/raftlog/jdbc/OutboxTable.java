@@ -135,6 +135,7 @@ final class OutboxTable {
             name,
             group.logId(),
             group.rowName());
+    Tables.checkSingleMark(found.size());
     return found.isEmpty() ? new Poll(NO_MARK, false) : found.get(0);
   }
 
@@ -146,6 +147,7 @@ final class OutboxTable {
             this::checkedMark,
             group.logId(),
             group.rowName());
+    Tables.checkSingleMark(found.size());
     return found.isEmpty() ? NO_MARK : found.get(0);
   }
 
@@ -204,7 +206,8 @@ final class OutboxTable {
 
   /**
    * Deletes relayed rows and advances the mark. Returns false, and changes nothing, if the stored
-   * mark is not the expected one.
+   * mark is not the expected one. Throws, so that the transaction rolls back, if the mark exists
+   * twice.
    */
   boolean tryDelete(Connection connection, List<UUID> ids, long expectedMark, long newMark)
       throws SQLException {
@@ -217,6 +220,7 @@ final class OutboxTable {
             group.rowName(),
             group.formation(),
             expectedMark);
+    Tables.checkSingleMark(moved);
     if (moved == 1 && !ids.isEmpty()) {
       preferIndexes(connection);
       tables.update(

@@ -60,12 +60,15 @@ final class Problems {
   }
 
   private static String describeSql(SqlFailure kind, SQLException e) {
+    if (e instanceof MissingKeyException) {
+      return firstLine(e);
+    }
     String summary =
         switch (kind) {
           case OWN_SCHEMA ->
               "a raftlog table is missing or not accessible; call Database.createTables() or apply the schema file of raftlog-jdbc, and check the privileges";
           case SCHEMA ->
-              "a table, column or privilege is missing; the record waits up to %d minutes for a migration"
+              "a table, column or privilege is missing or has changed; the record waits up to %d minutes for a migration"
                   .formatted(SqlFailure.MAX_MIGRATION.toMinutes());
           case IDLE_TIMEOUT ->
               "the database ended an idle transaction; if the handler is slow, increase Database.withIdleTimeout";

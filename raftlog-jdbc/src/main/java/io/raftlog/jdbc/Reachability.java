@@ -1,6 +1,7 @@
 package io.raftlog.jdbc;
 
 import io.raftlog.RetryLaterException;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
@@ -97,6 +98,15 @@ final class Reachability {
         hasTimedOut = true;
         thread.interrupt();
       }
+    }
+
+    /**
+     * Records that the request has succeeded. Uses the connection first, because a lazy proxy
+     * borrows from its pool only then, and may block or fail.
+     */
+    void connected(Connection connection) throws SQLException {
+      connection.getMetaData();
+      connected();
     }
 
     synchronized void connected() {

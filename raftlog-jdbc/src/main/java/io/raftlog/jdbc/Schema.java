@@ -10,7 +10,6 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.UUID;
 
 /** Applies the schema files. */
 final class Schema {
@@ -63,7 +62,7 @@ final class Schema {
 
   private static int apply(Connection connection, String file) throws SQLException {
     Sql.update(connection, read(file));
-    return Sql.update(connection, Tables.INSERT_ID, UUID.randomUUID());
+    return Tables.insertRandomId(connection);
   }
 
   private static boolean areVisible(Connections connections) {

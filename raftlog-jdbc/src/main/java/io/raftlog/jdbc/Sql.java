@@ -17,6 +17,29 @@ final class Sql {
 
   private Sql() {}
 
+  /**
+   * Runs an insert only if the table has its primary key. A row that is inserted while {@code
+   * pg_restore} has not yet added the key would exist twice after the restore. On PostgreSQL, the
+   * {@code ON CONFLICT} clause fails without the key, and also ignores a concurrent insert.
+   *
+   * @param key the columns of the table's primary key
+   */
+  static int insertKeyed(
+      Connection connection, String table, String key, String insert, Object... values)
+      throws SQLException {
+    if (Dialect.of(connection) != Dialect.POSTGRESQL) {
+      return update(connection, insert, values);
+    }
+    try {
+      return update(connection, insert + " ON CONFLICT (" + key + ") DO NOTHING", values);
+    } catch (SQLException e) {
+      if (MissingKeyException.NO_MATCHING_KEY.equals(e.getSQLState())) {
+        throw MissingKeyException.beforeInsert(table, key);
+      }
+      throw e;
+    }
+  }
+
   static int update(Connection connection, String sql, @Nullable Object... values)
       throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(sql)) {

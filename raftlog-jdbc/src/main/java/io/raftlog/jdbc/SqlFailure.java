@@ -27,7 +27,11 @@ enum SqlFailure {
 
   STATEMENT_TIMEOUT("57014"),
 
-  NO_CONNECTION("08001", "08004"),
+  NO_CONNECTION(
+      "08001", // cannot connect
+      "08004", // the server rejected the connection
+      "28", // failed login
+      "3D000"), // no such database
 
   ENVIRONMENT(
       "08", // lost connection
@@ -46,12 +50,13 @@ enum SqlFailure {
   OWN_SCHEMA,
 
   /**
-   * A table, column, function, type or privilege is missing, usually until a migration has
-   * finished.
+   * A table, column, function, type, unique index or privilege is missing, usually until a
+   * migration has finished. PostgreSQL reports 0A000 if a migration has changed the result columns
+   * of a prepared statement.
    */
   SCHEMA(
-      "42P01", "42703", "42883", "42704", "42501", "42S02", "42S03", "42S04", "42S22", "90079",
-      "90096"),
+      "0A000", "42P10", "42P01", "42703", "42883", "42704", "42501", "42S02", "42S03", "42S04",
+      "42S22", "90079", "90096"),
 
   RECORD;
 

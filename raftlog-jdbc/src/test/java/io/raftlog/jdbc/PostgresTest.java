@@ -96,6 +96,68 @@ class PostgresTest {
       assertThat(query("SHOW synchronous_commit")).containsExactly("off");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"database", "outbox/shop"})
+    void shouldInsertNoMarkWhileThePrimaryKeyIsMissing(String missing) throws SQLException {
+      Sql.update(admin, "ALTER TABLE raftlog_mark DROP CONSTRAINT raftlog_mark_pkey");
+      Sql.update(admin, "DELETE FROM raftlog_mark WHERE name = ?", missing);
+      Outbox outbox = open();
+      commit(outbox, "a");
+
+      awaitProblem(outbox, "raftlog_mark has no primary key");
+      assertThat(query("SELECT name FROM raftlog_mark")).doesNotContain(missing);
+
+      Sql.update(admin, "ALTER TABLE raftlog_mark ADD PRIMARY KEY (log, name)");
+      assertRelayed("a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"name = 'outbox/shop'", "TRUE"})
+    void shouldRelayOnceAndBlockIfMarksAreDuplicatedDuringABatch(String duplicated)
+        throws SQLException {
+      Outbox outbox = open();
+      commit(outbox, "a");
+      assertRelayed("a");
+      Sql.update(admin, "ALTER TABLE raftlog_mark DROP CONSTRAINT raftlog_mark_pkey");
+      Connection restore = closeLater(DriverManager.getConnection(url));
+      pool.hook =
+          (sql, physical) -> {
+            if (sql.contains("raftlog_mark SET mark")) {
+              pool.hook = (call, connection) -> {};
+              Sql.update(
+                  restore,
+                  "INSERT INTO raftlog_mark SELECT * FROM raftlog_mark WHERE " + duplicated);
+            }
+          };
+
+      commit(outbox, "b");
+
+      awaitProblem(outbox, "raftlog_mark has duplicate rows");
+      assertThat(query("SELECT mark FROM raftlog_mark WHERE log = 'orders'"))
+          .containsExactly("1", "1");
+      Sql.update(
+          admin,
+          "DELETE FROM raftlog_mark a USING raftlog_mark b WHERE a.name = b.name AND a.ctid > b.ctid");
+      assertRelayed("a", "b");
+    }
+
+    @Test
+    void shouldEndTheRelaysLockWaitOnTheServerBeforeTheNetworkTimeout() throws SQLException {
+      db = db.withIdleTimeout(Duration.ofMillis(500));
+      Outbox outbox = open();
+      commit(outbox, "a");
+      assertRelayed("a");
+      // A commit that waits for a synchronous standby keeps this lock in the same way.
+      Connection holder = transaction();
+      Sql.update(holder, "SELECT * FROM raftlog_mark FOR UPDATE");
+
+      commit(outbox, "b");
+
+      awaitProblem(outbox, "55P03");
+      holder.commit();
+      assertRelayed("a", "b");
+    }
+
     @Test
     void shouldAcceptOutboxMessagesImmediatelyAfterADatabaseRestart() throws SQLException {
       Outbox closed = open();
@@ -206,6 +268,55 @@ class PostgresTest {
 
       assertBilled("a");
       assertThat(deadLetters()).containsExactly("idle", "slow");
+    }
+
+    @Test
+    void shouldInsertNoOffsetWhileThePrimaryKeyIsMissing() throws SQLException {
+      Sql.update(admin, "ALTER TABLE raftlog_position DROP CONSTRAINT raftlog_position_pkey");
+      append("a");
+
+      awaitBlocked(startBilling(ONE_ATTEMPT), "raftlog_position has no primary key");
+      assertThat(query("SELECT name FROM raftlog_position")).isEmpty();
+
+      Sql.update(admin, "ALTER TABLE raftlog_position ADD PRIMARY KEY (log, name, slices, slice)");
+      assertBilled("a");
+    }
+
+    @Test
+    void shouldBlockWhileOffsetRowsAreDuplicated() throws SQLException {
+      ConsumerFeed feed = startBilling(ONE_ATTEMPT);
+      append("a");
+      assertBilled("a");
+      Sql.update(admin, "ALTER TABLE raftlog_position DROP CONSTRAINT raftlog_position_pkey");
+      Sql.update(admin, "INSERT INTO raftlog_position SELECT * FROM raftlog_position");
+
+      append("b");
+
+      awaitBlocked(feed, "has duplicate rows");
+      Sql.update(
+          admin,
+          "DELETE FROM raftlog_position a USING raftlog_position b WHERE a.slice = b.slice AND a.ctid > b.ctid");
+      assertBilled("a", "b");
+    }
+
+    @Test
+    void shouldNotCountAnOutdatedPreparedStatementAsAnAttempt() throws SQLException {
+      db = Database.of(closeLater(new FaultyPool(url + "&prepareThreshold=1", 1)).dataSource());
+      db.consume(
+          log,
+          "billing",
+          ONE_ATTEMPT,
+          (connection, record) -> {
+            Sql.query(connection, "SELECT * FROM bills", row -> row.getString(1));
+            bill(connection, record);
+          });
+      append("a");
+      assertBilled("a");
+
+      Sql.update(admin, "ALTER TABLE bills ADD COLUMN price INTEGER");
+      append("b");
+
+      assertBilled("a", "b");
     }
 
     @Test

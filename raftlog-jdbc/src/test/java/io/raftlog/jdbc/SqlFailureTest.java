@@ -42,6 +42,7 @@ class SqlFailureTest {
           25P03      | AFTER_HANDLER  | 1       | idle before  | FAIL
           42P01      | IN_HANDLER     | 1       | five minutes | FAIL
           42S22      | IN_HANDLER     | 1       | five minutes | FAIL
+          0A000      | IN_HANDLER     | 1       | five minutes | FAIL
           # The environment.
           postponed  | IN_HANDLER     | 1       |              | WAIT
           08006      | IN_HANDLER     | 1       |              | WAIT
@@ -56,6 +57,11 @@ class SqlFailureTest {
           42883      | IN_HANDLER     | 1       |              | WAIT
           42501      | IN_HANDLER     | 1       |              | WAIT
           42S02      | IN_HANDLER     | 1       |              | WAIT
+          42P10      | IN_HANDLER     | 1       |              | WAIT
+          0A000      | IN_HANDLER     | 1       |              | WAIT
+          28000      | IN_HANDLER     | 1       | five minutes | WAIT
+          28P01      | IN_HANDLER     | 1       | five minutes | WAIT
+          3D000      | IN_HANDLER     | 1       | five minutes | WAIT
           own table  | IN_HANDLER     | 1       | five minutes | WAIT
           25P03      | IN_HANDLER     | 1       |              | WAIT
           57014      | BEFORE_HANDLER | 1       |              | WAIT

@@ -9,15 +9,19 @@ import io.raftlog.RaftLogNode;
 import io.raftlog.junit.TestCluster;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
+import java.lang.reflect.InvocationTargetException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that relays and consumers fail over or recover when an instance lacks a database connection
@@ -67,6 +71,57 @@ class TakeoverTest extends DatabaseFixture {
     assertThat(sickFeed.status().problem()).contains("cannot connect");
     pool.free.release();
     cluster.await(() -> sick.status().problem().isEmpty());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldReportAnUnreachableDatabaseBehindALazyProxy(boolean usesFramework) throws Exception {
+    DataSource lazy = FaultyPool.proxy(DataSource.class, (self, method, none) -> lazyConnection());
+    db = Database.of(lazy);
+    if (usesFramework) {
+      db =
+          db.withTransactions(
+              work -> {
+                try (Connection connection = lazy.getConnection()) {
+                  work.run(connection);
+                  connection.commit();
+                }
+              });
+    }
+    ConsumerFeed feed = startBilling(QUICK);
+    append("a");
+    assertBilled("a");
+
+    pool.isDown = true;
+    append("b", "c");
+
+    awaitBlocked(feed, "cannot connect");
+    pool.isDown = false;
+    assertBilled("a", "b", "c");
+  }
+
+  /** Returns a connection that borrows from the pool only when it is first used. */
+  private Connection lazyConnection() {
+    AtomicReference<Connection> target = new AtomicReference<>();
+    return FaultyPool.proxy(
+        Connection.class,
+        (self, method, arguments) -> {
+          if (target.get() == null) {
+            if (method.getName().equals("close")) {
+              return null;
+            }
+            try {
+              target.set(pool.dataSource().getConnection());
+            } catch (SQLException e) {
+              throw new SQLException("the connection was refused", "08001", e);
+            }
+          }
+          try {
+            return method.invoke(target.get(), arguments);
+          } catch (InvocationTargetException e) {
+            throw e.getCause();
+          }
+        });
   }
 
   @Test

@@ -81,4 +81,48 @@ class JpaListenerTest extends TransactionalListenerTest {
       assertThat(database.items()).containsExactly("tea");
     }
   }
+
+  class Invoicing {
+    @RaftLogListener(log = "test", subscription = "s", transactional = true)
+    public void bill(String item) {
+      store(item);
+    }
+  }
+
+  @Test
+  void shouldRunWhenHibernateReleasesItsConnectionAfterEachTransaction() {
+    releaseConnectionsAfterTransactions();
+
+    try (var context = database.start(cluster.leader(), new Invoicing())) {
+      cluster.await(context.getBean(RaftLogTemplate.class).append("test", "tea"));
+
+      cluster.awaitAsserted(() -> assertThat(database.items()).containsExactly("tea"));
+    }
+  }
+
+  @Test
+  void shouldBlockIfReadCommittedIsNeitherTheDefaultNorAvailable() {
+    releaseConnectionsAfterTransactions();
+    database.isSerializable = true;
+
+    try (var context = database.start(cluster.leader(), new Invoicing())) {
+      cluster.await(context.getBean(RaftLogTemplate.class).append("test", "tea"));
+
+      cluster.awaitAsserted(
+          () ->
+              assertThat(cluster.log("test").consumers())
+                  .anyMatch(consumer -> consumer.problem().contains("make READ COMMITTED")));
+      assertThat(database.items()).isEmpty();
+    }
+  }
+
+  private void releaseConnectionsAfterTransactions() {
+    factory.destroy();
+    factory
+        .getJpaPropertyMap()
+        .put(
+            "hibernate.connection.handling_mode",
+            "DELAYED_ACQUISITION_AND_RELEASE_AFTER_TRANSACTION");
+    startJpa();
+  }
 }

@@ -29,6 +29,7 @@ final class TestDatabase extends DelegatingDataSource implements AutoCloseable {
   final ObservationRegistry observations = ObservationRegistry.create();
   PlatformTransactionManager manager = new JdbcTransactionManager(this);
   volatile boolean isDown;
+  volatile boolean isSerializable;
   private final JdbcConnectionPool pool;
 
   /** Creates another instance's connection to the same database, which can go down separately. */
@@ -48,7 +49,11 @@ final class TestDatabase extends DelegatingDataSource implements AutoCloseable {
     if (isDown) {
       throw new SQLException("the database is down", "08001");
     }
-    return super.getConnection();
+    Connection connection = super.getConnection();
+    if (isSerializable) {
+      connection.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
+    }
+    return connection;
   }
 
   AnnotationConfigApplicationContext start(RaftLogs logs, Object bean, String... settings) {
