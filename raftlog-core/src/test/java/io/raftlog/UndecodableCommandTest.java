@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
@@ -122,6 +123,73 @@ class UndecodableCommandTest {
       get(log.append("p", 0, bytes("3")));
 
       assertThat(get(sum.submit(4L)).value()).isEqualTo(9);
+    }
+  }
+
+  @Test
+  void shouldNotMarkALogWhoseFirstCommandCannotBeDecoded() {
+    try (ServedCluster cluster = new ServedCluster(TestCluster.CALM)) {
+      RaftLogNode node = cluster.node("n1");
+      get(node.log(LOG).append("p", 0, BAD));
+
+      try (var sum = node.replicated(LOG, TypedMachineTest.Sum::new)) {
+        assertThat(ServedCluster.thrownBy(sum.query(Consistency.LOCAL, state -> state.sum)))
+            .isInstanceOf(StateMachineStoppedException.class)
+            .hasMessageContaining("check that this is the state machine's log");
+      }
+
+      RaftLog log = cluster.client("newer", ServedCluster.TOKEN, "n2").log(LOG);
+      assertThat(get(log.append("p", 1, BAD)).offset()).isEqualTo(1);
+      assertThat(node.log(LOG).hasStateMachine()).isFalse();
+    }
+  }
+
+  @Test
+  void shouldMarkTheLogWhenItsUndecodableFirstCommandIsSkipped() {
+    try (ServedCluster cluster = new ServedCluster(TestCluster.CALM)) {
+      RaftLogNode node = cluster.node("n1");
+      get(node.log(LOG).append("p", 0, List.of(BAD, bytes("2"))));
+      var sums =
+          Stream.of("n1", "n2", "n3")
+              .map(id -> cluster.node(id).replicated(LOG, TypedMachineTest.Sum::new))
+              .toList();
+      sums.forEach(sum -> ServedCluster.thrownBy(sum.query(Consistency.LOCAL, state -> 0)));
+      assertThat(node.log(LOG).hasStateMachine()).isFalse();
+
+      get(sums.get(0).skip(0));
+
+      assertThat(get(sums.get(0).submit(bytes("3"))).value()).isEqualTo(bytes("5"));
+      assertThat(node.log(LOG).hasStateMachine()).isTrue();
+    }
+  }
+
+  @Test
+  void shouldHonorAnEarlierSkipOfTheFirstCommandAfterARemoval() {
+    try (TestCluster cluster = TestCluster.started(1)) {
+      RaftLogNode node = cluster.node("n1");
+      get(node.log(LOG).append("p", 0, BAD));
+      try (var sum = node.replicated(LOG, TypedMachineTest.Sum::new)) {
+        ServedCluster.thrownBy(sum.query(Consistency.LOCAL, state -> 0));
+        get(sum.skip(0));
+      }
+      get(node.removeStateMachine(LOG));
+
+      var sum = node.replicatedTyped(LOG, TypedMachineTest.Sum::new);
+
+      assertThat(get(sum.submit(3L)).value()).isEqualTo(3);
+    }
+  }
+
+  @Test
+  void shouldCallTheFactoryOnceWhenItChecksTheFirstCommand() {
+    try (TestCluster cluster = TestCluster.started(1)) {
+      RaftLogNode node = cluster.node("n1");
+      get(node.log(LOG).append("p", 0, bytes("2")));
+      TypedMachineTest.Sum only = new TypedMachineTest.Sum();
+
+      var sum = node.replicated(LOG, () -> only);
+
+      assertThat(get(sum.submit(bytes("3"))).value()).isEqualTo(bytes("5"));
     }
   }
 }

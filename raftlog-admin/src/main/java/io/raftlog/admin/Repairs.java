@@ -132,6 +132,9 @@ final class Repairs {
 
   static NodeView.Done machine(RaftLogNode node, RaftLog log, AdminRequest request)
       throws IOException {
+    if (request.required("action").equals("remove")) {
+      return done(log, removeMachine(node, log), request);
+    }
     Replicated<?> machine =
         node.findReplicated(log.id())
             .orElseThrow(
@@ -143,9 +146,21 @@ final class Repairs {
           case "snapshot" -> machine.snapshot();
           case "skip" -> machine.skip(request.offset("offset"), overruled(request));
           case "rebuild" -> machine.rebuildFrom(request.offset("offset"));
-          default -> throw new IllegalArgumentException("action must be snapshot, skip or rebuild");
+          default ->
+              throw new IllegalArgumentException(
+                  "action must be snapshot, skip, rebuild or remove");
         };
     return done(log, call, request);
+  }
+
+  /** Removes a log's state machine. The caller must check that no other member runs it. */
+  private static CompletableFuture<Void> removeMachine(RaftLogNode node, RaftLog log) {
+    if (node.findReplicated(log.id()).isPresent()) {
+      throw new IllegalStateException(
+          "cannot remove the state machine of log %s: it is running on %s; stop it on every member first"
+              .formatted(log.id(), node.id()));
+    }
+    return node.removeStateMachine(log.id());
   }
 
   private static Set<String> overruled(AdminRequest request) {

@@ -7,8 +7,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -19,14 +23,15 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "machine",
     description = {
-      "Show state machines, write a snapshot, skip a command, or rebuild a state.",
+      "Show, snapshot, repair or remove state machines.",
       "A change continues in the cluster after --timeout, which is 60s by default."
     },
     subcommands = {
       MachineCommand.Status.class,
       MachineCommand.Snapshot.class,
       MachineCommand.Skip.class,
-      MachineCommand.Rebuild.class
+      MachineCommand.Rebuild.class,
+      MachineCommand.Remove.class
     })
 final class MachineCommand {
   private MachineCommand() {}
@@ -146,6 +151,68 @@ final class MachineCommand {
     }
   }
 
+  @Command(
+      name = "remove",
+      description = "Remove a state machine that no member runs. Requires --yes.")
+  static final class Remove extends Change {
+    @Override
+    Exit run(Terminal terminal) throws IOException {
+      Cluster.Survey survey = connection.open(terminal).survey(log);
+      survey.failures().values().forEach(e -> terminal.note(Failure.describe(e)));
+      if (!checkUnusedAndFindMark(survey.nodes().values())) {
+        terminal.data(new NodeView.Done(log, null));
+        terminal.text("Log %s has no state machine.".formatted(log));
+        return Exit.OK;
+      }
+      announce(
+          yes,
+          "this removes the state machine of %s from the cluster. Retention then applies to all records, and the state is lost once the log is trimmed"
+              .formatted(log),
+          terminal);
+      post(withLongTimeout(survey.nodes().keySet(), terminal), query(), terminal);
+      terminal.text("Removed the state machine of log %s.".formatted(log));
+      return Exit.OK;
+    }
+
+    /**
+     * Fails unless every member has reported that it does not run the state machine. Returns
+     * whether the log is marked as having one.
+     */
+    private boolean checkUnusedAndFindMark(Collection<NodeView> nodes) {
+      Set<String> running = new TreeSet<>();
+      Set<String> unchecked = new TreeSet<>();
+      Set<String> checked = new TreeSet<>();
+      boolean isMarked = false;
+      for (NodeView node : nodes) {
+        unchecked.add(node.node());
+        for (NodeView.Log replica : node.logs()) {
+          replica.peers().forEach(peer -> unchecked.add(peer.node()));
+          if (replica.runsStateMachine()) {
+            running.add(node.node());
+          }
+          if (replica.hasStateMachine() != null) {
+            checked.add(node.node());
+            isMarked |= replica.hasStateMachine();
+          }
+        }
+      }
+      unchecked.removeAll(checked);
+      if (!running.isEmpty()) {
+        throw new Failure(
+            Exit.FAILED,
+            "cannot remove the state machine of log %s: it is running on %s; stop it on every member first"
+                .formatted(log, running));
+      }
+      if (!unchecked.isEmpty()) {
+        throw new Failure(
+            Exit.FAILED,
+            "cannot check whether %s run the state machine of log %s, so nothing was removed. Every member must be up, run a version that has this command, and be listed in --node"
+                .formatted(unchecked, log));
+      }
+      return isMarked;
+    }
+  }
+
   /** A subcommand that changes the state machine of one log. */
   abstract static class Change extends Subcommand {
     @Parameters(index = "0", paramLabel = "LOG", description = "The name of the log.")
@@ -158,16 +225,10 @@ final class MachineCommand {
     final Cluster choose(String condition, Predicate<NodeView.Machine> fits, Terminal terminal)
         throws IOException {
       Cluster.Survey survey = connection.open(terminal).survey(log);
-      // Use the maximum timeout unless --timeout is given. The cluster takes 10 s by default to
-      // reject a skip, so the usual timeout would expire before the reason is reported.
-      Duration timeout =
-          Objects.requireNonNull(spec).commandLine().getParseResult().hasMatchedOption("--timeout")
-              ? connection.timeout
-              : Duration.ofMillis(Protocol.MAX_TIMEOUT_MILLIS);
       List<Endpoint> fitting =
           survey.nodes().entrySet().stream()
               .filter(node -> machines(node.getValue()).map(Found::machine).anyMatch(fits))
-              .map(node -> node.getKey().withTimeout(timeout))
+              .map(Map.Entry::getKey)
               .toList();
       if (fitting.isEmpty()) {
         throw new Failure(
@@ -175,7 +236,17 @@ final class MachineCommand {
             "none of the queried nodes has a state machine on log %s that %s; see `raftlog machine`"
                 .formatted(log, condition));
       }
-      return new Cluster(terminal, fitting);
+      return withLongTimeout(fitting, terminal);
+    }
+
+    final Cluster withLongTimeout(Collection<Endpoint> nodes, Terminal terminal) {
+      // Use the maximum timeout unless --timeout is given. The cluster takes 10 s by default to
+      // reject a skip, so the usual timeout would expire before the reason is reported.
+      Duration timeout =
+          Objects.requireNonNull(spec).commandLine().getParseResult().hasMatchedOption("--timeout")
+              ? connection.timeout
+              : Duration.ofMillis(Protocol.MAX_TIMEOUT_MILLIS);
+      return new Cluster(terminal, nodes.stream().map(node -> node.withTimeout(timeout)).toList());
     }
 
     final Endpoint.Query query() {

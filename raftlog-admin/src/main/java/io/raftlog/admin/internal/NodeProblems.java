@@ -36,6 +36,7 @@ public final class NodeProblems {
     nodes.forEach(node -> findProblemsForAnUpdate(node, ofNodes));
     List<Finding> problems = new ArrayList<>(ofNodes.stream().map(Finding::of).toList());
     problems.addAll(Blockages.of(nodes));
+    problems.addAll(MissingStateMachines.problems(nodes));
     if (hasAllLogs) {
       nodes.stream()
           .flatMap(node -> Blockages.ofHolds(node).stream())

@@ -48,14 +48,13 @@ public record Overview(
         new ArrayList<>(
             NodeProblems.blockingUpdate(nodes, true).stream().map(Finding::of).toList());
     problems.addAll(NodeProblems.toleratedDuringUpdate(nodes, true));
+    List<Finding> warnings = new ArrayList<>(MissingStateMachines.warnings(nodes));
+    warnings.addAll(GroupWarnings.of(groups.withOnlyPendingDeadLetters(), nodes));
     return new Overview(
         node.node(),
         timeMillis,
         isReadOnly,
-        new Findings(
-            problems,
-            GroupWarnings.of(groups.withOnlyPendingDeadLetters(), nodes),
-            Blockages.waits(nodes)),
+        new Findings(problems, warnings, Blockages.waits(nodes)),
         membersOf(node),
         node.logs().stream()
             .map(

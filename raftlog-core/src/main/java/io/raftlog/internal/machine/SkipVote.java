@@ -50,6 +50,11 @@ final class SkipVote {
     return !skipped.isEmpty() && skipped.contains(offset);
   }
 
+  /** Returns a copy of the offsets of the skipped commands. */
+  Set<Long> skipped() {
+    return Set.copyOf(skipped);
+  }
+
   /** Records skips that were found in the log, and returns whether any is new. */
   boolean addSkipped(Collection<Long> offsets) {
     return skipped.addAll(offsets);

@@ -83,6 +83,7 @@ final class Skips {
    * background thread.
    */
   private AppendResult agree(long offset, Set<String> overruled) {
+    claimIfUnclaimed(offset);
     try {
       SnapshotLease lease = new SnapshotLease(log);
       if (lease.snapshotOffset() > offset) {
@@ -97,6 +98,23 @@ final class Skips {
     } catch (ProducerFencedException e) {
       throw objection(offset);
     }
+  }
+
+  /**
+   * Marks the log if the state machine has left it unmarked because it cannot decode the first
+   * command. The lease needs the mark, and the operator's skip confirms that this is the right log.
+   */
+  private void claimIfUnclaimed(long offset) {
+    if (log.snapshotOffset() != MachineLog.UNCLAIMED) {
+      return;
+    }
+    log.checkOpen();
+    if (log.startOffset() > 0) {
+      throw rejection(
+          "cannot skip offset %s: the log was trimmed before it had a state machine; use a new log"
+              .formatted(offset));
+    }
+    log.claim(0);
   }
 
   private void awaitConfirmations(long offset, long intentOffset, Set<String> overruled) {

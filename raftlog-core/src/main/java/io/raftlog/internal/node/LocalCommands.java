@@ -65,6 +65,11 @@ record LocalCommands(LocalLog log) implements Commands, Host.Machine {
   }
 
   @Override
+  public void onAppendRejected() {
+    log.onAppendRejected();
+  }
+
+  @Override
   public List<QuotaStatus> requestQuotas(String principal) {
     return log.machine()
         .flatMap(MachineThreads::machine)

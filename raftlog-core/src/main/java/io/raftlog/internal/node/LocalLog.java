@@ -33,6 +33,7 @@ final class LocalLog {
   private final AtomicReference<@Nullable MachineThreads> machine = new AtomicReference<>();
   private volatile WeakReference<@Nullable StateMachine> lastState = new WeakReference<>(null);
   private volatile boolean hadMachine;
+  private volatile boolean hasRejectedAppend;
 
   /**
    * Whether this node knows how to validate commands: either it has the state machine's codec, or
@@ -112,6 +113,16 @@ final class LocalLog {
    */
   boolean awaitsCodec() {
     return !isCodecKnown && replica.positions().hasMachine();
+  }
+
+  /** Records that a client's append was rejected because of {@link #awaitsCodec}. */
+  void onAppendRejected() {
+    hasRejectedAppend = true;
+  }
+
+  /** See {@link io.raftlog.RaftLogNode#isMissingStateMachineBlockingClients}. */
+  boolean isMissingStateMachineBlockingClients() {
+    return hasRejectedAppend && awaitsCodec();
   }
 
   /**

@@ -37,6 +37,9 @@ public interface Host {
       return false;
     }
 
+    /** Records that a client's append was rejected because of {@link #awaitsCodec}. */
+    default void onAppendRejected() {}
+
     /** Returns how much of its share of the request-id table a principal uses on this member. */
     default List<QuotaStatus> requestQuotas(String principal) {
       return List.of();
