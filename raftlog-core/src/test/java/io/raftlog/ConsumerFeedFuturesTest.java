@@ -20,9 +20,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Completing or cancelling a consumer's future does not change the result of another call. */
 class ConsumerFeedFuturesTest {
-  private static final String WARNING = "closes because the future from ended()";
+  private static final String WARNING = "because the future from ended()";
 
-  /** The second member never starts, so the subscription stays pending. */
+  /** The second member never starts, so every attempt to subscribe times out and is retried. */
   private final RaftLogNode node =
       RaftLogNode.builder("n1")
           .cluster("test")
@@ -30,7 +30,7 @@ class ConsumerFeedFuturesTest {
           .member("n2", "never-started")
           .transport(new MemoryNetwork().transport())
           .storage(new MemoryStorage())
-          .log("orders")
+          .log("orders", LogOptions.builder().appendTimeout(Duration.ofMillis(200)).build())
           .start();
 
   private final ConsumerFeed feed = node.log("orders").consume("g", record -> {});

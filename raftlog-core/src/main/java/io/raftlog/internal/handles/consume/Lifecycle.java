@@ -91,10 +91,6 @@ final class Lifecycle {
     isClosedByApplication = true;
   }
 
-  boolean isClosedByApplication() {
-    return isClosedByApplication;
-  }
-
   void stopped() {
     phase.updateAndGet(last -> last.tryBecome(State.STOPPED));
   }
