@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,6 +55,15 @@ public record EarlierBuild(Path directory) {
     return contains("io/raftlog/RaftLogClient.class");
   }
 
+  /** Whether the build has raftlog-table. */
+  boolean hasTable() {
+    return Files.exists(tableJar());
+  }
+
+  private Path tableJar() {
+    return directory.resolve("raftlog-table.jar");
+  }
+
   private boolean contains(String entry) {
     try (ZipFile core = new ZipFile(jars().get(0).toFile())) {
       return core.getEntry(entry) != null;
@@ -79,6 +89,9 @@ public record EarlierBuild(Path directory) {
     List<URL> urls = new ArrayList<>();
     for (Path jar : jars()) {
       urls.add(jar.toUri().toURL());
+    }
+    if (hasTable()) {
+      urls.add(tableJar().toUri().toURL());
     }
     urls.add(LoadedNode.class.getProtectionDomain().getCodeSource().getLocation());
     ClassLoader shared =
