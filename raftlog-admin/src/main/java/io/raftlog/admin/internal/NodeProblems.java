@@ -127,6 +127,13 @@ public final class NodeProblems {
         problems.add(node.node() + " was removed from the cluster; stop it");
         continue;
       }
+      if (node.loopDelayMillis() >= LogStatus.MAX_STORAGE_DELAY.toMillis()) {
+        // The statuses of its logs are outdated, so they would only mislead.
+        problems.add(
+            "the event loop of %s is stuck; check that its log output is not blocked, and take a thread dump"
+                .formatted(node.node()));
+        continue;
+      }
       problems.addAll(rejectedRenewals(node));
       if (hasAllLogs && !node.ready() && node.logs().stream().allMatch(log -> isReady(node, log))) {
         problems.add(

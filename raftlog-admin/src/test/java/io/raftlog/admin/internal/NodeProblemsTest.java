@@ -1,0 +1,19 @@
+package io.raftlog.admin.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class NodeProblemsTest {
+  @Test
+  void shouldNameAStuckEventLoopAsTheReasonWhyANodeIsNotReady() {
+    NodeView stuck = new NodeView("n1", true, false, false, List.of(), null, null, 6_000);
+    NodeView busy = new NodeView("n2", true, true, false, List.of(), null, null, 100);
+
+    assertThat(NodeProblems.blockingUpdate(List.of(stuck, busy), true))
+        .singleElement()
+        .asString()
+        .contains("the event loop of n1 is stuck");
+  }
+}
