@@ -202,6 +202,8 @@ class WaitForRoomTest {
                   }
                 });
     get(log.append("p", 0, bytes("0")));
-    assertThatThrownBy(waited::join).hasCauseInstanceOf(IllegalStateException.class);
+    assertThatThrownBy(waited::join)
+        .hasCauseInstanceOf(IllegalStateException.class)
+        .hasMessageContaining("append without whenRoom");
   }
 }

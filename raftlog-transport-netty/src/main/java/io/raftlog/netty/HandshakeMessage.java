@@ -166,7 +166,9 @@ record HandshakeMessage(
     }
     int contentBytes = in.getUnsignedShort(start + PREFIX_BYTES - 2);
     if (contentBytes > MAX_CONTENT_BYTES) {
-      throw new CorruptedFrameException("greeting of " + contentBytes + " bytes");
+      throw new CorruptedFrameException(
+          "expected a handshake of at most %s bytes, found %s"
+              .formatted(MAX_CONTENT_BYTES, contentBytes));
     }
     int total = PREFIX_BYTES + contentBytes + CRC_BYTES;
     if (in.readableBytes() < total) {

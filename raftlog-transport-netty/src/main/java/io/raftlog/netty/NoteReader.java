@@ -80,7 +80,9 @@ final class NoteReader extends ByteToMessageDecoder {
     }
     int length = in.getInt(in.readerIndex());
     if (!isValidLength(length)) {
-      throw new CorruptedFrameException("note of " + length + " bytes");
+      throw new CorruptedFrameException(
+          "expected a gossip message of 1 to %s bytes, found %s"
+              .formatted(Transport.MAX_NOTE_BYTES, length));
     }
     if (in.readableBytes() < PREFIX_BYTES + length) {
       return;

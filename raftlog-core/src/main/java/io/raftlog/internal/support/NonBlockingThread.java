@@ -31,10 +31,20 @@ public final class NonBlockingThread extends Thread {
    * @throws IllegalStateException if the calling thread must not block
    */
   public static void checkMayWait() {
+    checkMayWait("Use a method that returns a future, or call from another thread");
+  }
+
+  /**
+   * Checks that the calling thread may wait for a future.
+   *
+   * @param advice what the caller can do instead, for the exception's message
+   * @throws IllegalStateException if the calling thread must not block
+   */
+  public static void checkMayWait(String advice) {
     if (isCurrent()) {
       throw new IllegalStateException(
-          "a blocking call on thread %s may deadlock, because futures depend on that thread; nothing was done. Use the asynchronous method, or call from another thread"
-              .formatted(Thread.currentThread().getName()));
+          "a blocking call on thread %s may deadlock, because futures depend on that thread; nothing was done. %s"
+              .formatted(Thread.currentThread().getName(), advice));
     }
   }
 

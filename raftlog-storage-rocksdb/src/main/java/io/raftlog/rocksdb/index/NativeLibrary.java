@@ -68,15 +68,22 @@ public final class NativeLibrary {
           e);
     } catch (IOException | RuntimeException | UnsatisfiedLinkError e) {
       throw new NodeStartException(
-          Reason.OTHER,
-          "cannot load RocksDB's native library, which is unpacked to "
-              + System.getProperty("java.io.tmpdir")
-              + " (it must be writable and not mounted noexec): "
-              + e.getMessage(),
-          e);
+          Reason.OTHER, loadFailure(RocksDB.class.getPackageName()) + ": " + e.getMessage(), e);
     } finally {
       LOADING.unlock();
     }
+  }
+
+  /** Names the likely cause of a failed load, given the package in which RocksDB's classes are. */
+  static String loadFailure(String rocksPackage) {
+    // Joined at runtime, because a relocation would also rewrite a constant.
+    String original = String.join(".", "org", "rocksdb");
+    if (!rocksPackage.equals(original)) {
+      return "cannot load RocksDB's native library, because the package %s was relocated to %s (exclude it from the relocations of your shaded jar)"
+          .formatted(original, rocksPackage);
+    }
+    return "cannot load RocksDB's native library, which is unpacked to %s (it must be writable and not mounted noexec)"
+        .formatted(System.getProperty("java.io.tmpdir"));
   }
 
   private static void unpackAndLoad() throws IOException {

@@ -18,8 +18,9 @@ public final class MembersDifferException extends IllegalStateException {
             + formedWith
             + ", but this node is configured with "
             + configured
-            + "; configure the same members, and change them with `raftlog members`. If that was"
-            + " done while this node was down, start it once with the old list");
+            + "; configure the same members, and change them with `raftlog members` or with"
+            + " node.members().add, remove or replace. If they were changed while this node was"
+            + " down, start it once with the old list");
   }
 
   /**

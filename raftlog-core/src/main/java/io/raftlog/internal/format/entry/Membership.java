@@ -228,13 +228,15 @@ public record Membership(
       return new Membership(
           voters, outgoing, settings, (flagged & HAS_PLAN) == 0 ? 0 : from.getLong());
     } catch (java.nio.BufferUnderflowException | IllegalArgumentException e) {
-      throw new MalformedEntryException("not a membership: " + e);
+      throw new MalformedEntryException(
+          "expected a membership entry, found truncated or invalid bytes: " + e);
     }
   }
 
   private static List<Member> decodeMembers(int count, ByteBuffer from) {
     if (count < 0 || count > MAX_VOTERS) {
-      throw new MalformedEntryException("membership of " + count + " members");
+      throw new MalformedEntryException(
+          "expected a membership of 0 to %s members, found %s".formatted(MAX_VOTERS, count));
     }
     List<Member> members = new ArrayList<>();
     for (int i = 0; i < count; i++) {

@@ -76,7 +76,8 @@ public record NodeHeartbeat(
     try {
       beat = Beat.parseFrom(frame.header().slice().position(1));
     } catch (InvalidProtocolBufferException e) {
-      throw new MalformedFrameException("not a heartbeat: " + e.getMessage(), e);
+      throw new MalformedFrameException(
+          "expected a heartbeat, found truncated or invalid bytes: " + e.getMessage(), e);
     }
     return new NodeHeartbeat(
         beat.getDigest(),

@@ -98,7 +98,7 @@ class MalformedHeaderTest {
   void shouldRejectWhenTheBytesAreNoProtobuf() {
     assertThatThrownBy(() -> codec.decode(ByteBuffer.wrap(new byte[] {(byte) 0xff, 0x01})))
         .isInstanceOf(MalformedFrameException.class)
-        .hasMessageStartingWith("not a header: ");
+        .hasMessageStartingWith("expected a frame header, found");
   }
 
   @Test
