@@ -44,6 +44,7 @@ class DocumentLinksTest {
           "raftlog-core",
           "raftlog-transport-netty",
           "raftlog-storage-rocksdb",
+          "raftlog-admin",
           "raftlog-jdbc",
           "raftlog-table",
           "raftlog-kafka-connect",
@@ -88,6 +89,38 @@ class DocumentLinksTest {
 
     assertThat(pages).contains(PROJECT.resolve("README.md"));
     assertThat(broken).as("links to a missing file or heading").isEmpty();
+  }
+
+  @Test
+  void shouldListEveryPageInTheIndex() throws IOException {
+    Path index = PROJECT.resolve("docs/README.md");
+    List<Path> listed =
+        LINK.matcher(Files.readString(index))
+            .results()
+            .map(link -> index.resolveSibling(link.group(1)))
+            .toList();
+
+    assertThat(pages())
+        .filteredOn(page -> page.startsWith(PROJECT.resolve("docs")) && !page.equals(index))
+        .filteredOn(page -> !listed.contains(page))
+        .as("pages that docs/README.md does not list, and the site's navigation therefore lacks")
+        .isEmpty();
+  }
+
+  @Test
+  void shouldNameOnlyExistingTestsOnTheSafetyPage() throws IOException {
+    List<String> named =
+        Files.readAllLines(PROJECT.resolve("docs/safety.md")).stream()
+            .filter(line -> line.startsWith("- **Tested by**"))
+            .flatMap(line -> NAME.matcher(line).results())
+            .map(name -> name.group(1) + ".java")
+            .toList();
+    List<String> sources =
+        files(PROJECT, Set.of("target", ".git", "node_modules"), TEXT_FILE).stream()
+            .map(file -> file.getFileName().toString())
+            .toList();
+
+    assertThat(named).isNotEmpty().filteredOn(name -> !sources.contains(name)).isEmpty();
   }
 
   @Test
