@@ -136,7 +136,7 @@ public final class World {
       action.run();
     } catch (Violation e) {
       report(e);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | AssertionError | LinkageError e) {
       Violation wrapped = new Violation("Unexpected", e.toString());
       wrapped.initCause(e);
       report(wrapped);
