@@ -109,6 +109,13 @@ public final class ProgressScenarios {
       script.note("slowDisk", follower.session());
       follower.server.extraSyncNanos = 28 * Site.SECOND;
     } else {
+      if (random.chance(0.75)) {
+        // Let the commits finish. A stuck commit makes the consumer unfit too, which would hide
+        // whether its lag does.
+        load.mayAppend = process -> false;
+        script.sleep(3 * Site.SECOND);
+        load.mayAppend = process -> true;
+      }
       script.note("starved", follower.session());
       site.starved.add(follower.self.node());
     }
@@ -176,7 +183,10 @@ public final class ProgressScenarios {
     requireCallsAtMost(calls);
   }
 
-  /** One record hangs in every call, until the operator skips it or the cause ends. */
+  /**
+   * A record hangs in every call until the cause ends, and a second record until the operator skips
+   * it.
+   */
   private void hangingRecordWithoutDeadLetters() {
     site.handlersMayBlock = true;
     Duration backoff = Duration.ofMillis(10);
@@ -188,23 +198,28 @@ public final class ProgressScenarios {
             .withBackoff(backoff, backoff);
     load.start();
     excuseSpecialSliceAsLag();
-    long offset = appendSpecial(anyOwner(), ProgressScenarios::hang).offset();
+    long recovering = appendSpecial(anyOwner(), ProgressScenarios::hang).offset();
+    script.sleep(5 * Site.SECOND);
+    onSpecial(process -> {});
+    group.endExcuse();
+    group.boundNanos +=
+        5 * Site.SECOND; // the next call is due when the first call's age has doubled
+    while (!group.isFinished(recovering)) {
+      script.sleep(Site.SECOND);
+    }
+
+    specialCalls = 0;
+    excuseSpecialSliceAsLag();
+    long offset = appendSpecial(any(process -> true), ProgressScenarios::hang).offset();
     load.runFor(15);
     // Each instance makes three calls, and one more whenever the first call's age has doubled.
     requireCallsAtMost(site.running().size() * 12);
     script.await(
         "StallsAreReported", group::toString, () -> group.isBlockedBy("have not returned"));
-    if (random.chance(0.5)) {
-      group.excuseAsLag(job -> true);
-      group.mayRedeliver = true; // a skip fences the owners
-      group.skipped(offset);
-      load.await("the skip", log(any(process -> true)).skip(group.name, offset));
-    } else {
-      onSpecial(process -> {});
-      group.boundNanos += 20 * Site.SECOND; // the next call is due when the age has doubled
-    }
-    group.endExcuse();
-    load.runFor(20);
+    group.excuseAsLag(job -> true);
+    group.mayRedeliver = true; // a skip fences the owners
+    group.skipped(offset);
+    load.await("the skip", log(any(process -> true)).skip(group.name, offset));
   }
 
   /**
