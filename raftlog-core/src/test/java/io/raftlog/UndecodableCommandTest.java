@@ -135,11 +135,13 @@ class UndecodableCommandTest {
       try (var sum = node.replicated(LOG, TypedMachineTest.Sum::new)) {
         assertThat(ServedCluster.thrownBy(sum.query(Consistency.LOCAL, state -> state.sum)))
             .isInstanceOf(StateMachineStoppedException.class)
-            .hasMessageContaining("check that this is the state machine's log");
+            .hasMessageContainingAll(
+                "check that this is the state machine's log", "machine remove");
+        assertThat(get(node.log(LOG).append("local", 0, BAD)).offset()).isEqualTo(1);
       }
 
       RaftLog log = cluster.client("newer", ServedCluster.TOKEN, "n2").log(LOG);
-      assertThat(get(log.append("p", 1, BAD)).offset()).isEqualTo(1);
+      assertThat(get(log.append("p", 1, BAD)).offset()).isEqualTo(2);
       assertThat(node.log(LOG).hasStateMachine()).isFalse();
     }
   }

@@ -184,7 +184,8 @@ public final class RaftLogTemplate implements AutoCloseable {
    *
    * <p>With tracing, a retry has different trace headers, so the log cannot recognize it as a
    * duplicate. The template then reads the stored record and compares it with the retry, so a
-   * client also needs the permission to read the log.
+   * client also needs the permission to read the log. If that record was trimmed, the retry is
+   * acknowledged as a duplicate without a comparison.
    *
    * @param logId the name of the log
    * @param senderId the producer id of the request's sender

@@ -127,10 +127,12 @@ final class LocalLog {
 
   /**
    * Checks that a command can be decoded. The check stays active after this node's state machine
-   * has closed, because other members still apply the records.
+   * has closed, because other members still apply the records. A state machine that has stopped
+   * without marking the log checks nothing, because it was probably started on the wrong log.
    */
   private void checkCommand(Codec<?> commands, byte[] payload) {
-    if (machine.get() != null || replica.positions().hasMachine()) {
+    if (replica.positions().hasMachine()
+        || machine().filter(each -> !each.isStopped()).isPresent()) {
       CodecCalls.decode(
           commands,
           payload,
