@@ -431,12 +431,12 @@ class RepairCommandsTest {
     consume(ONE_ATTEMPT);
 
     assertThat(shell.ok("status orders --wait 1m"))
-        .contains("3 pending dead letters", REPLAY, "--from 6")
+        .contains("3 pending dead letters", REPLAY, "discard orders mails failed --before 6")
         .doesNotContain("Healthy");
     assertThat(shell.ok("status --json")).contains("\"healthy\":true", "3 pending");
     shell.ok(REPLAY + " --offset 3 --yes");
     assertThat(shell.ok("subscriptions")).contains("2 pending dead letters");
-    shell.ok(REPLAY + " --from 6 --yes");
+    shell.ok("subscriptions discard orders mails failed --before 6 --yes");
     assertThat(shell.ok("status")).doesNotContain("dead letter");
   }
 

@@ -84,8 +84,8 @@ public final class GroupWarnings {
               + Words.word(letters.deadLetterLog());
     } else {
       remedy =
-          "Fix the cause, then run `raftlog subscriptions replay %s`; add --from %s to discard them instead"
-              .formatted(operands, letters.endOffset());
+          "Fix the cause, then run `raftlog subscriptions replay %s`; to discard them instead, run `raftlog subscriptions discard %s --before %s`"
+              .formatted(operands, operands, letters.endOffset());
     }
     return "subscription %s of log %s has %s; see `raftlog subscriptions dead-letters %s`. %s"
         .formatted(
