@@ -125,8 +125,12 @@ public final class PooledDeliveries implements DeliveryThreads {
   }
 
   private void runFrom(Runnable first) {
+    Thread thread = Thread.currentThread();
+    ClassLoader loader = thread.getContextClassLoader();
     for (Runnable next = first; next != null; next = nextOrLeave()) {
       Callbacks.run(next);
+      // A subscriber may have set its own loader, which must not reach other subscribers.
+      thread.setContextClassLoader(loader);
     }
   }
 

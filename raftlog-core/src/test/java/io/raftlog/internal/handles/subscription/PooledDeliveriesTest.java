@@ -70,6 +70,24 @@ class PooledDeliveriesTest {
   }
 
   @Test
+  void shouldNotPassATasksContextClassLoaderToTheNextTask() {
+    Set<ClassLoader> seen = ConcurrentHashMap.newKeySet();
+    for (int i = 0; i < 2 * MAX; i++) {
+      deliveries.execute(
+          () -> {
+            seen.add(Thread.currentThread().getContextClassLoader());
+            Thread.currentThread().setContextClassLoader(new ClassLoader(null) {});
+            block();
+          });
+    }
+
+    gate.countDown();
+
+    await().atMost(SOON).until(() -> done.get() == 2 * MAX);
+    assertThat(seen).containsExactly(Thread.currentThread().getContextClassLoader());
+  }
+
+  @Test
   void shouldWarnWhenTasksKeepWaitingForAThread() {
     try (ErrorOutput output = new ErrorOutput()) {
       for (int i = 0; i < MAX + 2; i++) {
