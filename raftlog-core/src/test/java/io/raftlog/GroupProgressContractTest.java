@@ -169,6 +169,48 @@ class GroupProgressContractTest {
     assertThat(handled).isEmpty();
   }
 
+  @Test
+  void shouldEndTheWaitOfAnUnfitInstanceWhenTheGroupIsResumed() {
+    RaftLog log = logWith(1);
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    ConsumerFeed feed =
+        log.consume(
+            "g",
+            QUICK,
+            record -> {
+              if (isFirst.getAndSet(false)) {
+                throw new UnfitInstanceException("no connection", Duration.ofHours(1), null);
+              }
+              handle(record);
+            });
+    soon(() -> feed.status().problem().contains("no connection"));
+    assertThat(feed.status().problem()).contains("waiting until 2", "pause and resume");
+
+    get(log.pause("g"));
+    get(log.resume("g"));
+
+    soon(() -> handled.size() == 1);
+  }
+
+  @Test
+  void shouldEndAWaitThatWasNotYetStoredWhenTheGroupWasResumed() {
+    RaftLog log = logWith(1);
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    log.consume(
+        "g",
+        QUICK,
+        record -> {
+          if (isFirst.getAndSet(false)) {
+            get(log.pause("g"));
+            get(log.resume("g"));
+            throw new RetryLaterException("no database", Duration.ofHours(1));
+          }
+          handle(record);
+        });
+
+    soon(() -> handled.size() == 1);
+  }
+
   /** Starts a consumer whose first call requests a wait of an hour, with a long reason. */
   private ConsumerFeed consumeUntilItWaits(RaftLog log) {
     AtomicBoolean isFirst = new AtomicBoolean(true);

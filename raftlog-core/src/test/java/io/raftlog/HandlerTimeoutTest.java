@@ -80,6 +80,19 @@ class HandlerTimeoutTest {
         .until(() -> first.status().slices().size() == 1 && second.status().slices().size() == 1);
   }
 
+  @Test
+  void shouldKeepItsSliceAfterASingleTimeout() {
+    RaftLog log = logWithOneRecord();
+    ConsumeOptions options = OPTIONS.withSlices(1).withHandlerTimeout(Duration.ofMillis(500));
+    ConsumerFeed first = log.consume("g", options, hangsAtFirstRecord(1));
+    soon(() -> calls.get() == 1);
+
+    ConsumerFeed second = log.consume("g", options, record -> {});
+
+    soon(() -> first.status().handled() + second.status().handled() == 1);
+    assertThat(second.status().handled()).isZero();
+  }
+
   private RaftLog logWithOneRecord() {
     cluster.form("a");
     RaftLog log = cluster.log("a");

@@ -223,41 +223,32 @@ public final class ProgressScenarios {
   }
 
   /**
-   * Two records exceed the timeout once each, while another call on the same instance succeeds. The
-   * instance is healthy, so it must keep its share of the slices.
+   * Two records exceed the timeout once each, while no other records arrive. The instances are
+   * healthy, so they must keep their shares of the slices.
    */
   private void slowRecords() {
     site.handlersMayBlock = true;
     group.options = group.options.withSlices(6).withMaxBatch(1).withHandlerTimeout(HANDLER_TIMEOUT);
     group.boundNanos += 2 * HANDLER_TIMEOUT.toNanos();
     load.start();
+    load.mayAppend = process -> false;
     for (int records = 0; records < 2; records++) {
-      NodeProcess owner = hangNextSpecialCall(FOREVER_NANOS);
-      script.sleep(HANDLER_TIMEOUT.toNanos() / 2);
-      byte key = keyOfAnotherSlice(owner);
-      CompletableFuture<Void> called = new CompletableFuture<>();
-      group.behavior =
-          (process, record) -> {
-            if (ProgressGroup.keyOf(record) == key && called.complete(null)) {
-              process.consumerPorts.sleep(HANDLER_TIMEOUT.toNanos() * 3 / 4);
-            }
-          };
-      load.await("the append", load.append(owner, key, ProgressLoad.PAYLOAD_BYTES));
-      load.runFor(6);
+      hangNextSpecialCall(FOREVER_NANOS);
+      script.sleep(6 * Site.SECOND);
       group.require(
           group.isBalanced(), "SlicesEvenOut", () -> "a healthy instance has lost its slices");
     }
-  }
-
-  /** Returns a key of a process's slices, other than the special key's slice. */
-  private byte keyOfAnotherSlice(NodeProcess owner) {
-    for (byte key = 0; key < ProgressLoad.SPECIAL_KEY; key++) {
-      int slice = new ProgressGroup.Job(0, key).slice(group.options.slices());
-      if (slice != specialSlice() && group.slicesOf(owner).contains(slice)) {
-        return key;
-      }
-    }
-    throw new IllegalStateException(owner.session() + " owns no other slice of " + group);
+    // A record that is slow on every instance may move the slices, but only for a few seconds.
+    excuseSpecialSliceAsLag();
+    appendSpecial(anyOwner(), ProgressScenarios::hang);
+    script.sleep(20 * Site.SECOND);
+    group.require(
+        group.isBalanced(),
+        "SlicesEvenOut",
+        () -> "a healthy instance has not got its slices back");
+    onSpecial(process -> {});
+    script.sleep(30 * Site.SECOND); // until the record's backoff has ended
+    load.mayAppend = process -> true;
   }
 
   private void hungHandler() {

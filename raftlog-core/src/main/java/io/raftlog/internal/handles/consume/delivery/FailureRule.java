@@ -44,33 +44,21 @@ final class FailureRule {
     HAND_OVER
   }
 
-  /**
-   * The decision about a failed handler call.
-   *
-   * @param isUnfit whether the failure makes this instance unfit, so that its slices move to other
-   *     instances
-   */
-  record Outcome(Next next, boolean isUnfit) {}
-
   private FailureRule() {}
 
   /**
    * Decides what follows a failed call.
    *
    * @param records the number of records in the call
-   * @param usedAttempts the attempts that the first record had used before the call
    * @param isReleasing whether a rebalance, pause or close has begun, which may have caused an
    *     exception
    */
-  static Outcome decide(Failure failure, int records, int usedAttempts, boolean isReleasing) {
+  static Next decide(Failure failure, int records, boolean isReleasing) {
     Next blamed = records > 1 ? Next.DELIVER_SINGLY : Next.USE_ATTEMPT;
     return switch (failure) {
-      case EXCEPTION -> new Outcome(isReleasing ? Next.HAND_OVER : blamed, false);
-      // A timeout makes the instance unfit only on the first attempt of a single record. If the
-      // record has failed before, the record is the more likely cause.
-      case TIMEOUT -> new Outcome(blamed, records == 1 && usedAttempts == 0);
-      case ENVIRONMENT -> new Outcome(Next.WAIT, false);
-      case INSTANCE -> new Outcome(Next.WAIT, true);
+      case EXCEPTION -> isReleasing ? Next.HAND_OVER : blamed;
+      case TIMEOUT -> blamed;
+      case ENVIRONMENT, INSTANCE -> Next.WAIT;
     };
   }
 }

@@ -15,15 +15,22 @@ import org.jspecify.annotations.Nullable;
  * {@code GroupConsumer}.
  */
 public final class Fitness {
-  /** A past stall, which keeps the consumer unfit for {@link Timings#PROBATION_NANOS}. */
-  private record Stall(String why, long atNanos) {}
+  /**
+   * A past stall. It keeps the consumer unfit for {@link Timings#PROBATION_NANOS}, or until the
+   * consumer has been without slices for {@code standbyNanos}.
+   */
+  private record Stall(String why, long atNanos, long standbyNanos) {}
 
   final AbandonedCalls abandoned = new AbandonedCalls();
 
   private final ConsumeCall call;
   private OptionalLong laggingSinceNanos = OptionalLong.empty();
   private OptionalLong unclaimedSinceNanos = OptionalLong.empty();
+  private OptionalLong standbySinceNanos = OptionalLong.empty();
   private @Nullable String cause;
+
+  /** The first offset of the last call that has timed out, unless a call has succeeded since. */
+  private OptionalLong timedOutOffset = OptionalLong.empty();
 
   /**
    * The last stuck read, claim or commit, or a lack of threads. A successful call does not end it.
@@ -53,6 +60,7 @@ public final class Fitness {
     abandoned.removeReturned();
     laggingSinceNanos = since(log.leader().isPresent() && !log.caughtUp(), laggingSinceNanos, now);
     unclaimedSinceNanos = since(isUnclaimed, unclaimedSinceNanos, now);
+    standbySinceNanos = since(slices.isEmpty(), standbySinceNanos, now);
     if (hasExhaustedDisk(log)) {
       cause = "this member's disk is exhausted, so it receives no records; free disk space";
     } else if (now - laggingSinceNanos.orElse(now) >= Timings.MAX_LAG_NANOS) {
@@ -72,8 +80,12 @@ public final class Fitness {
     ofHandler = unlessExpired(ofHandler, now);
   }
 
-  private static @Nullable Stall unlessExpired(@Nullable Stall stall, long now) {
-    return stall == null || now - stall.atNanos >= Timings.PROBATION_NANOS ? null : stall;
+  private @Nullable Stall unlessExpired(@Nullable Stall stall, long now) {
+    return stall == null
+            || now - stall.atNanos >= Timings.PROBATION_NANOS
+            || now - standbySinceNanos.orElse(now) >= stall.standbyNanos
+        ? null
+        : stall;
   }
 
   private static OptionalLong since(boolean holds, OptionalLong sinceNanos, long now) {
@@ -107,6 +119,48 @@ public final class Fitness {
 
   void succeeded() {
     ofHandler = null;
+    timedOutOffset = OptionalLong.empty();
+  }
+
+  /**
+   * Records a handler timeout, and returns whether it makes the consumer unfit. One timeout may be
+   * caused by its record, so the consumer becomes unfit only at the next timeout without a success
+   * in between. If both calls began with the same record, the cause is still unknown, and the
+   * consumer stands by only while another instance tries that record.
+   *
+   * @param offset the offset of the call's first record
+   * @param records the number of records in the call
+   * @param usedAttempts the attempts that the first record had used before the call
+   */
+  boolean timedOut(String why, long offset, int records, int usedAttempts) {
+    if (usedAttempts > 1) {
+      return false; // the record keeps failing, so it is the more likely cause
+    }
+    OptionalLong previous = timedOutOffset;
+    timedOutOffset = OptionalLong.of(offset);
+    // With so few attempts, a second timeout here would send the record to the dead-letter log.
+    boolean mustMoveNow =
+        usedAttempts == 0
+            && call.options().deadLetters().isPresent()
+            && call.options().attempts() <= 2;
+    if (records > 1 || (previous.isEmpty() && !mustMoveNow)) {
+      return false;
+    }
+    if (previous.isPresent() && !previous.equals(timedOutOffset)) {
+      stalled(why, true);
+    } else if (ofHandler == null) {
+      ofHandler = new Stall(why, call.nowNanos(), nextAttemptNanos(usedAttempts + 1));
+      standbySinceNanos = OptionalLong.empty();
+    }
+    return true;
+  }
+
+  /** The time that another instance needs to claim a slice, make one attempt and commit. */
+  private long nextAttemptNanos(int usedAttempts) {
+    long timeoutNanos = call.options().handlerTimeout().orElseThrow().toNanos();
+    return call.backoffNanos(usedAttempts)
+        + Math.min(timeoutNanos, Timings.PROBATION_NANOS)
+        + 2 * Timings.WRITE_NANOS;
   }
 
   /**
@@ -114,7 +168,7 @@ public final class Fitness {
    * untilSuccess} is true, a successful handler call ends that time early.
    */
   void stalled(String why, boolean untilSuccess) {
-    Stall stall = new Stall(why, call.nowNanos());
+    Stall stall = new Stall(why, call.nowNanos(), Long.MAX_VALUE);
     if (untilSuccess) {
       ofHandler = stall;
     } else {

@@ -83,6 +83,8 @@ public final class Retries {
     long nanos = TimeUnit.MILLISECONDS.toNanos(marker.dueMillis() - call.ports().wallMillis());
     if (marker.kind() == AttemptMarker.Kind.BACKOFF) {
       nanos = Math.min(nanos, call.options().maxBackoff().toNanos());
+    } else {
+      slice.requestedWait.begin(nanos);
     }
     slice.attempts.waits(
         slice.position(), marker.kind(), call.ports().wallMillis() + nanos / 1_000_000);
@@ -145,23 +147,22 @@ public final class Retries {
   private void applyFailureRule(
       Slice slice, FailureRule.Failure failure, Delivery.Failed failed, String text) {
     slice.attempts.survived(slice.position());
-    FailureRule.Outcome outcome =
-        FailureRule.decide(
-            failure,
-            failed.batch().size(),
-            slice.attempts.failedAttempts(slice.position()),
-            failed.wasReleasing());
-    if (outcome.isUnfit()) {
+    boolean isUnfit = failure == FailureRule.Failure.INSTANCE;
+    if (isUnfit) {
       fitness.stalled(text, true);
+    } else if (failure == FailureRule.Failure.TIMEOUT) {
+      long offset = slice.position();
+      isUnfit =
+          fitness.timedOut(
+              text, offset, failed.batch().size(), slice.attempts.failedAttempts(offset));
     }
     // If the failure is blamed on this instance, wait long enough for the leader to assign the
     // slice to another instance.
-    long minNanos = outcome.isUnfit() ? Timings.WRITE_NANOS : 0;
-    switch (outcome.next()) {
+    long minNanos = isUnfit ? Timings.WRITE_NANOS : 0;
+    switch (FailureRule.decide(failure, failed.batch().size(), failed.wasReleasing())) {
       case DELIVER_SINGLY -> deliverSingly(slice, failed);
       case USE_ATTEMPT -> useAttempt(slice, failed, text, minNanos);
-      case WAIT ->
-          waitAsRequested(slice, Objects.requireNonNull(failed.later()), outcome.isUnfit());
+      case WAIT -> waitAsRequested(slice, Objects.requireNonNull(failed.later()), isUnfit);
       case HAND_OVER -> {}
     }
   }
@@ -197,6 +198,7 @@ public final class Retries {
     long requested = TimeUnit.NANOSECONDS.convert(later.delay());
     long nanos = Math.max(Timings.TICK_NANOS, Math.min(requested, Timings.MAX_RETRY_LATER_NANOS));
     long offset = slice.position();
+    slice.requestedWait.begin(nanos);
     if (isUnfit) {
       slice.attempts.postponed(offset, ConsumerProblem.reported(later));
       // Do not store this wait in the log. The problem is specific to this instance, so a new owner
@@ -206,6 +208,21 @@ public final class Retries {
       slice.attempts.postponed(
           offset, ConsumerProblem.retryLater(offset, String.valueOf(later.getMessage())));
       waitOnAnyOwner(slice, AttemptMarker.Kind.POSTPONED, nanos, 0);
+    }
+  }
+
+  /** Ends a requested wait that a resume cannot find in the log; see {@link RequestedWait}. */
+  void endWaitIfResumed(Slice slice) {
+    long offset = slice.position();
+    AttemptMarker stored = slice.claim.storedMarkerAt(offset);
+    if (!slice.requestedWait.tryEnd(stored)) {
+      return;
+    }
+    long now = call.ports().wallMillis();
+    slice.attempts.waits(offset, AttemptMarker.Kind.BACKOFF, now);
+    slice.enter(Slice.IDLE);
+    if (stored.isRequestedWait(now) && steps.mayWrite(slice)) {
+      steps.storeMarker(slice, slice.attempts.marker(offset), () -> {});
     }
   }
 

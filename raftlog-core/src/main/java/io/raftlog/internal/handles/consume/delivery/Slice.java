@@ -83,6 +83,7 @@ public final class Slice {
 
   public final SliceClaim claim;
   final Attempts attempts;
+  final RequestedWait requestedWait;
 
   /** Records that were read and not yet handled. A delivery works on the first chunk. */
   private final ArrayDeque<Chunk> chunks = new ArrayDeque<>();
@@ -128,6 +129,7 @@ public final class Slice {
     this.hasOldCount = count != call.options().slices();
     this.claim = new SliceClaim(call, call.group().slice(index, count));
     this.attempts = new Attempts(call);
+    this.requestedWait = new RequestedWait(call);
   }
 
   State state() {

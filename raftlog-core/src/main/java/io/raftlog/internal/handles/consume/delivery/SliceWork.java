@@ -46,6 +46,7 @@ public final class SliceWork {
   }
 
   public void claim(Slice slice) {
+    slice.requestedWait.reset();
     steps.claim(
         slice,
         marker -> {
@@ -108,6 +109,9 @@ public final class SliceWork {
     }
     if (slice.state() instanceof Slice.Delivering delivering) {
       watch(slice, delivering.delivery(), now);
+    }
+    if (slice.isIdle() || slice.state() instanceof Slice.Waiting) {
+      retries.endWaitIfResumed(slice);
     }
     if (slice.state() instanceof Slice.Waiting waiting) {
       if (slice.isRetired() || now - waiting.untilNanos() >= 0) {
@@ -189,6 +193,7 @@ public final class SliceWork {
   }
 
   private void deliver(Slice slice, int records) {
+    slice.requestedWait.reset();
     Delivery delivery = new Delivery(call, slice, records);
     slice.enter(new Slice.Delivering(delivery));
     call.ports()

@@ -4,6 +4,7 @@ import io.raftlog.ConsumeOptions;
 import io.raftlog.internal.handles.consume.call.ConsumeCall;
 import io.raftlog.internal.handles.consume.call.Timings;
 import io.raftlog.internal.support.ConsumerProblem;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** Derives from a slice's state why it is not advancing. */
@@ -33,11 +34,8 @@ public final class Stalls {
     }
     ConsumerProblem failure = slice.attempts.problem(slice.position());
     if (failure != null) {
-      // Name the remedy only once the wait is in the log, where a resume can find it.
-      AttemptMarker stored = slice.claim.storedMarkerAt(slice.position());
-      return stored.isRequestedWait(call.ports().wallMillis())
-          ? failure.waitingUntil(stored.dueMillis())
-          : failure;
+      OptionalLong dueMillis = slice.requestedWait.dueMillis();
+      return dueMillis.isPresent() ? failure.waitingUntil(dueMillis.getAsLong()) : failure;
     }
     if (slice.state() instanceof Slice.Waiting waiting && waiting.isDelay()) {
       return ConsumerProblem.DELAY;

@@ -11,30 +11,22 @@ class FailureRuleTest {
   @CsvSource(
       textBlock =
           """
-          # failure,   records, used attempts, releasing, next,           unfit
-          EXCEPTION,   5,       0,             false,     DELIVER_SINGLY, false
-          TIMEOUT,     5,       0,             false,     DELIVER_SINGLY, false
-          EXCEPTION,   1,       0,             false,     USE_ATTEMPT,    false
-          EXCEPTION,   1,       3,             false,     USE_ATTEMPT,    false
-          TIMEOUT,     1,       0,             false,     USE_ATTEMPT,    true
-          TIMEOUT,     1,       1,             false,     USE_ATTEMPT,    false
-          ENVIRONMENT, 1,       2,             false,     WAIT,           false
-          ENVIRONMENT, 5,       0,             false,     WAIT,           false
-          INSTANCE,    1,       2,             false,     WAIT,           true
-          INSTANCE,    5,       0,             false,     WAIT,           true
-          EXCEPTION,   1,       2,             true,      HAND_OVER,      false
-          EXCEPTION,   5,       0,             true,      HAND_OVER,      false
-          ENVIRONMENT, 1,       0,             true,      WAIT,           false
-          TIMEOUT,     1,       1,             true,      USE_ATTEMPT,    false
+          # failure,   records, releasing, next
+          EXCEPTION,   5,       false,     DELIVER_SINGLY
+          TIMEOUT,     5,       false,     DELIVER_SINGLY
+          EXCEPTION,   1,       false,     USE_ATTEMPT
+          TIMEOUT,     1,       false,     USE_ATTEMPT
+          ENVIRONMENT, 1,       false,     WAIT
+          ENVIRONMENT, 5,       false,     WAIT
+          INSTANCE,    1,       false,     WAIT
+          INSTANCE,    5,       false,     WAIT
+          EXCEPTION,   1,       true,      HAND_OVER
+          EXCEPTION,   5,       true,      HAND_OVER
+          ENVIRONMENT, 1,       true,      WAIT
+          TIMEOUT,     1,       true,      USE_ATTEMPT
           """)
   void shouldFollowTheDecisionTable(
-      FailureRule.Failure failure,
-      int records,
-      int usedAttempts,
-      boolean isReleasing,
-      FailureRule.Next next,
-      boolean isUnfit) {
-    assertThat(FailureRule.decide(failure, records, usedAttempts, isReleasing))
-        .isEqualTo(new FailureRule.Outcome(next, isUnfit));
+      FailureRule.Failure failure, int records, boolean isReleasing, FailureRule.Next next) {
+    assertThat(FailureRule.decide(failure, records, isReleasing)).isEqualTo(next);
   }
 }

@@ -1,0 +1,75 @@
+package io.raftlog.internal.handles.consume.delivery;
+
+import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.handles.consume.call.ConsumeCall;
+import io.raftlog.internal.handles.consume.call.Timings;
+import io.raftlog.internal.replica.tables.Subscribed;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A long wait that a slice's handler has requested, which a pause and resume of the group must end.
+ * Used only by the serial tasks of its {@code GroupConsumer}.
+ *
+ * <p>{@link StoredWaits} ends the waits that were in the log before the pause. The owner ends all
+ * other waits. An owner can miss a short pause, but every pause and resume changes the generation
+ * of the log's last seek. That generation does not name a group, so a seek of another group also
+ * ends a wait that is not stored, which costs one early call.
+ */
+final class RequestedWait {
+  private final ConsumeCall call;
+
+  /** The generation of the log's last seek when the slice's last claim or delivery began. */
+  private long seekGeneration;
+
+  private long dueMillis;
+  private boolean isStored;
+
+  RequestedWait(ConsumeCall call) {
+    this.call = call;
+  }
+
+  /** Forgets the last wait. Must be called before a claim or delivery, which may cause a wait. */
+  void reset() {
+    seekGeneration = currentSeekGeneration();
+    dueMillis = 0;
+    isStored = false;
+  }
+
+  /** Records the start of a wait. Ignores a short wait, which soon ends by itself. */
+  void begin(long nanos) {
+    if (nanos > Timings.STORED_WAIT_NANOS) {
+      dueMillis = call.ports().wallMillis() + TimeUnit.NANOSECONDS.toMillis(nanos);
+    }
+  }
+
+  /** Returns the wall-clock time at which the wait ends, or empty if the slice is not waiting. */
+  OptionalLong dueMillis() {
+    return dueMillis != 0 && dueMillis > call.ports().wallMillis()
+        ? OptionalLong.of(dueMillis)
+        : OptionalLong.empty();
+  }
+
+  /**
+   * Ends the wait and returns true if a resume may miss it, or may have missed it.
+   *
+   * @param stored the attempt marker that the owner has stored for the waiting record
+   */
+  boolean tryEnd(AttemptMarker stored) {
+    if (isStored || dueMillis().isEmpty()) {
+      return false;
+    }
+    if (call.log().positions().marks().isPaused(call.group())
+        || currentSeekGeneration() != seekGeneration) {
+      dueMillis = 0;
+      return true;
+    }
+    isStored = stored.isRequestedWait(call.ports().wallMillis());
+    return false;
+  }
+
+  private long currentSeekGeneration() {
+    Subscribed last = call.log().positions().get(SubscriptionId.SEEKS);
+    return last == null ? 0 : last.generation();
+  }
+}
