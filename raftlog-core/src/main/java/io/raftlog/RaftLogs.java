@@ -53,6 +53,18 @@ public interface RaftLogs extends AutoCloseable {
   Commands commands(String logId);
 
   /**
+   * Returns a log as an event store. The member that serves the calls must {@linkplain
+   * RaftLogNode.Builder#indexKeys index the log's keys}.
+   *
+   * @param logId the log's name
+   * @return the reads and conditional appends of its keys
+   * @throws IllegalArgumentException on a member, if the log does not exist
+   */
+  default Events events(String logId) {
+    throw new UnsupportedOperationException(getClass().getName() + " does not support events");
+  }
+
+  /**
    * Adds an observer of all existing and future logs, for example to collect metrics.
    *
    * @param observer called for the existing logs before this method returns

@@ -1,10 +1,13 @@
 package io.raftlog;
 
+import io.raftlog.memory.MemoryStorage;
+import io.raftlog.spi.KeyIndex;
 import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.StorageException;
 import io.raftlog.spi.StorageListener;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 
@@ -12,7 +15,7 @@ import java.util.UUID;
  * An in-memory disk with fault injection. It can hang, fail, corrupt data and lose unsynced writes
  * in a crash. Durable data survives a restart of the node.
  *
- * <p>This class is thread-safe, and depends only on the storage SPI.
+ * <p>This class is thread-safe, and depends only on the public API.
  */
 final class ChaosDisk {
   private final Map<String, ChaosLog> logs = new TreeMap<>();
@@ -46,6 +49,19 @@ final class ChaosDisk {
   }
 
   private final class Handle implements NodeStorage {
+    /** Holds the key indexes, which every start therefore rebuilds. */
+    private final NodeStorage keyIndexes = new MemoryStorage();
+
+    @Override
+    public Optional<KeyIndex> openKeyIndex(String logId, UUID formation) {
+      return keyIndexes.openKeyIndex(logId, formation);
+    }
+
+    @Override
+    public void dropKeyIndex(String logId) {
+      keyIndexes.dropKeyIndex(logId);
+    }
+
     @Override
     public UUID open(String clusterId, NodeId nodeId) {
       synchronized (logs) {

@@ -43,6 +43,7 @@ final class TestCluster implements AutoCloseable {
   private final Map<String, RaftLogNode> nodes = new LinkedHashMap<>();
   private final Map<String, RaftLogClient> clients = new ConcurrentHashMap<>();
   private final LogOptions options;
+  private boolean indexesKeys;
 
   private TestCluster(int size, LogOptions options) {
     this.options = options;
@@ -59,7 +60,17 @@ final class TestCluster implements AutoCloseable {
 
   /** Starts a cluster and waits until all nodes agree on the leader. */
   static TestCluster started(int size, LogOptions options) {
-    TestCluster cluster = of(size, options);
+    return started(of(size, options));
+  }
+
+  /** Starts a cluster whose members index the keys of {@link #LOG}. */
+  static TestCluster startedWithKeyIndex(int size) {
+    TestCluster cluster = of(size, CALM);
+    cluster.indexesKeys = true;
+    return started(cluster);
+  }
+
+  private static TestCluster started(TestCluster cluster) {
     cluster.startAll();
     cluster.awaitLeader();
     cluster
@@ -102,6 +113,9 @@ final class TestCluster implements AutoCloseable {
   RaftLogNode.Builder builder(String id) {
     RaftLogNode.Builder builder = RaftLogNode.builder(id).cluster("test");
     members.forEach(member -> builder.member(member, "address-of-" + member));
+    if (indexesKeys) {
+      builder.indexKeys(LOG);
+    }
     return builder.transport(network.transport()).storage(disk(id).storage());
   }
 

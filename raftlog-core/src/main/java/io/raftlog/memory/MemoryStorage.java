@@ -3,6 +3,7 @@ package io.raftlog.memory;
 import io.raftlog.NodeId;
 import io.raftlog.NodeStartException;
 import io.raftlog.NodeStartException.Reason;
+import io.raftlog.spi.KeyIndex;
 import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.StorageListener;
@@ -24,6 +25,7 @@ public final class MemoryStorage implements NodeStorage {
   private static final class Disk {
     final ReentrantLock lock = new ReentrantLock();
     final Map<String, MemoryLog> logs = new HashMap<>();
+    final Map<String, MemoryKeyIndex> keyIndexes = new HashMap<>();
     @Nullable String clusterId;
     @Nullable NodeId nodeId;
     @Nullable UUID incarnation;
@@ -111,6 +113,33 @@ public final class MemoryStorage implements NodeStorage {
   }
 
   @Override
+  public Optional<KeyIndex> openKeyIndex(String logId, UUID formation) {
+    disk.lock.lock();
+    try {
+      MemoryKeyIndex stored = disk.keyIndexes.get(logId);
+      dropKeyIndex(logId);
+      MemoryKeyIndex index =
+          stored != null && stored.formation.equals(formation)
+              ? stored.reopened()
+              : new MemoryKeyIndex(formation);
+      disk.keyIndexes.put(logId, index);
+      return Optional.of(index);
+    } finally {
+      disk.lock.unlock();
+    }
+  }
+
+  @Override
+  public void dropKeyIndex(String logId) {
+    disk.lock.lock();
+    try {
+      Optional.ofNullable(disk.keyIndexes.remove(logId)).ifPresent(MemoryKeyIndex::close);
+    } finally {
+      disk.lock.unlock();
+    }
+  }
+
+  @Override
   public Optional<Set<String>> logIds() {
     disk.lock.lock();
     try {
@@ -128,6 +157,7 @@ public final class MemoryStorage implements NodeStorage {
         opened = false;
         disk.open = false;
         disk.logs.values().forEach(MemoryLog::close);
+        disk.keyIndexes.values().forEach(MemoryKeyIndex::close);
       }
     } finally {
       disk.lock.unlock();

@@ -7,6 +7,7 @@ import io.raftlog.Replicated;
 import io.raftlog.StateMachine;
 import io.raftlog.StateOptions;
 import io.raftlog.TypedStateMachine;
+import io.raftlog.internal.events.MemberEvents;
 import io.raftlog.internal.handles.NodeLog;
 import io.raftlog.internal.handles.ReplicaBackend;
 import io.raftlog.internal.machine.MachineLog;
@@ -30,6 +31,7 @@ final class LocalLog {
   final LogOptions options;
   final ErasableLog storage;
   final BacklogScanner backlog;
+  final MemberEvents events;
   private final AtomicReference<@Nullable MachineThreads> machine = new AtomicReference<>();
   private volatile WeakReference<@Nullable StateMachine> lastState = new WeakReference<>(null);
   private volatile boolean hadMachine;
@@ -41,12 +43,18 @@ final class LocalLog {
    */
   private volatile boolean isCodecKnown;
 
-  LocalLog(NodeLog api, ReplicaBackend backend, LogOptions options, ErasableLog storage) {
+  LocalLog(
+      NodeLog api,
+      ReplicaBackend backend,
+      LogOptions options,
+      ErasableLog storage,
+      MemberEvents events) {
     this.api = api;
     this.backend = backend;
     this.replica = backend.replica();
     this.options = options;
     this.storage = storage;
+    this.events = events;
     this.backlog = new BacklogScanner(api, backend);
   }
 
@@ -160,12 +168,13 @@ final class LocalLog {
   }
 
   /**
-   * Waits up to one election timeout, while the node closes, for appends that are held back until a
-   * new consumer group has been created. Logs a warning if any remain.
+   * Waits up to one election timeout, while the node closes, for conditional appends, and for
+   * appends that are held back until a new consumer group has been created. Logs a warning if any
+   * of the latter remain.
    */
   void awaitHeldAppends(long beganNanos) {
     NodeThreads.waitWhile(
-        () -> api.gate().waitingCalls() > 0,
+        () -> api.gate().waitingCalls() > 0 || events.hasPendingAppends(),
         beganNanos,
         replica.config().core().electionTimeoutNanos());
     int abandoned = api.gate().waitingCalls();

@@ -6,6 +6,7 @@ import io.raftlog.internal.format.entry.Membership;
 import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.Transport;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param transport the transport, which must not have been started
  * @param storage the storage, which must not have been opened
  * @param logs the options of each statically configured log, by name
+ * @param indexedLogs the names of the logs whose keys this node indexes
  * @param callbacks the executor that completes the application's futures, or null to use the node's
  *     own callback thread
  */
@@ -26,6 +28,7 @@ public record NodeConfig(
     Transport transport,
     NodeStorage storage,
     Map<String, LogOptions> logs,
+    Set<String> indexedLogs,
     @Nullable Executor callbacks,
     boolean leadsOnlyIfItMust) {
   /** The maximum number of members of a cluster. */
@@ -33,6 +36,6 @@ public record NodeConfig(
 
   NodeConfig with(NodeStorage other) {
     return new NodeConfig(
-        id, clusterId, members, transport, other, logs, callbacks, leadsOnlyIfItMust);
+        id, clusterId, members, transport, other, logs, indexedLogs, callbacks, leadsOnlyIfItMust);
   }
 }

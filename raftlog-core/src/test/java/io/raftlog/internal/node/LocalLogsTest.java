@@ -23,6 +23,7 @@ import io.raftlog.spi.StorageListener;
 import io.raftlog.spi.StoredState;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -62,6 +63,7 @@ class LocalLogsTest {
             new MemoryNetwork().transport(),
             storage,
             Map.of(),
+            Set.of(),
             null,
             false));
   }

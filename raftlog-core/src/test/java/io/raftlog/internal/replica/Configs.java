@@ -68,6 +68,7 @@ public final class Configs {
         1 << 20,
         Retention.FOREVER,
         Compression.OFF,
-        ReplicaConfig.MIN_COMPRESSED_BYTES);
+        ReplicaConfig.MIN_COMPRESSED_BYTES,
+        ReplicaConfig.RECENT_KEYS);
   }
 }

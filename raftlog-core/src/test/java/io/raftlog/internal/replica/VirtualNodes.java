@@ -139,7 +139,8 @@ final class VirtualNodes {
             before.checkpointBytes(),
             before.retention(),
             before.compression(),
-            before.minCompressedBytes());
+            before.minCompressedBytes(),
+            ReplicaConfig.RECENT_KEYS);
     Loop loop = new Loop(config);
     loops.set(number - 1, loop);
     return loop;

@@ -9,6 +9,9 @@ import java.util.Arrays;
  * them. Immutable.
  */
 public final class ProducerId implements Subject {
+  /** The producer of all conditional appends. The leader assigns its sequence numbers. */
+  public static final ProducerId EVENTS = of("raftlog-events");
+
   /** A placeholder that is not equal to any real producer id. */
   static final ProducerId NONE = new ProducerId(new byte[0]);
 

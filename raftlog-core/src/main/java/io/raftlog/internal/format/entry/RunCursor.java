@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.UUID;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Iterates over the body of an entry. The body consists of <i>runs</i>, each with consecutive
@@ -179,7 +180,7 @@ public final class RunCursor {
 
   /** Whether the current run is a {@link ControlRun} instead of a producer's records. */
   public boolean isControl() {
-    return kind != RunKind.RECORDS;
+    return kind != RunKind.RECORDS && kind != RunKind.CONDITIONAL;
   }
 
   /** Decodes the current run, which must be a control run. */
@@ -216,7 +217,7 @@ public final class RunCursor {
       case PRECEDENCE -> new ControlRun.Precedence();
       case SEEK -> seek();
       case EVICTION -> new ControlRun.Eviction(producer, second, first);
-      case RECORDS -> throw new IllegalStateException("a run of records");
+      case RECORDS, CONDITIONAL -> throw new IllegalStateException("a run of records");
     };
   }
 
@@ -354,13 +355,25 @@ public final class RunCursor {
   public int listLength(int at) {
     int length = 1;
     int following = after(at);
-    while (runEnd - following >= EntryLayout.RECORD_HEADER_BYTES
-        && (entry.get(following + EntryLayout.RECORD_ATTRIBUTES) & EntryLayout.CONTINUES_LIST)
-            != 0) {
+    while (runEnd - following >= EntryLayout.RECORD_HEADER_BYTES && continuesList(following)) {
       length++;
       following = after(following);
     }
     return length;
+  }
+
+  /**
+   * Whether the record that begins at {@code at} belongs to the same append as the previous one.
+   */
+  public boolean continuesList(int at) {
+    return (entry.get(at + EntryLayout.RECORD_ATTRIBUTES) & EntryLayout.CONTINUES_LIST) != 0;
+  }
+
+  /** Returns a view of the key of the record that begins at {@code at}, or null if it has none. */
+  public @Nullable ByteBuffer key(int at) {
+    return isStructured(at)
+        ? StructuredBody.keyAt(entry, at + EntryLayout.RECORD_HEADER_BYTES)
+        : null;
   }
 
   /**

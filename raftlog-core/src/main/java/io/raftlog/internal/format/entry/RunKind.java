@@ -37,7 +37,13 @@ public enum RunKind {
    */
   CONFIRMED_POSITION(11),
   /** See {@link ControlRun.StoreBinding}. Feature level 13. */
-  STORE_BINDING(12);
+  STORE_BINDING(12),
+  /**
+   * Records that the leader appends only if none of their keys has a record at or after an offset,
+   * which takes the place of the first sequence. Feature level 14. Only forwarded, and never
+   * stored: the leader turns an accepted run into {@link #RECORDS}.
+   */
+  CONDITIONAL(13);
 
   private final byte code;
 
@@ -76,6 +82,7 @@ public enum RunKind {
       case 10 -> TRACKED_CLAIM;
       case 11 -> CONFIRMED_POSITION;
       case 12 -> STORE_BINDING;
+      case 13 -> CONDITIONAL;
       default -> throw new MalformedEntryException("malformed run of unknown kind " + code);
     };
   }

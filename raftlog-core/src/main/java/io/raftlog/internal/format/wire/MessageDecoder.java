@@ -166,7 +166,8 @@ final class MessageDecoder {
         },
         List.copyOf(verdicts),
         (int) natural("first_verdict", wire.getFirstVerdict()),
-        (int) natural("total_verdicts", wire.getTotalVerdicts()));
+        (int) natural("total_verdicts", wire.getTotalVerdicts()),
+        natural("last_index", wire.getLastIndex()));
   }
 
   private static Verdict verdict(Header.Verdict wire) {

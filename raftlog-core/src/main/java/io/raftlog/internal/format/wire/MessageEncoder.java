@@ -157,7 +157,8 @@ final class MessageEncoder {
                   case SUPERSEDED -> Header.ForwardResponse.Status.SUPERSEDED;
                 })
             .setFirstVerdict(message.firstVerdict())
-            .setTotalVerdicts(message.totalVerdicts());
+            .setTotalVerdicts(message.totalVerdicts())
+            .setLastIndex(message.lastIndex());
     for (Verdict verdict : message.verdicts()) {
       wire.addVerdicts(verdict(verdict));
     }

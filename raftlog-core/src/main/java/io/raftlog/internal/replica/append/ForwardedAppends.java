@@ -59,7 +59,7 @@ public final class ForwardedAppends {
     Admission.Origin origin =
         new Admission.Origin(from, request.session(), request.forwardId(), request.appliedIndex());
     if (admission == null || request.term() != term) {
-      respond(origin, request.term(), Status.NOT_LEADER, List.of());
+      respond(origin, request.term(), Status.NOT_LEADER, List.of(), 0);
       return;
     }
     if (seenTerm != term) {
@@ -72,7 +72,7 @@ public final class ForwardedAppends {
       // with its clock set back. Return the newest number, so that the node can pick a higher one.
       Admission.Origin superseded =
           new Admission.Origin(from, newest.session(), request.forwardId(), request.appliedIndex());
-      respond(superseded, term, Status.SUPERSEDED, List.of());
+      respond(superseded, term, Status.SUPERSEDED, List.of(), 0);
     } else if (newest.isBefore(request)) {
       seen.put(from, new Seen(request.session(), request.forwardId()));
       Admission.Answer answer = admission.admit(draft, origin);
@@ -91,10 +91,15 @@ public final class ForwardedAppends {
    */
   public void respond(Admission.Origin origin, Admission.Answer answer, long term) {
     respond(
-        origin, term, answer.accepted() ? Status.ACCEPTED : Status.SEND_AGAIN, answer.verdicts());
+        origin,
+        term,
+        answer.accepted() ? Status.ACCEPTED : Status.SEND_AGAIN,
+        answer.verdicts(),
+        answer.lastIndex());
   }
 
-  private void respond(Admission.Origin origin, long term, Status status, List<Verdict> verdicts) {
+  private void respond(
+      Admission.Origin origin, long term, Status status, List<Verdict> verdicts, long lastIndex) {
     int from = 0;
     do {
       int to = Math.min(verdicts.size(), from + WireCodec.MAX_VERDICTS);
@@ -106,7 +111,8 @@ public final class ForwardedAppends {
               status,
               List.copyOf(verdicts.subList(from, to)),
               from,
-              verdicts.size());
+              verdicts.size(),
+              lastIndex);
       outbound.send(origin.node(), part, List.of());
       from = to;
     } while (from < verdicts.size());

@@ -7,6 +7,7 @@ import io.raftlog.internal.replica.log.EntryTail;
 import io.raftlog.internal.replica.log.LogApplier;
 import io.raftlog.internal.replica.port.FeatureLevels;
 import io.raftlog.internal.replica.port.ReadIds;
+import io.raftlog.internal.replica.port.ReplicaConfig;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +23,7 @@ public final class Leadership {
   private final FeatureLevels levels;
   private final EntryCompressor compressor;
   private final ReadIds readIds;
-  private final long maxParkedBytes;
+  private final ReplicaConfig config;
   private @Nullable Admission admission;
   private long admissionTerm;
 
@@ -33,14 +34,14 @@ public final class Leadership {
       FeatureLevels levels,
       EntryCompressor compressor,
       ReadIds readIds,
-      long maxParkedBytes) {
+      ReplicaConfig config) {
     this.core = core;
     this.tail = tail;
     this.applier = applier;
     this.levels = levels;
     this.compressor = compressor;
     this.readIds = readIds;
-    this.maxParkedBytes = maxParkedBytes;
+    this.config = config;
   }
 
   /**
@@ -75,7 +76,7 @@ public final class Leadership {
               levels,
               compressor,
               readIds,
-              maxParkedBytes);
+              config);
       admission = current;
       admissionTerm = core.term();
     }

@@ -34,7 +34,7 @@ final class LocalRoute extends Route {
     Admission.Answer answer = admission.admit(draft, origin);
     onAnswer(answer, requestId, nowNanos);
     if (answer.accepted()) {
-      pending.answered(appends, requestId);
+      pending.answered(appends, requestId, answer.lastIndex());
     }
   }
 

@@ -153,7 +153,7 @@ final class RemoteRoute extends Route {
         rejections = 0;
         recordResponse(forward, nowNanos);
         decide(verdicts, forward.requestId, nowNanos);
-        pending.answered(forward.appends, forward.requestId);
+        pending.answered(forward.appends, forward.requestId, response.lastIndex());
       }
     } else if (response.status() == Status.SEND_AGAIN) {
       pauseAndRestart(1 << rejections, nowNanos);

@@ -7,6 +7,7 @@ import io.raftlog.internal.format.entry.RunCursor;
 import io.raftlog.internal.format.entry.StructuredBody;
 import io.raftlog.internal.support.Slicing;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -65,6 +66,7 @@ final class RecordIndex {
     int runs = 0;
     int records = 0;
     for (RunCursor run = entry.runs(); run.nextRun(); ) {
+      LogEntry.checkStorable(run);
       if (run.count() == 0) {
         // Skip a run without records. It would have the same first record number as the next run,
         // which would break the binary search.
@@ -123,16 +125,24 @@ final class RecordIndex {
     if (known == null) {
       known = new long[at.length];
       Arrays.setAll(
-          known, number -> Slicing.hashOf(key(number), entry.header().firstOffset() + number));
+          known,
+          number -> Slicing.hashOf(bodies.key(at[number]), entry.header().firstOffset() + number));
       hashes = known;
     }
     return known;
   }
 
-  private @Nullable ByteBuffer key(int number) {
-    return bodies.isStructured(at[number])
-        ? StructuredBody.keyAt(entry.bytes(), at[number] + EntryLayout.RECORD_HEADER_BYTES)
-        : null;
+  /** Returns all records of the atomic append that holds the record with this number. */
+  List<LogRecord> list(int number) {
+    int next = number;
+    while (next > 0 && bodies.continuesList(at[next])) {
+      next--;
+    }
+    List<LogRecord> list = new ArrayList<>();
+    do {
+      list.add(record(next++));
+    } while (next < at.length && bodies.continuesList(at[next]));
+    return list;
   }
 
   /** The record with this number within the entry. */

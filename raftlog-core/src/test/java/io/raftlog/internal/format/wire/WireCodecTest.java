@@ -191,7 +191,8 @@ class WireCodecTest {
             ForwardResponse.Status.SEND_AGAIN,
             verdicts,
             Integer.MAX_VALUE,
-            Integer.MAX_VALUE));
+            Integer.MAX_VALUE,
+            Long.MAX_VALUE));
   }
 
   private static Envelope envelope(RaftMessage message) {

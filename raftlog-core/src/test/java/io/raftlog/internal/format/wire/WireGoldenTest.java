@@ -138,7 +138,8 @@ class WireGoldenTest {
                       Verdict.gap(PRODUCER, 42, 2, 40, 33),
                       Verdict.unknownProducer(PRODUCER, 42, 2, 500)),
                   200,
-                  203));
+                  203,
+                  0));
       case READ_INDEX_REQUEST -> formed(new ReadIndexRequest(7, 1_700_000_000_000L, 13));
       case READ_INDEX_RESPONSE ->
           formed(new ReadIndexResponse(7, 1_700_000_000_000L, 13, Long.MAX_VALUE));

@@ -128,7 +128,8 @@ final class VirtualCluster {
                 1 << 20,
                 retention,
                 Compression.AUTO,
-                ReplicaConfig.MIN_COMPRESSED_BYTES);
+                ReplicaConfig.MIN_COMPRESSED_BYTES,
+                ReplicaConfig.RECENT_KEYS);
         replicas.add(new Replica(config, codec, ports, journal, now));
         scheduler.add(slot, replicas.get(i));
       }

@@ -216,7 +216,8 @@ public final class Life implements SimulatedProcess {
         s.checkpointBytes(),
         world.settings.trims().retention(),
         compression,
-        world.formats.minCompressedBytes);
+        world.formats.minCompressedBytes,
+        ReplicaConfig.RECENT_KEYS);
   }
 
   private void sendFrame(NodeId to, Frame frame) {

@@ -220,7 +220,8 @@ final class ProcessLogs implements LogHost {
         drawn.checkpointBytes(),
         options.retention(),
         options.compression(),
-        MIN_COMPRESSED_BYTES);
+        MIN_COMPRESSED_BYTES,
+        ReplicaConfig.RECENT_KEYS);
   }
 
   @Override

@@ -1,0 +1,155 @@
+package io.raftlog.internal.events;
+
+import io.raftlog.BackpressureException;
+import io.raftlog.LogRecord;
+import io.raftlog.RaftLogException;
+import io.raftlog.SequenceReusedException;
+import io.raftlog.internal.handles.ReplicaBackend;
+import io.raftlog.internal.replica.append.PendingAppend.AttemptEnd;
+import io.raftlog.internal.replica.port.Probe;
+import io.raftlog.internal.support.Futures;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Runs one conditional append on the member that serves it. Its steps run one at a time, on
+ * different threads.
+ *
+ * <ol>
+ *   <li>Look at the key index, which covers the log up to an offset H.
+ *   <li>If the id is there under any key, compare the stored events, and succeed.
+ *   <li>If a key has changed or never had its version, catch up with the leader once, and go to 1.
+ *       The version, or a success with this id, may come from a member that is ahead. Otherwise
+ *       report the conflict or reject the version.
+ *   <li>Ask the leader to append the events unless one of their keys has a record at or after H.
+ *       The leader does not say what it decided.
+ *   <li>Wait until this member has applied what the leader had when it responded, and go to 1.
+ * </ol>
+ *
+ * <p>Stored events change their keys, so the leader refuses any copy of an attempt that it has
+ * accepted. A conflict is final for the same reason: every attempt has an H at or before the record
+ * that changed the key. So the leader refuses it after that record, and step 2 would have found it
+ * before that record.
+ */
+final class AppendLoop {
+  private final ReplicaBackend log;
+  private final Indexer indexer;
+  private final StoredEvents stored;
+  private final EventCall<AppendOutcome> call;
+  private final ConditionalAppend append;
+  private boolean hasCaughtUp;
+
+  /** Whether the last attempt was withheld from a leader that may be too old for it. */
+  private boolean wasWithheld;
+
+  AppendLoop(
+      ReplicaBackend log,
+      Indexer indexer,
+      StoredEvents stored,
+      EventCall<AppendOutcome> call,
+      ConditionalAppend append) {
+    this.log = log;
+    this.indexer = indexer;
+    this.stored = stored;
+    this.call = call;
+    this.append = append;
+  }
+
+  void look() {
+    indexer.lookUp(call, this::decide);
+  }
+
+  private void decide(KeyView.Range range) {
+    byte[] id = Arguments.id(append.id());
+    Map<String, KeyView> keys = new LinkedHashMap<>();
+    for (String key : append.versions().keySet()) {
+      KeyView view = range.of(Arguments.key(key));
+      long offset = view.offsetOfId(id);
+      if (offset != KeyView.NONE) {
+        call.after(stored.listAt(offset, Arguments.key(key)), list -> compare(list, offset));
+        return;
+      }
+      keys.put(key, view);
+    }
+    String changedKey = null;
+    for (Map.Entry<String, KeyView> each : keys.entrySet()) {
+      KeyView view = each.getValue();
+      long version = append.versions().getOrDefault(each.getKey(), 0L);
+      long last = view.lastEvent(range.endOffset());
+      boolean hasChanged = last >= version;
+      boolean isVersion = view.isVersion(version, hasChanged ? view.lastEvent(version) : last);
+      if ((hasChanged || !isVersion || version < range.startOffset()) && !hasCaughtUp) {
+        catchUpAndLook();
+        return;
+      }
+      view.checkRetained(version);
+      if (!isVersion) {
+        throw KeyView.notAVersion(each.getKey(), version);
+      }
+      changedKey = changedKey == null && hasChanged ? each.getKey() : changedKey;
+    }
+    if (changedKey != null) {
+      call.result.complete(AppendOutcome.conflict(changedKey));
+    } else if (log.status().leader().isEmpty()) {
+      // Wait for a leader first, so that a timeout can still report that nothing was appended.
+      catchUpAndLook();
+    } else if (call.tryBeginAttempt()) {
+      attempt(range.endOffset());
+    }
+  }
+
+  private void catchUpAndLook() {
+    call.after(
+        log.readEnd(
+            MemberEvents.LINEARIZABLE.withTimeout(Duration.ofNanos(log.appendTimeoutNanos()))),
+        end -> {
+          hasCaughtUp = true;
+          look();
+        });
+  }
+
+  private void attempt(long checkedOffset) {
+    CompletableFuture<AttemptEnd> attempt =
+        log.replica().appends().attempt(checkedOffset, append.records());
+    call.after(
+        attempt.whenComplete(
+            (end, thrown) ->
+                call.attemptEnded(thrown == null ? end.wasSent() : maySucceed(thrown))),
+        this::onAttemptEnd);
+  }
+
+  private static boolean maySucceed(Throwable thrown) {
+    return !(Futures.cause(thrown) instanceof RaftLogException known)
+        || known.fate() != RaftLogException.Fate.NOT_APPENDED;
+  }
+
+  private void onAttemptEnd(AttemptEnd end) {
+    boolean isRepeated = wasWithheld;
+    wasWithheld = end.olderLeader() != null;
+    if (!wasWithheld) {
+      look();
+    } else if (!isRepeated) {
+      // The leader's response to a linearizable read tells its feature level.
+      catchUpAndLook();
+    } else {
+      throw new BackpressureException(
+          "log %s: its leader %s runs a version without conditional appends; update that member or transfer the leadership, then retry"
+              .formatted(log.logId(), end.olderLeader()));
+    }
+  }
+
+  private void compare(List<LogRecord> list, long offset) {
+    if (!append.matches(list)) {
+      throw new SequenceReusedException(append.id(), offset);
+    }
+    Probe probe = log.probe();
+    if (probe != null) {
+      int appends = call.wasSent() ? 1 : 0;
+      probe.appended(appends, (long) appends * list.size(), appends * append.bytes(), 1 - appends);
+    }
+    call.result.complete(AppendOutcome.of(list));
+  }
+}

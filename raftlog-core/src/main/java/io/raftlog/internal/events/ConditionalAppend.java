@@ -1,0 +1,133 @@
+package io.raftlog.internal.events;
+
+import io.raftlog.Header;
+import io.raftlog.LogRecord;
+import io.raftlog.Message;
+import io.raftlog.internal.format.entry.EntryDraft;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.format.entry.RecordBodies;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The checked arguments of one conditional append. Immutable. */
+public final class ConditionalAppend {
+  /** The header with the append's id, on the first event of each key. */
+  static final String ID_HEADER = "raftlog-append-id";
+
+  private final String id;
+  private final SortedMap<String, Long> versions;
+  private final List<Message> events = new ArrayList<>();
+  private final RecordBodies records;
+
+  /**
+   * Checks the arguments of {@link io.raftlog.Events#append(String, Map, List)}, and adds the id to
+   * the events.
+   */
+  public ConditionalAppend(String id, Map<String, Long> versions, List<Message> given) {
+    byte[] idBytes = Arguments.id(id);
+    this.id = id;
+    this.versions = Collections.unmodifiableSortedMap(new TreeMap<>(versions));
+    if (given.isEmpty()) {
+      throw new IllegalArgumentException("an append needs at least one event");
+    }
+    Set<ByteBuffer> keys = new HashSet<>();
+    this.versions.forEach(
+        (key, version) -> {
+          Arguments.checkVersion(key, version);
+          keys.add(Arguments.key(key));
+        });
+    Set<ByteBuffer> withoutEvent = new HashSet<>(keys);
+    for (Message event : given) {
+      ByteBuffer key = checkedKey(event, keys);
+      Message clean = withoutId(event, key);
+      events.add(withoutEvent.remove(key) ? clean.withHeader(ID_HEADER, idBytes) : clean);
+    }
+    for (String key : this.versions.keySet()) {
+      if (!withoutEvent.isEmpty() && withoutEvent.contains(Arguments.key(key))) {
+        throw new IllegalArgumentException(
+            "key \"%s\" has a version but no event; each key needs both".formatted(key));
+      }
+    }
+    this.records = RecordBodies.ofMessages(events);
+  }
+
+  private ByteBuffer checkedKey(Message event, Set<ByteBuffer> keys) {
+    ByteBuffer key = event.key();
+    if (key == null) {
+      throw new IllegalArgumentException(
+          "event %s has no key; set one of %s with withTextKey"
+              .formatted(events.size(), versions.keySet()));
+    }
+    if (!keys.contains(key)) {
+      throw new IllegalArgumentException(
+          "event %s has the key \"%s\", but the append has a version only for %s"
+              .formatted(events.size(), StandardCharsets.UTF_8.decode(key), versions.keySet()));
+    }
+    return key;
+  }
+
+  /** Removes the id of an earlier append, which an event has if it was copied from a record. */
+  private static Message withoutId(Message event, ByteBuffer key) {
+    if (event.headers().stream().noneMatch(header -> header.name().equals(ID_HEADER))) {
+      return event;
+    }
+    Message copy = Message.of(bytesOf(event.payload())).withKey(bytesOf(key));
+    for (Header header : event.headers()) {
+      if (!header.name().equals(ID_HEADER)) {
+        copy = copy.withHeader(header.name(), bytesOf(header.value()));
+      }
+    }
+    return copy;
+  }
+
+  private static byte[] bytesOf(ByteBuffer buffer) {
+    byte[] bytes = new byte[buffer.remaining()];
+    buffer.get(buffer.position(), bytes);
+    return bytes;
+  }
+
+  public String id() {
+    return id;
+  }
+
+  public SortedMap<String, Long> versions() {
+    return versions;
+  }
+
+  /** Returns the events as they are stored, with the id. */
+  public List<Message> events() {
+    return Collections.unmodifiableList(events);
+  }
+
+  public RecordBodies records() {
+    return records;
+  }
+
+  /** Returns the size of the events in an entry. */
+  public long bytes() {
+    return EntryDraft.bytesFor(ProducerId.EVENTS, records);
+  }
+
+  /** Whether a stored list consists of exactly these events. */
+  boolean matches(List<LogRecord> stored) {
+    boolean isEqual = stored.size() == events.size();
+    for (int i = 0; isEqual && i < events.size(); i++) {
+      LogRecord record = stored.get(i);
+      Message event = events.get(i);
+      isEqual =
+          Objects.equals(record.key(), event.key())
+              && record.payload().equals(event.payload())
+              && record.headers().equals(event.headers());
+    }
+    return isEqual;
+  }
+}

@@ -1,0 +1,40 @@
+package io.raftlog.internal.events;
+
+import io.raftlog.LogRecord;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * What {@link EventCalls} needs from a member's key index, or from a client's connection. The
+ * arguments are already checked. The futures may complete on any thread, so their dependents must
+ * not run application code. Thread-safe.
+ */
+public interface EventBackend {
+  /** The value of {@code toVersion} for the first page of a read. */
+  long LATEST = -1;
+
+  /**
+   * Some records of a key.
+   *
+   * @param records the first records of the requested range; empty only if the range has none
+   * @param version the key's version at the end of the range
+   */
+  record Page(List<LogRecord> records, long version) {}
+
+  /**
+   * Reads the first records of a key between two of its versions.
+   *
+   * @param toVersion {@link #LATEST} for a linearizable read, or the version of an earlier page
+   */
+  CompletableFuture<Page> read(String key, long afterVersion, long toVersion);
+
+  /** See {@link io.raftlog.Events#last}. */
+  CompletableFuture<Optional<LogRecord>> last(String key);
+
+  /** See {@link io.raftlog.Events#find}. */
+  CompletableFuture<Optional<AppendOutcome>> find(String id, String key);
+
+  /** Runs a conditional append. Throws if the events exceed the log's limits. */
+  CompletableFuture<AppendOutcome> append(ConditionalAppend append);
+}

@@ -1,0 +1,85 @@
+package io.raftlog.internal.events;
+
+import io.raftlog.AppendOutcomeUnknownException;
+import io.raftlog.SequenceReusedException;
+import io.raftlog.internal.support.Futures;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A read or conditional append that a member serves in several steps. Thread-safe. */
+final class EventCall<T> {
+  private enum State {
+    /** No attempt of the call can be in the log. */
+    UNSENT,
+    /** The replica has the call's first attempt, and may send it. */
+    SENDING,
+    /** An attempt has reached a leader, or may have. */
+    SENT,
+    FAILED
+  }
+
+  final CompletableFuture<T> result = new CompletableFuture<>();
+  final long deadlineNanos;
+
+  /** The append; null for a read. */
+  final @Nullable ConditionalAppend append;
+
+  /** Whether the call is waiting for the key index, as opposed to the leader or the log. */
+  volatile boolean waitsForIndex;
+
+  private final AtomicReference<State> state = new AtomicReference<>(State.UNSENT);
+
+  EventCall(long deadlineNanos, @Nullable ConditionalAppend append) {
+    this.deadlineNanos = deadlineNanos;
+    this.append = append;
+  }
+
+  /** Runs the next step once a future succeeds. Fails this call if the future or the step fails. */
+  <V> void after(CompletableFuture<V> future, Consumer<V> step) {
+    var unused =
+        future
+            .thenAccept(
+                value -> {
+                  if (!result.isDone()) {
+                    step.accept(value);
+                  }
+                })
+            .exceptionally(
+                thrown -> {
+                  fail(Futures.cause(thrown));
+                  return null;
+                });
+  }
+
+  /** Records that an attempt begins. Returns false if the call has failed, so that none may. */
+  boolean tryBeginAttempt() {
+    return state.updateAndGet(last -> last == State.UNSENT ? State.SENDING : last) != State.FAILED;
+  }
+
+  void attemptEnded(boolean wasSent) {
+    state.compareAndSet(State.SENDING, wasSent ? State.SENT : State.UNSENT);
+  }
+
+  boolean wasSent() {
+    return state.get() == State.SENT;
+  }
+
+  /**
+   * Fails the call. Once an attempt may be in the log, the outcome is reported as unknown, unless
+   * other events are stored under the append's id.
+   */
+  void fail(Throwable cause) {
+    State last = state.getAndSet(State.FAILED);
+    if (last == State.FAILED) {
+      return;
+    }
+    result.completeExceptionally(
+        append == null || last == State.UNSENT || cause instanceof SequenceReusedException
+            ? cause
+            : new AppendOutcomeUnknownException(
+                "the append with id \"%s\" may be in the log; retry it with the same id, on any instance: %s"
+                    .formatted(append.id(), cause.getMessage())));
+  }
+}

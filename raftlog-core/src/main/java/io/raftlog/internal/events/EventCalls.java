@@ -1,0 +1,102 @@
+package io.raftlog.internal.events;
+
+import io.raftlog.Events;
+import io.raftlog.LogRecord;
+import io.raftlog.Message;
+import io.raftlog.internal.support.AppendGate;
+import io.raftlog.internal.support.Callbacks;
+import io.raftlog.internal.support.Futures;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Implements {@link Events} on members and clients: checks the arguments, calls the backend, reads
+ * a history page by page, and completes the futures on the callback executor. Thread-safe.
+ */
+public record EventCalls(EventBackend backend, AppendGate gate, Callbacks callbacks)
+    implements Events {
+  @Override
+  public CompletableFuture<Long> read(
+      String key, long afterVersion, Consumer<? super LogRecord> consumer) {
+    var unused = Arguments.key(key);
+    Arguments.checkVersion(key, afterVersion);
+    Objects.requireNonNull(consumer, "consumer must not be null");
+    HistoryRead read =
+        new HistoryRead(backend, callbacks, key, consumer, new CompletableFuture<>());
+    read.request(afterVersion, EventBackend.LATEST);
+    return read.result();
+  }
+
+  /** One call of {@link #read}. The first page fixes the version at which the read ends. */
+  private record HistoryRead(
+      EventBackend backend,
+      Callbacks callbacks,
+      String key,
+      Consumer<? super LogRecord> consumer,
+      CompletableFuture<Long> result) {
+    void request(long afterVersion, long toVersion) {
+      var unused =
+          backend
+              .read(key, afterVersion, toVersion)
+              .whenCompleteAsync(
+                  (page, thrown) -> {
+                    if (thrown == null) {
+                      deliver(page);
+                    } else {
+                      result.completeExceptionally(Futures.cause(thrown));
+                    }
+                  },
+                  callbacks);
+    }
+
+    private void deliver(EventBackend.Page page) {
+      try {
+        long reached = page.version();
+        for (LogRecord record : page.records()) {
+          if (result.isDone()) {
+            return;
+          }
+          consumer.accept(record);
+          reached = record.offset() + 1;
+        }
+        if (reached < page.version()) {
+          request(reached, page.version());
+        } else {
+          result.complete(reached);
+        }
+      } catch (Throwable e) {
+        result.completeExceptionally(e);
+      }
+    }
+  }
+
+  @Override
+  public CompletableFuture<Optional<LogRecord>> last(String key) {
+    var unused = Arguments.key(key);
+    return forCaller(backend.last(key), found -> found);
+  }
+
+  @Override
+  public CompletableFuture<Optional<Result>> find(String id, String key) {
+    var unusedId = Arguments.id(id);
+    var unusedKey = Arguments.key(key);
+    return forCaller(backend.find(id, key), found -> found.map(Result.class::cast));
+  }
+
+  @Override
+  public CompletableFuture<Result> append(
+      String id, Map<String, Long> versions, List<Message> events) {
+    ConditionalAppend append = new ConditionalAppend(id, versions, events);
+    return forCaller(gate.pass(append.bytes(), () -> backend.append(append)), outcome -> outcome);
+  }
+
+  /** Returns a future for the application. A rejected call fails immediately, as an append does. */
+  private <T, R> CompletableFuture<R> forCaller(CompletableFuture<T> call, Function<T, R> result) {
+    return Futures.unwrapped(call.thenApply(result), call.isDone() ? Runnable::run : callbacks);
+  }
+}

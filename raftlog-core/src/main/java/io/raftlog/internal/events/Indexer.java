@@ -1,0 +1,315 @@
+package io.raftlog.internal.events;
+
+import io.raftlog.BackpressureException;
+import io.raftlog.DiskSpace;
+import io.raftlog.internal.handles.ReplicaBackend;
+import io.raftlog.internal.support.Backoff;
+import io.raftlog.internal.support.Callbacks;
+import io.raftlog.internal.support.TaskTimer;
+import io.raftlog.spi.KeyIndex;
+import io.raftlog.spi.NodeStorage;
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs one log's key index on a member: opens it, lets an {@link IndexBuilder} fill it, runs the
+ * lookups of calls, and rebuilds it after a failure.
+ *
+ * <p>All of this happens in <i>rounds</i>, which run one at a time on an executor that may block. A
+ * lookup therefore never sees an index that is being changed or dropped. Any thread may call the
+ * methods that are not private. The fields that are not thread-safe belong to the rounds.
+ */
+final class Indexer {
+  private static final Logger LOG = LoggerFactory.getLogger(Indexer.class);
+
+  /** How many records the index may be behind before calls fail instead of waiting for it. */
+  static final long MAX_LAG = 65_536;
+
+  /** The most lookups of one round, so that other logs get their turn on the executor. */
+  private static final int MAX_LOOKUPS = 1_024;
+
+  private static final long LONGEST_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final Backoff REBUILDS =
+      new Backoff(TimeUnit.MILLISECONDS.toNanos(100), LONGEST_BACKOFF_NANOS);
+
+  /** The pause before the log is read again after a failed read. */
+  private static final long REREAD_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** A step of a call, which runs once the index has reached {@code endOffset}. */
+  private record Lookup(EventCall<?> call, long endOffset, Consumer<KeyView.Range> step) {}
+
+  private final ReplicaBackend log;
+  private final NodeStorage storage;
+  private final Executor executor;
+  private final TaskTimer timer;
+  private final String label;
+  private final Queue<Lookup> lookups = new ConcurrentLinkedQueue<>();
+
+  /** The wake-ups that no finished round has seen. A round is scheduled while this is above 0. */
+  private final AtomicInteger wakeUps = new AtomicInteger();
+
+  /** Held while the index is opened or dropped, so that neither happens after {@link #close}. */
+  private final ReentrantLock opening = new ReentrantLock();
+
+  private volatile boolean isClosed;
+  private volatile boolean isUnsupported;
+  private volatile long indexedOffset;
+
+  /** Why the index is being rebuilt or cannot advance; null if it works. */
+  private volatile @Nullable String failure;
+
+  /** Whether the last round has left nothing to do until the log changes. */
+  private volatile boolean isIdle;
+
+  private volatile long seenStartOffset;
+
+  /** A row that a read has found to be wrong, for which the next round drops the index. */
+  private volatile @Nullable IndexFailure wrongRow;
+
+  private @Nullable IndexBuilder builder;
+  private boolean mustDrop;
+  private int rebuilds;
+  private long pausedUntilNanos;
+
+  Indexer(
+      ReplicaBackend log, NodeStorage storage, Executor executor, TaskTimer timer, String label) {
+    this.log = log;
+    this.storage = storage;
+    this.executor = executor;
+    this.timer = timer;
+    this.label = label;
+    this.pausedUntilNanos = timer.nowNanos();
+  }
+
+  /** Runs a step of a call once the index has all records that this member has committed now. */
+  void lookUp(EventCall<?> call, Consumer<KeyView.Range> step) {
+    call.waitsForIndex = true;
+    lookups.add(new Lookup(call, log.endOffset(), step));
+    wakeUp();
+  }
+
+  /** Drops the index, because it has named a record of another key. */
+  void onWrongRow(long offset) {
+    wrongRow = new IndexFailure("it has a wrong row for offset " + offset);
+    wakeUp();
+  }
+
+  /** Indexes the new records. Must be called periodically. */
+  void tick() {
+    lookups.removeIf(lookup -> lookup.call().result.isDone());
+    if (!isIdle || indexedOffset < log.endOffset() || seenStartOffset != log.startOffset()) {
+      wakeUp();
+    }
+  }
+
+  long lag() {
+    return Math.max(0, log.endOffset() - Math.max(indexedOffset, log.startOffset()));
+  }
+
+  /** Returns why the index cannot serve calls now, or null if it can. */
+  @Nullable String problem() {
+    long lag = lag();
+    if (lag <= MAX_LAG || isUnsupported) {
+      return failure;
+    }
+    String behind = "the key index is %s records behind the log".formatted(lag);
+    if (isDiskFull()) {
+      return behind + ", and waits for free disk space";
+    }
+    return failure == null ? behind : behind + "; " + failure;
+  }
+
+  private boolean isDiskFull() {
+    return log.status()
+        .disk()
+        .filter(disk -> disk.level().compareTo(DiskSpace.Level.FULL) >= 0)
+        .isPresent();
+  }
+
+  private void wakeUp() {
+    if (!isClosed && wakeUps.getAndIncrement() == 0) {
+      schedule();
+    }
+  }
+
+  private void schedule() {
+    try {
+      executor.execute(this::runRound);
+    } catch (RejectedExecutionException | OutOfMemoryError e) {
+      isIdle = false; // The next tick tries again.
+      wakeUps.set(0);
+    }
+  }
+
+  private void runRound() {
+    int seen = wakeUps.get();
+    isIdle = false;
+    Callbacks.run(this::round);
+    if (wakeUps.addAndGet(-seen) > 0) {
+      schedule();
+    }
+  }
+
+  private void round() {
+    if (isClosed) {
+      return;
+    }
+    try {
+      IndexFailure wrong = wrongRow;
+      wrongRow = null;
+      if (wrong != null) {
+        throw wrong;
+      }
+      if (!isUnsupported && timer.nowNanos() - pausedUntilNanos >= 0) {
+        build();
+      }
+      runLookups();
+    } catch (IndexFailure e) {
+      drop(e);
+    }
+    if (isUnsupported) {
+      failLookups(new UnsupportedOperationException(label + " cannot serve Events: " + failure));
+    } else if ((builder != null || mustDrop) && lag() > MAX_LAG) {
+      failLookups(
+          new BackpressureException(
+              "%s cannot serve Events now: %s. Retry later, or on another member"
+                  .formatted(label, problem())));
+    }
+    isIdle = isUnsupported || (builder != null && builder.isVerified() && failure == null);
+  }
+
+  private void build() {
+    IndexBuilder current = builder == null ? open() : builder;
+    if (current == null) {
+      return;
+    }
+    builder = current;
+    indexedOffset = current.endOffset();
+    seenStartOffset = log.startOffset();
+    if (lag() > MAX_LAG && isDiskFull()) {
+      return;
+    }
+    Throwable unreadable = current.step();
+    boolean hasAdvanced = current.endOffset() > indexedOffset;
+    indexedOffset = current.endOffset();
+    if (unreadable != null) {
+      failure = "the key index cannot read the log: " + unreadable.getMessage();
+      pausedUntilNanos = timer.nowNanos() + REREAD_NANOS;
+      runLookups();
+      failLookups(unreadable);
+    } else if (current.isVerified() && (hasAdvanced || lag() == 0)) {
+      failure = null;
+    }
+  }
+
+  /**
+   * Opens the index. Returns null if the log is not bootstrapped, or the storage has no indexes.
+   */
+  private @Nullable IndexBuilder open() {
+    Optional<UUID> formation = log.status().formationId();
+    String storageId = log.replica().config().storageId();
+    opening.lock();
+    try {
+      if (isClosed || formation.isEmpty()) {
+        return null;
+      }
+      Optional<KeyIndex> index =
+          IndexFailure.guard(
+              () -> {
+                if (mustDrop) {
+                  storage.dropKeyIndex(storageId);
+                }
+                return storage.openKeyIndex(storageId, formation.get());
+              });
+      mustDrop = false;
+      if (index.isEmpty()) {
+        failure = "its storage %s has no key indexes".formatted(storage.getClass().getName());
+        isUnsupported = true;
+        LOG.error("{} cannot serve Events: {}", label, failure);
+        return null;
+      }
+      return new IndexBuilder(log, index.get(), this::wakeUp);
+    } finally {
+      opening.unlock();
+    }
+  }
+
+  private void runLookups() {
+    IndexBuilder current = builder;
+    if (current == null || !current.isVerified()) {
+      return;
+    }
+    int count = 0;
+    for (Iterator<Lookup> all = lookups.iterator(); all.hasNext(); ) {
+      Lookup lookup = all.next();
+      if (lookup.endOffset() > current.endOffset()) {
+        return;
+      }
+      if (++count > MAX_LOOKUPS) {
+        wakeUp();
+        return;
+      }
+      run(lookup, current.range());
+      // Remove the lookup only now, so that it runs again on the new index after an IndexFailure.
+      all.remove();
+    }
+  }
+
+  private static void run(Lookup lookup, KeyView.Range range) {
+    EventCall<?> call = lookup.call();
+    try {
+      if (!call.result.isDone()) {
+        call.waitsForIndex = false;
+        lookup.step().accept(range);
+      }
+    } catch (IndexFailure e) {
+      call.waitsForIndex = true;
+      throw e;
+    } catch (RuntimeException | OutOfMemoryError e) {
+      call.fail(e);
+    }
+  }
+
+  private void failLookups(Throwable cause) {
+    for (Lookup lookup = lookups.poll(); lookup != null; lookup = lookups.poll()) {
+      lookup.call().fail(cause);
+    }
+  }
+
+  /** Stops using the index. It is dropped and rebuilt after a backoff. */
+  private void drop(IndexFailure cause) {
+    long nowNanos = timer.nowNanos();
+    rebuilds = nowNanos - pausedUntilNanos > 2 * LONGEST_BACKOFF_NANOS ? 0 : rebuilds;
+    pausedUntilNanos = nowNanos + REBUILDS.delayNanos(rebuilds++);
+    builder = null;
+    mustDrop = true;
+    indexedOffset = 0;
+    failure = "the key index has failed, and is being rebuilt from the log: " + cause.getMessage();
+    if (!isClosed) {
+      LOG.warn("{}: {}", label, failure, cause.getCause());
+    }
+  }
+
+  /** Stops indexing. Blocks while the index is being opened, so that the caller can drop it. */
+  void close() {
+    opening.lock();
+    try {
+      isClosed = true;
+    } finally {
+      opening.unlock();
+    }
+    lookups.clear();
+  }
+}

@@ -1,0 +1,88 @@
+package io.raftlog.internal.events;
+
+import io.raftlog.OffsetTrimmedException;
+import io.raftlog.spi.KeyIndex;
+import java.nio.ByteBuffer;
+
+/**
+ * Answers questions about one key, for a range of offsets that the key index covers completely.
+ * Valid only during the lookup that created it, on the {@link Indexer}'s thread.
+ */
+final class KeyView {
+  /** The offset that stands for no record. */
+  static final long NONE = -1;
+
+  /**
+   * The part of a key index that one lookup may use.
+   *
+   * @param startOffset the higher of the log's and the index's start offsets; earlier rows are
+   *     ignored
+   * @param endOffset the end of the indexed records, exclusive
+   */
+  record Range(KeyIndex index, Labels labels, long startOffset, long endOffset) {
+    KeyView of(ByteBuffer key) {
+      return new KeyView(this, labels.ofEvents(key));
+    }
+  }
+
+  private final Range range;
+  private final byte[] events;
+
+  private KeyView(Range range, byte[] events) {
+    this.range = range;
+    this.events = events;
+  }
+
+  /** Returns the offset of the key's newest event before an offset, or {@link #NONE}. */
+  long lastEvent(long toOffset) {
+    return last(events, toOffset);
+  }
+
+  /** Returns the offset of the key's newest replayed dead letter before an offset. */
+  long lastReplay(long toOffset) {
+    return last(Labels.ofReplays(events), toOffset);
+  }
+
+  /** Returns the offset of the key's first event in the append with an id, or {@link #NONE}. */
+  long offsetOfId(byte[] id) {
+    return last(range.labels().ofId(events, ByteBuffer.wrap(id)), range.endOffset());
+  }
+
+  private long last(byte[] label, long toOffset) {
+    long limit = Math.min(toOffset, range.endOffset());
+    if (limit <= range.startOffset()) {
+      return NONE;
+    }
+    long offset = IndexFailure.guard(() -> range.index().last(label, limit));
+    return offset < range.startOffset() ? NONE : offset;
+  }
+
+  /** Returns the offsets of the key's first events between two of its versions. */
+  long[] events(long afterVersion, long toVersion, int max) {
+    return IndexFailure.guard(() -> range.index().list(events, afterVersion, toVersion, max));
+  }
+
+  /** Throws if the log may have trimmed events that follow a version. */
+  void checkRetained(long version) {
+    if (version < range.startOffset()) {
+      throw new OffsetTrimmedException(version, range.startOffset());
+    }
+  }
+
+  /**
+   * Whether the key has had a retained version. After a trim, every offset up to the key's first
+   * retained event counts as a version.
+   *
+   * @param eventBefore the result of {@link #lastEvent} for the version
+   */
+  boolean isVersion(long version, long eventBefore) {
+    return version <= range.endOffset()
+        && (eventBefore == version - 1 || (eventBefore == NONE && range.startOffset() > 0));
+  }
+
+  static IllegalArgumentException notAVersion(String key, long version) {
+    return new IllegalArgumentException(
+        "key \"%s\" never had version %s. A version is an offset, not a count: take it from read or append. After a restore, read the key again from version 0"
+            .formatted(key, version));
+  }
+}

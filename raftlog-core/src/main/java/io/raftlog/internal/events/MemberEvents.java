@@ -1,0 +1,225 @@
+package io.raftlog.internal.events;
+
+import io.raftlog.Consistency;
+import io.raftlog.LogRecord;
+import io.raftlog.RaftLogException;
+import io.raftlog.ReadOptions;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.handles.ReplicaBackend;
+import io.raftlog.internal.replica.port.Probe;
+import io.raftlog.internal.support.Callbacks;
+import io.raftlog.internal.support.TaskTimer;
+import io.raftlog.spi.NodeStorage;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/** Serves one log's reads by key and conditional appends from a member's key index. Thread-safe. */
+public final class MemberEvents implements EventBackend {
+  static final ReadOptions LINEARIZABLE =
+      ReadOptions.DEFAULT.withConsistency(Consistency.LINEARIZABLE);
+
+  private static final int PAGE_RECORDS = 256;
+  private static final int MAX_FOUND_RECORDS = 1_000;
+  private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** See {@link io.raftlog.KeyIndexStatus}. */
+  public record IndexStatus(long lag, @Nullable String problem) {}
+
+  private final ReplicaBackend log;
+  private final Indexer indexer;
+  private final StoredEvents stored;
+  private final PendingCalls calls;
+  private volatile @Nullable Runnable cancelTicks;
+
+  private MemberEvents(ReplicaBackend log, NodeStorage storage, Executor threads, TaskTimer timer) {
+    String label = label(log);
+    this.log = log;
+    this.indexer = new Indexer(log, storage, threads, timer, label);
+    this.stored = new StoredEvents(log.reader(), indexer, label);
+    this.calls = new PendingCalls(log, timer, label);
+  }
+
+  private static String label(ReplicaBackend log) {
+    return "log %s: member %s".formatted(log.logId(), log.replica().config().core().self());
+  }
+
+  /** Starts to index a log. {@code threads} runs the calls of the index, which may block. */
+  public static MemberEvents indexed(
+      ReplicaBackend log, NodeStorage storage, Executor threads, TaskTimer timer) {
+    MemberEvents events = new MemberEvents(log, storage, threads, timer);
+    log.replica().appends().onKeysIndexed();
+    events.cancelTicks = timer.repeat(() -> Callbacks.run(events::tick), TICK_NANOS);
+    return events;
+  }
+
+  /** Returns the backend of a log whose keys this member does not index. All its calls fail. */
+  public static MemberEvents unindexed(ReplicaBackend log, NodeStorage storage, TaskTimer timer) {
+    MemberEvents events = new MemberEvents(log, storage, Runnable::run, timer);
+    events.calls.close(
+        new UnsupportedOperationException(
+            "%s has no key index for this log; start the member with indexKeys(\"%s\")"
+                .formatted(label(log), log.logId())));
+    return events;
+  }
+
+  private void tick() {
+    calls.expire();
+    indexer.tick();
+  }
+
+  /** Returns the state of the index; empty if this member does not index the log. */
+  public Optional<IndexStatus> status() {
+    return cancelTicks == null
+        ? Optional.empty()
+        : Optional.of(new IndexStatus(indexer.lag(), indexer.problem()));
+  }
+
+  @Override
+  public CompletableFuture<Page> read(String key, long afterVersion, long toVersion) {
+    ReadOptions fresh =
+        toVersion == LATEST ? LINEARIZABLE : ReadOptions.DEFAULT.withAtLeast(toVersion);
+    return lookUp(fresh, (call, range) -> readPage(call, range, key, afterVersion, toVersion));
+  }
+
+  private void readPage(
+      EventCall<Page> call, KeyView.Range range, String key, long afterVersion, long toVersion) {
+    ByteBuffer bytes = Arguments.key(key);
+    KeyView view = range.of(bytes);
+    view.checkRetained(afterVersion);
+    long before = view.lastEvent(afterVersion);
+    if (!view.isVersion(afterVersion, before)) {
+      throw KeyView.notAVersion(key, afterVersion);
+    }
+    long end = toVersion == LATEST ? range.endOffset() : Math.max(afterVersion, toVersion);
+    long[] offsets = view.events(afterVersion, end, PAGE_RECORDS);
+    long last =
+        offsets.length == PAGE_RECORDS
+            ? view.lastEvent(end)
+            : offsets.length == 0 ? before : offsets[offsets.length - 1];
+    // After a trim, version 0 would be before the log's start, and no append could use it.
+    long version = last == KeyView.NONE && range.startOffset() > 0 ? end : last + 1;
+    if (toVersion != LATEST && version != toVersion) {
+      throw KeyView.notAVersion(key, toVersion);
+    }
+    call.after(
+        stored.firstAt(offsets, bytes),
+        records -> call.result.complete(new Page(records, version)));
+  }
+
+  @Override
+  public CompletableFuture<Optional<LogRecord>> last(String key) {
+    ByteBuffer bytes = Arguments.key(key);
+    return lookUp(
+        LINEARIZABLE,
+        (call, range) -> {
+          KeyView view = range.of(bytes);
+          long offset = view.lastEvent(range.endOffset());
+          if (offset == KeyView.NONE) {
+            view.checkRetained(0);
+            call.result.complete(Optional.empty());
+          } else {
+            call.after(
+                stored.firstAt(new long[] {offset}, bytes),
+                records -> call.result.complete(Optional.of(records.get(0))));
+          }
+        });
+  }
+
+  @Override
+  public CompletableFuture<Optional<AppendOutcome>> find(String id, String key) {
+    ByteBuffer bytes = Arguments.key(key);
+    return lookUp(
+        LINEARIZABLE,
+        (call, range) -> {
+          long offset = range.of(bytes).offsetOfId(Arguments.id(id));
+          if (offset == KeyView.NONE) {
+            call.result.complete(Optional.empty());
+          } else {
+            call.after(
+                stored.listAt(offset, bytes), list -> call.result.complete(outcomeOf(id, list)));
+          }
+        });
+  }
+
+  /** Returns the outcome of a stored list, unless its id only has the same hash as {@code id}. */
+  private static Optional<AppendOutcome> outcomeOf(String id, List<LogRecord> list) {
+    return list.get(0)
+        .header(ConditionalAppend.ID_HEADER)
+        .filter(header -> header.text().equals(id))
+        .map(header -> AppendOutcome.of(list));
+  }
+
+  /** See {@link io.raftlog.RaftLogNode#findKey}. */
+  public CompletableFuture<List<LogRecord>> findKey(byte[] key, long beforeOffset, int maxRecords) {
+    if (beforeOffset < 0 || maxRecords < 1 || maxRecords > MAX_FOUND_RECORDS) {
+      throw new IllegalArgumentException(
+          "the offset must not be negative, and maxRecords must be from 1 to %s, but they were %s and %s"
+              .formatted(MAX_FOUND_RECORDS, beforeOffset, maxRecords));
+    }
+    ByteBuffer bytes = ByteBuffer.wrap(key);
+    return lookUp(
+        ReadOptions.DEFAULT,
+        (call, range) -> {
+          KeyView view = range.of(bytes);
+          long[] offsets =
+              LongStream.iterate(
+                      beforeOffset, to -> Math.max(view.lastEvent(to), view.lastReplay(to)))
+                  .skip(1)
+                  .limit(maxRecords)
+                  .takeWhile(offset -> offset != KeyView.NONE)
+                  .toArray();
+          call.after(stored.allAt(offsets, bytes), call.result::complete);
+        });
+  }
+
+  /** Starts a call that waits until this member is as fresh as required, then uses the index. */
+  private <T> CompletableFuture<T> lookUp(
+      ReadOptions fresh, BiConsumer<EventCall<T>, KeyView.Range> step) {
+    return calls.start(
+        null,
+        call ->
+            call.after(
+                log.readEnd(fresh),
+                end -> indexer.lookUp(call, range -> step.accept(call, range))));
+  }
+
+  @Override
+  public CompletableFuture<AppendOutcome> append(ConditionalAppend append) {
+    log.sizes().check(ProducerId.EVENTS, 0, append.records());
+    CompletableFuture<AppendOutcome> result =
+        calls.start(append, call -> new AppendLoop(log, indexer, stored, call, append).look());
+    Probe probe = log.probe();
+    if (probe != null) {
+      var unused =
+          result.whenComplete(
+              (outcome, thrown) -> {
+                if (thrown instanceof RaftLogException failure) {
+                  probe.appendFailed(failure);
+                }
+              });
+    }
+    return result;
+  }
+
+  /** Whether a conditional append has no outcome yet. */
+  public boolean hasPendingAppends() {
+    return calls.hasAppends();
+  }
+
+  /** Stops indexing, and fails all pending and later calls. May block briefly. */
+  public void close(RaftLogException cause) {
+    Runnable cancel = cancelTicks;
+    if (cancel != null) {
+      cancel.run();
+    }
+    calls.close(cause);
+    indexer.close();
+  }
+}

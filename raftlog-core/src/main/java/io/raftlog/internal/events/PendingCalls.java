@@ -1,0 +1,135 @@
+package io.raftlog.internal.events;
+
+import io.raftlog.BackpressureException;
+import io.raftlog.NoLeaderException;
+import io.raftlog.internal.handles.ReplicaBackend;
+import io.raftlog.internal.support.TaskTimer;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits the number, size and duration of the {@link EventCall}s of one log. It does not depend on
+ * the key index, so calls end even if the index's disk hangs. Thread-safe.
+ */
+final class PendingCalls {
+  private final ReplicaBackend log;
+  private final TaskTimer timer;
+  private final String label;
+  private final ReentrantLock lock = new ReentrantLock();
+
+  /** The calls in the order of their deadlines. The lock guards this and the next fields. */
+  private final Set<EventCall<?>> calls = new LinkedHashSet<>();
+
+  private long appendBytes;
+  private @Nullable RuntimeException closed;
+
+  PendingCalls(ReplicaBackend log, TaskTimer timer, String label) {
+    this.log = log;
+    this.timer = timer;
+    this.label = label;
+  }
+
+  /**
+   * Starts a call with its first step, unless it is rejected. {@code append} is null for a read.
+   */
+  <T> CompletableFuture<T> start(@Nullable ConditionalAppend append, Consumer<EventCall<T>> step) {
+    long bytes = append == null ? 0 : append.bytes();
+    EventCall<T> call;
+    lock.lock();
+    try {
+      if (closed != null) {
+        return CompletableFuture.failedFuture(closed);
+      }
+      if (calls.size() >= log.maxInFlightAppends()
+          || (appendBytes > 0 && bytes > 0 && appendBytes + bytes > log.maxWaitingBytes())) {
+        return CompletableFuture.failedFuture(
+            new BackpressureException(
+                "%s has %s pending calls of Events, with %s bytes to append; the call had no effect, retry when some have completed"
+                    .formatted(label, calls.size(), appendBytes)));
+      }
+      call = new EventCall<>(timer.nowNanos() + log.appendTimeoutNanos(), append);
+      calls.add(call);
+      appendBytes += bytes;
+    } finally {
+      lock.unlock();
+    }
+    CompletableFuture<T> result = new CompletableFuture<>();
+    var unused =
+        call.result.whenComplete(
+            (value, thrown) -> {
+              remove(call, bytes);
+              if (thrown == null) {
+                result.complete(value);
+              } else {
+                result.completeExceptionally(thrown);
+              }
+            });
+    call.after(CompletableFuture.completedFuture(call), step);
+    return result;
+  }
+
+  private void remove(EventCall<?> call, long bytes) {
+    lock.lock();
+    try {
+      calls.remove(call);
+      appendBytes -= bytes;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  boolean hasAppends() {
+    lock.lock();
+    try {
+      return appendBytes > 0;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Fails the calls whose deadline has passed. */
+  void expire() {
+    long nowNanos = timer.nowNanos();
+    for (EventCall<?> call : oldest(each -> nowNanos - each.deadlineNanos >= 0)) {
+      long millis = TimeUnit.NANOSECONDS.toMillis(log.appendTimeoutNanos());
+      call.fail(
+          call.waitsForIndex
+              ? new BackpressureException(
+                  "%s could not use its key index within %s ms; check `raftlog status`, or retry on another member"
+                      .formatted(label, millis))
+              : new NoLeaderException(
+                  "%s got no decision from a leader within %s ms; check that a majority of the members is reachable, then retry"
+                      .formatted(label, millis)));
+    }
+  }
+
+  private List<EventCall<?>> oldest(Predicate<EventCall<?>> which) {
+    lock.lock();
+    try {
+      List<EventCall<?>> found = new ArrayList<>();
+      calls.stream().takeWhile(which).forEach(found::add);
+      return found;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Fails all pending and later calls. */
+  void close(RuntimeException cause) {
+    lock.lock();
+    try {
+      closed = cause;
+    } finally {
+      lock.unlock();
+    }
+    oldest(each -> true).forEach(call -> call.fail(cause));
+  }
+}

@@ -1,0 +1,239 @@
+package io.raftlog;
+
+import static io.raftlog.TestCluster.bytes;
+import static io.raftlog.TestCluster.failure;
+import static io.raftlog.TestCluster.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** Tests the reads by key and the conditional appends of {@link Events} on a healthy cluster. */
+@Execution(ExecutionMode.CONCURRENT)
+class EventsContractTest {
+  private final TestCluster cluster = TestCluster.startedWithKeyIndex(3);
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  private Events events(String member) {
+    return cluster.instance(member).events(TestCluster.LOG);
+  }
+
+  private static List<Message> texts(String... texts) {
+    return Stream.of(texts).map(Message::ofText).toList();
+  }
+
+  private static Message event(String key, String text) {
+    return Message.ofText(text).withTextKey(key);
+  }
+
+  private List<String> history(String member, String key, long afterVersion) {
+    List<String> texts = new ArrayList<>();
+    get(events(member).read(key, afterVersion, record -> texts.add(record.text())));
+    return texts;
+  }
+
+  private long endOffset() {
+    return get(cluster.log("n1").endOffset(Consistency.LINEARIZABLE));
+  }
+
+  private static Throwable thrownBy(CompletableFuture<?> call) {
+    return get(call.handle((value, thrown) -> thrown));
+  }
+
+  @Test
+  void shouldAppendOnlyAtTheCurrentVersionAndReadItOnAnyMember() {
+    assertThat(get(events("n1").read("a", 0, record -> {}))).isZero();
+    assertThat(get(events("n1").last("a"))).isEmpty();
+
+    long first = get(events("n1").append("a", 0, texts("1", "2"))).version("a");
+    get(events("n2").append("b", 0, texts("other")));
+    Events.Result stale = get(events("n3").append("a", 0, texts("lost")));
+    long second = get(events("n3").append("a", first, texts("3"))).version("a");
+
+    assertThat(List.of(first, second, endOffset())).containsExactly(2L, 4L, 4L);
+    assertThat(stale.isAppended()).isFalse();
+    assertThat(stale.changedKey()).contains("a");
+    assertThatIllegalStateException().isThrownBy(() -> stale.version("a"));
+    assertThat(history("n2", "a", 0)).containsExactly("1", "2", "3");
+    assertThat(history("n1", "a", first)).containsExactly("3");
+    assertThat(get(events("n1").read("a", second, record -> {}))).isEqualTo(second);
+    assertThat(get(events("n2").last("a")).map(LogRecord::text)).contains("3");
+  }
+
+  @Test
+  void shouldLetOneOfManyConcurrentWritersWin() {
+    List<CompletableFuture<Events.Result>> appends =
+        IntStream.range(0, 30)
+            .mapToObj(i -> events("n" + (1 + i % 3)).append("a", 0, texts("writer " + i)))
+            .toList();
+
+    assertThat(appends).filteredOn(append -> get(append).isAppended()).hasSize(1);
+    assertThat(endOffset()).isEqualTo(1);
+  }
+
+  @Test
+  void shouldAppendAnIdOnceAtAnyVersion() {
+    long version = get(events("n1").append("request", "a", 0, texts("1"))).version("a");
+    long later = get(events("n1").append("a", version, texts("2"))).version("a");
+
+    for (long retriedAt : List.of(0L, version, later)) {
+      assertThat(get(events("n2").append("request", "a", retriedAt, texts("1"))).version("a"))
+          .isEqualTo(version);
+    }
+
+    assertThat(get(events("n3").find("request", "a")).orElseThrow().version("a")).isEqualTo(1);
+    assertThat(get(events("n3").find("request", "b"))).isEmpty();
+    assertThat(get(events("n3").find("unknown", "a"))).isEmpty();
+    assertThat(endOffset()).isEqualTo(2);
+  }
+
+  @Test
+  void shouldRejectAnIdThatWasUsedForOtherEvents() {
+    Message debit = event("a", "-5");
+    Message credit = event("b", "+5");
+    Map<String, Long> versions = Map.of("a", 0L, "b", 0L);
+    get(events("n1").append("transfer", versions, List.of(debit, credit)));
+
+    for (List<Message> other :
+        List.of(
+            List.of(credit, debit),
+            List.of(debit, credit, credit),
+            List.of(debit, event("b", "+6")),
+            List.of(debit, credit.withTextHeader("type", "refund")))) {
+      failure(events("n2").append("transfer", versions, other), SequenceReusedException.class);
+    }
+    failure(events("n2").append("transfer", "a", 1, List.of(debit)), SequenceReusedException.class);
+    failure(
+        events("n2")
+            .append("transfer", Map.of("0", 0L, "b", 2L), List.of(event("0", "-5"), credit)),
+        SequenceReusedException.class);
+    assertThat(endOffset()).isEqualTo(2);
+  }
+
+  @Test
+  void shouldAppendToSeveralKeysOnlyIfNoneHasChanged() {
+    long ofB = get(events("n1").append("b", 0, texts("opened"))).version("b");
+    List<Message> transfer = List.of(event("a", "-5"), event("b", "+5"), event("a", "fee"));
+
+    Events.Result stale = get(events("n2").append("t", Map.of("a", 0L, "b", 0L), transfer));
+    Events.Result done = get(events("n2").append("t", Map.of("a", 0L, "b", ofB), transfer));
+
+    assertThat(stale.changedKey()).contains("b");
+    assertThat(List.of(done.version("a"), done.version("b"))).containsExactly(4L, 3L);
+    assertThat(get(events("n3").find("t", "b")).orElseThrow().version("a")).isEqualTo(4);
+    assertThatIllegalArgumentException().isThrownBy(() -> done.version("c"));
+  }
+
+  @Test
+  void shouldRejectANumberThatWasNeverTheVersion() {
+    get(events("n1").append("other", 0, texts("x", "y")));
+    get(events("n1").append("a", 0, texts("1")));
+
+    for (long count : List.of(1L, 99L)) {
+      assertThat(thrownBy(events("n2").append("a", count, texts("2"))))
+          .isInstanceOf(IllegalArgumentException.class)
+          .hasMessageContaining("never had version " + count);
+      assertThat(thrownBy(events("n2").read("a", count, record -> {})))
+          .isInstanceOf(IllegalArgumentException.class);
+    }
+    assertThat(endOffset()).isEqualTo(3);
+  }
+
+  @Test
+  void shouldRejectInvalidArgumentsImmediately() {
+    Events events = events("n1");
+    List<Runnable> calls =
+        List.of(
+            () -> events.append("a", 0, List.of()).join(),
+            () -> events.append("a", -1, texts("1")).join(),
+            () -> events.append("a", 0, List.of(event("b", "1"))).join(),
+            () -> events.append("", "a", 0, texts("1")).join(),
+            () -> events.append("x".repeat(256), "a", 0, texts("1")).join(),
+            () -> events.append("id", Map.of("a", 0L), texts("no key")).join(),
+            () -> events.append("id", Map.of("a", 0L, "b", 0L), List.of(event("a", "1"))).join(),
+            () -> events.read("\uD800", 0, record -> {}).join());
+
+    calls.forEach(call -> assertThatIllegalArgumentException().isThrownBy(call::run));
+    assertThat(endOffset()).isZero();
+  }
+
+  @Test
+  void shouldCountPlainRecordsButNeitherReplaysNorCopiedIds() {
+    RaftLog log = cluster.log("n1");
+    Message copied = event("a", "plain").withTextHeader("raftlog-append-id", "copied");
+    get(log.append("importer", 0, copied));
+    get(log.append("raftlog-replay-for-group", 0, event("a", "replayed")));
+
+    assertThat(history("n2", "a", 0)).containsExactly("plain");
+    assertThat(get(events("n2").find("copied", "a"))).isEmpty();
+    assertThat(get(events("n2").append("a", 0, texts("new"))).isAppended()).isFalse();
+    assertThat(get(events("n2").append("own", "a", 1, List.of(copied))).isAppended()).isTrue();
+    assertThat(get(events("n2").last("a")).orElseThrow().headers())
+        .extracting(Header::text)
+        .containsExactly("own");
+    assertThat(get(cluster.node("n2").findKey(TestCluster.LOG, bytes("a"), Long.MAX_VALUE, 2)))
+        .extracting(LogRecord::offset)
+        .containsExactly(2L, 1L);
+  }
+
+  @Test
+  void shouldReserveTheProducerOfConditionalAppends() {
+    assertThat(thrownBy(cluster.log("n1").producer("raftlog-events")))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("reserved");
+  }
+
+  @Test
+  void shouldReadALongHistoryInPagesAndStopWhenTheConsumerThrows() {
+    List<Message> many = IntStream.range(0, 1_000).mapToObj(i -> Message.ofText("" + i)).toList();
+    get(events("n1").append("a", 0, many));
+    RuntimeException broken = new IllegalStateException("cannot apply");
+    List<Long> seen = Collections.synchronizedList(new ArrayList<>());
+
+    Throwable thrown =
+        thrownBy(
+            events("n2")
+                .read(
+                    "a",
+                    0,
+                    record -> {
+                      seen.add(record.offset());
+                      throw broken;
+                    }));
+
+    assertThat(history("n2", "a", 0))
+        .isEqualTo(IntStream.range(0, 1_000).mapToObj(i -> "" + i).toList());
+    assertThat(thrown).isSameAs(broken);
+    assertThat(seen).containsExactly(0L);
+  }
+
+  @Test
+  void shouldAcceptOnlyRetainedVersionsAfterATrim() {
+    get(events("n1").append("gone", 0, texts("1")));
+    get(events("n1").append("a", 0, texts("1", "2", "3")));
+    long start = get(cluster.log("n1").trimBefore(2));
+
+    failure(events("n1").read("a", 0, record -> {}), OffsetTrimmedException.class);
+    failure(events("n1").append("new", 0, texts("1")), OffsetTrimmedException.class);
+    failure(events("n1").last("gone"), OffsetTrimmedException.class);
+    assertThat(history("n1", "a", start)).containsExactly("2", "3");
+    long version = get(events("n1").read("gone", start, record -> {}));
+    assertThat(version).isEqualTo(4);
+    assertThat(get(events("n1").append("gone", version, texts("2"))).isAppended()).isTrue();
+  }
+}

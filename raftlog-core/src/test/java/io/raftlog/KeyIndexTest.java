@@ -1,0 +1,216 @@
+package io.raftlog;
+
+import static io.raftlog.TestCluster.failure;
+import static io.raftlog.TestCluster.get;
+import static io.raftlog.TrimmedCluster.until;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlog.memory.MemoryNetwork;
+import io.raftlog.memory.MemoryStorage;
+import io.raftlog.spi.KeyIndex;
+import io.raftlog.spi.NodeStorage;
+import io.raftlog.spi.StorageException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** Tests how a member builds, keeps and repairs its key index. */
+@Execution(ExecutionMode.CONCURRENT)
+class KeyIndexTest {
+  private static final String LOG = "log";
+  private static final List<Message> EVENT = List.of(Message.ofText("event"));
+
+  private final AtomicInteger drops = new AtomicInteger();
+
+  /** Replaces the result of a call of the key index, given the method's name. */
+  private volatile BiFunction<String, Object, Object> fault = (method, result) -> result;
+
+  private MemoryStorage disk = new MemoryStorage();
+  private LogOptions options = TestCluster.CALM;
+  private RaftLogNode node;
+
+  @AfterEach
+  void close() {
+    node.close();
+  }
+
+  private Events start(boolean isIndexed) {
+    if (node != null) {
+      node.close();
+    }
+    disk = disk.reopened();
+    RaftLogNode.Builder builder =
+        RaftLogNode.builder("n1")
+            .cluster("test")
+            .member("n1", "a")
+            .transport(new MemoryNetwork().transport())
+            .storage(intercept(NodeStorage.class, disk, this::onStorageCall))
+            .log(LOG, options);
+    node = (isIndexed ? builder.indexKeys(LOG) : builder).start();
+    return node.events(LOG);
+  }
+
+  private Object onStorageCall(String method, Object result) {
+    if (method.equals("dropKeyIndex")) {
+      drops.incrementAndGet();
+    }
+    return method.equals("openKeyIndex")
+        ? ((Optional<?>) fault.apply(method, result))
+            .map(index -> intercept(KeyIndex.class, index, (name, own) -> fault.apply(name, own)))
+        : result;
+  }
+
+  private static <T> T intercept(
+      Class<T> type, Object target, BiFunction<String, Object, Object> results) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (proxy, method, arguments) -> {
+              try {
+                return results.apply(method.getName(), method.invoke(target, arguments));
+              } catch (InvocationTargetException e) {
+                throw e.getCause();
+              }
+            }));
+  }
+
+  private static List<Long> offsets(Events events, String key) {
+    List<Long> offsets = new ArrayList<>();
+    get(events.read(key, 0, record -> offsets.add(record.offset())));
+    return offsets;
+  }
+
+  private static Throwable thrownBy(CompletableFuture<?> call) {
+    return get(call.handle((value, thrown) -> thrown));
+  }
+
+  private Optional<String> problem() {
+    return node.keyIndex(LOG).orElseThrow().problem();
+  }
+
+  @Test
+  void shouldIndexAnExistingLogAndKeepTheIndexAcrossRestarts() {
+    Events unindexed = start(false);
+    get(node.log(LOG).append("p", 0, Message.ofText("old").withTextKey("a")));
+    assertThat(node.keyIndex(LOG)).isEmpty();
+    assertThat(thrownBy(unindexed.last("a")))
+        .isInstanceOf(UnsupportedOperationException.class)
+        .hasMessageContainingAll("member n1", "indexKeys");
+
+    assertThat(offsets(start(true), "a")).containsExactly(0L);
+    drops.set(0);
+
+    assertThat(get(start(true).append("a", 1, EVENT)).version("a")).isEqualTo(2);
+    assertThat(drops).hasValue(0);
+    assertThat(node.keyIndex(LOG).orElseThrow().lag()).isZero();
+  }
+
+  @Test
+  void shouldRebuildAnIndexThatFailsAndStillAnswerTheCall() {
+    Events events = start(true);
+    get(events.append("a", 0, EVENT));
+    AtomicBoolean isBroken = new AtomicBoolean(true);
+    fault =
+        (method, result) -> {
+          if (method.equals("last") && isBroken.getAndSet(false)) {
+            throw StorageException.corrupted("a bad block", null);
+          }
+          return result;
+        };
+
+    assertThat(get(events.append("a", 0, EVENT)).changedKey()).contains("a");
+    assertThat(drops).hasValue(1);
+    until(() -> problem().isEmpty());
+  }
+
+  @Test
+  void shouldRebuildAnIndexWhoseLastRecordDiffersFromTheLog() {
+    get(start(true).append("a", 0, EVENT));
+    fault = (method, result) -> method.equals("endChecksum") ? (Long) result + 1 : result;
+
+    assertThat(offsets(start(true), "a")).containsExactly(0L);
+    assertThat(drops).hasValue(1);
+  }
+
+  @Test
+  void shouldRebuildAnIndexThatEndsAfterTheLog() {
+    get(start(true).append("a", 0, EVENT));
+    fault = (method, result) -> method.equals("endOffset") && drops.get() == 0 ? 50L : result;
+
+    assertThat(get(start(true).append("a", 1, EVENT)).version("a")).isEqualTo(2);
+    assertThat(drops).hasValue(1);
+  }
+
+  @Test
+  void shouldNeverDeliverARecordOfAnotherKey() {
+    Events events = start(true);
+    get(events.append("a", 0, EVENT));
+    get(events.append("b", 0, EVENT));
+    fault = (method, result) -> method.equals("list") && drops.get() == 0 ? new long[] {1} : result;
+
+    failure(events.read("a", 0, record -> {}), BackpressureException.class);
+
+    until(() -> drops.get() == 1);
+    assertThat(offsets(events, "a")).containsExactly(0L);
+  }
+
+  @Test
+  void shouldKeepTheLogWorkingAndSayWhyWhileTheIndexCannotBeOpened() {
+    fault =
+        (method, result) -> {
+          throw new StorageException("read-only directory", null);
+        };
+    Events events = start(true);
+    List<byte[]> list = Collections.nCopies(1_000, new byte[0]);
+    for (int i = 0; i < 70; i++) {
+      get(node.log(LOG).append("p", i * 1_000L, list));
+    }
+
+    assertThat(failure(events.append("a", 0, EVENT), BackpressureException.class))
+        .hasMessageContainingAll("member n1", "70000 records behind", "read-only directory");
+    assertThat(node.isReady()).isTrue();
+
+    fault = (method, result) -> result;
+    until(() -> problem().isEmpty());
+    assertThat(get(events.append("a", 0, EVENT)).isAppended()).isTrue();
+  }
+
+  @Test
+  void shouldTimeOutWithoutEffectWhileTheIndexHangs() {
+    start(true);
+    get(node.log(LOG).append("p", 0, new byte[0]));
+    options = TestCluster.calm().appendTimeout(Duration.ofSeconds(2)).build();
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    fault = (method, result) -> released.thenApply(done -> result).join();
+    try {
+      assertThat(failure(start(true).append("a", 0, EVENT), BackpressureException.class))
+          .hasMessageContaining("key index");
+    } finally {
+      released.complete(null);
+    }
+    assertThat(get(node.log(LOG).endOffset(Consistency.LINEARIZABLE))).isEqualTo(1);
+  }
+
+  @Test
+  void shouldNameAStorageWithoutKeyIndexes() {
+    fault = (method, result) -> Optional.empty();
+
+    assertThat(thrownBy(start(true).last("a")))
+        .isInstanceOf(UnsupportedOperationException.class)
+        .hasMessageContainingAll("member n1", "has no key indexes");
+    assertThat(problem()).isPresent();
+  }
+}
