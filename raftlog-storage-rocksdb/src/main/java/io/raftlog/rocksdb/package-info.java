@@ -21,6 +21,7 @@
  *       Layout}.
  *   <li>Deleting files: {@code UsedFiles} finds the files that are needed, {@code SpaceReclaimer}
  *       deletes the others.
+ *   <li>The key indexes of event logs: {@code KeyIndexes}, {@code KeyDatabase}.
  *   <li>Waiting for file descriptors: {@code FileDescriptors}.
  * </ul>
  */
