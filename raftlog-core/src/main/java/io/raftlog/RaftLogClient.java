@@ -95,6 +95,21 @@ public final class RaftLogClient implements RaftLogs {
     return client.commands(Names.logId(logId));
   }
 
+  /**
+   * Returns a log as an event store. If the client's member has no working {@linkplain
+   * RaftLogNode.Builder#indexKeys key index} for the log, the client moves to a member that has.
+   *
+   * <p>Reads need the permission {@code read}. Appends also need {@code append} for the name {@code
+   * raftlog-events}, and {@code submit} if the log has a state machine.
+   *
+   * @param logId the name of the log
+   * @return the reads and conditional appends of its keys, which continue after a failover
+   */
+  @Override
+  public Events events(String logId) {
+    return client.events(Names.logId(logId));
+  }
+
   @Override
   public Feed observe(NodeObserver observer) {
     return client.observe(Objects.requireNonNull(observer, "observer must not be null"));

@@ -26,6 +26,7 @@ public final class ConditionalAppend {
   private final String id;
   private final SortedMap<String, Long> versions;
   private final List<Message> events = new ArrayList<>();
+  private final List<Message> eventsWithoutId = new ArrayList<>();
   private final RecordBodies records;
 
   /**
@@ -49,6 +50,7 @@ public final class ConditionalAppend {
     for (Message event : given) {
       ByteBuffer key = checkedKey(event, keys);
       Message clean = withoutId(event, key);
+      eventsWithoutId.add(clean);
       events.add(withoutEvent.remove(key) ? clean.withHeader(ID_HEADER, idBytes) : clean);
     }
     for (String key : this.versions.keySet()) {
@@ -106,6 +108,11 @@ public final class ConditionalAppend {
   /** Returns the events as they are stored, with the id. */
   public List<Message> events() {
     return Collections.unmodifiableList(events);
+  }
+
+  /** Returns the events as a client sends them to its member. */
+  public List<Message> eventsWithoutId() {
+    return Collections.unmodifiableList(eventsWithoutId);
   }
 
   public RecordBodies records() {

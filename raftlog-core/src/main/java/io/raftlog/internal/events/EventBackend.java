@@ -4,6 +4,7 @@ import io.raftlog.LogRecord;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * What {@link EventCalls} needs from a member's key index, or from a client's connection. The
@@ -37,4 +38,9 @@ public interface EventBackend {
 
   /** Runs a conditional append. Throws if the events exceed the log's limits. */
   CompletableFuture<AppendOutcome> append(ConditionalAppend append);
+
+  /** Makes an append, including its wait at the gate, so that a closing client can flush it. */
+  default <T> CompletableFuture<T> track(int records, Supplier<CompletableFuture<T>> append) {
+    return append.get();
+  }
 }

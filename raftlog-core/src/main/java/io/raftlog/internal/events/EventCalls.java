@@ -92,7 +92,9 @@ public record EventCalls(EventBackend backend, AppendGate gate, Callbacks callba
   public CompletableFuture<Result> append(
       String id, Map<String, Long> versions, List<Message> events) {
     ConditionalAppend append = new ConditionalAppend(id, versions, events);
-    return forCaller(gate.pass(append.bytes(), () -> backend.append(append)), outcome -> outcome);
+    return forCaller(
+        backend.track(events.size(), () -> gate.pass(append.bytes(), () -> backend.append(append))),
+        outcome -> outcome);
   }
 
   /** Returns a future for the application. A rejected call fails immediately, as an append does. */

@@ -1,5 +1,6 @@
 package io.raftlog.internal.remote.client;
 
+import io.raftlog.internal.remote.proto.Move;
 import io.raftlog.internal.remote.proto.Reply;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -71,12 +72,15 @@ final class Handover {
    * Starts to switch to a member that has already accepted the client on the connection {@code
    * next}.
    */
-  void moveTo(Connection next, Reply welcome, boolean isForMachine) {
+  void moveTo(Connection next, Reply welcome, Move move) {
     String why =
-        isForMachine
+        move.hasMachine()
             ? "its state machine is missing, stopped or far behind"
-            : "another member has fewer clients";
-    begin(isForMachine ? Cause.FAILURE : Cause.REBALANCE, () -> link.adopt(next, welcome, why));
+            : move.hasKeyIndex()
+                ? "it has no working key index for log " + move.getKeyIndex()
+                : "another member has fewer clients";
+    boolean isFailure = move.hasMachine() || move.hasKeyIndex();
+    begin(isFailure ? Cause.FAILURE : Cause.REBALANCE, () -> link.adopt(next, welcome, why));
   }
 
   private void begin(Cause cause, Runnable disconnect) {

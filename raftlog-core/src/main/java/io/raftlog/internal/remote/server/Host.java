@@ -6,6 +6,7 @@ import io.raftlog.Commands;
 import io.raftlog.NodeId;
 import io.raftlog.QuotaStatus;
 import io.raftlog.ReadOptions;
+import io.raftlog.internal.events.MemberEvents;
 import io.raftlog.internal.handles.ReplicaBackend;
 import io.raftlog.internal.handles.consume.Consumers;
 import io.raftlog.internal.support.Callbacks;
@@ -18,11 +19,25 @@ import java.util.concurrent.ExecutorService;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** What an endpoint needs from its node. Thread-safe. */
 public interface Host {
-  /** One of the node's logs. */
-  record Log(ReplicaBackend backend, Machine machine) {}
+  /**
+   * One of the node's logs.
+   *
+   * @param events serves {@link io.raftlog.Events}; null if the host has no key indexes
+   */
+  record Log(ReplicaBackend backend, Machine machine, @Nullable MemberEvents events) {
+    public Log(ReplicaBackend backend, Machine machine) {
+      this(backend, machine, null);
+    }
+
+    /** Returns the state of the log's key index; empty if this member does not index the log. */
+    Optional<MemberEvents.IndexStatus> keyIndex() {
+      return Optional.ofNullable(events).flatMap(MemberEvents::status);
+    }
+  }
 
   /** The state machine that runs on a log; see {@link Commands}. */
   interface Machine {

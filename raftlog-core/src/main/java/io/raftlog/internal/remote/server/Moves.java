@@ -5,8 +5,8 @@ import io.raftlog.internal.remote.wire.Messages;
 
 /**
  * Decides whether this member accepts a client that asks to move here from another member, to
- * balance the load or to reach a working state machine. Used only by the thread that serves
- * clients.
+ * balance the load or to reach a working state machine or key index. Used only by the thread that
+ * serves clients.
  */
 record Moves(Endpoint endpoint) {
   /**
@@ -22,16 +22,31 @@ record Moves(Endpoint endpoint) {
    */
   boolean shouldAuthenticate(Move move) {
     return !move.getFrom().equals(endpoint.host.id().value())
-        && (move.hasMachine() || !endpoint.tokens.isBusy());
+        && (move.hasMachine() || move.hasKeyIndex() || !endpoint.tokens.isBusy());
   }
 
   boolean accepts(Move move, Permissions who) {
     if (move.hasMachine()) {
       return who.maySee(move.getMachine()) && isHealthy(move.getMachine());
     }
+    if (move.hasKeyIndex()) {
+      return servesEvents(move.getKeyIndex(), who);
+    }
     int tolerance = Math.max(Messages.MIN_CLIENT_IMBALANCE, move.getClients() / TOLERANCE_DIVISOR);
     return move.getClients() >= endpoint.connections() + tolerance
-        && endpoint.host.logIds().stream().filter(who::maySee).allMatch(this::isHealthy);
+        && endpoint.host.logIds().stream().filter(who::maySee).allMatch(this::isHealthy)
+        && move.getUsedKeyIndexesList().stream().allMatch(logId -> servesEvents(logId, who));
+  }
+
+  private boolean servesEvents(String logId, Permissions who) {
+    return who.maySee(logId)
+        && endpoint
+            .host
+            .log(logId)
+            .filter(log -> log.backend().status().isReady())
+            .flatMap(Host.Log::keyIndex)
+            .filter(index -> index.problem() == null)
+            .isPresent();
   }
 
   private boolean isHealthy(String logId) {

@@ -1,0 +1,104 @@
+package io.raftlog.internal.remote.client;
+
+import io.raftlog.AppendOutcomeUnknownException;
+import io.raftlog.LogRecord;
+import io.raftlog.SequenceReusedException;
+import io.raftlog.internal.events.AppendOutcome;
+import io.raftlog.internal.events.ConditionalAppend;
+import io.raftlog.internal.events.EventBackend;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.remote.proto.KeyAppend;
+import io.raftlog.internal.remote.proto.KeyRead;
+import io.raftlog.internal.remote.proto.Reply;
+import io.raftlog.internal.remote.wire.Faults;
+import io.raftlog.internal.remote.wire.KeyMessages;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Creates the calls for a client's reads by key and conditional appends on one log. Any member can
+ * continue a read or decide an append, so all of them are resent after a failover. Thread-safe.
+ */
+record RemoteEvents(MemberLink link, RemoteLog log, RemoteAppends appends, RemoteReads reads)
+    implements EventBackend {
+  @Override
+  public CompletableFuture<Page> read(String key, long afterVersion, long toVersion) {
+    KeyRead.Page.Builder page = KeyRead.Page.newBuilder().setAfterVersion(afterVersion);
+    if (toVersion != LATEST) {
+      page.setToVersion(toVersion);
+    }
+    return send(
+        KeyRead.newBuilder().setKey(key).setPage(page).build(),
+        reply -> KeyMessages.decode(reply.getRecords()));
+  }
+
+  @Override
+  public CompletableFuture<Optional<LogRecord>> last(String key) {
+    return send(
+        KeyRead.newBuilder().setKey(key).setLast(true).build(),
+        reply -> KeyMessages.decode(reply.getRecords()).records().stream().findFirst());
+  }
+
+  @Override
+  public CompletableFuture<Optional<AppendOutcome>> find(String id, String key) {
+    return send(
+        KeyRead.newBuilder().setKey(key).setFind(id).build(),
+        reply ->
+            Optional.of(KeyMessages.decode(reply.getKeyOutcome()))
+                .filter(outcome -> !outcome.versions().isEmpty()));
+  }
+
+  private <T> CompletableFuture<T> send(KeyRead read, Function<Reply, T> value) {
+    Call call =
+        new Call(
+            Call.Kind.READ,
+            link.nowNanos(),
+            read.getSerializedSize(),
+            (request, passed) -> request.setKeyRead(read));
+    call.needsKeyIndex = true;
+    CompletableFuture<T> result = new CompletableFuture<>();
+    reads.call(call, result, reply -> result.complete(value.apply(reply)));
+    return result;
+  }
+
+  @Override
+  public CompletableFuture<AppendOutcome> append(ConditionalAppend append) {
+    log.sizes().check(ProducerId.EVENTS, 0, append.records());
+    KeyAppend encoded = KeyMessages.encode(append);
+    Call call =
+        new Call(
+            Call.Kind.WRITE,
+            link.nowNanos(),
+            append.bytes(),
+            (request, passed) -> request.setKeyAppend(encoded));
+    call.needsKeyIndex = true;
+    call.about = new Faults.About(append.id(), -1, append.records().count());
+    CompletableFuture<AppendOutcome> result = new CompletableFuture<>();
+    RuntimeException rejection =
+        appends.tryAdd(
+            call,
+            reply -> result.complete(KeyMessages.decode(reply.getKeyOutcome())),
+            cause -> result.completeExceptionally(namingId(call, cause)));
+    return rejection == null ? result : CompletableFuture.failedFuture(rejection);
+  }
+
+  /** Makes an unknown outcome name the append's id, which the caller may not have chosen. */
+  private static Throwable namingId(Call call, Throwable cause) {
+    boolean isUnknown =
+        cause instanceof AppendOutcomeUnknownException
+            || (call.mayBeInLog && !(cause instanceof SequenceReusedException));
+    String advice =
+        "the append with id \"%s\" may be in the log; retry it with the same id, on any instance: "
+            .formatted(call.about.name());
+    return isUnknown && !String.valueOf(cause.getMessage()).startsWith(advice)
+        ? new AppendOutcomeUnknownException(advice + cause.getMessage())
+        : cause;
+  }
+
+  @Override
+  public <T> CompletableFuture<T> track(int records, Supplier<CompletableFuture<T>> append) {
+    return link.unflushed.track(records, append);
+  }
+}

@@ -1,0 +1,175 @@
+package io.raftlog.internal.remote.server;
+
+import io.raftlog.ClientRights.Action;
+import io.raftlog.LogRecord;
+import io.raftlog.internal.events.Arguments;
+import io.raftlog.internal.events.EventBackend;
+import io.raftlog.internal.events.EventBackend.Page;
+import io.raftlog.internal.events.MemberEvents.IndexStatus;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.format.entry.RecordBodies;
+import io.raftlog.internal.remote.proto.Fault;
+import io.raftlog.internal.remote.proto.KeyAppend;
+import io.raftlog.internal.remote.proto.KeyOutcome;
+import io.raftlog.internal.remote.proto.KeyRead;
+import io.raftlog.internal.remote.proto.Reply;
+import io.raftlog.internal.remote.proto.Request;
+import io.raftlog.internal.remote.wire.Faults;
+import io.raftlog.internal.remote.wire.KeyMessages;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves the calls of {@link io.raftlog.Events} for one log on one client connection (an {@link
+ * Attachment}). Used only by the thread that serves clients.
+ *
+ * <p>Each read reserves the size of its reply in the log's in-flight budget. The records are copied
+ * into the reply as soon as they are read, so that a waiting reply keeps no log entries in memory.
+ */
+final class ServedEvents {
+  /** The size of a reply while the client has few other reads. Its first record may exceed that. */
+  private static final int LARGE_PAGE_BYTES = 1 << 20;
+
+  /** The size of a reply once the client's other reads have reserved {@link #LARGE_PAGE_BYTES}. */
+  private static final int SMALL_PAGE_BYTES = 32 << 10;
+
+  private final Attachment attachment;
+  private final Session session;
+  private final ServedLog log;
+  private final ServedWrites writes;
+  private final ServedReads reads;
+  private final Budget.Share pendingReads;
+  private final Budget.Share pendingAppends;
+
+  ServedEvents(Attachment attachment, ServedWrites writes, ServedReads reads) {
+    this.attachment = attachment;
+    this.session = attachment.session;
+    this.log = attachment.log;
+    this.writes = writes;
+    this.reads = reads;
+    this.pendingReads = log.inFlight.newShare();
+    this.pendingAppends = log.inFlight.newShare();
+  }
+
+  boolean hasPendingAppends() {
+    return pendingAppends.usage() > 0;
+  }
+
+  void read(Request request) {
+    session.permissions().check(Action.READ, log.id());
+    EventBackend backend = admit(request, pendingReads, "reads by key");
+    if (backend == null) {
+      return;
+    }
+    KeyRead read = request.getKeyRead();
+    boolean isLarge = read.hasPage() && pendingReads.usage() < LARGE_PAGE_BYTES;
+    int maxBytes =
+        (int)
+            Math.min(
+                isLarge ? LARGE_PAGE_BYTES : SMALL_PAGE_BYTES,
+                session.bulk.spareBytes(ServedReads.CALLER_WINDOWS));
+    attachment.await(
+        request.getId(),
+        start(backend, read, maxBytes),
+        pendingReads,
+        log.cost((long) maxBytes + read.getSerializedSize()),
+        reply ->
+            reads.replyOrThrottle(request.getId(), reply.toBuilder(), reply.getSerializedSize()));
+  }
+
+  private static CompletableFuture<Reply> start(EventBackend backend, KeyRead read, int maxBytes) {
+    String key = read.getKey();
+    return switch (read.getKindCase()) {
+      case PAGE -> {
+        KeyRead.Page range = read.getPage();
+        Arguments.checkVersion(key, range.getAfterVersion());
+        Arguments.checkVersion(key, range.getToVersion());
+        long toVersion = range.hasToVersion() ? range.getToVersion() : EventBackend.LATEST;
+        yield backend
+            .read(key, range.getAfterVersion(), toVersion)
+            .thenApply(page -> replyOf(page, maxBytes));
+      }
+      case LAST -> backend.last(key).thenApply(last -> replyOf(pageOf(last), maxBytes));
+      case FIND ->
+          backend
+              .find(read.getFind(), key)
+              .thenApply(
+                  found -> found.map(KeyMessages::encode).orElse(KeyOutcome.getDefaultInstance()))
+              .thenApply(outcome -> Reply.newBuilder().setKeyOutcome(outcome).build());
+      case KIND_NOT_SET ->
+          throw new UnsupportedOperationException(
+              "the member does not support this read by key; upgrade the member");
+    };
+  }
+
+  private static Page pageOf(Optional<LogRecord> last) {
+    return last.map(record -> new Page(List.of(record), record.offset() + 1))
+        .orElse(new Page(List.of(), 0));
+  }
+
+  private static Reply replyOf(Page page, int maxBytes) {
+    return Reply.newBuilder().setRecords(KeyMessages.encode(page, maxBytes)).build();
+  }
+
+  void append(Request request) {
+    long id = request.getId();
+    KeyAppend append = request.getKeyAppend();
+    // A conflict tells that a key has changed, so an append needs the permission to read.
+    session.permissions().check(Action.READ, log.id());
+    RecordBodies records = writes.records(ProducerId.EVENTS.toString(), append.getRecords());
+    EventBackend backend = admit(request, pendingAppends, "conditional appends");
+    if (backend == null || !writes.admitsRecords(id)) {
+      return;
+    }
+    attachment.await(
+        id,
+        backend.append(KeyMessages.decode(append, records)),
+        pendingAppends,
+        log.cost(append.getSerializedSize()),
+        outcome ->
+            attachment.reply(
+                id,
+                Reply.newBuilder().setKeyOutcome(KeyMessages.encode(outcome)),
+                Attachment.Detail.NONE));
+  }
+
+  /**
+   * Returns the backend that runs a request. Returns null after replying that the client should try
+   * another member, or retry later.
+   */
+  private @Nullable EventBackend admit(Request request, Budget.Share share, String what) {
+    EventBackend backend = log.source.events();
+    Fault.Builder fault = request.getIsLastResort() && backend != null ? null : indexFault();
+    if (fault != null) {
+      attachment.reply(
+          request.getId(),
+          Reply.newBuilder().setFault(fault.setLacksKeyIndex(true)),
+          Attachment.Detail.NONE);
+      return null;
+    }
+    if (!share.hasCapacity() || !session.hasCapacityFor(0)) {
+      attachment.throttleForCapacity(request.getId(), what);
+      return null;
+    }
+    return backend;
+  }
+
+  /** Returns why this member's key index cannot serve calls now, or null if it can. */
+  private Fault.@Nullable Builder indexFault() {
+    IndexStatus index = log.source.keyIndex().orElse(null);
+    if (index == null) {
+      return Faults.of(
+          Fault.Kind.UNSUPPORTED,
+          "log %s: member %s has no key index for this log; start the member with indexKeys(\"%s\")"
+              .formatted(log.id(), session.endpoint.host.id(), log.id()));
+    }
+    return index.problem() == null
+        ? null
+        : Faults.of(
+            Fault.Kind.BACKPRESSURE,
+            "log %s: member %s cannot serve Events now: %s. Retry later"
+                .formatted(log.id(), session.endpoint.host.id(), index.problem()));
+  }
+}
