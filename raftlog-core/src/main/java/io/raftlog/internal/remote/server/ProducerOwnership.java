@@ -2,6 +2,7 @@ package io.raftlog.internal.remote.server;
 
 import io.raftlog.ClientRights;
 import io.raftlog.ClientRights.Action;
+import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.internal.handles.consume.deadletters.DeadLetters;
 import java.util.List;
 
@@ -11,6 +12,7 @@ import java.util.List;
  *
  * <p>The log does not store who created an id. An id therefore belongs to the principal with the
  * most specific ACL pattern that matches it, or to several principals if their patterns are equal.
+ * The id of conditional appends belongs to no principal.
  */
 final class ProducerOwnership {
   private final String logId;
@@ -29,7 +31,8 @@ final class ProducerOwnership {
 
   boolean owns(String producer) {
     int own = specificity(who.rights(), producer);
-    return who.mayAppend(logId, producer)
+    return !producer.equals(ProducerId.EVENTS.toString())
+        && who.mayAppend(logId, producer)
         && others.stream().noneMatch(other -> specificity(other, producer) > own);
   }
 
