@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -71,6 +72,7 @@ class ClientEventsAccessTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldRequireSubmitOnTheLogOfAStateMachine() {
     ServedCluster.MEMBERS.forEach(
         id -> cluster.node(id).replicated(LOG, () -> new Ledger(line -> {})));
@@ -81,6 +83,7 @@ class ClientEventsAccessTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldAllowOnlyConditionalAppendsWithTheReservedName() {
     RaftLog log = clientWith(LEDGER.allow(Action.SUBSCRIBE, LOG, "*")).log(LOG);
     get(cluster.node("n1").log(LOG).append("p", 0, bytes("input")));
@@ -94,6 +97,7 @@ class ClientEventsAccessTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldUseNoProducerQuota() {
     RaftLogClient client =
         clientWith(LEDGER.allow(Action.APPEND, LOG, "ledger-*").withMaxProducers(1));
@@ -106,6 +110,7 @@ class ClientEventsAccessTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldReportTheSameFailuresAsAMember() {
     Events member = cluster.node("n1").events(LOG);
     Events client = cluster.client("c1").events(LOG);
@@ -148,6 +153,7 @@ class ClientEventsAccessTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldRejectInvalidRequestsAndKeepServing() {
     get(cluster.node("n1").events(LOG).append("a", 0, List.of(KEYED, KEYED)));
     Message tooLarge = Message.of(new byte[LogOptions.DEFAULT_MAX_PAYLOAD_BYTES]).withTextKey("a");
