@@ -1,6 +1,7 @@
 package io.raftlog.internal.support;
 
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,6 +14,7 @@ public final class FeedEnd extends CompletableFuture<Void> {
   private static final Logger LOG = LoggerFactory.getLogger(FeedEnd.class);
 
   private final String feed;
+  private volatile @Nullable Throwable failure;
 
   /** Creates the future. {@code feed} describes the feed at the start of the warning. */
   public FeedEnd(String feed) {
@@ -24,7 +26,15 @@ public final class FeedEnd extends CompletableFuture<Void> {
   }
 
   public void fail(Throwable cause) {
+    if (!isDone()) {
+      failure = cause;
+    }
     super.completeExceptionally(cause);
+  }
+
+  /** Returns the failure with which the feed has ended itself, never one from the application. */
+  public @Nullable Throwable failure() {
+    return failure;
   }
 
   @Override

@@ -82,7 +82,7 @@ class LocalLogsTest {
     Node node = start(storage);
     try {
       RaftLog log = openWithOneRecord(node);
-      RecordFeed records = new RecordFeed(log.id(), record -> {});
+      RecordFeed records = new RecordFeed(log, record -> {});
       log.subscribe(StartAt.earliest(), SubscribeOptions.DEFAULT).subscribe(records);
       Feed statuses = log.watchStatus(status -> {});
 
