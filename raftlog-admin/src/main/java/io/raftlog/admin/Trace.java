@@ -39,7 +39,7 @@ final class Trace {
    */
   TraceView run(long from, long end) throws IOException {
     long to = Math.min(end, request.number("before", 0, Long.MAX_VALUE).orElse(end));
-    KeyScan scan = KeyScan.run(log, request.required("key"), from, to, request);
+    KeyScan scan = KeyScan.run(node, log, request.required("key"), from, to, request);
     // Read the committed offsets before the dead letters. A consumer writes them in the opposite
     // order, so a record that has just failed does not appear as committed.
     List<GroupStatus> groups = Groups.processing(log);

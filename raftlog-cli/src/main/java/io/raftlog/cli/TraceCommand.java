@@ -36,7 +36,8 @@ final class TraceCommand extends Action {
   @Option(
       names = "--from",
       paramLabel = "OFFSET",
-      description = "Search back to this offset. Default: the newest 1,000,000 records.")
+      description =
+          "Search back to this offset. Default: the newest 1,000,000 records, or all with a key index.")
   @Nullable Long from;
 
   @Option(

@@ -37,14 +37,15 @@ abstract class OrdersNodeTest {
 
   final Shell shell = new Shell();
   final RaftLogNode node =
-      RaftLogNode.builder("n1")
-          .cluster("test")
-          .member("n1", "n1")
-          .transport(new MemoryNetwork().transport())
-          .storage(new MemoryStorage())
-          .log("orders", OPTIONS)
-          .log("failed", OPTIONS)
-          .log("parked", OPTIONS)
+      configure(
+              RaftLogNode.builder("n1")
+                  .cluster("test")
+                  .member("n1", "n1")
+                  .transport(new MemoryNetwork().transport())
+                  .storage(new MemoryStorage())
+                  .log("orders", OPTIONS)
+                  .log("failed", OPTIONS)
+                  .log("parked", OPTIONS))
           .start();
   final RaftLog orders = node.log("orders");
   final RaftLog failed = node.log("failed");
@@ -59,6 +60,11 @@ abstract class OrdersNodeTest {
   private final String address = "127.0.0.1:" + server.address().getPort();
   final Endpoint endpoint =
       new Endpoint(URI.create("http://" + address), Shell.TOKEN, null, Duration.ofSeconds(30));
+
+  /** Lets a subclass change the node's settings. Runs before the subclass is initialized. */
+  RaftLogNode.Builder configure(RaftLogNode.Builder builder) {
+    return builder;
+  }
 
   @BeforeEach
   void start() {

@@ -71,6 +71,31 @@ class RaftLogMetricsTest {
   }
 
   @Test
+  void shouldReportTheKeyIndexOfIndexedLogsOnly() throws Exception {
+    RaftLogNode member =
+        RaftLogNode.builder("n1")
+            .cluster("test")
+            .member("n1", "n1")
+            .transport(network.transport())
+            .storage(new MemoryStorage())
+            .log("orders", OPTIONS)
+            .log("plain", OPTIONS)
+            .indexKeys("orders")
+            .indexKeys("later")
+            .start();
+    nodes.add(member);
+    new RaftLogMetrics(member).bindTo(registry);
+    member.log("orders").append("p", 0, new byte[1]).get();
+    member.createLog("later", OPTIONS).get();
+
+    until(() -> registry.find("raftlog.key.index.ready").gauges().size() == 2);
+    until(() -> gauge("raftlog.key.index.lag", "log", "orders") == 0);
+
+    assertThat(gauge("raftlog.key.index.ready", "log", "orders")).isEqualTo(1);
+    assertThat(registry.find("raftlog.key.index.lag").tag("log", "plain").gauge()).isNull();
+  }
+
+  @Test
   void shouldReportNoLagForAReplayBookmark() throws Exception {
     RaftLogNode member = startWithMetrics(1);
     member.log("orders").subscription("replay/events/mails").get();

@@ -99,6 +99,7 @@ public final class RaftLogAutoConfiguration {
                 NodeBuilders.from(
                     properties, environment.getProperty("spring.application.name"), bundles));
     NodeBuilders.addTableLog(builder, added.table().log(), properties);
+    added.events().logs().forEach(builder::indexKeys);
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
     return StartFailure.ofProperties(builder::start);
   }

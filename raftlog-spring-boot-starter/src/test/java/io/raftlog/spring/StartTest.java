@@ -3,6 +3,8 @@ package io.raftlog.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.raftlog.Message;
+import io.raftlog.RaftLogNode;
 import io.raftlog.admin.AdminServer;
 import io.raftlog.spring.internal.StartFailureAnalyzer;
 import io.raftlog.spring.internal.node.KeepAlive;
@@ -52,6 +54,21 @@ class StartTest {
 
     added.get(0).join(30_000);
     assertThat(added.get(0).isAlive()).isFalse();
+  }
+
+  @Test
+  void shouldIndexTheKeysOfTheEventLogs() {
+    try (var context = Contexts.start("in-memory=true", "logs=a,b,c", "RAFTLOG_EVENTS_LOGS=a,b")) {
+      RaftLogNode node = context.getBean(RaftLogNode.class);
+
+      assertThat(
+              node.events("b")
+                  .append("k", 0, List.of(Message.ofText("opened")))
+                  .join()
+                  .isAppended())
+          .isTrue();
+      assertThat(node.keyIndex("c")).isEmpty();
+    }
   }
 
   @Test

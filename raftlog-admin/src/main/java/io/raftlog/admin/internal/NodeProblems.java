@@ -100,6 +100,12 @@ public final class NodeProblems {
             "%s reports that the states differ between members: %s [%s]"
                 .formatted(node.node(), machine.difference(), log.log()));
       }
+      NodeView.KeyIndex index = log.keyIndex();
+      if (index != null && index.problem() != null) {
+        found.add(
+            "%s cannot serve reads by key and conditional appends: %s [%s]"
+                .formatted(node.node(), index.problem(), log.log()));
+      }
     }
   }
 

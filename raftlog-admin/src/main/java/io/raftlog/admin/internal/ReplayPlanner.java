@@ -162,6 +162,11 @@ public final class ReplayPlanner {
                     source.log(),
                     source.subscriptions().stream().map(SubscriptionStatus::name).toList())
             : "Other consumer groups skip the copies, but read(), subscribe(), subscription() and consumers of older raftlog versions receive them");
+    if (options.allGroups() && source.keyIndex() != null) {
+      text.add(
+          "Warning: %s has a key index, so it may be an event store. The copies are in no key's history, and every projection that does not check DeadLetter.isReplay applies these events twice. Replay to one group instead"
+              .formatted(source.log()));
+    }
     if (skipped > 0) {
       text.add(
           "It skips %s whose records a seek has redelivered, unless you add --include-redelivered"

@@ -4,6 +4,7 @@ import io.raftlog.StoreTracking;
 import io.raftlog.spring.RaftLogListener.UnknownTypes;
 import io.raftlog.spring.RaftLogProperties;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -20,6 +21,7 @@ import org.springframework.util.Assert;
  * @param jdbc Tables of the outbox and of transactional listeners.
  * @param outbox Settings of the RaftLogOutbox.
  * @param table Replicated map and leader elections.
+ * @param events Logs that are used as event stores.
  */
 @ConfigurationProperties(prefix = "raftlog")
 public record AddedProperties(
@@ -29,7 +31,8 @@ public record AddedProperties(
     @DefaultValue Serve serve,
     @DefaultValue Jdbc jdbc,
     @DefaultValue Outbox outbox,
-    @DefaultValue Table table) {
+    @DefaultValue Table table,
+    @DefaultValue Events events) {
   /**
    * Settings of all listeners.
    *
@@ -133,4 +136,12 @@ public record AddedProperties(
       log = log == null || log.isBlank() ? null : log.strip();
     }
   }
+
+  /**
+   * Logs that are used as event stores.
+   *
+   * @param logs Logs whose keys this member indexes, so that it can serve Events. Set it on all
+   *     members. It does not create the logs.
+   */
+  public record Events(@DefaultValue List<String> logs) {}
 }

@@ -1,0 +1,39 @@
+package io.raftlog.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlog.RaftLogNode;
+import io.raftlog.memory.MemoryStorage;
+import io.raftlog.spi.NodeStorage;
+import java.lang.reflect.Proxy;
+import org.junit.jupiter.api.Test;
+
+/** Tests the commands on a log whose key index cannot be opened. */
+class BrokenKeyIndexTest extends OrdersNodeTest {
+  @Override
+  RaftLogNode.Builder configure(RaftLogNode.Builder builder) {
+    NodeStorage memory = new MemoryStorage();
+    Object broken =
+        Proxy.newProxyInstance(
+            NodeStorage.class.getClassLoader(),
+            new Class<?>[] {NodeStorage.class},
+            (proxy, method, arguments) -> {
+              if (method.getName().equals("openKeyIndex")) {
+                throw new IllegalStateException("bad block");
+              }
+              return method.invoke(memory, arguments);
+            });
+    return builder.storage((NodeStorage) broken).indexKeys("orders");
+  }
+
+  @Test
+  void shouldReportTheProblemWithoutStoppingAnUpdateOrATrace() {
+    shell.ok("append orders --key k tea");
+    until(() -> node.keyIndex("orders").orElseThrow().problem().isPresent());
+
+    assertThat(shell.ok("status --wait 30s"))
+        .containsPattern("PROBLEM: n1 cannot serve reads by key .*bad block.* .orders.");
+    shell.fails(Exit.PROBLEM_FOUND, "status");
+    assertThat(shell.ok("trace orders --key k")).contains("1 record with this key");
+  }
+}
