@@ -1,0 +1,56 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.raftlog</groupId>
+    <artifactId>raftlog-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../raftlog-parent/pom.xml</relativePath>
+  </parent>
+
+  <artifactId>raftlog-ledger</artifactId>
+  <name>raftlog: ledger</name>
+  <description>Three processes transfer money between accounts while each is killed.</description>
+
+  <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.raftlog</groupId>
+      <artifactId>raftlog-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.raftlog</groupId>
+      <artifactId>raftlog-transport-netty</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.raftlog</groupId>
+      <artifactId>raftlog-storage-rocksdb</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-simple</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+</project>

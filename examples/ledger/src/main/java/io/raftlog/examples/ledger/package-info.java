@@ -1,0 +1,8 @@
+/**
+ * A ledger on {@link io.raftlog.Events}. {@link io.raftlog.examples.ledger.Accounts} is the code
+ * that a service would contain, and {@link io.raftlog.examples.ledger.Ledger} runs it.
+ */
+@NullMarked
+package io.raftlog.examples.ledger;
+
+import org.jspecify.annotations.NullMarked;
