@@ -37,7 +37,7 @@ import org.junit.jupiter.api.TestInstance;
  * itself. The entries' bytes are random: a storage has no reason to decode them.
  */
 @TestInstance(TestInstance.Lifecycle.PER_METHOD)
-public abstract class StorageContract extends StorageRecovery {
+public abstract class StorageContract extends StorageKeyIndexes {
   /** The number of writes that may be in flight while the storage is closed. */
   private static final int MAX_IN_FLIGHT = 50;
 

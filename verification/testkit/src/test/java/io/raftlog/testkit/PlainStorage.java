@@ -11,6 +11,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import io.raftlog.NodeId;
 import io.raftlog.NodeStartException;
 import io.raftlog.NodeStartException.Reason;
+import io.raftlog.spi.KeyIndex;
 import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.StorageListener;
@@ -22,6 +23,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -55,6 +57,7 @@ final class PlainStorage implements NodeStorage {
   private final LinkedBlockingQueue<Runnable> queue = new LinkedBlockingQueue<>();
   private final ReentrantLock handOver = new ReentrantLock();
   private final AtomicBoolean closing = new AtomicBoolean();
+  private final PlainKeyIndexes keyIndexes;
   private final Thread writer;
   private volatile @Nullable PlainLog first;
   private boolean locked;
@@ -64,6 +67,7 @@ final class PlainStorage implements NodeStorage {
     this.place = place;
     this.fault = fault;
     this.failing = failing;
+    this.keyIndexes = new PlainKeyIndexes(place, fault);
     this.writer = new Thread(this::run, "plain-writer");
     writer.setDaemon(true);
   }
@@ -178,6 +182,16 @@ final class PlainStorage implements NodeStorage {
   }
 
   @Override
+  public Optional<KeyIndex> openKeyIndex(String logId, UUID formation) {
+    return Optional.of(keyIndexes.open(logId, formation));
+  }
+
+  @Override
+  public void dropKeyIndex(String logId) {
+    keyIndexes.drop(logId);
+  }
+
+  @Override
   public boolean deleteLog(String logId) {
     return fault == StorageFault.KEEPS_DELETED_LOGS;
   }
@@ -234,6 +248,7 @@ final class PlainStorage implements NodeStorage {
 
   @Override
   public void close() {
+    keyIndexes.close();
     if (fault == StorageFault.THROWS_WHEN_CLOSED_BEFORE_OPEN && !writer.isAlive() && !closed) {
       throw new IllegalStateException("not open");
     }

@@ -2,6 +2,7 @@ package io.raftlog.harness.faults;
 
 import io.raftlog.DiskSpace;
 import io.raftlog.NodeId;
+import io.raftlog.spi.KeyIndex;
 import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.StorageListener;
@@ -68,6 +69,16 @@ public final class FaultyStorage implements NodeStorage {
   @Override
   public boolean deleteLog(String logId) {
     return storage.deleteLog(logId);
+  }
+
+  @Override
+  public Optional<KeyIndex> openKeyIndex(String logId, UUID formation) {
+    return storage.openKeyIndex(logId, formation);
+  }
+
+  @Override
+  public void dropKeyIndex(String logId) {
+    storage.dropKeyIndex(logId);
   }
 
   @Override
