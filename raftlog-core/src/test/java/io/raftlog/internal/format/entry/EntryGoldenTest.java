@@ -2,6 +2,7 @@ package io.raftlog.internal.format.entry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlog.Message;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Locale;
@@ -87,6 +88,25 @@ class EntryGoldenTest {
       assertThat(run.nextRun()).isTrue();
       assertThat(run.control()).isEqualTo(expected);
     }
+  }
+
+  /** This run is sent to the leader, but never stored. */
+  @Test
+  void shouldWriteAndReadTheGoldenBytesOfAConditionalRun() {
+    EntryDraft draft = new EntryDraft(0);
+    Message debit = Message.ofText("-5").withTextKey("a").withTextHeader("raftlog-append-id", "t1");
+    Message credit = Message.ofText("+5").withTextKey("b");
+    draft.appendConditional(300, RecordBodies.ofMessages(List.of(debit, credit)));
+
+    GoldenBytes.assertGolden("wire/conditional_run", draft.finish(), WHEN_CHANGED);
+    RunCursor run = new RunCursor(ByteBuffer.wrap(GoldenBytes.read("wire/conditional_run")));
+    assertThat(run.nextRun()).isTrue();
+    assertThat(run.kind()).isEqualTo(RunKind.CONDITIONAL);
+    assertThat(run.producer()).isEqualTo(ProducerId.of("raftlog-events"));
+    assertThat(run.firstSequence()).as("the checked offset").isEqualTo(300);
+    assertThat(run.listLength(run.recordsFrom())).isEqualTo(2);
+    assertThat(run.key(run.recordsFrom())).isEqualTo(debit.key());
+    assertThat(run.nextRun()).isFalse();
   }
 
   @Test

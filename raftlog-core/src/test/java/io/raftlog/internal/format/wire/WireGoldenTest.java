@@ -96,6 +96,13 @@ class WireGoldenTest {
     assertGolden("wire/trim_request_ceiling", formed(request).with(request, 6));
   }
 
+  @Test
+  void shouldWriteAndReadTheGoldenBytesOfTheLeadersLastIndex() {
+    RaftMessage response =
+        new ForwardResponse(7, 8, 12, ForwardResponse.Status.ACCEPTED, List.of(), 0, 0, 1010);
+    assertGolden("wire/forward_response_last_index", formed(response).with(response, 14));
+  }
+
   private void assertGolden(String file, Envelope envelope) {
     ByteBuffer header = codec.encode(LOG_ID, envelope);
     byte[] bytes = new byte[header.remaining()];
