@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class Ledger {
   private static final List<String> ACCOUNTS = List.of("ada", "bob", "cho", "dev", "eve", "fay");
   private static final int OPENING_CENTS = 1_000;
-  private static final int RESPONSES_BEFORE_KILL = 40;
+  private static final int RESPONSES_BEFORE_KILL = 15;
   private static final long TIMEOUT_SECONDS = 180;
 
   private final List<TellerProcess> tellers = new ArrayList<>();
@@ -112,6 +112,10 @@ public final class Ledger {
         done.incrementAndGet();
       } else {
         refused.incrementAndGet();
+      }
+      if (teller.responses.get() >= RESPONSES_BEFORE_KILL
+          && tellers.stream().anyMatch(other -> other.responses.get() == 0)) {
+        Thread.sleep(200); // Leave the CPU to the process that is restarting.
       }
     }
     return count;
