@@ -55,6 +55,11 @@ public record EarlierBuild(Path directory) {
     return contains("io/raftlog/RaftLogClient.class");
   }
 
+  /** Whether the build has conditional appends. */
+  boolean hasEvents() {
+    return contains("io/raftlog/Events.class");
+  }
+
   /** Whether the build has raftlog-table. */
   boolean hasTable() {
     return Files.exists(tableJar());

@@ -22,20 +22,30 @@ public final class LoadedNode implements AutoCloseable, BooleanSupplier, LongSup
   private volatile long acknowledged;
   private volatile boolean stopped;
 
-  public LoadedNode(String id, Map<String, String> addresses, Path directory, long sequence) {
-    node = start(id, addresses, directory);
+  public LoadedNode(
+      String id,
+      Map<String, String> addresses,
+      Path directory,
+      long sequence,
+      boolean indexesKeys) {
+    RaftLogNode.Builder builder = builder(id, addresses, directory);
+    node = (indexesKeys ? builder.indexKeys("log") : builder).start();
     acknowledged = sequence;
     load = CompletableFuture.runAsync(() -> append(id, sequence), task -> new Thread(task).start());
   }
 
   static RaftLogNode start(String id, Map<String, String> addresses, Path directory) {
+    return builder(id, addresses, directory).start();
+  }
+
+  private static RaftLogNode.Builder builder(
+      String id, Map<String, String> addresses, Path directory) {
     RaftLogNode.Builder builder = RaftLogNode.builder(id).cluster("update");
     addresses.forEach(builder::member);
     return builder
         .transport(NettyTransport.builder().build())
         .storage(RocksDbStorage.at(directory.resolve(id)))
-        .log("log")
-        .start();
+        .log("log");
   }
 
   private void append(String producer, long first) {
@@ -64,6 +74,11 @@ public final class LoadedNode implements AutoCloseable, BooleanSupplier, LongSup
   public long getAsLong() {
     load.getNow(null);
     return acknowledged;
+  }
+
+  /** Must be called on the leader. */
+  public void transferLeadership(String next) {
+    log().transferLeadership(next).join();
   }
 
   void stopLoad() {
