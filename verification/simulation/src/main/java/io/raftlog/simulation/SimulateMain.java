@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  * <p>These properties select the kind of run: {@code forgetting} ({@link ForgettingTrial}), {@code
  * restoring} ({@link RestoredDiskTrial}), {@code machines} ({@link MachineTrial}), {@code
  * operations} ({@link OperationsTrial}), {@code queues} ({@link QueueTrial}), {@code progress}
- * ({@link ProgressTrial}), {@code clients} ({@link ClientTrial}) and {@code tables} ({@link
- * TableTrial}). By default, consecutive seeds alternate between {@link Simulation} and {@link
- * OperationsTrial}.
+ * ({@link ProgressTrial}), {@code clients} ({@link ClientTrial}), {@code events} ({@link
+ * EventsTrial}) and {@code tables} ({@link TableTrial}). By default, consecutive seeds alternate
+ * between {@link Simulation} and {@link OperationsTrial}.
  *
  * <p>With {@code elections}, the program only writes the election report to the docs directory.
  */
@@ -85,6 +85,9 @@ public final class SimulateMain {
     }
     if (System.getProperty("queues") != null) {
       return new QueueTrial(seed, seconds, trace);
+    }
+    if (System.getProperty("events") != null) {
+      return new EventsTrial(seed, seconds, trace);
     }
     if (System.getProperty("progress") != null) {
       return new ProgressTrial(seed, seconds, trace);

@@ -98,6 +98,11 @@ public record Mutant(String name, String bug, boolean slow, String run, List<Edi
     return new Mutant(name, bug, slow, "TableTrial", edits);
   }
 
+  /** Returns this mutant for {@code EventsTrial}, the only run with key indexes. */
+  Mutant andRunsEvents() {
+    return new Mutant(name, bug, slow, "EventsTrial", edits);
+  }
+
   @Override
   public String toString() {
     return name;

@@ -6,6 +6,7 @@ import io.raftlog.NodeId;
 import io.raftlog.RaftLog;
 import io.raftlog.ReadOptions;
 import io.raftlog.internal.cluster.ClusterAgent;
+import io.raftlog.internal.handles.NodeLog;
 import io.raftlog.internal.handles.ReplicaBackend;
 import io.raftlog.internal.handles.consume.Consumers;
 import io.raftlog.internal.remote.server.Endpoint;
@@ -98,9 +99,15 @@ final class ClientHost implements Host {
 
   @Override
   public Optional<Log> log(String logId) {
-    return process
-        .findLog(logId)
-        .map(log -> new Log((ReplicaBackend) log.backend(), new CommandRecorder(log, random)));
+    return process.logs.replica(logId).map(this::served);
+  }
+
+  private Log served(Replica replica) {
+    NodeLog log = process.logs.api(replica);
+    return new Log(
+        (ReplicaBackend) log.backend(),
+        new CommandRecorder(log, random),
+        process.logs.events(replica));
   }
 
   @Override

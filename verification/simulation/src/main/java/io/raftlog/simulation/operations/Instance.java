@@ -1,5 +1,6 @@
 package io.raftlog.simulation.operations;
 
+import io.raftlog.Events;
 import io.raftlog.NodeId;
 import io.raftlog.RaftLog;
 import io.raftlog.internal.handles.NodeLog;
@@ -17,6 +18,8 @@ interface Instance extends SimulatedProcess {
   default RaftLog log(String logId) {
     return findLog(logId).orElseThrow();
   }
+
+  Events events(String logId);
 
   Callbacks callbacks();
 

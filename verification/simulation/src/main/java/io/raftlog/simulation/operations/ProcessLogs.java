@@ -1,14 +1,17 @@
 package io.raftlog.simulation.operations;
 
+import io.raftlog.LogFailedException;
 import io.raftlog.LogOptions;
 import io.raftlog.NodeClosedException;
 import io.raftlog.RaftLog;
+import io.raftlog.RaftLogException;
 import io.raftlog.Replicated;
 import io.raftlog.StateMachine;
 import io.raftlog.StateOptions;
 import io.raftlog.internal.cluster.LogHost;
 import io.raftlog.internal.core.state.CoreConfig;
 import io.raftlog.internal.core.state.MemberPlan;
+import io.raftlog.internal.events.MemberEvents;
 import io.raftlog.internal.format.entry.LogSettings;
 import io.raftlog.internal.format.wire.WireCodec;
 import io.raftlog.internal.handles.CapacityWaiters;
@@ -66,6 +69,7 @@ final class ProcessLogs implements LogHost {
   final Callbacks callbacks;
 
   private final World world;
+  private final Site site;
   private final NodeProcess process;
   private final SeededRandom random;
   private final SimulatedThreads loop;
@@ -73,6 +77,7 @@ final class ProcessLogs implements LogHost {
   private final Map<String, Replica> replicas = new TreeMap<>();
   private final Map<String, LogStorage> storages = new TreeMap<>();
   private final Map<Replica, NodeLog> apis = new LinkedHashMap<>();
+  private final Map<Replica, MemberEvents> events = new LinkedHashMap<>();
   private @Nullable ReplicatedMachine<?> catalog;
   private boolean isClosed;
 
@@ -81,8 +86,9 @@ final class ProcessLogs implements LogHost {
 
   private long stuckSinceNanos;
 
-  ProcessLogs(World world, NodeProcess process) {
+  ProcessLogs(World world, Site site, NodeProcess process) {
     this.world = world;
+    this.site = site;
     this.process = process;
     this.random = world.newRandom();
     this.loop = new SimulatedThreads(world, process, () -> false);
@@ -166,6 +172,7 @@ final class ProcessLogs implements LogHost {
     apis.put(replica, newApi(replica, options));
     prepare.accept(replica);
     scheduler.add(slot, replica);
+    events.put(replica, newEvents((ReplicaBackend) api(replica).backend()));
     loop.wakeUp();
     replicas.put(logId, replica);
     storages.put(logId, storage);
@@ -183,6 +190,21 @@ final class ProcessLogs implements LogHost {
         threads,
         new CapacityWaiters(),
         process.consumers);
+  }
+
+  private MemberEvents newEvents(ReplicaBackend log) {
+    ProcessConsumers timer = process.consumerPorts;
+    if (!site.indexedLogs.contains(log.logId())) {
+      return MemberEvents.unindexed(log, process.storage, timer);
+    }
+    site.indexedReplicas.add(log.replica());
+    long latencyNanos = random.logUniform(Site.MILLI / 10, 20 * Site.MILLI);
+    return MemberEvents.indexed(
+        log, process.storage, task -> timer.execute(task, random.nextLong(latencyNanos)), timer);
+  }
+
+  MemberEvents events(Replica replica) {
+    return Objects.requireNonNull(events.get(replica));
   }
 
   /** The public API of a replica, even if its log has been deleted. */
@@ -221,7 +243,7 @@ final class ProcessLogs implements LogHost {
         options.retention(),
         options.compression(),
         MIN_COMPRESSED_BYTES,
-        ReplicaConfig.RECENT_KEYS);
+        site.recentKeys);
   }
 
   @Override
@@ -229,7 +251,12 @@ final class ProcessLogs implements LogHost {
     for (Replica replica : List.copyOf(replicas.values())) {
       if (replica.config().storageId().equals(storageId)) {
         replicas.remove(replica.config().logId());
-        scheduler.remove(replica, new LogDroppedException("it was deleted"));
+        LogDroppedException cause = new LogDroppedException("it was deleted");
+        events(replica)
+            .close(
+                new LogFailedException(
+                    RaftLogException.Fate.NOT_APPENDED, storageId + " was deleted", cause));
+        scheduler.remove(replica, cause);
       }
     }
     var unused = process.storage.deleteLog(storageId);
@@ -244,6 +271,8 @@ final class ProcessLogs implements LogHost {
     while (!scheduler.isClosed()) {
       process.block(CLOSE_POLL_NANOS);
     }
+    NodeClosedException cause = new NodeClosedException(process.session() + " is closed");
+    events.values().forEach(log -> log.close(cause));
     if (catalog != null) {
       catalog.close();
     }

@@ -33,6 +33,8 @@ final class Server {
 
   final SortedSet<String> logs = new TreeSet<>();
 
+  final KeyIndexDisk keyIndexes;
+
   Role role = Role.UNUSED;
 
   /** The free space that the disk reports. Writes succeed regardless. */
@@ -57,6 +59,7 @@ final class Server {
     this.id = id;
     this.random = world.newRandom();
     this.incarnation = random.uuid();
+    this.keyIndexes = new KeyIndexDisk(world, world.randomAside(id.value().hashCode()));
   }
 
   static String address(NodeId id) {

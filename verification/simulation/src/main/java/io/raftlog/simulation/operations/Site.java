@@ -4,6 +4,8 @@ import io.raftlog.ClientRights;
 import io.raftlog.LogOptions;
 import io.raftlog.NodeId;
 import io.raftlog.Retention;
+import io.raftlog.internal.replica.Replica;
+import io.raftlog.internal.replica.port.ReplicaConfig;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.World;
@@ -49,6 +51,15 @@ final class Site {
 
   /** Returns the permissions of a token. Null if the members serve no clients. */
   @Nullable Function<String, ClientRights> clientRights;
+
+  /** The names of the logs whose keys the members index. */
+  final Set<String> indexedLogs = new HashSet<>();
+
+  /** Every replica with a key index that was ever opened. */
+  final List<Replica> indexedReplicas = new ArrayList<>();
+
+  /** How many keys a leader remembers for conditional appends. */
+  int recentKeys = ReplicaConfig.RECENT_KEYS;
 
   long tokenCheckNanos = MILLI;
 

@@ -1,0 +1,119 @@
+package io.raftlog.simulation.mutants;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Bugs in conditional appends and in the key index. */
+public final class EventMutants {
+  private static final String KEYS = "replica/append/RecentKeys.java";
+  private static final String BATCH = "replica/append/AdmissionBatch.java";
+  private static final String LOOP = "events/AppendLoop.java";
+  private static final String BUILDER = "events/IndexBuilder.java";
+  private static final String LOST_UPDATE = "an event is appended to a key that has changed";
+
+  public static final List<Mutant> ALL =
+      Stream.of(
+              // The leader's check
+              Mutant.of(
+                  "a new leader trusts its empty memory of keys",
+                  "a resent append is stored twice",
+                  KEYS,
+                  "fromOffset = endOffset;",
+                  "fromOffset = 0;"),
+              Mutant.of(
+                  "a leader forgets a key without refusing older offsets",
+                  LOST_UPDATE,
+                  KEYS,
+                  "fromOffset = oldest.next() + 1;",
+                  "oldest.next();"),
+              Mutant.of(
+                  "a leader checks only the first key",
+                  LOST_UPDATE,
+                  KEYS,
+                  "at < run.runEnd(); at = run.after(at)",
+                  "at < run.runEnd(); at = run.runEnd()"),
+              Mutant.of(
+                  "a leader overlooks a record at the checked offset",
+                  LOST_UPDATE,
+                  KEYS,
+                  "last >= checkedOffset",
+                  "last > checkedOffset"),
+              Mutant.of(
+                  "a leader ignores the keys of plain appends",
+                  LOST_UPDATE,
+                  BATCH,
+                  "recentKeys.add(run, from,",
+                  "if (run.kind() == RunKind.CONDITIONAL) recentKeys.add(run, from,"),
+              Mutant.of(
+                  "a leader ignores the keys of results",
+                  LOST_UPDATE,
+                  BATCH,
+                  "recentKeys.add(run, run.recordsFrom(), run.count(),",
+                  "recentKeys.add(run, run.recordsFrom(), 0,"),
+              // The member's loop
+              Mutant.of(
+                  "a member sends a later offset than it has checked",
+                  LOST_UPDATE,
+                  LOOP,
+                  "attempt(range.endOffset());",
+                  "attempt(log.endOffset());"),
+              Mutant.of(
+                  "a member looks for an id only after it has sent the events",
+                  "a retry conflicts with its own events",
+                  LOOP,
+                  "if (offset != KeyView.NONE) {",
+                  "if (offset != KeyView.NONE && call.wasSent()) {"),
+              Mutant.of(
+                  "a member looks for an id under the first key only",
+                  "an id is stored twice for one key",
+                  LOOP,
+                  "if (offset != KeyView.NONE) {",
+                  "if (offset != KeyView.NONE && keys.isEmpty()) {"),
+              Mutant.of(
+                  "a member rejects a version without catching up",
+                  "a version from a member that is ahead is rejected",
+                  LOOP,
+                  "(hasChanged || !isVersion ||",
+                  "(hasChanged ||"),
+              Mutant.of(
+                  "a member reports a conflict without catching up",
+                  "a lagging member turns a success into a conflict",
+                  LOOP,
+                  "(hasChanged || !isVersion ||",
+                  "(!isVersion ||"),
+              // The index
+              Mutant.of(
+                  "replayed copies count as events",
+                  "a history has an event twice",
+                  "events/Labels.java",
+                  "DeadLetter.isReplay(record) ?",
+                  "false ?"),
+              Mutant.of(
+                  "the index of another log is kept",
+                  "after a restore, keys have the versions of the earlier log",
+                  BUILDER,
+                  "if (!check.join()) {",
+                  "if (false) {"),
+              Mutant.of(
+                  "a failed index counts as empty",
+                  "every key looks new",
+                  "events/KeyView.java",
+                  "long offset = IndexFailure.guard(() -> range.index().last(label, limit));",
+                  "long offset; try { offset = range.index().last(label, limit); } catch (RuntimeException e) { offset = NONE; }"),
+              Mutant.of(
+                  "an index answers before it has caught up",
+                  "a read misses events while a dropped index is rebuilt",
+                  "events/Indexer.java",
+                  "if (lookup.endOffset() > current.endOffset()) {",
+                  "if (false) {"),
+              Mutant.of(
+                  "the index's start offset is ignored",
+                  "after a crash, a key whose rows were swept looks unchanged",
+                  BUILDER,
+                  "Math.max(startOffset, log.startOffset())",
+                  "log.startOffset()"))
+          .map(Mutant::andRunsEvents)
+          .toList();
+
+  private EventMutants() {}
+}
