@@ -93,3 +93,50 @@ tests:
       - expr: count by (alertname) (last_over_time(ALERTS{alertstate="firing"}[30m]))
         eval_time: 30m
         exp_samples: []
+  - name: a trim past a paused group raises an alert, but a trim past a bookmark does not
+    interval: 1m
+    input_series:
+      - {series: 'raftlog_log_start_offset{log="a", member="n1"}', values: '0+0x5 50+0x5'}
+      - {series: 'raftlog_subscription_position{log="a", member="n1", subscription="lost"}', values: '7+0x11'}
+      - {series: 'raftlog_subscription_paused{log="a", member="n1", subscription="lost"}', values: '1+0x11'}
+      - {series: 'raftlog_subscription_position{log="a", member="n1", subscription="current"}', values: '50+0x11'}
+      - {series: 'raftlog_subscription_position{log="a", member="n1", subscription="replay/b/mails"}', values: '7+0x11'}
+      - {series: 'raftlog_subscription_position{log="a", member="n1", subscription="dead-letters-3/b/mails"}', values: '7+0x11'}
+      - {series: 'raftlog_subscription_position{log="a", member="n1", subscription="outbox/shop"}', values: '7+0x11'}
+    promql_expr_test:
+      - expr: count by (alertname, subscription) (last_over_time(ALERTS{alertstate="firing"}[10m]))
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="RaftLogRecordsLost", subscription="lost"}', value: 1}
+  - name: a slow group, a stuck group and a long pause each raise one alert
+    interval: 1m
+    input_series:
+      - {series: 'raftlog_subscription_lag_time_seconds{subscription="slow"}', values: '0+30x70'}
+      - {series: 'raftlog_subscription_lag_time_seconds{subscription="current"}', values: '200+0x70'}
+      - {series: 'raftlog_subscription_lag_time_seconds{subscription="delayed"}', values: '900+0x70'}
+      - {series: 'raftlog_subscription_delayed{subscription="delayed"}', values: '1+0x70'}
+      - {series: 'raftlog_subscription_lag_time_seconds{subscription="paused"}', values: '0+60x70'}
+      - {series: 'raftlog_subscription_paused{subscription="paused"}', values: '1+0x70'}
+      - {series: 'raftlog_subscription_lag_time_seconds{subscription="stuck"}', values: '0+60x70'}
+      - {series: 'raftlog_subscription_lag{subscription="stuck"}', values: '9+0x70'}
+      - {series: 'raftlog_subscription_position{subscription="stuck"}', values: '7+0x70'}
+    promql_expr_test:
+      - expr: count by (alertname, subscription) (last_over_time(ALERTS{alertstate="firing"}[70m]))
+        eval_time: 70m
+        exp_samples:
+          - {labels: '{alertname="RaftLogGroupBehind", subscription="slow"}', value: 1}
+          - {labels: '{alertname="RaftLogGroupPaused", subscription="paused"}', value: 1}
+          - {labels: '{alertname="RaftLogSubscriptionStuck", subscription="stuck"}', value: 1}
+  - name: a key index or an election raises an alert only if its fault lasts
+    interval: 1m
+    input_series:
+      - {series: 'raftlog_key_index_ready{log="stuck"}', values: '0+0x30'}
+      - {series: 'raftlog_key_index_ready{log="rebuilt"}', values: '0+0x9 1+0x20'}
+      - {series: 'raftlog_table_election_problem{election="failing"}', values: '1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0'}
+      - {series: 'raftlog_table_election_problem{election="once"}', values: '0 1 0+0x28'}
+    promql_expr_test:
+      - expr: count by (alertname, subscription) (last_over_time(ALERTS{alertstate="firing"}[30m]))
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="RaftLogKeyIndexStuck"}', value: 1}
+          - {labels: '{alertname="RaftLogElectionFailing"}', value: 1}

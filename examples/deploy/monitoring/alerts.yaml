@@ -40,6 +40,13 @@ groups:
         annotations:
           summary: Writes on {{ $labels.member }} take more than 5 s
           description: Check or replace the disk.
+      - alert: RaftLogRecordsLost
+        expr: max by (job, log, subscription) (raftlog_log_start_offset - ignoring (subscription) group_right raftlog_subscription_position{subscription!~"outbox/.*|(replay(-end)?|dead-letters(-[0-9]+)?)/.+/.+"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Up to {{ $value }} records of {{ $labels.log }} were trimmed before group {{ $labels.subscription }} handled them
+          description: Accept the loss with the `raftlog subscriptions skip` command that `raftlog status` prints, or remove the group if it is retired.
       - alert: RaftLogNoMetrics
         expr: count by (job) (last_over_time(raftlog_node_alive[1d])) unless count by (job) (raftlog_node_alive)
         for: 2m
@@ -123,6 +130,34 @@ groups:
         annotations:
           summary: A consumer of {{ $labels.subscription }} on {{ $labels.log }} is blocked
           description: Correct the cause that `raftlog status` names, or run the command that it prints.
+      - alert: RaftLogGroupBehind
+        expr: min by (job, log, subscription) (raftlog_subscription_lag_time_seconds{subscription!~"outbox/.*|(replay(-end)?|dead-letters(-[0-9]+)?)/.+/.+"}) > 300 unless max by (job, log, subscription) (raftlog_subscription_paused) == 1 unless max by (job, log, subscription) (raftlog_subscription_delayed) == 1 unless on (job, log, subscription) ALERTS{alertname=~"RaftLog(SubscriptionStuck|ConsumerBlocked|RecordsLost)", alertstate="firing"}
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Group {{ $labels.subscription }} of {{ $labels.log }} is {{ $value | humanizeDuration }} behind
+          description: It may be catching up. If its lag keeps growing, speed up its handler or add slices.
+      - alert: RaftLogGroupPaused
+        expr: max by (job, log, subscription) (raftlog_subscription_paused) == 1
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: Group {{ $labels.subscription }} of {{ $labels.log }} has been paused for over an hour
+          description: Resume it before retention trims its unhandled records.
+      - alert: RaftLogKeyIndexStuck
+        expr: raftlog_key_index_ready == 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The key index of {{ $labels.log }} on {{ $labels.member }} is not ready
+          description: Reads by key and conditional appends fail on this member. Run `raftlog status`, which shows the index's lag and names a failure.
+      - alert: RaftLogElectionFailing
+        expr: max by (job, log, election) (max_over_time(raftlog_table_election_problem[5m])) == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Election {{ $labels.election }} of {{ $labels.log }} keeps failing
+          description: The health detail `elections` and the application's log output name the cause.
       - alert: RaftLogDeadLetters
         expr: max by (job, log, subscription, dead_letter_log) (raftlog_subscription_dead_letters) > 0
         for: 1m

@@ -16,6 +16,7 @@ export const FIXTURE = fileURLToPath(
 );
 
 const BUILD = fileURLToPath(new URL("../../../examples/console/target", import.meta.url));
+const TABLE = fileURLToPath(new URL("../../../raftlog-table/target/classes", import.meta.url));
 
 export class Cluster {
   output = "";
@@ -42,7 +43,9 @@ export class Cluster {
   /** @param {string} program a main class or a source file */
   constructor(program) {
     const java = process.env.JAVA_HOME ? join(process.env.JAVA_HOME, "bin", "java") : "java";
-    const classPath = join(BUILD, "classes") + delimiter + readFileSync(join(BUILD, "classpath.txt"), "utf8");
+    const classPath = [join(BUILD, "classes"), TABLE, readFileSync(join(BUILD, "classpath.txt"), "utf8")].join(
+      delimiter,
+    );
     const flags = ["-Xmx1g", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"];
     const properties = [`-Ddata=${this.#data}`, `-Djava.io.tmpdir=${this.#data}`, `-Dmarkup=${MARKUP}`];
     this.#process = spawn(java, [...flags, ...properties, "-cp", classPath, program]);

@@ -47,7 +47,8 @@ test("follows a finding to a blocked group, and skips the record", async ({ ui, 
     .first()
     .click();
   await expect(ui.figure("State")).toHaveText("Blocked");
-  await expect(page.getByText("raftlog subscriptions skip parcels shipping 2")).toBeVisible();
+  await expect(page.getByText("IllegalStateException")).toHaveCount(1);
+  await expect(page.getByRole("main")).not.toContainText("raftlog subscriptions");
   await expect(ui.rows("Lag by slice").getByRole("cell")).toHaveText(["0", "n1", "2", "3"]);
 
   await ui.button("Skip").click();

@@ -19,14 +19,30 @@ export interface Overview {
   node: string;
   readOnly: boolean;
   findings: Record<"problems" | "warnings" | "waiting", Finding[]>;
-  members: { node: string; connected: boolean; problem?: string; leads: bigint }[];
-  logs: { log: string; leader?: string; ready: boolean; startOffset: bigint; endOffset: bigint }[];
+  members: { node: string; connected: boolean; problem?: string; leads: bigint; disk?: Disk }[];
+  logs: {
+    log: string;
+    leader?: string;
+    ready: boolean;
+    startOffset: bigint;
+    endOffset: bigint;
+    retainedBytes?: bigint;
+    maxBytes?: bigint;
+  }[];
+  machineLines: { log: string; text: string }[];
   groups: Group[];
   deadLetters: { log: string; name: string; deadLetterLog: string; count: bigint }[];
 }
 
+export interface Disk {
+  level: "OK" | "LOW" | "FULL" | "EXHAUSTED";
+  freeBytes: bigint;
+}
+
 export interface Finding {
   text: string;
+  consoleText?: string;
+  kind?: "CONSUMER" | "TRIMMED" | "BEHIND";
   log?: string;
   group?: string;
   deadLetterLog?: string;

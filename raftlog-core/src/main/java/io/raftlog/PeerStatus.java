@@ -12,7 +12,8 @@ import java.util.OptionalLong;
  *     connected for some seconds. Always true if the transport does not report its connections
  * @param problem why the last attempt to connect failed, for instance because of a wrong address.
  *     The leader also reports why a connected member cannot catch up: the member's version is too
- *     old, or an entry is corrupted. Empty if there is no problem
+ *     old, or an entry is corrupted. Every node reports a member's full disk, once the leader knows
+ *     of it. Empty if there is no problem
  * @param behind on the leader, how many committed records the member has not stored yet; 0 when it
  *     has caught up. Empty on other nodes, and until the member has responded to this leader
  */

@@ -7,6 +7,7 @@
  *       LogOptions}, {@link Retention}, {@link Compression}
  *   <li><b>Clients:</b> {@link RaftLogClient}, {@link RaftLogs}, {@link Commands}, {@link
  *       NamedQueries}
+ *   <li><b>A state machine in the status:</b> {@link StatusLines}, {@link StatusLine}
  *   <li><b>Serving clients:</b> {@link ClientEndpoint}, {@link ClientStatus}, {@link QuotaStatus},
  *       {@link ClientAccess}, {@link ClientRights}, {@link AccessRefusedException}
  *   <li><b>Appending:</b> {@link Producer}, {@link Message}, {@link Header}, {@link AppendResult}

@@ -43,6 +43,11 @@ final class GroupReport {
     gaps.forEach(terminal::note);
   }
 
+  /** Whether the groups could be fetched. */
+  boolean isComplete() {
+    return gaps.isEmpty();
+  }
+
   Optional<GroupsView.Group> group(String log, String name) {
     return view.group(log, name);
   }

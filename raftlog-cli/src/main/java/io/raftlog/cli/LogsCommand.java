@@ -19,14 +19,16 @@ import picocli.CommandLine.Parameters;
 final class LogsCommand {
   private LogsCommand() {}
 
-  @Command(name = "list", description = "List the logs with their leaders and offsets (default).")
+  @Command(
+      name = "list",
+      description = "List the logs with their leaders, offsets and sizes (default).")
   static final class Show extends Subcommand {
     @Override
     Exit run(Terminal terminal) throws IOException {
       List<NodeView.Log> logs = connection.open(terminal).any(node -> node.status(null)).logs();
       logs.forEach(terminal::data);
       terminal.table(
-          "LOG LEADER START END SUBSCRIPTIONS",
+          "LOG LEADER START END SUBSCRIPTIONS SIZE",
           logs.stream()
               .map(
                   log ->
@@ -35,7 +37,8 @@ final class LogsCommand {
                           log.leader(),
                           log.startOffset(),
                           log.endOffset(),
-                          log.subscriptions().size()))
+                          log.subscriptions().size(),
+                          log.retainedBytes() == null ? null : Words.size(log.retainedBytes())))
               .toList());
       return Exit.OK;
     }

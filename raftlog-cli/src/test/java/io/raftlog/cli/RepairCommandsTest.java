@@ -192,6 +192,23 @@ class RepairCommandsTest {
   }
 
   @Test
+  void shouldReportTrimmedRecordsOfAPausedGroupWithoutAConsumer() {
+    shell.ok("append orders a b c");
+    log.subscription("mails").join().close();
+    shell.ok("subscriptions pause orders mails");
+    shell.ok("trim orders --before 2 --yes");
+
+    assertThat(shell.fails(Exit.PROBLEM_FOUND, "status"))
+        .contains("up to 2 records were trimmed", "skip orders mails 0 --yes", "is paused");
+    shell.ok("status --wait 1m");
+    shell.ok("subscriptions skip orders mails 0 --yes");
+    assertThat(shell.ok("status")).doesNotContain("trimmed");
+    assertThat(shell.ok("logs"))
+        .containsPattern("SUBSCRIPTIONS +SIZE")
+        .containsPattern("orders .* [\\d.]+ (Ki)?B");
+  }
+
+  @Test
   void shouldChangeEachRetentionOptionIndependently() {
     assertThat(shell.ok("retention orders"))
         .containsPattern("forever +0.0 B +unlimited +unlimited");

@@ -382,11 +382,12 @@ class RaftLogMetricsTest {
             .matcher(queries)
             .results()
             .map(name -> name.group() + "{")
-            // The Spring starter registers these meters.
+            // The Spring starter registers these meters, except the one of a key index, which this
+            // log lacks.
             .filter(
                 name ->
                     !name.matches(
-                        "raftlog_(template_failures_total|listener_skipped_total|listener_retrying|outbox_blocked|outbox_oldest_age_seconds)."))
+                        "raftlog_(template_failures_total|listener_skipped_total|listener_retrying|outbox_blocked|outbox_oldest_age_seconds|table_election_problem|key_index_ready)."))
             .toList();
 
     await().untilAsserted(() -> assertThat(registry.scrape()).contains(used));

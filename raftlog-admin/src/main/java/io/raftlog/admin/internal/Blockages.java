@@ -5,12 +5,16 @@ import io.raftlog.ProblemKind;
 import io.raftlog.SubscriptionStatus;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Describes blocked consumers and abandoned retention holds, each with the command that fixes it. A
@@ -26,20 +30,72 @@ public final class Blockages {
   private static final Set<ProblemKind> TRANSIENT_KINDS =
       Set.of(ProblemKind.DELAYED, ProblemKind.RECORD);
 
+  private static final int MAX_NAMED_INSTANCES = 5;
+
   private Blockages() {}
 
   private record Report(NodeView.Log log, NodeView.Consumer consumer) {
     Finding finding(String text) {
-      return Finding.ofGroup(log.log(), consumer.name(), text);
+      return Finding.ofGroup(log.log(), consumer.name(), text).withKind(Finding.Kind.CONSUMER);
     }
   }
 
+  /** What the reports of several instances must have in common to become one finding. */
+  private record Cause(
+      String log, String group, ConsumerStatus.State state, @Nullable Long offset, String problem) {
+    static Cause of(Report report) {
+      NodeView.Consumer consumer = report.consumer();
+      return new Cause(
+          report.log().log(),
+          consumer.name(),
+          consumer.state(),
+          consumer.blockedOffset(),
+          consumer.problem());
+    }
+  }
+
+  /** Describes the groups that have lost records to a trim, and the blocked consumers. */
   public static List<Finding> of(Collection<NodeView> nodes) {
-    return reports(nodes)
-        .filter(each -> isBlocked(each.log(), each.consumer()))
-        .map(each -> each.finding(describe(each.log(), each.consumer())))
-        .distinct()
+    List<Finding> losses = Trims.losses(nodes);
+    Stream<Report> blocked =
+        reports(nodes)
+            .filter(each -> isBlocked(each.log(), each.consumer()) && !isCausedBy(losses, each));
+    return Stream.concat(losses.stream(), merge(blocked, Blockages::describeBlocked).stream())
         .toList();
+  }
+
+  private static boolean isCausedBy(List<Finding> losses, Report report) {
+    Long offset = report.consumer().blockedOffset();
+    return offset != null
+        && offset < report.log().startOffset()
+        && losses.stream()
+            .anyMatch(
+                loss ->
+                    report.log().log().equals(loss.log())
+                        && report.consumer().name().equals(loss.group()));
+  }
+
+  /**
+   * Describes each cause once. {@code describe} receives one report, and all affected instances.
+   */
+  private static List<Finding> merge(
+      Stream<Report> reports, BiFunction<Report, String, Finding> describe) {
+    Map<Cause, List<Report>> byCause =
+        reports.collect(Collectors.groupingBy(Cause::of, LinkedHashMap::new, Collectors.toList()));
+    return byCause.values().stream()
+        .map(equal -> describe.apply(equal.get(0), instances(equal)))
+        .toList();
+  }
+
+  private static String instances(List<Report> reports) {
+    List<String> ids =
+        reports.stream().map(each -> each.consumer().node()).distinct().sorted().toList();
+    return ids.size() <= MAX_NAMED_INSTANCES
+        ? String.join(", ", ids)
+        : "%s and %s more"
+            .formatted(
+                String.join(", ", ids.subList(0, MAX_NAMED_INSTANCES)),
+                ids.size() - MAX_NAMED_INSTANCES);
   }
 
   /**
@@ -67,23 +123,21 @@ public final class Blockages {
   }
 
   private static List<Finding> summarize(Stream<Report> reports) {
-    return reports
-        .map(
-            each ->
-                each.finding(
-                    "consumer %s of log %s on %s (%s): %s%s"
-                        .formatted(
-                            each.consumer().name(),
-                            each.log().log(),
-                            each.consumer().node(),
-                            Words.of(each.consumer().state()),
-                            each.consumer().blockedOffset() == null
-                                ? ""
-                                : "retries offset %s after a backoff: "
-                                    .formatted(each.consumer().blockedOffset()),
-                            each.consumer().problem())))
-        .distinct()
-        .toList();
+    return merge(
+        reports,
+        (each, instances) ->
+            each.finding(
+                "consumer %s of log %s on %s (%s): %s%s"
+                    .formatted(
+                        each.consumer().name(),
+                        each.log().log(),
+                        instances,
+                        Words.of(each.consumer().state()),
+                        each.consumer().blockedOffset() == null
+                            ? ""
+                            : "retries offset %s after a backoff: "
+                                .formatted(each.consumer().blockedOffset()),
+                        each.consumer().problem())));
   }
 
   private static boolean needsWarning(NodeView.Consumer consumer) {
@@ -159,16 +213,21 @@ public final class Blockages {
                 .noneMatch(s -> s.name().equals(consumer.name()) && s.position() > offset));
   }
 
-  private static String describe(NodeView.Log log, NodeView.Consumer consumer) {
+  private static Finding describeBlocked(Report report, String instances) {
+    NodeView.Consumer consumer = report.consumer();
     Long offset = consumer.blockedOffset();
-    return "consumer %s of log %s is blocked on %s%s: %s%s"
-        .formatted(
-            consumer.name(),
-            log.log(),
-            consumer.node(),
-            offset == null ? "" : " at offset " + offset,
-            consumer.problem(),
-            offset == null ? "" : ". " + remedy(log, consumer, offset));
+    Finding finding =
+        report.finding(
+            "consumer %s of log %s is blocked on %s%s: %s"
+                .formatted(
+                    consumer.name(),
+                    report.log().log(),
+                    instances,
+                    offset == null ? "" : " at offset " + offset,
+                    consumer.problem()));
+    return offset == null
+        ? finding
+        : finding.withCommandAdvice(remedy(report.log(), consumer, offset));
   }
 
   private static String remedy(NodeView.Log log, NodeView.Consumer consumer, long offset) {

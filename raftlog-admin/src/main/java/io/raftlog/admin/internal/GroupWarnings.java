@@ -1,13 +1,16 @@
 package io.raftlog.admin.internal;
 
 import io.raftlog.ConsumerStatus;
+import io.raftlog.ProblemKind;
 import io.raftlog.SubscriptionStatus;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -18,6 +21,9 @@ public final class GroupWarnings {
    * interval.
    */
   private static final Duration CONNECTOR_LAG = Duration.ofMinutes(5);
+
+  /** The age of a group's oldest unhandled record above which the group gets a warning. */
+  private static final Duration MAX_LAG = Duration.ofMinutes(5);
 
   private GroupWarnings() {}
 
@@ -30,25 +36,25 @@ public final class GroupWarnings {
     List<Finding> warnings = new ArrayList<>();
     for (GroupsView.DeadLetters each : view.deadLetters()) {
       if (logs.containsKey(each.log()) || logs.containsKey(each.deadLetterLog())) {
-        warnings.add(
-            new Finding(
-                describe(each, view, logs.getOrDefault(each.log(), List.of())),
-                each.log(),
-                each.name(),
-                each.deadLetterLog()));
+        warnings.add(describe(each, view, logs.getOrDefault(each.log(), List.of())));
       }
     }
     for (GroupsView.Group group : view.groups()) {
       List<NodeView.Log> replicas = logs.get(group.log());
       if (replicas != null && LetterHold.parse(group.name()).isEmpty()) {
         idleWarning(group, replicas)
-            .ifPresent(text -> warnings.add(Finding.ofGroup(group.log(), group.name(), text)));
+            .map(text -> Finding.ofGroup(group.log(), group.name(), text))
+            .map(
+                finding ->
+                    group.paused() ? finding.withCommandAdvice(resumeAdvice(group)) : finding)
+            .ifPresent(warnings::add);
       }
     }
     warnings.addAll(
         Blockages.warnings(
             nodes,
             (log, name) -> view.group(log, name).filter(GroupsView.Group::paused).isPresent()));
+    warnings.addAll(lagWarnings(view, nodes, warnings));
     if (!view.unmeasured().isEmpty()) {
       warnings.add(
           Finding.of(
@@ -59,7 +65,55 @@ public final class GroupWarnings {
     return warnings;
   }
 
-  private static String describe(
+  private static String resumeAdvice(GroupsView.Group group) {
+    return "To continue, run `raftlog subscriptions resume %s %s`"
+        .formatted(Words.word(group.log()), Words.word(group.name()));
+  }
+
+  /**
+   * Warns of the groups that may soon lose records, and of those that are far behind without
+   * another finding that explains the lag. Pending dead letters do not explain a lag.
+   */
+  private static List<Finding> lagWarnings(
+      GroupsView view, Collection<NodeView> nodes, List<Finding> others) {
+    Set<List<String>> explained =
+        Stream.concat(others.stream(), Blockages.of(nodes).stream())
+            .filter(finding -> finding.deadLetterLog() == null)
+            .map(finding -> Arrays.asList(finding.log(), finding.group()))
+            .collect(Collectors.toSet());
+    Map<String, NodeView.Log> logs = Trims.newestReplicas(nodes);
+    List<Finding> warnings = new ArrayList<>();
+    for (GroupsView.Group group : view.groups()) {
+      NodeView.Log log = logs.get(group.log());
+      if (log != null && GroupsView.processesRecords(group.name())) {
+        boolean isExplained = explained.contains(List.of(group.log(), group.name()));
+        Trims.warning(group, log)
+            .or(() -> isExplained ? Optional.empty() : slowWarning(group, log))
+            .map(text -> Finding.ofGroup(group.log(), group.name(), text))
+            .ifPresent(finding -> warnings.add(finding.withKind(Finding.Kind.BEHIND)));
+      }
+    }
+    return warnings;
+  }
+
+  private static Optional<String> slowWarning(GroupsView.Group group, NodeView.Log log) {
+    Long lagMillis = group.lagMillis();
+    if (lagMillis == null || lagMillis <= MAX_LAG.toMillis() || isDelayed(group, log)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "group %s of log %s is %s minutes behind. It may be catching up; if its lag keeps growing, speed up its handler or add slices"
+            .formatted(group.name(), group.log(), Duration.ofMillis(lagMillis).toMinutes()));
+  }
+
+  private static boolean isDelayed(GroupsView.Group group, NodeView.Log log) {
+    return Blockages.consumers(log).stream()
+        .anyMatch(
+            each ->
+                each.name().equals(group.name()) && each.problemKind().equals(ProblemKind.DELAYED));
+  }
+
+  private static Finding describe(
       GroupsView.DeadLetters letters, GroupsView view, List<NodeView.Log> source) {
     String operands =
         Stream.of(letters.log(), letters.name(), letters.deadLetterLog())
@@ -73,27 +127,40 @@ public final class GroupWarnings {
                         && GroupsView.processesRecords(group.name()))
             .toList();
     String remedy;
+    String consoleRemedy;
     if (!readers.isEmpty()) {
       remedy =
           readers.stream()
               .map(reader -> remedyWithReader(letters, reader, operands))
               .collect(Collectors.joining(". "));
+      consoleRemedy =
+          "Another group reads %s. If it retries them, a replay would handle them twice"
+              .formatted(letters.deadLetterLog());
     } else if (source.stream().anyMatch(log -> log.stateMachine() != null)) {
       remedy =
           "A log with a state machine accepts no replay, so handle them yourself and then trim "
               + Words.word(letters.deadLetterLog());
+      consoleRemedy = remedy;
     } else {
       remedy =
           "Fix the cause, then run `raftlog subscriptions replay %s`; to discard them instead, run `raftlog subscriptions discard %s --before %s`"
               .formatted(operands, operands, letters.endOffset());
+      consoleRemedy = "Fix the cause, then replay them, or discard them";
     }
-    return "subscription %s of log %s has %s; see `raftlog subscriptions dead-letters %s`. %s"
-        .formatted(
-            letters.name(),
-            letters.log(),
-            Words.count(letters.count(), "pending dead letter"),
-            Words.word(letters.log()) + " " + Words.word(letters.name()),
-            remedy);
+    String fact =
+        "group %s of log %s has %s"
+            .formatted(
+                letters.name(), letters.log(), Words.count(letters.count(), "pending dead letter"));
+    String text =
+        "%s; see `raftlog subscriptions dead-letters %s %s`. %s"
+            .formatted(fact, Words.word(letters.log()), Words.word(letters.name()), remedy);
+    return new Finding(
+        text,
+        letters.log(),
+        letters.name(),
+        letters.deadLetterLog(),
+        fact + ". " + consoleRemedy,
+        null);
   }
 
   /**
@@ -104,7 +171,7 @@ public final class GroupWarnings {
    */
   private static String remedyWithReader(
       GroupsView.DeadLetters letters, GroupsView.Group reader, String operands) {
-    long committed = Math.min(committedOffset(reader), letters.endOffset());
+    long committed = Math.min(reader.committedOffset(), letters.endOffset());
     String text =
         "Consumer group %s reads %s%s. If it retries them, a replay would handle them twice"
             .formatted(
@@ -119,10 +186,6 @@ public final class GroupWarnings {
             .formatted(text, operands, committed);
   }
 
-  private static long committedOffset(GroupsView.Group group) {
-    return group.slices().stream().mapToLong(GroupsView.Slice::position).min().orElse(0);
-  }
-
   static Optional<String> idleWarning(GroupsView.Group group, List<NodeView.Log> replicas) {
     long lag =
         replicas.stream()
@@ -131,15 +194,10 @@ public final class GroupWarnings {
             .mapToLong(SubscriptionStatus::lag)
             .max()
             .orElse(0);
-    String subject = "subscription %s of log %s".formatted(group.name(), group.log());
+    String subject = "group %s of log %s".formatted(group.name(), group.log());
     if (group.paused()) {
       return Optional.of(
-          "%s is paused, and lags by %s. To continue, run `raftlog subscriptions resume %s %s`"
-              .formatted(
-                  subject,
-                  Words.count(lag, "record"),
-                  Words.word(group.log()),
-                  Words.word(group.name())));
+          "%s is paused, and lags by %s".formatted(subject, Words.count(lag, "record")));
     }
     if (group.name().startsWith("connect/")) {
       // A Kafka connector is not listed as a consumer, and always lags until Connect has stored its
@@ -160,7 +218,7 @@ public final class GroupWarnings {
                         && each.state() != ConsumerStatus.State.STOPPED);
     String format =
         GroupsView.isOutbox(group.name())
-            ? "%s lags by %s and has no consumer, so it holds back retention. Start the outbox's application. If the outbox was renamed and has no rows left, remove the subscription with `raftlog subscriptions remove`"
+            ? "%s lags by %s and has no consumer, so it holds back retention. Start the outbox's application. If the outbox was renamed and has no rows left, remove the group with `raftlog subscriptions remove`"
             : "%s lags by %s and has no consumer. Start its application, unless that reads with subscription(), which is not listed as a consumer";
     return hasConsumer || lag == 0
         ? Optional.empty()

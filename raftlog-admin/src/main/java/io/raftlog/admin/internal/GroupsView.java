@@ -14,7 +14,12 @@ public record GroupsView(
     List<Group> groups, List<DeadLetters> deadLetters, List<String> unmeasured) {
   /** A consumer group. {@code lagMillis} is null if its log's backlog could not be read. */
   public record Group(
-      String log, String name, boolean paused, @Nullable Long lagMillis, List<Slice> slices) {}
+      String log, String name, boolean paused, @Nullable Long lagMillis, List<Slice> slices) {
+    /** Returns the committed offset of the slowest slice. */
+    long committedOffset() {
+      return slices.stream().mapToLong(Slice::position).min().orElse(0);
+    }
+  }
 
   /** A slice's committed offset, and its distance from the end of the log. */
   public record Slice(int slice, long position, long lag) {}

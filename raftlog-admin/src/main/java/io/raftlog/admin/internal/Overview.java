@@ -1,9 +1,11 @@
 package io.raftlog.admin.internal;
 
+import io.raftlog.DiskSpace;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -22,16 +24,28 @@ public record Overview(
     List<Member> members,
     List<Log> logs,
     List<Group> groups,
-    List<GroupsView.DeadLetters> deadLetters) {
+    List<GroupsView.DeadLetters> deadLetters,
+    List<MachineLine> machineLines) {
   /** The PROBLEM, WARNING and WAITING lines of {@code raftlog status}. */
   public record Findings(List<Finding> problems, List<Finding> warnings, List<Finding> waiting) {}
 
-  /** A member, and the number of logs that it leads. */
-  public record Member(String node, boolean connected, @Nullable String problem, long leads) {}
+  /** A member, and the number of logs that it leads. Only the queried member has a {@code disk}. */
+  public record Member(
+      String node,
+      boolean connected,
+      @Nullable String problem,
+      long leads,
+      @Nullable DiskSpace disk) {}
 
   /** The local replica of a log. */
   public record Log(
-      String log, @Nullable String leader, boolean ready, long startOffset, long endOffset) {}
+      String log,
+      @Nullable String leader,
+      boolean ready,
+      long startOffset,
+      long endOffset,
+      @Nullable Long retainedBytes,
+      @Nullable Long maxBytes) {}
 
   /** A {@link GroupsView.Group} with its consumers. */
   public record Group(
@@ -49,6 +63,7 @@ public record Overview(
             NodeProblems.blockingUpdate(nodes, true).stream().map(Finding::of).toList());
     problems.addAll(NodeProblems.toleratedDuringUpdate(nodes, true));
     List<Finding> warnings = new ArrayList<>(MissingStateMachines.warnings(nodes));
+    warnings.addAll(MachineLine.warnings(nodes));
     warnings.addAll(GroupWarnings.of(groups.withOnlyPendingDeadLetters(), nodes));
     return new Overview(
         node.node(),
@@ -64,10 +79,13 @@ public record Overview(
                         log.leader(),
                         NodeProblems.isReady(node, log),
                         log.startOffset(),
-                        log.endOffset()))
+                        log.endOffset(),
+                        log.retainedBytes(),
+                        log.retention() == null ? null : log.retention().maxBytes()))
             .toList(),
         groupsOf(node, groups),
-        groups.deadLetters());
+        groups.deadLetters(),
+        MachineLine.infos(nodes));
   }
 
   /**
@@ -84,6 +102,12 @@ public record Overview(
         leads.merge(log.leader(), 1L, Long::sum);
       }
     }
+    DiskSpace disk =
+        node.logs().stream()
+            .map(NodeView.Log::disk)
+            .filter(Objects::nonNull)
+            .findFirst()
+            .orElse(null);
     return peers.values().stream()
         .map(
             peer ->
@@ -91,7 +115,8 @@ public record Overview(
                     peer.node(),
                     peer.connected(),
                     peer.problem(),
-                    leads.getOrDefault(peer.node(), 0L)))
+                    leads.getOrDefault(peer.node(), 0L),
+                    peer.node().equals(node.node()) ? disk : null))
         .toList();
   }
 

@@ -10,8 +10,12 @@ import { banner } from "./widgets.js";
 const CONTESTED_DISCARD =
   "Discarded, but another replay or discard had already begun. Copies that it appends are still delivered.";
 
-/** @param {Group} group */
-export function pauseOrResumeButton({ log, name, paused }) {
+const LOSS_ON_RESUME =
+  "Records that this group had not handled were trimmed, and resuming does not restore them. " +
+  "Unless its consumers skip trimmed records themselves, the group is blocked until you skip them.";
+
+/** @param {Group} group @param {boolean} hasLostRecords */
+export function pauseOrResumeButton({ log, name, paused }, hasLostRecords) {
   const label = paused ? "Resume" : "Pause";
   const effect = paused
     ? "continues from its committed offsets."
@@ -21,8 +25,24 @@ export function pauseOrResumeButton({ log, name, paused }) {
     label,
     title: `${label} the consumer group`,
     plan: async () => ({
-      preview: html`<p>The group <b>${name}</b> of the log <b>${log}</b> ${effect}</p>`,
+      preview: html`<p>The group <b>${name}</b> of the log <b>${log}</b> ${effect}</p>
+        ${banner("warn", paused && hasLostRecords && LOSS_ON_RESUME)}`,
       run: async () => void (await post("groups", { log, name, action: paused ? "resume" : "pause" })),
+    }),
+  });
+}
+
+/** @param {Group} group a group with a committed offset before the start of its log */
+export function skipTrimmedButton({ log, name, slices }) {
+  const offset = slices.map((slice) => slice.position).toSorted((a, b) => Number(a - b))[0];
+  return changeButton({
+    label: "Skip trimmed records",
+    title: "Accept the loss of the trimmed records",
+    isDestructive: true,
+    plan: async () => ({
+      preview: html`<p>The group <b>${name}</b> will never handle the trimmed records of <b>${log}</b>. Its slices that
+        are before the start of the log continue from there, and its other slices do not move.</p>`,
+      run: async () => void (await post("subscriptions", { log, name, action: "skip", offset })),
     }),
   });
 }

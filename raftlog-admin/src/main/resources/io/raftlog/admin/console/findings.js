@@ -13,7 +13,7 @@ const SEVERITIES = /** @type {const} */ ([
 
 /** @param {PagedCard} list @param {Overview} overview */
 export function findingsCard(list, overview) {
-  return list.render(bySeverity(overview), (row) => row.text, [
+  return list.render(bySeverity(overview), (row) => row.consoleText ?? row.text, [
     ["Severity", (row) => badge(row.tone, row.label)],
     ["Finding", describe, "wide"],
     ["Details", subjectLink, "nowrap"],
@@ -21,13 +21,23 @@ export function findingsCard(list, overview) {
 }
 
 /**
- * Shows the problems and warnings of one group, with their remedies.
+ * Shows the problems and warnings of one group, with their remedies. Omits the consumers' own reports, which the
+ * group's page lists with their buttons.
  * @param {Group} group @param {Overview} overview
  */
 export function groupFindings({ log, name }, overview) {
-  const own = bySeverity(overview).filter((each) => each.log === log && each.group === name && each.tone !== "neutral");
+  const own = bySeverity(overview).filter(
+    (each) => each.log === log && each.group === name && each.kind !== "CONSUMER",
+  );
   // These texts contain changing figures, so a live region would make screen readers repeat them at every poll.
   return own.map((finding) => html`<p class="banner ${finding.tone}">${describe(finding)}</p>`);
+}
+
+/** @param {Group} group @param {Overview} overview @param {Finding["kind"]} kind */
+export function hasFinding({ log, name }, { findings }, kind) {
+  /** @param {Finding} each */
+  const matches = (each) => each.kind === kind && each.group === name && each.log === log;
+  return findings.problems.some(matches) || findings.warnings.some(matches);
 }
 
 /** @param {Overview} overview */
@@ -39,7 +49,8 @@ function bySeverity({ findings }) {
  * Shows the commands in a group's finding as code, unless a backtick in the group's name makes them ambiguous.
  * @param {Finding} finding
  */
-function describe({ text, group }) {
+function describe({ text: fullText, consoleText, group }) {
+  const text = consoleText ?? fullText;
   const parts = group && !group.includes("`") ? text.split(/`(raftlog [^`]+)`/) : [text];
   return html`<span class="text">${parts.map((part, index) => (index % 2 ? html`<code>${part}</code>` : part))}</span>`;
 }

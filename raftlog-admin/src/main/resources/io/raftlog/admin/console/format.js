@@ -12,6 +12,14 @@ export function plural(value, noun) {
   return `${count(value)} ${noun}${Number(value) === 1 ? "" : "s"}`;
 }
 
+/** @param {bigint | undefined} bytes */
+export function byteSize(bytes) {
+  if (bytes === undefined) return "unknown";
+  const units = ["B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"];
+  const unit = Math.floor((bytes.toString(2).length - 1) / 10);
+  return `${(Number(bytes) / 1024 ** unit).toFixed(unit === 0 ? 0 : 1)} ${units[unit]}`;
+}
+
 /** @param {bigint | number | undefined} millis */
 export function duration(millis) {
   if (millis === undefined) return "unknown";

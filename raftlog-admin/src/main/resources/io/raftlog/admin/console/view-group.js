@@ -1,7 +1,7 @@
 /** @file One consumer group: its lag, slices and consumers. */
 /** @import { Consumer, Group, View } from "./types.js" */
-import { pauseOrResumeButton, skipButton } from "./changes.js";
-import { groupFindings } from "./findings.js";
+import { pauseOrResumeButton, skipButton, skipTrimmedButton } from "./changes.js";
+import { groupFindings, hasFinding } from "./findings.js";
 import { count, duration } from "./format.js";
 import { lagBar, lagOf, lagPlot } from "./lag.js";
 import { logLink, offsetLink } from "./links.js";
@@ -21,18 +21,21 @@ const STATES = {
 export function groupView({ log = "", name = "" }) {
   return (overview) => {
     const group = overview.groups.find((each) => each.log === log && each.name === name);
-    const title = heading(name, html`Consumer group of ${logLink(log)}`, group && pauseOrResumeButton(group));
+    const hasLost = group !== undefined && hasFinding(group, overview, "TRIMMED");
+    const logStart = overview.logs.find((each) => each.log === log)?.startOffset ?? 0n;
+    const buttons = group && [hasLost ? skipTrimmedButton(group) : "", pauseOrResumeButton(group, hasLost)];
+    const title = heading(name, html`Consumer group of ${logLink(log)}`, buttons);
     if (!group) return [title, banner("bad", `Member ${overview.node} does not know this consumer group.`)];
     return [
       title,
       figures({
-        State: groupState(group),
+        State: groupState(group, overview),
         Lag: count(lagOf(group)),
         "Time behind": duration(group.lagMillis),
         "Pending dead letters": pendingDeadLetters(group, overview),
       }),
       groupFindings(group, overview),
-      problemsCard(group),
+      problemsCard(group, hasLost ? logStart : 0n),
       html`<div class="columns">
         ${card("Lag by slice", slicesTable(group))}
         ${card("Lag over time", lagPlot(group), html`<span class="muted">While this page is open</span>`)}
@@ -42,9 +45,20 @@ export function groupView({ log = "", name = "" }) {
   };
 }
 
-/** @param {Group} group */
-function problemsCard(group) {
-  const affected = group.consumers.filter((consumer) => consumer.problem);
+/**
+ * Lists each reported problem once, with all instances that report it.
+ * @param {Group} group @param {bigint} firstOffset a blockage before this offset is already shown as lost records
+ */
+function problemsCard(group, firstOffset) {
+  /** @type {Map<string, Consumer>} */
+  const byCause = new Map();
+  for (const consumer of group.consumers.toSorted((a, b) => a.node.localeCompare(b.node))) {
+    if (!consumer.problem || (consumer.blockedOffset ?? firstOffset) < firstOffset) continue;
+    const cause = `${consumer.blockedOffset} ${consumer.problem}`;
+    const equal = byCause.get(cause);
+    byCause.set(cause, equal ? { ...equal, node: `${equal.node}, ${consumer.node}` } : consumer);
+  }
+  const affected = [...byCause.values()];
   if (affected.length === 0) return "";
   /** @param {Consumer} consumer */
   const blockingRecord = ({ blockedOffset: offset }) =>
@@ -54,7 +68,7 @@ function problemsCard(group) {
   return card(
     "Reported by the consumers",
     table(affected, [
-      ["Instance", (consumer) => consumer.node, "nowrap"],
+      ["Instance", (consumer) => consumer.node],
       ["Problem", (consumer) => consumer.problem, "wide"],
       ["Offset", blockingRecord, "nowrap"],
     ]),

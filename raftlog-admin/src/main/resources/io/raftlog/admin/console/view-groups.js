@@ -1,11 +1,24 @@
 /** @file The list of consumer groups. */
 /** @import { Group, Overview, View } from "./types.js" */
+import { hasFinding } from "./findings.js";
 import { count, duration } from "./format.js";
 import { lagBar, lagOf, maxLag } from "./lag.js";
 import { deadLettersLink, groupLink, logLink } from "./links.js";
 import { html } from "./lit-html.js";
 import { PagedCard } from "./table.js";
 import { badge, heading } from "./widgets.js";
+
+/** The groups with the lowest rank are listed first. */
+const STATES = {
+  lost: { rank: 0, badge: badge("bad", "Lost records") },
+  blocked: { rank: 1, badge: badge("bad", "Blocked") },
+  behind: { rank: 2, badge: badge("warn", "Behind") },
+  paused: { rank: 2, badge: badge("warn", "Paused") },
+  abandoned: { rank: 2, badge: badge("warn", "No active consumer") },
+  unmeasured: { rank: 3, badge: badge("neutral", "Active") },
+  active: { rank: 4, badge: badge("good", "Active") },
+  idle: { rank: 4, badge: badge("neutral", "No active consumer") },
+};
 
 /** @type {View} */
 export function groupsView({ log }) {
@@ -18,12 +31,12 @@ export function groupsView({ log }) {
       : "A group's lag is the distance from its slowest slice to the end of the log";
     return [
       heading("Consumer groups", subtitle),
-      list.render(groups, (group) => `${group.name} ${group.log}`, [
+      list.render(worstFirst(groups, overview), (group) => `${group.name} ${group.log}`, [
         ["Group", groupLink],
-        ["Log", (group) => logLink(group.log)],
-        ["State", groupState],
+        ["State", (group) => groupState(group, overview)],
         ["Lag", (group) => lagBar(lagOf(group), longest)],
         ["Time behind", (group) => duration(group.lagMillis), "number"],
+        ["Log", (group) => logLink(group.log)],
         ["Consumers", (group) => group.consumers.length, "number"],
         ["Dead letters", (group) => pendingDeadLetters(group, overview), "number"],
       ]),
@@ -31,12 +44,36 @@ export function groupsView({ log }) {
   };
 }
 
-/** @param {Group} group */
-export function groupState({ paused, consumers }) {
-  if (paused) return badge("warn", "Paused");
-  if (consumers.some((consumer) => consumer.state === "BLOCKED")) return badge("bad", "Blocked");
-  if (consumers.some((consumer) => consumer.state === "ACTIVE")) return badge("good", "Active");
-  return badge("neutral", "No active consumer");
+/** @param {Group} group @param {Overview} overview */
+function stateOf(group, overview) {
+  if (hasFinding(group, overview, "TRIMMED")) return STATES.lost;
+  if (group.paused) return STATES.paused;
+  if (group.consumers.some((consumer) => consumer.state === "BLOCKED")) return STATES.blocked;
+  if (hasFinding(group, overview, "BEHIND")) return STATES.behind;
+  if (group.consumers.some((consumer) => consumer.state === "ACTIVE")) {
+    return group.lagMillis === undefined && lagOf(group) > 0n ? STATES.unmeasured : STATES.active;
+  }
+  return lagOf(group) > 0n ? STATES.abandoned : STATES.idle;
+}
+
+/** @param {Group} group @param {Overview} overview */
+export function groupState(group, overview) {
+  return stateOf(group, overview).badge;
+}
+
+/**
+ * Sorts by state, and then by the time behind. Whole minutes keep the rows of current groups from moving at each poll.
+ * @param {Group[]} groups @param {Overview} overview
+ */
+function worstFirst(groups, overview) {
+  return groups
+    .map((group) => ({
+      group,
+      rank: stateOf(group, overview).rank,
+      minutes: Number((group.lagMillis ?? 0n) / 60_000n),
+    }))
+    .sort((a, b) => a.rank - b.rank || b.minutes - a.minutes)
+    .map(({ group }) => group);
 }
 
 /**

@@ -1,6 +1,6 @@
 /** @file The list of logs. */
 /** @import { Overview, View } from "./types.js" */
-import { count } from "./format.js";
+import { byteSize, count } from "./format.js";
 import { href, logLink } from "./links.js";
 import { html } from "./lit-html.js";
 import { PagedCard } from "./table.js";
@@ -23,6 +23,7 @@ export function logsCard(list, { logs, groups }) {
   return list.render(unreadyFirst, (row) => row.log, [
     ["Log", (row) => logLink(row.log)],
     ["State", (row) => (row.ready ? badge("good", "Ready") : badge("bad", "Not ready"))],
+    ["Size", (row) => byteSize(row.retainedBytes) + (row.maxBytes ? ` of ${byteSize(row.maxBytes)}` : ""), "number"],
     ["Leader", (row) => row.leader ?? badge("bad", "None")],
     ["Groups", groupCount, "number"],
     ["Records", (row) => count(row.endOffset - row.startOffset), "number"],

@@ -9,8 +9,8 @@ import { badge, heading } from "./widgets.js";
 /** @type {View} */
 export function outboxesView() {
   const list = new PagedCard("Outboxes", "No log has an outbox.");
-  return ({ groups }) => {
-    const rows = groups
+  return (overview) => {
+    const rows = overview.groups
       .filter((group) => group.name.startsWith("outbox/"))
       .map((group) => {
         const relay = group.consumers.find((consumer) => consumer.slices.length > 0);
@@ -21,7 +21,7 @@ export function outboxesView() {
       list.render(rows, (row) => `${row.name} ${row.log}`, [
         ["Outbox", groupLink],
         ["Log", (row) => logLink(row.log)],
-        ["State", groupState],
+        ["State", (row) => groupState(row, overview)],
         ["Relay", (row) => row.relay ?? badge("warn", "None")],
         ["Backlog", ({ outbox }) => (outbox ? count(outbox.backlog) : "unknown"), "number"],
         ["Oldest age", ({ outbox }) => duration(outbox?.oldestMillis), "number"],

@@ -2,8 +2,8 @@
 /** @import { Overview, View } from "./types.js" */
 import { isStale } from "./cluster.js";
 import { findingsCard } from "./findings.js";
-import { count, plural } from "./format.js";
-import { href } from "./links.js";
+import { byteSize, count, plural } from "./format.js";
+import { href, logLink } from "./links.js";
 import { html } from "./lit-html.js";
 import { PagedCard, table } from "./table.js";
 import { logsCard } from "./view-logs.js";
@@ -12,12 +12,14 @@ import { badge, card, figures, heading } from "./widgets.js";
 /** @type {View} */
 export function overviewView() {
   const findingList = new PagedCard("Findings", "This member reports no problems or warnings.", 5);
+  const machineList = new PagedCard("State machines", "", 10);
   const logList = new PagedCard("Logs", "This member has no logs.", 10);
   return (overview) => {
-    const { node, members, groups, deadLetters, findings } = overview;
+    const { node, members, groups, deadLetters, findings, machineLines } = overview;
     const pending = deadLetters.reduce((sum, each) => sum + each.count, 0n);
+    const others = members.flatMap((member) => (member.node === node ? [] : member.node)).join(", ");
     return [
-      heading("Overview", `The cluster as member ${node} sees it`),
+      heading("Overview", `The cluster as member ${node} sees it.${others && ` Not queried: ${others}.`}`),
       figures({
         Health: health(findings),
         "Members reachable": `${members.filter((member) => member.connected).length} of ${members.length}`,
@@ -27,6 +29,12 @@ export function overviewView() {
       findingsCard(findingList, overview),
       card("Members", membersTable(overview)),
       logsCard(logList, overview),
+      machineLines.length === 0
+        ? ""
+        : machineList.render(machineLines, (line) => `${line.log} ${line.text}`, [
+            ["Log", (line) => logLink(line.log)],
+            ["State", (line) => line.text, "wide"],
+          ]),
     ];
   };
 }
@@ -38,16 +46,23 @@ function health({ problems, warnings }) {
   return warnings.length > 0 ? badge("warn", plural(warnings.length, "warning")) : badge("good", "Healthy");
 }
 
+/** @param {Overview["members"][number]} member */
+function freeDisk({ disk }) {
+  const free = byteSize(disk?.freeBytes);
+  return disk && disk.level !== "OK" ? badge("bad", free) : free;
+}
+
 /** @param {Overview} overview */
 function membersTable({ node, members }) {
   /** @param {Overview["members"][number]} member */
   const connection = (member) => {
     if (member.node === node) return badge("neutral", "This member");
-    return member.connected ? badge("good", "Connected") : badge("bad", "Unreachable");
+    return member.connected ? badge(member.problem ? "bad" : "good", "Connected") : badge("bad", "Unreachable");
   };
   return table(members, [
     ["Member", (member) => member.node, "nowrap"],
     ["Connection", (member) => html`${connection(member)} ${member.problem}`, "wide"],
+    ["Free disk", freeDisk, "number"],
     ["Leader of", (member) => plural(member.leads, "log"), "number"],
   ]);
 }

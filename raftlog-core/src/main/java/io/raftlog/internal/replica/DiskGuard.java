@@ -68,6 +68,12 @@ final class DiskGuard {
 
   private List<NodeId> blockingIds = List.of();
 
+  /**
+   * Bit mask of the reachable members whose disks are full, as the leader knows them. Unlike {@link
+   * #blocking}, it affects only the status.
+   */
+  private int knownFull;
+
   /** Whether this node rejects internal records too. */
   private boolean blocksInternal;
 
@@ -124,7 +130,8 @@ final class DiskGuard {
   /** Whether no member is known to have a full disk. */
   boolean hasNoFullDisk() {
     if (core.role().kind() != Role.Kind.LEADER) {
-      return blocking == 0 && reports[self].fullMembers() == 0;
+      // A follower stays awake until the leader has told it that the disks have space again.
+      return blocking == 0 && knownFull == 0 && reports[self].fullMembers() == 0;
     }
     for (DiskReport report : reports) {
       if (report.fullMembers() != 0) {
@@ -158,6 +165,18 @@ final class DiskGuard {
     return blockingIds;
   }
 
+  /** A value that changes whenever a result of {@link #problem} does, for the same members. */
+  int knownFullMask() {
+    return knownFull;
+  }
+
+  /** Describes a member's full disk, even if the other members still accept records. */
+  Optional<String> problem(NodeId member) {
+    return knownFull != 0 && members.contains(member) && isInMask(knownFull, member)
+        ? Optional.of("has a full disk; trim a log or enlarge the disk")
+        : Optional.empty();
+  }
+
   /** Returns true if the node is a member of this log and has not reported a full disk. */
   boolean hasDiskSpace(NodeId member) {
     int index = members.indexOf(member);
@@ -177,7 +196,9 @@ final class DiskGuard {
   /** Adds the disk report to an outgoing message. */
   Envelope withDiskReport(Envelope envelope) {
     if (envelope.message() instanceof AppendRequest) {
-      return blocking == 0 ? envelope : envelope.with(new DiskReport(blocking, blocksInternal, 0));
+      return blocking == 0 && knownFull == 0
+          ? envelope
+          : envelope.with(new DiskReport(blocking, blocksInternal, 0, knownFull));
     }
     return reports[self].fullMembers() == 0 ? envelope : envelope.with(reports[self]);
   }
@@ -203,6 +224,7 @@ final class DiskGuard {
       committedEnd = tail.appliedEndOffset();
       handoverNanos = nowNanos;
       DiskReport said = core.role().leader() == null ? DiskReport.NONE : leaderReport;
+      knownFull = said.knownFullMembers();
       rejectFor(
           said.fullMembers() | (isExhausted ? 1 << self : 0), said.isExhausted() || isExhausted);
     }
@@ -220,6 +242,7 @@ final class DiskGuard {
         exhausted |= reports[i].isExhausted() ? 1 << i : 0;
       }
     }
+    knownFull = full;
     boolean takesRecords = !isAnyNeeded(exhausted, reachable);
     rejectFor(isAnyNeeded(full, reachable) ? full : 0, !takesRecords);
     admission.setAcceptsRecords(takesRecords);

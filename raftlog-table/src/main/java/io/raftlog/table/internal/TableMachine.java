@@ -3,6 +3,8 @@ package io.raftlog.table.internal;
 import io.raftlog.LogRecord;
 import io.raftlog.NamedQueries;
 import io.raftlog.StateOptions;
+import io.raftlog.StatusLine;
+import io.raftlog.StatusLines;
 import io.raftlog.TypedStateMachine;
 import io.raftlog.table.internal.Command.Change;
 import io.raftlog.table.internal.Outcome.Status;
@@ -11,6 +13,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +24,7 @@ import java.util.TreeMap;
  * can see or change an election. Owned by the state machine's thread.
  */
 public final class TableMachine extends TypedStateMachine<Command, Outcome>
-    implements NamedQueries {
+    implements NamedQueries, StatusLines {
   public static final StateOptions OPTIONS =
       StateOptions.DEFAULT.withSnapshotBytes(4 << 20).withRequestExpiry(Duration.ofMinutes(2));
 
@@ -37,11 +40,13 @@ public final class TableMachine extends TypedStateMachine<Command, Outcome>
   private static final int ROW_OVERHEAD_BYTES = 128;
   private static final int ELECTION_BYTES = 1024;
 
+  private static final int WARNING_PERCENT = 80;
   private static final int PAGE_ROWS = 1_000;
   private static final int PAGE_BYTES = 1 << 20;
 
   private final TreeMap<String, Row> rows = new TreeMap<>();
   private final TreeMap<String, Row> elections = new TreeMap<>();
+  private final ElectionHistory history = new ElectionHistory();
   private long maxBytes = DEFAULT_MAX_BYTES;
   private long usedBytes;
 
@@ -55,7 +60,7 @@ public final class TableMachine extends TypedStateMachine<Command, Outcome>
     return switch (command.kind()) {
       case PUT -> changeKey((Change) command, version);
       case REMOVE -> changeKey((Change) command, 0);
-      case SET_OWNER -> changeOwner((Change) command, version);
+      case SET_OWNER -> changeOwner((Change) command, version, record.timestamp());
       case SET_LIMIT -> {
         maxBytes = ((Command.SetLimit) command).maxBytes();
         yield new Outcome(Status.APPLIED, 0, null);
@@ -80,11 +85,13 @@ public final class TableMachine extends TypedStateMachine<Command, Outcome>
   }
 
   /** An election has a fixed size and is never removed, so it keeps working in a full table. */
-  private Outcome changeOwner(Change change, long version) {
+  private Outcome changeOwner(Change change, long version, long timestamp) {
     Row row = find(elections, change.key());
     Status status = admit(change, row, row.version() == 0 ? ELECTION_BYTES : 0);
     if (status == Status.APPLIED) {
+      Row before = row;
       row = new Row(change.key(), version, change.value());
+      history.record(before, row, timestamp);
       elections.put(row.key(), row);
     }
     return new Outcome(status, row.version(), Owner.decode(row.value()));
@@ -144,6 +151,20 @@ public final class TableMachine extends TypedStateMachine<Command, Outcome>
       page.add(row);
     }
     return new RowPage(page, false).encode();
+  }
+
+  @Override
+  public List<StatusLine> statusLines(Instant now) {
+    long percent = 100 * usedBytes / Math.max(1, maxBytes);
+    String usage =
+        "the table is %s%% full (%s of %s bytes)".formatted(percent, usedBytes, maxBytes);
+    List<StatusLine> lines = new ArrayList<>();
+    lines.add(
+        percent < WARNING_PERCENT
+            ? StatusLine.info(usage)
+            : StatusLine.warning(usage + "; remove keys, or raise the limit with setMaxBytes"));
+    lines.addAll(history.describe(elections.values(), now.toEpochMilli(), MAX_LINES - 1));
+    return lines;
   }
 
   @Override

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 
 /** Three members in one process, each of which serves the console on a loopback port. */
 public record DemoCluster(List<Member> members, String token, String readOnlyToken) {
@@ -32,6 +33,12 @@ public record DemoCluster(List<Member> members, String token, String readOnlyTok
    * property {@code data}.
    */
   public static DemoCluster start(List<String> logs) throws IOException {
+    return start(logs, (id, storage) -> {});
+  }
+
+  /** Starts the members, after {@code configure} has received each member's id and storage. */
+  public static DemoCluster start(
+      List<String> logs, BiConsumer<String, RocksDbStorage.Builder> configure) throws IOException {
     Path parent = Files.createDirectories(Path.of(System.getProperty("data", "target")));
     Path data = Files.createTempDirectory(parent, "console-");
     String addresses = freeAddresses();
@@ -39,12 +46,14 @@ public record DemoCluster(List<Member> members, String token, String readOnlyTok
     String readOnlyToken = UUID.randomUUID().toString();
     List<Member> members = new ArrayList<>();
     for (String id : IDS) {
+      RocksDbStorage.Builder storage = RocksDbStorage.builder(data.resolve(id));
+      configure.accept(id, storage);
       RaftLogNode.Builder builder =
           RaftLogNode.builder(id)
               .cluster("shop")
               .members(addresses)
               .transport(NettyTransport.builder().build())
-              .storage(RocksDbStorage.at(data.resolve(id)));
+              .storage(storage.build());
       logs.forEach(builder::log);
       RaftLogNode node = builder.start();
       AdminServer admin =
