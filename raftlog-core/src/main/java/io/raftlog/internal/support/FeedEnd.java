@@ -39,7 +39,7 @@ public final class FeedEnd extends CompletableFuture<Void> {
 
   @Override
   public boolean complete(Void value) {
-    return warnIf(super.complete(value));
+    return warnIf(super.complete(null));
   }
 
   @Override

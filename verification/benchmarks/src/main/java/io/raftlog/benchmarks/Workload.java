@@ -6,6 +6,7 @@ import io.raftlog.benchmarks.scenario.CatchUpScenario;
 import io.raftlog.benchmarks.scenario.ClientsScenario;
 import io.raftlog.benchmarks.scenario.CompressionScenario;
 import io.raftlog.benchmarks.scenario.ConsumeScenario;
+import io.raftlog.benchmarks.scenario.EventsScenario;
 import io.raftlog.benchmarks.scenario.IdleScenario;
 import io.raftlog.benchmarks.scenario.JdbcScenario;
 import io.raftlog.benchmarks.scenario.ManyLogsScenario;
@@ -78,6 +79,8 @@ enum Workload {
   STATE,
   /** A table: puts compared with appends, a snapshot's pause, and takeovers of an election. */
   TABLE,
+  /** The event store: conditional appends compared with plain appends, and with PostgreSQL. */
+  EVENTS,
   /**
    * Consumer groups: throughput, scaling with slices, handover time, and the cost of idle groups.
    */
@@ -109,6 +112,7 @@ enum Workload {
       case SUSTAINED -> Optional.of(new SustainedScenario());
       case STATE -> Optional.of(new StateScenario());
       case TABLE -> Optional.of(new TableScenario());
+      case EVENTS -> Optional.of(new EventsScenario());
       case CONSUME -> Optional.of(new ConsumeScenario());
       case JDBC -> Optional.of(new JdbcScenario());
       case CLIENTS -> Optional.of(new ClientsScenario());

@@ -18,6 +18,9 @@ public final class RaftLogNodes {
   /** The name of every cluster. */
   public static final String CLUSTER = "benchmarks";
 
+  /** The name of the log whose keys the nodes index, if a workload creates it. */
+  public static final String INDEXED_LOG = "indexed";
+
   private static final String TOKEN = "token-of-the-benchmarks";
 
   private RaftLogNodes() {}
@@ -36,6 +39,7 @@ public final class RaftLogNodes {
     RaftLogNode.Builder builder =
         RaftLogNode.builder("n" + seat.replica())
             .cluster(CLUSTER)
+            .indexKeys(INDEXED_LOG)
             .transport(NettyTransport.builder().build())
             .storage(storage.apply(RocksDbStorage.at(seat.directory())));
     logs.forEach(log -> builder.log(log, options));

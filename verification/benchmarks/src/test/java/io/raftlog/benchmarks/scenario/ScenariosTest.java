@@ -2,7 +2,9 @@ package io.raftlog.benchmarks.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.offset;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftlog.harness.database.PostgresServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -66,6 +68,15 @@ class ScenariosTest {
         .hasSize(6)
         .flatExtracting(o -> o.figures().values())
         .allMatch(figure -> figure > 0);
+  }
+
+  @Test
+  void shouldCompareConditionalAppendsWithPlainAppendsAndPostgres() throws Exception {
+    assumeTrue(PostgresServer.isAvailable(), "PostgreSQL is not installed");
+
+    List<Observation> observations = new EventsScenario().run(setting("events"));
+
+    assertThat(observations).hasSize(8).allMatch(o -> o.figures().get("calls/s") > 0);
   }
 
   @Test

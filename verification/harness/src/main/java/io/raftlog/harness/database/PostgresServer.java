@@ -25,6 +25,7 @@ public final class PostgresServer implements AutoCloseable {
 
   private static final Path DEBIAN_VERSIONS = Path.of("/usr/lib/postgresql");
   private static final String USER = "postgres";
+  private static final String STANDBY = "standby";
   private static final boolean ROOT = "root".equals(System.getProperty("user.name"));
 
   private final Path programs;
@@ -69,6 +70,11 @@ public final class PostgresServer implements AutoCloseable {
     } catch (IOException e) {
       throw new TrialException("cannot set up PostgreSQL in " + directory + ": " + e, e);
     }
+  }
+
+  /** Whether a test should start a server: PostgreSQL is installed, or CI requires it. */
+  public static boolean isAvailable() {
+    return System.getenv(REQUIRED) != null || findPrograms().isPresent();
   }
 
   private static Optional<Path> findPrograms() {
@@ -134,6 +140,14 @@ public final class PostgresServer implements AutoCloseable {
     run("pg_basebackup", "--pgdata=backup", "--checkpoint=fast", "--no-sync", "--no-manifest");
   }
 
+  /** Starts a standby on another free port, for whose disk every later commit waits. */
+  public synchronized void startSynchronousStandby() {
+    run("pg_basebackup", "--pgdata=" + STANDBY, "--checkpoint=fast", "--write-recovery-conf");
+    run("pg_ctl", "start", "--pgdata=" + STANDBY, "--options=-p " + FreePorts.find(1).get(0));
+    run("psql", "--command=ALTER SYSTEM SET synchronous_standby_names = '*'");
+    run("pg_ctl", "reload");
+  }
+
   /** Crashes the server, and starts it from the backup. All later transactions are lost. */
   public synchronized void restore() {
     crash();
@@ -156,6 +170,9 @@ public final class PostgresServer implements AutoCloseable {
   private synchronized void destroy() {
     if (Files.exists(home)) {
       crash();
+      if (Files.exists(home.resolve(STANDBY).resolve("postmaster.pid"))) {
+        run("pg_ctl", "stop", "--pgdata=" + STANDBY, "--mode=immediate");
+      }
       Scratch.delete(home);
     }
   }
