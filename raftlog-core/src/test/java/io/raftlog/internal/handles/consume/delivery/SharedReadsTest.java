@@ -32,6 +32,7 @@ class SharedReadsTest {
   private ReadBudget budget = new ReadBudget(1L << 30);
   private long endOffset = 1_000_000;
 
+  @SuppressWarnings("FutureReturnValueIgnored") // The fake log returns the future to its caller.
   private final ConsumeCall call =
       FakePorts.call(
           ConsumeOptions.DEFAULT.withSlices(SLICES),
