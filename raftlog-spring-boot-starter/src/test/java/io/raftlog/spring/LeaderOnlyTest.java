@@ -35,6 +35,7 @@ import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
 
 @Timeout(40)
+@SuppressWarnings("deprecation")
 class LeaderOnlyTest {
   private static final String TOKEN = "0123456789abcdef0123456789abcdef";
   private static final String[] IN_MEMORY = {"in-memory=true", "logs=orders", "table.log=shared"};

@@ -1,0 +1,119 @@
+package io.raftlog.table.shedlock;
+
+import io.raftlog.Failure;
+import io.raftlog.table.Table;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import net.javacrumbs.shedlock.core.AbstractSimpleLock;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.SimpleLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One holder's lock. Every change first reads the key, and is a compare-and-set that is made only
+ * if the key still names this holder. A late holder therefore changes nothing, and a change with an
+ * unknown outcome can be repeated. Used by one thread at a time.
+ */
+final class TableLock extends AbstractSimpleLock {
+  private static final Logger LOG = LoggerFactory.getLogger(TableLock.class);
+  private static final Executor AFTER_BACKOFF =
+      CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS);
+
+  private final Table table;
+  private final String key;
+  final LockValue value;
+
+  TableLock(Table table, String key, LockConfiguration configuration, String holder) {
+    super(configuration);
+    this.table = table;
+    this.key = key;
+    this.value = LockValue.of(configuration.getLockAtMostUntil(), holder);
+  }
+
+  @Override
+  protected void doUnlock() {
+    LockValue shortened = LockValue.of(lockConfiguration.getLockAtLeastUntil(), value.holder());
+    CompletableFuture<Boolean> unlocked =
+        untilExpiry(() -> replace(shortened.isExpired() ? null : shortened));
+    // join() ignores interrupts, so a job that a shutdown has interrupted still unlocks.
+    if (unlocked.completeOnTimeout(null, TableLockProvider.WAIT_SECONDS, TimeUnit.SECONDS).join()
+        == null) {
+      LOG.warn(
+          "log={} the lock {} is not released yet, because the table does not respond; the release continues in the background",
+          table.logId(),
+          key);
+    }
+  }
+
+  @Override
+  protected Optional<SimpleLock> doExtend(LockConfiguration configuration) {
+    TableLock extended = new TableLock(table, key, configuration, value.holder());
+    boolean isExtended =
+        !value.isExpired()
+            && untilExpiry(() -> replace(extended.value))
+                .completeOnTimeout(false, value.remainingMillis(), TimeUnit.MILLISECONDS)
+                .join();
+    return isExtended ? Optional.of(extended) : Optional.empty();
+  }
+
+  /** Removes the lock in the background, because its caller was told that it has no lock. */
+  void abandon() {
+    var unused = untilExpiry(() -> replace(null));
+  }
+
+  /** Replaces or removes the key's value, and returns false if this holder has lost the lock. */
+  private CompletableFuture<Boolean> replace(@Nullable LockValue next) {
+    return table
+        .get(key)
+        .thenCompose(
+            entry -> {
+              LockValue stored = LockValue.decode(entry);
+              if (stored == null || !stored.holder().equals(value.holder())) {
+                return CompletableFuture.completedFuture(false);
+              }
+              return (next == null
+                      ? table.removeIf(key, entry.version())
+                      : table.putIf(key, entry.version(), next.encode()))
+                  .thenCompose(
+                      result ->
+                          result.isApplied()
+                              ? CompletableFuture.completedFuture(true)
+                              : replace(next));
+            });
+  }
+
+  /** Retries a change through an outage until the lock expires. Never fails, but returns false. */
+  private CompletableFuture<Boolean> untilExpiry(Supplier<CompletableFuture<Boolean>> change) {
+    CompletableFuture<Boolean> result = new CompletableFuture<>();
+    attempt(change, result);
+    return result;
+  }
+
+  private void attempt(
+      Supplier<CompletableFuture<Boolean>> change, CompletableFuture<Boolean> result) {
+    var unused =
+        change
+            .get()
+            .whenComplete(
+                (isChanged, thrown) -> {
+                  if (thrown == null) {
+                    result.complete(isChanged);
+                  } else if (Failure.of(thrown).retry() == Failure.Retry.LATER
+                      && !value.isExpired()) {
+                    AFTER_BACKOFF.execute(() -> attempt(change, result));
+                  } else {
+                    LOG.warn(
+                        "log={} the lock {} could not be changed, and stays until it expires: {}",
+                        table.logId(),
+                        key,
+                        Failure.of(thrown).cause().toString());
+                    result.complete(false);
+                  }
+                });
+  }
+}
