@@ -16,8 +16,9 @@ import java.util.function.Consumer;
  * long version = 0;
  * while (true) {
  *   version = accounts.read("acct-7", version, account::apply).join();
- *   if (accounts.find(requestId, "acct-7").join().isPresent()) return DONE;
- *   if (account.cents() < cents) return REFUSED;
+ *   if (account.cents() < cents && accounts.find(requestId, "acct-7").join().isEmpty()) {
+ *     return REFUSED;
+ *   }
  *   if (accounts.append(requestId, "acct-7", version, events).join().isAppended()) return DONE;
  * }
  * }</pre>
@@ -71,7 +72,8 @@ public interface Events {
 
   /**
    * Returns the result of an earlier successful append. Call this after {@link #read} and before
-   * you decide, so that a repeated request is not refused because of its own effect.
+   * you refuse a request, so that a repeated request is not refused because of its own effect. If
+   * the id is found, still call {@code append}: only that checks that the events are the same.
    *
    * @param id the id that was passed to {@code append}
    * @param key any key of that append

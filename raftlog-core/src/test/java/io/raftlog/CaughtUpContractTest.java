@@ -47,6 +47,19 @@ class CaughtUpContractTest {
   }
 
   @Test
+  void shouldFailForAStartBeyondTheEndAndSucceedForOneAtTheEnd() {
+    try (TestCluster cluster = TestCluster.started(1)) {
+      RaftLog log = cluster.log("n1");
+      get(log.append("p", 0, bytes("a")));
+      for (int i = 0; i < 20; i++) {
+        Feed beyond = log.subscribe(StartAt.offset(999), this::see);
+        failure(beyond.caughtUp(), OffsetOutOfRangeException.class);
+        get(log.subscribe(StartAt.offset(1), this::see).caughtUp());
+      }
+    }
+  }
+
+  @Test
   void shouldSeeEachAppendOfAnotherMember() {
     try (TestCluster cluster = TestCluster.started(3)) {
       String leader = cluster.awaitLeader();

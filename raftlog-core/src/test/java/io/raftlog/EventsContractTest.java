@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -73,6 +74,14 @@ class EventsContractTest {
     assertThat(history("n1", "a", first)).containsExactly("3");
     assertThat(get(events("n1").read("a", second, record -> {}))).isEqualTo(second);
     assertThat(get(events("n2").last("a")).map(LogRecord::text)).contains("3");
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldWaitForTheIndexAfterAnAppendThatPutsItFarBehind() {
+    List<Message> events = Collections.nCopies(70_000, Message.ofText("1"));
+
+    assertThat(get(events("n1").append("a", 0, events)).version("a")).isEqualTo(70_000);
   }
 
   @Test

@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -180,9 +181,13 @@ final class Indexer {
       drop(e);
     }
     if (isUnsupported) {
-      failLookups(new UnsupportedOperationException(label + " cannot serve Events: " + failure));
-    } else if ((builder != null || mustDrop) && lag() > MAX_LAG) {
       failLookups(
+          call -> true,
+          new UnsupportedOperationException(label + " cannot serve Events: " + failure));
+    } else if ((builder != null || mustDrop) && lag() > MAX_LAG) {
+      // An append that was sent keeps waiting, because failing would leave its outcome unknown.
+      failLookups(
+          call -> !call.wasSent(),
           new BackpressureException(
               "%s cannot serve Events now: %s. Retry later, or on another member"
                   .formatted(label, problem())));
@@ -208,7 +213,7 @@ final class Indexer {
       failure = "the key index cannot read the log: " + unreadable.getMessage();
       pausedUntilNanos = timer.nowNanos() + REREAD_NANOS;
       runLookups();
-      failLookups(unreadable);
+      failLookups(call -> true, unreadable);
     } else if (current.isVerified() && (hasAdvanced || lag() == 0)) {
       failure = null;
     }
@@ -282,9 +287,13 @@ final class Indexer {
     }
   }
 
-  private void failLookups(Throwable cause) {
-    for (Lookup lookup = lookups.poll(); lookup != null; lookup = lookups.poll()) {
-      lookup.call().fail(cause);
+  private void failLookups(Predicate<EventCall<?>> which, Throwable cause) {
+    for (Iterator<Lookup> all = lookups.iterator(); all.hasNext(); ) {
+      EventCall<?> call = all.next().call();
+      if (which.test(call)) {
+        all.remove();
+        call.fail(cause);
+      }
     }
   }
 

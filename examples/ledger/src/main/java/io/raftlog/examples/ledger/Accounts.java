@@ -47,10 +47,8 @@ final class Accounts {
     while (true) {
       Account source = load(from);
       Account target = load(to);
-      if (events.find(id, from).join().isPresent()) {
-        return true; // An earlier call has made this transfer.
-      }
-      if (source.cents < cents) {
+      // If an earlier call has made this transfer, the append below succeeds without a new record.
+      if (source.cents < cents && events.find(id, from).join().isEmpty()) {
         return false;
       }
       Map<String, Long> versions = Map.of(from, source.version, to, target.version);
