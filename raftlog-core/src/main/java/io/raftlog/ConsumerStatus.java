@@ -16,11 +16,13 @@ import java.util.OptionalLong;
  * @param failures the number of handler calls that failed
  * @param deadLetters the number of records that were sent to the dead-letter log
  * @param blockedOffset the offset of a record that blocks a slice, for {@link RaftLog#skip}; empty
- *     if no single record is known to be the cause
+ *     if no single record is known to be the cause. {@link RaftLog#failingRecords} lists the
+ *     records of all slices
  * @param problem why the consumer is blocked, retrying, waiting or without slices, or else empty.
- *     It names only the class of a handler's exception, because the message may contain a payload.
- *     A consumer without another problem may show a {@linkplain Batch#warn warning}, which begins
- *     with {@code warning:}. Programs should use {@link #problemKind} instead of parsing the text
+ *     It names only the classes of a handler's exception and its root cause, because a message may
+ *     contain a payload. A consumer without another problem may show a {@linkplain Batch#warn
+ *     warning}, which begins with {@code warning:}. Programs should use {@link #problemKind}
+ *     instead of parsing the text
  */
 public record ConsumerStatus(
     String name,

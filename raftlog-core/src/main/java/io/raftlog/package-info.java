@@ -29,7 +29,7 @@
  *       Backlog}
  *   <li><b>Status:</b> {@link LogStatus}, {@link PeerStatus}, {@link SubscriptionStatus}, {@link
  *       StateStatus}, {@link ClusterStatus}, {@link MemberStatus}, {@link DiskSpace}, {@link
- *       CertificateStatus}, {@link OutboxBacklog}
+ *       CertificateStatus}, {@link OutboxBacklog}, {@link FailingRecord}
  *   <li><b>Failures, and what to do about each:</b> {@link Failure}, {@link RaftLogException}
  *   <li><b>Failures of any call:</b> {@link NoLeaderException}, {@link BackpressureException},
  *       {@link NodeClosedException}, {@link LogFailedException}, {@link NodeStartException}
@@ -42,7 +42,7 @@
  *   <li><b>Failures of state machines:</b> {@link CommandSkippedException}, {@link
  *       StateMachineStoppedException}, {@link UnreadableAnswerException}
  *   <li><b>Hooks for raftlog's own modules:</b> {@link ModuleHook}, {@link ExternalStore}, {@link
- *       Redeliveries}
+ *       Redeliveries}, {@link SkippedRecords}
  * </ul>
  */
 @NullMarked

@@ -20,6 +20,7 @@ import java.util.BitSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -134,6 +135,25 @@ class ConsumeGoldenTest {
     assertThat(decode(extended(golden))).isEqualTo(heartbeat);
     assertThat(decode(extended(golden + "7801"))).as("with an unknown field").isEqualTo(heartbeat);
     assertThat(decode(extended(golden + "7801".repeat(128)))).as("oversized").isEqualTo(plain);
+  }
+
+  @Test
+  void shouldSendAsManyFailingRecordsAsFitIntoTheExtension() {
+    ConsumerHeartbeat plain = decode(extended(""));
+    List<ConsumerDetails.Failing> failing =
+        IntStream.range(0, 256)
+            .mapToObj(
+                i -> new ConsumerDetails.Failing(i, 1_000_000_000L + i, "java.io.IOException"))
+            .toList();
+    long max = Long.MAX_VALUE;
+    ConsumerDetails details =
+        new ConsumerDetails(new ConsumerDetails.Outbox(max, max, max), true, failing);
+    ConsumerHeartbeat heartbeat =
+        new ConsumerHeartbeat(
+            1, 2, plain.echo(), List.of(plain.consumers().get(0).with(details)), List.of());
+
+    assertThat(decode(heartbeat.encode()).consumers().get(0).details())
+        .isEqualTo(new ConsumerDetails(details.outbox(), true, failing.subList(0, 28)));
   }
 
   @Test

@@ -48,7 +48,7 @@ public record ConsumerHeartbeat(
     boolean isLast) {
   /**
    * The maximum size of the protobuf extension per consumer, which bounds the memory for decoding
-   * it. The current fields need at most 45 bytes.
+   * it. {@link ConsumerDetails} keeps its encoding within this size.
    */
   private static final int MAX_EXTENSION_BYTES_PER_CONSUMER = 256;
 

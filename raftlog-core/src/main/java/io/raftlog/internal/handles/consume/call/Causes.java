@@ -21,4 +21,9 @@ public final class Causes {
     }
     return causes.stream();
   }
+
+  /** Returns the innermost cause of an exception, or the exception itself if it has no cause. */
+  public static Throwable rootOf(Throwable thrown) {
+    return of(thrown).reduce((outer, inner) -> inner).orElse(thrown);
+  }
 }

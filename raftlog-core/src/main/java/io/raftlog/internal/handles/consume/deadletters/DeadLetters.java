@@ -275,9 +275,7 @@ public final class DeadLetters {
     try {
       return writer.append(
           withSource(copy, record, failure)
-              .withHeader(
-                  DeadLetter.ROOT_CAUSE,
-                  textOf(Causes.of(failure).reduce((outer, inner) -> inner).orElse(failure)))
+              .withHeader(DeadLetter.ROOT_CAUSE, textOf(Causes.rootOf(failure)))
               .withHeader(DeadLetter.INSTANCE, call.ports().self().value().getBytes(UTF_8)));
     } catch (IllegalArgumentException e) {
       // The record is too large for the headers that describe the failure, so they go into an empty

@@ -1,5 +1,6 @@
 package io.raftlog.internal.handles.consume.delivery;
 
+import io.raftlog.internal.handles.consume.call.Causes;
 import io.raftlog.internal.handles.consume.call.ConsumeCall;
 import io.raftlog.internal.handles.consume.call.Timings;
 import io.raftlog.internal.support.ConsumerProblem;
@@ -71,6 +72,9 @@ final class Attempts {
 
     /** The exception of the last failed attempt. */
     @Nullable Throwable cause;
+
+    /** The class name of the root cause of {@link #cause}. */
+    String rootCause = "";
 
     @Nullable ConsumerProblem problem;
 
@@ -247,6 +251,7 @@ final class Attempts {
     RecordHistory tried = at(offset);
     tried.failedAttempts = mayRetry ? tried.failedAttempts + 1 : call.options().attempts();
     tried.cause = cause;
+    tried.rootCause = Causes.rootOf(cause).getClass().getName();
     postponed(offset, failure(offset, text));
   }
 
@@ -271,6 +276,10 @@ final class Attempts {
 
   void batchFailed(SliceBatch batch) {
     singlyUntil = batch.lastOffset() + 1;
+  }
+
+  String rootCause(long offset) {
+    return last.offset == offset ? last.rootCause : "";
   }
 
   long singlyUntil() {

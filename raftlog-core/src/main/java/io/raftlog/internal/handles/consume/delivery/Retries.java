@@ -7,6 +7,7 @@ import io.raftlog.NodeId;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.OnTrimmed;
 import io.raftlog.RetryLaterException;
+import io.raftlog.internal.handles.consume.call.Causes;
 import io.raftlog.internal.handles.consume.call.ConsumeCall;
 import io.raftlog.internal.handles.consume.call.Timings;
 import io.raftlog.internal.support.ConsumerProblem;
@@ -111,8 +112,15 @@ public final class Retries {
         FailureRule.Failure.thrown(failed.later()),
         failed,
         failed.later() == null
-            ? failed.cause().getClass().getName()
+            ? classesOf(failed.cause())
             : String.valueOf(failed.later().getMessage()));
+  }
+
+  /** Names an exception and its root cause, without their messages, which may contain a payload. */
+  private static String classesOf(Throwable thrown) {
+    String outer = thrown.getClass().getName();
+    String root = Causes.rootOf(thrown).getClass().getName();
+    return outer.equals(root) ? outer : outer + " caused by " + root;
   }
 
   /**

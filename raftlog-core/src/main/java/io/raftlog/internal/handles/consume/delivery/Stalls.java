@@ -45,6 +45,11 @@ public final class Stalls {
         : null;
   }
 
+  /** Returns the class of the root cause of a record's last failed attempt, or an empty string. */
+  public static String rootCause(Slice slice, long offset) {
+    return slice.attempts.rootCause(offset);
+  }
+
   static @Nullable SliceBatch hungBatch(Slice slice, ConsumeOptions options, long nowNanos) {
     Delivery.Running call =
         slice.state() instanceof Slice.Delivering state ? state.delivery().running() : null;
