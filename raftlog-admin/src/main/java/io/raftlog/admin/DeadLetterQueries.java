@@ -17,13 +17,19 @@ import io.raftlog.admin.internal.ReplayPlanner;
 import io.raftlog.admin.internal.Words;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Lists a consumer group's dead letters, and previews their replay or discard. Owned by a request's
  * thread.
  */
 final class DeadLetterQueries {
+  /** The count of causes stops when it has found more classes than this. */
+  private static final int MAX_CAUSES = 100;
+
   private final RaftLogNode node;
   private final RaftLog log;
   private final RaftLog deadLetterLog;
@@ -81,7 +87,36 @@ final class DeadLetterQueries {
               committedBy,
               retries.failedGroups(letter.offset())));
     }
-    return new DeadLetterView.Page(views, to, end);
+    return new DeadLetterView.Page(
+        views, to, end, request.flag("causes") ? countCauses(progress, end) : null);
+  }
+
+  /** Counts the causes of all pending dead letters, as far as one scan's budget allows. */
+  private DeadLetterView.Causes countCauses(ReplayProgress progress, long end) throws IOException {
+    long from = progress.firstOffset();
+    long to = Math.min(end, from + ScanBudget.MAX_OFFSETS);
+    ScanBudget budget = new ScanBudget(request);
+    DeadLetterReader reader = new DeadLetterReader(deadLetterLog, from, to, request, any -> true);
+    Map<String, DeadLetterView.Cause> causes = new LinkedHashMap<>();
+    for (StoredDeadLetter letter = reader.next(); letter != null; letter = reader.next()) {
+      if (budget.isSpent() || causes.size() > MAX_CAUSES) {
+        to = letter.offset();
+        break;
+      }
+      if (letter.source().equals(source) && progress.isPending(letter.offset())) {
+        String name = letter.rootCauseClass();
+        causes.merge(
+            name,
+            new DeadLetterView.Cause(name, 1, letter.offset()),
+            (known, next) ->
+                new DeadLetterView.Cause(name, known.count() + 1, known.firstOffset()));
+      }
+    }
+    return new DeadLetterView.Causes(
+        causes.values().stream()
+            .sorted(Comparator.comparingLong(DeadLetterView.Cause::count).reversed())
+            .toList(),
+        to < end ? Long.valueOf(to) : null);
   }
 
   private DeadLetterView.State pendingState(
@@ -177,7 +212,7 @@ final class DeadLetterQueries {
 
   private String discardText(String what) {
     String text =
-        "this permanently discards %s for subscription %s of log %s. A discarded dead letter cannot be replayed, but stays readable in %s until it is trimmed"
+        "this permanently discards %s for group %s of log %s. A discarded dead letter cannot be replayed, but stays readable in %s until it is trimmed"
             .formatted(what, source.subscription(), log.id(), deadLetterLog.id());
     return hasUnfinishedChange()
         ? text
@@ -196,7 +231,7 @@ final class DeadLetterQueries {
 
   private Preview nothingTo(String action) {
     return new Preview(
-        "log %s has no dead letters of subscription %s to %s"
+        "log %s has no dead letters of group %s to %s"
             .formatted(deadLetterLog.id(), source.subscription(), action),
         0,
         List.of());

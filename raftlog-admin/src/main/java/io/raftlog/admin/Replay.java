@@ -10,6 +10,7 @@ import io.raftlog.Header;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
 import io.raftlog.RaftLog;
+import io.raftlog.RaftLogException;
 import io.raftlog.Redeliveries;
 import io.raftlog.StartAt;
 import io.raftlog.SubscribeOptions;
@@ -18,6 +19,7 @@ import io.raftlog.SubscriptionFencedException;
 import io.raftlog.SubscriptionStatus;
 import io.raftlog.admin.StoredDeadLetter.Source;
 import io.raftlog.admin.internal.NodeView;
+import io.raftlog.admin.internal.ProblemException;
 import io.raftlog.admin.internal.Protocol;
 import io.raftlog.admin.internal.ReplayPlan;
 import java.io.IOException;
@@ -31,6 +33,8 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Copies the dead letters of one consumer group back to their source log, each exactly once. Owned
@@ -74,6 +78,8 @@ final class Replay {
      */
     DISCARD
   }
+
+  private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
 
   /**
    * The number of offsets in a window. One request must append all its records within its timeout.
@@ -219,12 +225,13 @@ final class Replay {
     if (letter == null) {
       return new NodeView.Replayed(0, 0, until);
     }
-    try (Subscription reservation = singleReplays.begin(offset)) {
+    try (Subscription reservation = beginSingle(offset)) {
       if (!tryReserve(offset, reservation)) {
         return new NodeView.Replayed(0, 0, until);
       }
       AppendResult result = request.awaitChange(appendSingle(letter));
       singleReplays.finish(offset, reservation);
+      tryPassFinishedMarks();
       return new NodeView.Replayed(
           1, result.outcome() == AppendResult.Outcome.DUPLICATE ? 1 : 0, until);
     } catch (SubscriptionFencedException e) {
@@ -238,7 +245,7 @@ final class Replay {
     if (position() > offset || reader(offset, until).next() == null) {
       return new NodeView.Replayed(0, 0, until);
     }
-    try (Subscription reservation = singleReplays.begin(offset)) {
+    try (Subscription reservation = beginSingle(offset)) {
       // An existing reservation may belong to a replay, whose append this request cannot stop.
       boolean isContested = reservation.position() > offset;
       if (!tryReserve(offset, reservation)) {
@@ -251,10 +258,63 @@ final class Replay {
         throw unfinishedWindow();
       }
       singleReplays.finish(offset, reservation);
+      tryPassFinishedMarks();
       return new NodeView.Replayed(1, isContested ? 1 : 0, until);
     } catch (SubscriptionFencedException e) {
       throw takenOver(e);
     }
+  }
+
+  private Subscription beginSingle(long offset) throws IOException {
+    if (singleReplays.isFull()) {
+      tryPassFinishedMarks(); // An earlier version may have left marks that are no longer needed.
+    }
+    return singleReplays.begin(offset);
+  }
+
+  /**
+   * Moves the cursor to the group's oldest pending dead letter, and removes the marks that it
+   * passes. This only frees marks, so a failure is left to the next replay or discard.
+   */
+  private void tryPassFinishedMarks() throws IOException {
+    try {
+      ReplayProgress progress = ReplayProgress.of(deadLetterLog, source, request);
+      long target = oldestPending(progress);
+      if (target <= progress.firstOffset() || positionOf(endName).isPresent()) {
+        return;
+      }
+      try (Subscription cursor = request.await(deadLetterLog.subscription(cursorName))) {
+        // The cursor must not move during a window, because the producer id of the window's copies
+        // depends on it. A window that opens after this check claims the cursor, so it either
+        // fences the commit or begins at the target.
+        request.await(deadLetterLog.endOffset(Consistency.LINEARIZABLE));
+        if (positionOf(endName).isEmpty()) {
+          request.awaitChange(cursor.commit(target));
+          singleReplays.removeBefore(target);
+        }
+      }
+    } catch (RaftLogException | ProblemException e) {
+      LOG.info("log={} could not advance {}: {}", deadLetterLog.id(), cursorName, e.toString());
+    }
+  }
+
+  /**
+   * Returns an offset before which the group has no pending dead letter. The search ends after the
+   * last mark, or when its budget is spent.
+   */
+  private long oldestPending(ReplayProgress progress) throws IOException {
+    long from = progress.firstOffset();
+    long afterMarks = progress.done().stream().mapToLong(offset -> offset + 1).max().orElse(from);
+    long to = Math.min(afterMarks, from + ScanBudget.MAX_OFFSETS);
+    ScanBudget budget = new ScanBudget(request);
+    DeadLetterReader reader = new DeadLetterReader(deadLetterLog, from, to, request, any -> true);
+    for (StoredDeadLetter letter = reader.next(); letter != null; letter = reader.next()) {
+      if (budget.isSpent()
+          || (letter.source().equals(source) && progress.isPending(letter.offset()))) {
+        return letter.offset();
+      }
+    }
+    return to;
   }
 
   /**

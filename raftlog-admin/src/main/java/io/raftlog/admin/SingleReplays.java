@@ -31,6 +31,9 @@ import java.util.stream.Collectors;
  *   <li>Create {@code replay/@N/LOG/GROUP}, and remove the reservation.
  * </ol>
  *
+ * <p>Afterwards the bookmark moves to the group's oldest pending dead letter, so marks remain only
+ * for records that were handled out of order.
+ *
  * <p>Discarding a record omits step 4. It still needs the reservation, because a mark that appeared
  * during a window would shift the sequence numbers of that window's copies.
  */
@@ -64,12 +67,19 @@ final class SingleReplays {
     return offsets(RESERVED).stream().anyMatch(offset -> offset < until);
   }
 
+  /** Whether the dead-letter log has no capacity for another mark. */
+  boolean isFull() {
+    return deadLetterLog.subscriptions().stream()
+            .filter(each -> each.name().startsWith(DONE))
+            .count()
+        >= MAX_MARKS;
+  }
+
   /** Begins the replay of one record by claiming its reservation (step 1). */
   Subscription begin(long offset) throws IOException {
-    if (deadLetterLog.subscriptions().stream().filter(each -> each.name().startsWith(DONE)).count()
-        >= MAX_MARKS) {
+    if (isFull()) {
       throw new IllegalStateException(
-          "log %s has reached the limit of %s individually replayed or discarded dead letters; replay or discard the remaining ones without --offset"
+          "log %s has reached the limit of %s dead letters that were replayed or discarded ahead of an older pending one; replay or discard the oldest ones first, or all remaining ones together"
               .formatted(deadLetterLog.id(), MAX_MARKS));
     }
     return claim(RESERVED, offset);

@@ -71,6 +71,11 @@ record StoredDeadLetter(LogRecord content, LogRecord description, Source source)
     return DeadLetter.header(description, DeadLetter.ROOT_CAUSE).orElseGet(this::exception);
   }
 
+  /** Returns the root cause without its message, which {@link Throwable#toString} appends. */
+  String rootCauseClass() {
+    return rootCause().split(":", 2)[0];
+  }
+
   /**
    * Returns the names of the dead-letter log's own consumer groups that have committed this record.
    */

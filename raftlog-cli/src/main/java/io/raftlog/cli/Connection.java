@@ -28,7 +28,7 @@ final class Connection {
       names = "--node",
       paramLabel = "HOST:PORT",
       description =
-          "Admin endpoints; repeat, or separate by commas. Default: RAFTLOG_NODES, or "
+          "Admin endpoints, or their URLs behind a proxy; repeat, or separate by commas. Default: RAFTLOG_NODES, or "
               + AdminServer.DEFAULT_ADDRESS
               + ".")
   List<String> nodes = new ArrayList<>();
@@ -89,9 +89,9 @@ final class Connection {
   }
 
   /**
-   * Turns an address into a URI with a scheme and a port. Plain HTTP is used only for {@code
-   * localhost} or a literal loopback address, and only without {@code --ca}; all other addresses
-   * use HTTPS.
+   * Turns an address into a URI with a scheme, and with the path prefix of a reverse proxy, if any.
+   * Plain HTTP is used only for {@code localhost} or a literal loopback address, and only without
+   * {@code --ca}; all other addresses use HTTPS.
    */
   static URI uri(String address, boolean hasAuthority) {
     try {
@@ -100,7 +100,8 @@ final class Connection {
       if (host == null
           || given.getUserInfo() != null
           || given.getPort() > 65_535
-          || given.getPath().length() > 1) {
+          || given.getQuery() != null
+          || given.getFragment() != null) {
         throw new URISyntaxException(address, "not HOST:PORT");
       }
       boolean mayBePlain = !hasAuthority && host.matches("localhost|\\[::1]|127(\\.[0-9]+){3}");
@@ -109,17 +110,16 @@ final class Connection {
         throw new Failure(
             Exit.USAGE, address + " needs https: plain http is only for loopback, without --ca");
       }
-      return new URI(
-          scheme,
-          null,
-          host,
-          given.getPort() < 0 ? Protocol.DEFAULT_PORT : given.getPort(),
-          null,
-          null,
-          null);
+      String prefix = given.getRawPath().replaceFirst("/+$", "");
+      // A URL with a path leads to a reverse proxy, which listens on the scheme's default port.
+      boolean isProxyUrl = given.getScheme() != null && !prefix.isEmpty();
+      int port = given.getPort() < 0 && !isProxyUrl ? Protocol.DEFAULT_PORT : given.getPort();
+      return new URI(new URI(scheme, null, host, port, null, null, null) + prefix);
     } catch (URISyntaxException e) {
       throw new Failure(
-          Exit.USAGE, "a node address must be HOST:PORT, but was '%s'".formatted(address));
+          Exit.USAGE,
+          "a node address must be HOST:PORT or a URL without a query, but was '%s'"
+              .formatted(address));
     }
   }
 

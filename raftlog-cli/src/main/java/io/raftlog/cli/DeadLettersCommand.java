@@ -85,6 +85,7 @@ final class DeadLettersCommand extends Subcommand {
   private void print(Cluster cluster, GroupsView.DeadLetters group, Terminal terminal) {
     List<List<?>> rows = new ArrayList<>();
     long from = 0;
+    DeadLetterView.Causes causes = null;
     while (rows.size() < limit && from < group.endOffset()) {
       Endpoint.Query query =
           Endpoint.Query.of("dead-letters")
@@ -92,6 +93,7 @@ final class DeadLettersCommand extends Subcommand {
               .with("name", group.name())
               .with("letters", group.deadLetterLog())
               .with("from", from)
+              .with("causes", from == 0 && !terminal.json)
               .with("limit", Math.min(limit - rows.size(), Protocol.MAX_RECORDS))
               .with("shorten", terminal.json ? null : RecordFormat.SUMMARY_BYTES);
       DeadLetterView.Page page = cluster.any(node -> node.get(query, DeadLetterView.Page.class));
@@ -99,6 +101,7 @@ final class DeadLettersCommand extends Subcommand {
         terminal.data(new Listed(group.log(), group.name(), group.deadLetterLog(), letter));
         rows.add(row(letter));
       }
+      causes = causes == null ? page.causes() : causes;
       from = page.nextOffset();
       if (from >= page.endOffset()) {
         break;
@@ -112,10 +115,31 @@ final class DeadLettersCommand extends Subcommand {
                 group.log(),
                 Words.count(group.count(), "pending dead letter"),
                 group.deadLetterLog()));
+    if (causes != null) {
+      printCauses(causes, terminal);
+    }
     terminal.table("OFFSET TIME SOURCE-OFFSET KEY STATE ROOT-CAUSE", rows);
     if (rows.size() == limit && limit < group.count()) {
       terminal.note(
           "listed the oldest %s of %s; raise --limit to see more".formatted(limit, group.count()));
+    }
+    terminal.text("");
+  }
+
+  private static void printCauses(DeadLetterView.Causes causes, Terminal terminal) {
+    terminal.table(
+        "COUNT FIRST-OFFSET CAUSE",
+        causes.counts().stream()
+            .map(
+                each ->
+                    List.of(
+                        each.count(),
+                        each.firstOffset(),
+                        each.name().isEmpty() ? "unknown" : each.name()))
+            .toList());
+    if (causes.uncountedFrom() != null) {
+      terminal.text(
+          "The causes from offset %s on were not counted.".formatted(causes.uncountedFrom()));
     }
     terminal.text("");
   }
@@ -128,7 +152,7 @@ final class DeadLettersCommand extends Subcommand {
         record.offset(),
         Values.time(record.timestamp()),
         letter.sourceOffset(),
-        key == null ? null : RecordFormat.shown(key),
+        key == null ? null : RecordFormat.shownKey(key),
         state,
         letter.rootCause());
   }

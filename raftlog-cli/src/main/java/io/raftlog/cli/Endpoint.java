@@ -110,7 +110,7 @@ final class Endpoint {
 
   private HttpURLConnection connect(Query query, boolean isPost) {
     try {
-      URI target = uri.resolve(query.encoded() + "timeoutMillis=" + timeoutMillis);
+      URI target = URI.create(uri + query.encoded() + "timeoutMillis=" + timeoutMillis);
       HttpURLConnection http = (HttpURLConnection) target.toURL().openConnection(Proxy.NO_PROXY);
       if (tls != null && http instanceof HttpsURLConnection https) {
         https.setSSLSocketFactory(tls);
@@ -174,6 +174,6 @@ final class Endpoint {
 
   @Override
   public String toString() {
-    return uri.getAuthority();
+    return uri.getAuthority() + uri.getRawPath();
   }
 }

@@ -15,7 +15,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "trace",
-    description = "Show what each consumer group has done with the records of a key.")
+    description =
+        "Show what each consumer group has done with a record, or with the records of a key.")
 final class TraceCommand extends Action {
   /** The number of records that are searched without {@code --from} or {@code --since}. */
   private static final long DEFAULT_RANGE = 1_000_000;
@@ -28,10 +29,15 @@ final class TraceCommand extends Action {
   @Option(
       names = "--key",
       converter = SearchText.class,
-      required = true,
       paramLabel = "KEY",
       description = "The key to trace. Write a binary key as base64:DATA.")
-  String key = "";
+  @Nullable String key;
+
+  @Option(
+      names = "--offset",
+      paramLabel = "OFFSET",
+      description = "Trace the record at this offset, instead of a key.")
+  @Nullable Long offset;
 
   @Option(
       names = "--from",
@@ -65,6 +71,12 @@ final class TraceCommand extends Action {
 
   @Override
   Exit run(Terminal terminal) throws IOException {
+    if ((key == null) == (offset == null)) {
+      throw new Failure(Exit.USAGE, "specify either --key or --offset");
+    }
+    if (offset != null && (from != null || since != null || before != null)) {
+      throw new Failure(Exit.USAGE, "--offset cannot be combined with --from, --since or --before");
+    }
     if (from != null && since != null) {
       throw new Failure(Exit.USAGE, "--from and --since cannot be combined");
     }
@@ -75,9 +87,10 @@ final class TraceCommand extends Action {
     }
     Cluster cluster = connection.open(terminal);
     Endpoint.Query query =
-        Endpoint.Query.of("trace")
+        Endpoint.Query.of(offset == null ? "trace" : "trace/offset")
             .with("log", log)
             .with("key", key)
+            .with("offset", offset)
             .with("local", local)
             .with("sinceMillis", since == null ? null : Math.max(0, since.toEpochMilli()))
             .with("shorten", terminal.json ? null : RecordFormat.SUMMARY_BYTES);
@@ -99,12 +112,32 @@ final class TraceCommand extends Action {
     }
     terminal.data(trace);
     trace.records().forEach(match -> print(match, terminal));
-    printSummary(trace, terminal);
+    if (offset == null) {
+      printRange(trace, terminal);
+    }
+    printCaveats(trace, terminal);
     return Exit.OK;
   }
 
-  private static TraceView page(Cluster cluster, Endpoint.Query query, long limit) {
-    return cluster.any(node -> node.get(query.with("limit", limit), TraceView.class));
+  private TraceView page(Cluster cluster, Endpoint.Query range, long maxMatches) {
+    Endpoint.Query query = range.with("limit", maxMatches);
+    String timeoutParameter = "timeoutMillis=" + connection.timeout.toMillis();
+    if (query.encoded().length() + timeoutParameter.length() > Protocol.MAX_URI_CHARS) {
+      throw new Failure(
+          Exit.USAGE,
+          "the key is too long for a request; find its records with `raftlog read --key`, and trace each with --offset");
+    }
+    try {
+      return cluster.any(node -> node.get(query, TraceView.class));
+    } catch (Failure e) {
+      if (e.exit != Exit.UNAVAILABLE || local) {
+        throw e;
+      }
+      throw new Failure(
+          e.exit,
+          e.getMessage()
+              + ". If the log has no leader, add --local to trace the node's own replica");
+    }
   }
 
   private static void print(TraceView.Match match, Terminal terminal) {
@@ -130,7 +163,7 @@ final class TraceCommand extends Action {
     terminal.text("");
   }
 
-  private static void printSummary(TraceView trace, Terminal terminal) {
+  private static void printRange(TraceView trace, Terminal terminal) {
     terminal.text(
         trace.fromOffset() == trace.toOffset()
             ? "Log %s has no records in the requested range.".formatted(trace.log())
@@ -151,9 +184,12 @@ final class TraceCommand extends Action {
     } else if (trace.startOffset() > 0) {
       terminal.text("The records before offset %s were trimmed.".formatted(trace.startOffset()));
     }
+  }
+
+  private static void printCaveats(TraceView trace, Terminal terminal) {
     if (hasState(trace, TraceView.State.COMMITTED)) {
       terminal.text(
-          "A committed record was handled, was skipped, precedes the group's start, or has a dead letter that was trimmed or deleted.");
+          "A committed record that is not marked as skipped was handled, was passed by a seek, precedes the group's start, or has a dead letter that was trimmed or deleted.");
     }
     if (hasState(trace, TraceView.State.WAITING)) {
       terminal.text(

@@ -27,12 +27,22 @@ class ConnectionTest {
   }
 
   @Test
+  void shouldKeepThePathPrefixOfAProxy() {
+    assertThat(Connection.uri("https://ops.invalid/n1/", false))
+        .hasToString("https://ops.invalid/n1");
+    assertThat(Connection.uri("localhost:9/a%20b", false)).hasToString("http://localhost:9/a%20b");
+    assertThat(Connection.uri("https://n1.invalid/", false)).hasToString("https://n1.invalid:7500");
+    assertThatThrownBy(() -> Connection.uri("localhost:9/a?b", false))
+        .hasMessageContaining("HOST:PORT");
+  }
+
+  @Test
   void shouldShowWhyAConnectedMemberCannotCatchUp() throws IOException {
     Map<String, String> answers =
         Map.of(
-            "/v1/members",
+            "/n1/v1/members",
             "{'members':[{'node':'n3','address':'c','connected':true,'behind':5}]}",
-            "/v1/status",
+            "/n1/v1/status",
             "{'node':'n1','ready':true,'logs':[{'log':'orders','role':'LEADER','formed':true,"
                 + "'leader':'n1','ready':true,'fullDisks':[],'subscriptions':[],"
                 + "'peers':[{'node':'n3','connected':true,'problem':'is too old','behind':5}]}]}");
@@ -51,7 +61,7 @@ class ConnectionTest {
     server.start();
     try {
       Shell shell = new Shell();
-      shell.environment.put("RAFTLOG_NODES", "127.0.0.1:" + server.getAddress().getPort());
+      shell.environment.put("RAFTLOG_NODES", "127.0.0.1:" + server.getAddress().getPort() + "/n1");
 
       assertThat(shell.ok("members")).contains("is too old [orders]");
       assertThat(shell.fails(Exit.PROBLEM_FOUND, "status"))

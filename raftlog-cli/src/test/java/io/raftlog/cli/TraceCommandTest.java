@@ -7,7 +7,9 @@ import io.raftlog.Batch;
 import io.raftlog.ConsumeOptions;
 import io.raftlog.ConsumerFeed;
 import io.raftlog.ConsumerStatus;
+import io.raftlog.FailingRecord;
 import io.raftlog.Message;
+import io.raftlog.StartAt;
 import io.raftlog.admin.internal.Protocol;
 import io.raftlog.admin.internal.TraceView;
 import java.util.List;
@@ -63,6 +65,88 @@ class TraceCommandTest extends OrdersNodeTest {
 
     orders.pause("mails").join();
     assertThat(shell.ok(TRACE)).contains("behind offset 0: the group is paused");
+  }
+
+  @Test
+  void shouldNameTheRootCauseInEveryBlockedSlice() {
+    for (int i = 0; i < 20; i++) {
+      shell.ok("append orders --key k" + i + " bad");
+    }
+    consume(ConsumeOptions.DEFAULT.withSlices(4));
+    until(
+        () ->
+            orders.failingRecords().size() == 4
+                && orders.consumers().get(0).blockedOffset().isPresent());
+
+    for (FailingRecord failing : orders.failingRecords()) {
+      assertThat(shell.ok("trace orders --offset " + failing.offset()))
+          .containsPattern("at this record, which fails on n1: .*java.io.IOException")
+          .doesNotContain("mailbox full");
+    }
+  }
+
+  @Test
+  void shouldTraceARecordWithoutAKeyAndItsCopyByOffset() {
+    shell.ok("append orders tea bad milk");
+    consume(ONE_ATTEMPT);
+    awaitCaughtUp(orders, "mails");
+    assertThat(shell.ok("trace orders --offset 1"))
+        .contains("mailbox full")
+        .doesNotContain("tea", "milk");
+
+    isFixed = true;
+    replay();
+
+    assertThat(shell.ok("trace orders --offset 1"))
+        .containsSubsequence("copy at offset 3", "Offset 3 (replay of 1)", "committed");
+    assertThat(shell.fails(Exit.FAILED, "trace orders --offset 4")).contains("no record at");
+    assertThat(shell.fails(Exit.USAGE, TRACE + "k".repeat(2_048))).contains("--offset");
+    shell.fails(Exit.USAGE, TRACE + " --offset 1");
+    shell.fails(Exit.USAGE, "trace orders");
+    orders.trimBefore(1).join();
+    shell.fails(Exit.FAILED, "trace orders --offset 0");
+  }
+
+  @Test
+  void shouldSayThatARecordWasSkippedUntilASeekRedeliversIt() {
+    shell.ok("append orders --key k bad tea");
+    ConsumerFeed feed = consume(ConsumeOptions.DEFAULT);
+    until(() -> feed.status().state() == ConsumerStatus.State.BLOCKED);
+    orders.skip("mails", 0).join();
+    awaitCaughtUp(orders, "mails");
+
+    assertThat(shell.ok(TRACE))
+        .containsPattern("committed +skipped at 2")
+        .containsOnlyOnce("skipped at");
+    orders.seek("mails", StartAt.offset(1)).join();
+    assertThat(shell.ok(TRACE)).containsOnlyOnce("skipped at");
+
+    isFixed = true;
+    orders.seek("mails", StartAt.offset(0)).join();
+    awaitCaughtUp(orders, "mails");
+    assertThat(shell.ok(TRACE)).doesNotContain("skipped at");
+  }
+
+  @Test
+  void shouldFindLargeRecordsThatExceedOneWindow() {
+    for (int i = 0; i < 40; i++) {
+      byte[] key = (i % 13 == 0 ? "k" : "other").getBytes(UTF_8);
+      orders.append("p", i, Message.of(new byte[600_000]).withKey(key)).join();
+    }
+
+    assertThat(shell.ok(TRACE))
+        .containsSubsequence("Offset 0 ", "Offset 13 ", "Offset 26 ", "Offset 39 ")
+        .contains("4 records with this key in offsets 0 to 39");
+  }
+
+  @Test
+  void shouldEscapeSingleBadBytesOfAPayloadButNotOfAKey() {
+    byte[] text = {'c', 'a', 'f', (byte) 0xE9, 0, (byte) 0xC3, (byte) 0xA9};
+    orders.append("p", 0, Message.of(text).withKey(text)).join();
+    orders.append("p", 1, Message.of(new byte[] {0, 1, 'a'})).join();
+
+    assertThat(shell.ok("read orders"))
+        .contains("key=base64:Y2Fm6QDDqQ==  caf\\xe9\\x00é", "base64:AAFh");
   }
 
   @Test

@@ -36,6 +36,19 @@ public record DeadLetterView(
   /**
    * One page, which may be empty. More pages follow while {@code nextOffset} is less than {@code
    * endOffset}.
+   *
+   * @param causes null unless they were requested, and from an older node
    */
-  public record Page(List<DeadLetterView> letters, long nextOffset, long endOffset) {}
+  public record Page(
+      List<DeadLetterView> letters, long nextOffset, long endOffset, @Nullable Causes causes) {}
+
+  /**
+   * The number of a group's pending dead letters for each class of root cause, most frequent first.
+   *
+   * @param uncountedFrom the offset at which a limit stopped the count, or null if it is complete
+   */
+  public record Causes(List<Cause> counts, @Nullable Long uncountedFrom) {}
+
+  /** The pending dead letters whose root cause has one class. The name is empty if unknown. */
+  public record Cause(String name, long count, long firstOffset) {}
 }

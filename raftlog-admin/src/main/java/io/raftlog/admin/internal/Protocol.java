@@ -22,6 +22,9 @@ public final class Protocol {
    */
   public static final int MAX_BODY_BYTES = 4 << 20;
 
+  /** The maximum length of a request's encoded path and query. */
+  public static final int MAX_URI_CHARS = 2_048;
+
   /** The maximum number of records in one append or read. */
   public static final int MAX_RECORDS = 1_000;
 

@@ -11,7 +11,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records with one key in a range of a log, and their state in each consumer group.
+ * The records with one key in a range of a log, or one record and its replayed copies, with their
+ * state in each consumer group.
  *
  * @param toOffset the exclusive end of the scanned range
  * @param more whether a limit stopped the backward scan early; a further request can continue below
@@ -47,7 +48,8 @@ public record TraceView(
   public record Match(RecordView record, @Nullable Long replayOf, List<Delivery> groups) {}
 
   /**
-   * A record's state in one group. {@code position} is the committed offset of the record's slice.
+   * A record's state in one group. {@code position} is the committed offset of the record's slice,
+   * and {@code skipped} tells that a skip of the record was found.
    */
   public record Delivery(
       String name,
@@ -56,7 +58,8 @@ public record TraceView(
       State state,
       String detail,
       @Nullable Failed deadLetter,
-      @Nullable Long copyOffset) {
+      @Nullable Long copyOffset,
+      boolean skipped) {
     private Delivery replayedAs(long offset) {
       return new Delivery(
           name,
@@ -65,7 +68,8 @@ public record TraceView(
           State.REPLAYED,
           "copy at offset %s; %s".formatted(offset, detail),
           deadLetter,
-          offset);
+          offset,
+          skipped);
     }
   }
 
