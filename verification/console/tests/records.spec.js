@@ -1,9 +1,10 @@
+import { readFileSync } from "node:fs";
 import { expect } from "@playwright/test";
 import { test } from "./console-page.js";
 
 test("finds records by offset and by local time", async ({ ui, page, cluster }) => {
   await ui.signIn(cluster, "#/records?log=orders");
-  const firstKey = ui.rows("Records").first().getByRole("link");
+  const firstKey = ui.rows("Records").first().getByRole("link").last();
   await ui.submit("From offset", " 7 ");
   await expect(firstKey).toHaveText("order-7");
   await ui.button("Newer").click();
@@ -33,6 +34,23 @@ test("formats JSON without changing it, and shortens large and binary payloads",
   expect((await page.content()).length).toBeLessThan(50_000);
 });
 
+test("traces a record without a key, escapes its bad byte, and saves its payload", async ({ ui, page, cluster }) => {
+  await ui.signIn(cluster, "#/records?log=formats");
+  await ui.link("Trace", ui.rows("Records", "caf")).click();
+  await ui.card("Offset 3").locator("summary").click();
+  expect(await page.locator("pre").textContent()).toBe('{\n  "name": "caf\\xe9"\n}');
+
+  const download = page.waitForEvent("download");
+  await ui.button("Save payload").click();
+  expect(readFileSync(await (await download).path(), "latin1")).toBe('{"name":"café"}');
+});
+
+test("blames a proxy, and not the token, for the proxy's own 401", async ({ ui, page, cluster }) => {
+  await page.route("**/v1/records?*", (route) => route.fulfill({ status: 401, body: "Authorization required" }));
+  await ui.signIn(cluster, "#/records?log=formats");
+  await expect(page.getByRole("alert")).toContainText("A proxy demands its own authentication");
+});
+
 test("traces keys that cannot be typed as text", async ({ ui, page, cluster }) => {
   await ui.signIn(cluster, "#/records?log=formats");
   for (const [offset, key] of ["base64:json", "two lines é", "binary: fb ff 00"].entries()) {
@@ -56,7 +74,7 @@ test("shows and sends offsets beyond 2^53 exactly", async ({ ui, page, cluster }
   const huge = "9007199254740993";
   await page.route("**/v1/overview?*", async (route) => {
     const response = await route.fetch();
-    const body = (await response.text()).replaceAll('"blockedOffset":0', `"blockedOffset":${huge}`);
+    const body = (await response.text()).replaceAll(/("blockedOffset"|"offset"):0/g, `$1:${huge}`);
     await route.fulfill({ response, body });
   });
   await ui.signIn(cluster, "#/groups?log=markup");

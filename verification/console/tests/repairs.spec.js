@@ -8,7 +8,7 @@ test("finds a failed order by its key, replays it, and sees it handled", async (
   await expect(ui.rows("Offset 42", "billing")).toContainText(/Dead-lettered.*the card was declined/s);
 
   await ui.button("Replay").click();
-  await expect(ui.dialog).toContainText("billing");
+  await expect(ui.dialog).toContainText(/offset 42 of orders, and has\s+the key order-42.*billing/s);
   expect(cluster.printed("billed")).toEqual([]);
   await ui.confirm("Replay", "Replayed 1 dead letter.");
 
@@ -22,6 +22,7 @@ test("discards one dead letter, and replays all the others", async ({ ui, page, 
   await ui.signIn(cluster, "#/dead-letters");
   await ui.link("30 dead letters").click();
   await expect(ui.rows("Oldest first", "the bank is closed")).toHaveCount(25);
+  await expect(ui.rows("Pending by root cause")).toHaveText(/30\s*java.io.IOException/);
   await ui.button("Newer").click();
   await expect(ui.rows("Oldest first")).toHaveCount(5);
 
@@ -57,6 +58,9 @@ test("follows a finding to a blocked group, and skips the record", async ({ ui, 
 
   await expect(ui.figure("State")).toHaveText("Active");
   await expect(page.getByRole("img", { name: /The lag went from [1-5] to 0/ })).toBeVisible();
+
+  await page.goto(`${cluster.url}#/trace?log=parcels&offset=2`);
+  await expect(ui.rows("Offset 2", "shipping")).toContainText(/Skipped\s*skipped at/);
 });
 
 test("pauses and resumes a group with the keyboard alone", async ({ ui, page, cluster }) => {

@@ -60,15 +60,16 @@ test("shows markup in every user-supplied field as text", async ({ ui, page, clu
   await expectText(page.locator("h1"));
 
   await ui.figure("Pending dead letters").getByRole("link").click();
-  await expectText(page.getByRole("cell", { name: "IOException" }));
+  await expectText(ui.card("Oldest first").getByRole("cell", { name: "IOException" }));
   await ui.button("Replay").click();
   await expectText(ui.dialog);
   await ui.confirm("Cancel");
 
   await ui.link("0").click();
+  await ui.link("View in log").click();
   const [headerName, headerValue] = [page.locator("dt").last(), page.locator("dd").last()];
   await expectText(page.locator(".payload"), ui.figure("Key"), ui.figure("Producer"), headerName, headerValue);
-  await ui.card("Records").getByRole("link").click();
+  await ui.card("Records").getByRole("link").last().click();
   await expectText(page.locator("h1"), page.locator("summary"), page.getByRole("cell", { name: "IOException" }));
   await expect(page.getByLabel("Key")).toHaveValue(MARKUP);
 

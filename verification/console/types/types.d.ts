@@ -11,6 +11,7 @@ export interface Responses {
   overview: Overview;
   records: RecordPage;
   trace: Trace;
+  "trace/offset": Trace;
   "dead-letters": DeadLetterPage;
   "dead-letters/preview": Preview;
 }
@@ -65,6 +66,7 @@ export interface Consumer {
   failures: bigint;
   deadLetters: bigint;
   blockedOffset?: bigint;
+  failing?: { slice: bigint; offset: bigint; rootCause: string }[];
   problem: string;
   outbox?: { backlog: bigint; delayed: bigint; oldestMillis: bigint };
 }
@@ -114,6 +116,7 @@ export interface Delivery {
   slice: bigint;
   state: "COMMITTED" | "WAITING" | "DEAD_LETTERED" | "REPLAYED" | "REPLAYED_OR_DISCARDED";
   detail: string;
+  skipped: boolean;
   deadLetter?: { log: string; offset: bigint };
 }
 
@@ -136,6 +139,7 @@ export interface DeadLetter {
 
 export interface DeadLetterPage {
   letters: DeadLetter[];
+  causes?: { counts: { name: string; count: bigint; firstOffset: bigint }[]; uncountedFrom?: bigint };
   nextOffset: bigint;
   endOffset: bigint;
 }

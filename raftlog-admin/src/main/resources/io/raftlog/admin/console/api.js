@@ -1,5 +1,6 @@
 /** @file Calls the admin endpoint that served the page, and keeps the token for this tab. */
 /** @import { Params, Responses } from "./types.js" */
+import { sentence } from "./format.js";
 import { parseExactly } from "./json.js";
 import { queryString } from "./links.js";
 
@@ -33,8 +34,8 @@ export function post(route, params) {
 
 /** @param {"GET" | "POST"} method @param {string} route @param {Params} params */
 async function call(method, route, params) {
+  const outcome = method === "POST" ? " The change may have taken effect, or may still take effect." : "";
   const unreachable = () => {
-    const outcome = method === "POST" ? " The change may have taken effect." : "";
     throw new Error(`The member did not respond.${outcome}`);
   };
   const response = await fetch(`v1/${route}?${queryString(params)}`, {
@@ -43,11 +44,18 @@ async function call(method, route, params) {
     cache: "no-store",
     signal: AbortSignal.timeout(Number(params.timeoutMillis ?? DEFAULT_TIMEOUT_MILLIS) + TRANSFER_MILLIS),
   }).catch(unreachable);
-  if (response.status === 401) throw new WrongTokenError("The member rejected the token.");
-  if (!response.headers.get("Content-Type")?.includes("json")) {
-    throw new Error(`The response (HTTP ${response.status}) is not from a raftlog member. Check the proxy.`);
+  if (!response.headers.has("Raftlog-Admin-Version")) {
+    const advice =
+      response.status === 401
+        ? " A proxy demands its own authentication, but must forward the Authorization header unchanged."
+        : ` Check the proxy.${outcome}`;
+    throw new Error(`The response (HTTP ${response.status}) is not from a raftlog member.${advice}`);
   }
+  if (response.status === 401) throw new WrongTokenError("The member rejected the token.");
   const body = parseExactly(await response.text().catch(unreachable));
-  if (!response.ok) throw new Error(/** @type {{message: string}} */ (body).message);
+  if (!response.ok) {
+    const { error, message } = /** @type {{error: string, message: string}} */ (body);
+    throw new Error(error === "OUTCOME_UNKNOWN" ? `${sentence(message)}${outcome}` : message);
+  }
   return body;
 }

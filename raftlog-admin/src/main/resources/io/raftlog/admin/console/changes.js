@@ -1,10 +1,10 @@
 /** @file The buttons for every change that the console can make. */
-/** @import { DeadLetterSource, Group, Preview, StepResult } from "./types.js" */
+/** @import { Bytes, DeadLetterSource, Group, Preview, StepResult } from "./types.js" */
 import { get, post, READ } from "./api.js";
 import { changeButton } from "./dialog.js";
 import { messageOf, plural, sentence } from "./format.js";
 import { html } from "./lit-html.js";
-import { recordDetails } from "./record.js";
+import { excerpt, recordDetails } from "./record.js";
 import { banner } from "./widgets.js";
 
 const CONTESTED_DISCARD =
@@ -56,7 +56,7 @@ export function skipButton({ log, name }, offset) {
     plan: async () => {
       // A group may be blocked because its record was trimmed, so a failed read must not prevent the skip.
       const record = await get("records", { ...READ, log, from: offset, limit: 1 }).then(
-        (page) => page.records.map(recordDetails),
+        (page) => page.records.map((each) => recordDetails(each)),
         (error) =>
           banner("warn", `${messageOf(error)} If the record was trimmed, the group skips all trimmed records.`),
       );
@@ -72,13 +72,21 @@ export function skipButton({ log, name }, offset) {
  * @param {DeadLetterSource} source
  * @param {bigint | undefined} offset in the dead-letter log; undefined for all pending records of the group
  * @param {() => unknown} after
+ * @param {{offset: bigint | undefined, key: Bytes | undefined}} [original] the record that failed
  */
-export function replayAndDiscardButtons(source, offset, after) {
+export function replayAndDiscardButtons(source, offset, after, original) {
+  const subject =
+    original &&
+    html`<p>The original record is at offset <b>${original.offset ?? "unknown"}</b> of <b>${source.log}</b>, and has
+      ${original.key ? html`the key <b>${excerpt(original.key, 100)}</b>` : "no key"}.</p>`;
   /** @param {"replay" | "discard"} action @param {string} verb */
   const button = (action, verb) =>
     changeButton({
       label: offset === undefined ? `${verb} all` : verb,
-      title: offset === undefined ? `${verb} all pending dead letters` : `${verb} the dead letter at offset ${offset}`,
+      title:
+        offset === undefined
+          ? `${verb} all pending dead letters`
+          : `${verb} dead letter ${offset} of ${source.letters}`,
       isDestructive: action === "discard",
       after,
       plan: async () => {
@@ -91,7 +99,10 @@ export function replayAndDiscardButtons(source, offset, after) {
           if (offset === undefined) return "Discarded the pending dead letters.";
           return total > 0n ? "Discarded the dead letter." : "The dead letter had already been replayed or discarded.";
         };
-        return { preview: html`<p class="text">${sentence(text)}</p>`, run: steps.length > 0 ? run : undefined };
+        return {
+          preview: html`${subject}<p class="text">${sentence(text)}</p>`,
+          run: steps.length > 0 ? run : undefined,
+        };
       },
     });
   return html`<span class="actions">${button("replay", "Replay")}${button("discard", "Discard")}</span>`;

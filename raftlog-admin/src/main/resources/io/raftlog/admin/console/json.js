@@ -23,11 +23,11 @@ function reviveInteger(_key, value, context) {
 /**
  * Indents JSON, and returns other text unchanged. Only white space changes, whereas JSON.stringify would round
  * numbers, reorder numeric keys and drop duplicate keys.
- * @param {string} text
+ * @param {string} text may contain \xNN escapes of invalid bytes
  */
 export function indentJson(text) {
   try {
-    JSON.parse(text);
+    JSON.parse(text.replaceAll(/\\\\|\\x[0-9a-f]{2}/g, "?"));
   } catch {
     return text;
   }

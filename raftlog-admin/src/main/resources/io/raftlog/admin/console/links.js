@@ -33,9 +33,14 @@ export function groupLink({ log, name }) {
   return html`<a href=${href("group", { log, name })}>${name}</a>`;
 }
 
-/** @param {string} log @param {bigint} offset */
-export function offsetLink(log, offset) {
-  return html`<a href=${href("records", { log, from: offset, expand: offset })}>${offset}</a>`;
+/** @param {string} log @param {bigint} offset @param {unknown} label */
+export function offsetLink(log, offset, label = offset) {
+  return html`<a href=${href("records", { log, from: offset, expand: offset })}>${label}</a>`;
+}
+
+/** @param {string} log @param {bigint} offset @param {unknown} label */
+export function traceLink(log, offset, label = offset) {
+  return html`<a href=${href("trace", { log, offset })}>${label}</a>`;
 }
 
 /** @param {{log: string, name: string, deadLetterLog: string}} source @param {unknown} label */

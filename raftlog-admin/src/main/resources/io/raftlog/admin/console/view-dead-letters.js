@@ -2,8 +2,8 @@
 /** @import { DeadLetter, DeadLetterPage, DeadLetterSource, View } from "./types.js" */
 import { get, READ } from "./api.js";
 import { replayAndDiscardButtons } from "./changes.js";
-import { dateTime, plural } from "./format.js";
-import { deadLettersLink, groupLink, logLink, navigate, offsetLink } from "./links.js";
+import { count, dateTime, plural } from "./format.js";
+import { deadLettersLink, groupLink, href, logLink, navigate, traceLink } from "./links.js";
 import { html } from "./lit-html.js";
 import { Query } from "./query.js";
 import { ExpandedRecords, excerpt, keyLink } from "./record.js";
@@ -41,16 +41,38 @@ export function deadLetterListView({ log = "", name = "", letters = "", from, al
   const expanded = new ExpandedRecords();
   const query = new Query(async () => {
     const request = { ...READ, ...source, all, limit: PAGE_SIZE };
-    let page = await get("dead-letters", { ...request, from });
+    let page = await get("dead-letters", { ...request, from, causes: true });
+    const { causes } = page;
     // A page is empty if the scanned range contains only records of other groups.
     for (let requests = 1; requests < MAX_REQUESTS && page.letters.length === 0 && hasMore(page); requests++) {
       page = await get("dead-letters", { ...request, from: page.nextOffset });
     }
-    return page;
+    return { ...page, causes };
   });
 
   /** @param {{from?: bigint, all?: true}} changed */
   const open = (changed) => () => navigate("dead-letter-list", { ...source, all, ...changed });
+
+  /** @param {DeadLetterPage} page */
+  function causesCard({ causes }) {
+    if (!causes || (causes.counts.length === 0 && causes.uncountedFrom === undefined)) return "";
+    const { counts, uncountedFrom } = causes;
+    /** @param {bigint} offset */
+    const listFrom = (offset) =>
+      html`<a href=${href("dead-letter-list", { ...source, all, from: offset })}>from offset ${offset}</a>`;
+    return card(
+      "Pending by root cause",
+      table(counts, [
+        ["Count", (row) => count(row.count), "number"],
+        [
+          "Root cause",
+          (row) => html`${excerpt({ text: row.name || "unknown" }, 300)}<p>${listFrom(row.firstOffset)}</p>`,
+          "wide",
+        ],
+      ]),
+      uncountedFrom === undefined ? "" : badge("warn", `Not counted from offset ${uncountedFrom}`),
+    );
+  }
 
   /** @param {DeadLetterPage} page */
   function listCard(page) {
@@ -58,7 +80,7 @@ export function deadLetterListView({ log = "", name = "", letters = "", from, al
     return card(
       "Oldest first",
       page.letters.length > 0
-        ? deadLetterTable(source, page.letters, expanded, query.refresh)
+        ? html`<div class="stacked">${deadLetterTable(source, page.letters, expanded, query.refresh)}</div>`
         : empty(`The group has no ${all ? "" : "pending "}dead letters${range}.`),
       html`<label class="actions">
           <input type="checkbox" .checked=${Boolean(all)} @change=${open({ all: all ? undefined : true })}>
@@ -74,7 +96,7 @@ export function deadLetterListView({ log = "", name = "", letters = "", from, al
       query.refreshButton(),
       replayAndDiscardButtons(source, undefined, query.refresh),
     ]),
-    query.render(listCard),
+    query.render((page) => [causesCard(page), listCard(page)]),
   ];
 }
 
@@ -89,8 +111,8 @@ function hasMore(page) {
  */
 function deadLetterTable(source, rows, expanded, refresh) {
   /** @param {DeadLetter} row */
-  const original = ({ record, sourceOffset }) => html`${keyLink(source.log, record.key)}
-    <p class="muted">offset ${sourceOffset === undefined ? "unknown" : offsetLink(source.log, sourceOffset)}</p>`;
+  const original = ({ record, sourceOffset }) => html`${keyLink(source.log, record.key, sourceOffset)}
+    <p class="muted">offset ${sourceOffset === undefined ? "unknown" : traceLink(source.log, sourceOffset)}</p>`;
   /** @param {DeadLetter} row */
   const cause = ({ record, rootCause, instance }) => html`${excerpt({ text: rootCause }, 300)}
     <p class="muted">${dateTime(record.timestamp)} ${instance && `on ${instance}`}</p>`;
@@ -103,8 +125,10 @@ function deadLetterTable(source, rows, expanded, refresh) {
   const readers = (preposition, names) =>
     names.map((name) => html`<p class="muted">${preposition} ${groupLink({ log: source.letters, name })}</p>`);
   /** @param {DeadLetter} row */
-  const actions = ({ record, state }) =>
-    state === "REPLAYED_OR_DISCARDED" ? "" : replayAndDiscardButtons(source, record.offset, refresh);
+  const actions = ({ record, state, sourceOffset }) =>
+    state === "REPLAYED_OR_DISCARDED"
+      ? ""
+      : replayAndDiscardButtons(source, record.offset, refresh, { offset: sourceOffset, key: record.key });
   return table(
     rows,
     [
@@ -114,6 +138,6 @@ function deadLetterTable(source, rows, expanded, refresh) {
       ["State", status],
       ["Actions", actions, "nowrap"],
     ],
-    (row) => expanded.details(row.record),
+    (row) => expanded.details(row.record, source.letters),
   );
 }

@@ -4,7 +4,7 @@ import { pauseOrResumeButton, skipButton, skipTrimmedButton } from "./changes.js
 import { groupFindings, hasFinding } from "./findings.js";
 import { count, duration } from "./format.js";
 import { lagBar, lagOf, lagPlot } from "./lag.js";
-import { logLink, offsetLink } from "./links.js";
+import { logLink, offsetLink, traceLink } from "./links.js";
 import { html } from "./lit-html.js";
 import { table } from "./table.js";
 import { groupState, pendingDeadLetters } from "./view-groups.js";
@@ -36,6 +36,7 @@ export function groupView({ log = "", name = "" }) {
       }),
       groupFindings(group, overview),
       problemsCard(group, hasLost ? logStart : 0n),
+      otherFailuresCard(group, logStart),
       html`<div class="columns">
         ${card("Lag by slice", slicesTable(group))}
         ${card("Lag over time", lagPlot(group), html`<span class="muted">While this page is open</span>`)}
@@ -64,13 +65,39 @@ function problemsCard(group, firstOffset) {
   const blockingRecord = ({ blockedOffset: offset }) =>
     offset === undefined
       ? ""
-      : html`<span class="actions">${offsetLink(group.log, offset)} ${skipButton(group, offset)}</span>`;
+      : html`<span class="actions">${traceLink(group.log, offset)} ${skipButton(group, offset)}</span>`;
   return card(
     "Reported by the consumers",
     table(affected, [
       ["Instance", (consumer) => consumer.node],
       ["Problem", (consumer) => consumer.problem, "wide"],
       ["Offset", blockingRecord, "nowrap"],
+    ]),
+  );
+}
+
+/**
+ * Lists the failing records that the consumers' problems do not name. A consumer names only its most urgent one.
+ * @param {Group} group @param {bigint} logStart trimmed records have their own finding
+ */
+function otherFailuresCard(group, logStart) {
+  const others = group.consumers.flatMap(({ failing = [], blockedOffset }) =>
+    failing.filter(({ offset }) => offset !== blockedOffset && offset >= logStart),
+  );
+  if (others.length === 0) return "";
+  return card(
+    "Failing in other slices",
+    table(others, [
+      [
+        "Offset",
+        ({ offset }) => html`<span class="actions">${traceLink(group.log, offset)} ${skipButton(group, offset)}</span>`,
+        "nowrap",
+      ],
+      [
+        "Root cause",
+        ({ rootCause, slice }) => html`${rootCause || "unknown"}<p class="muted">slice ${slice}</p>`,
+        "wide",
+      ],
     ]),
   );
 }

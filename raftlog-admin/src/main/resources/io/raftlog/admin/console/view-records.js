@@ -2,10 +2,10 @@
 /** @import { RecordPage, View } from "./types.js" */
 import { get, READ } from "./api.js";
 import { dateTime, plural } from "./format.js";
-import { href, navigate } from "./links.js";
+import { href, navigate, traceLink } from "./links.js";
 import { html } from "./lit-html.js";
 import { Query } from "./query.js";
-import { ExpandedRecords, excerpt, keyLink } from "./record.js";
+import { ExpandedRecords, excerpt, keyLink, readable } from "./record.js";
 import { searchForms } from "./search.js";
 import { table } from "./table.js";
 import { card, empty, heading } from "./widgets.js";
@@ -26,11 +26,12 @@ export function recordsView(params) {
       records,
       [
         ["Offset", (record) => expanded.toggle(record), "nowrap"],
+        ["Groups", (record) => traceLink(log, record.offset, "Trace"), "nowrap"],
         ["Time", (record) => dateTime(record.timestamp), "nowrap"],
-        ["Key", (record) => keyLink(log, record.key), "nowrap"],
-        ["Payload", (record) => html`<code>${excerpt(record.payload, 200)}</code>`, "clipped"],
+        ["Key", (record) => keyLink(log, record.key, record.offset), "nowrap"],
+        ["Payload", (record) => html`<code>${excerpt(readable(record.payload), 200)}</code>`, "clipped"],
       ],
-      (record) => expanded.details(record),
+      (record) => expanded.details(record, log),
     );
   }
 

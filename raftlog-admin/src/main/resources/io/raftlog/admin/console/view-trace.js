@@ -1,12 +1,12 @@
-/** @file The records of one key, and what each consumer group has done with them. */
+/** @file The records of one key, or one record, and what each consumer group has done with them. */
 /** @import { Delivery, Trace, TracedRecord, View } from "./types.js" */
 import { get, READ } from "./api.js";
 import { replayAndDiscardButtons } from "./changes.js";
 import { dateTime, plural, sentence } from "./format.js";
-import { deadLettersLink, groupLink, href, logLink, offsetLink } from "./links.js";
+import { deadLettersLink, groupLink, href, logLink, offsetLink, traceLink } from "./links.js";
 import { html } from "./lit-html.js";
 import { Query } from "./query.js";
-import { excerpt, recordDetails } from "./record.js";
+import { excerpt, keyLink, readable, recordDetails } from "./record.js";
 import { redraw } from "./screen.js";
 import { searchForms } from "./search.js";
 import { table } from "./table.js";
@@ -20,19 +20,24 @@ const REFRESH_MILLIS = 2_000;
 const MAX_REFRESHED_RECORDS = 10_000n;
 
 const STATES = {
-  COMMITTED: badge("good", "Committed"),
+  COMMITTED: badge("neutral", "Committed"),
   WAITING: badge("warn", "Waiting"),
   DEAD_LETTERED: badge("bad", "Dead-lettered"),
   REPLAYED: badge("neutral", "Replayed"),
   REPLAYED_OR_DISCARDED: badge("neutral", "Replayed or discarded"),
 };
 
+const CAVEATS = html`<p class="muted">A committed record was handled, was passed by a seek, precedes the group's start,
+  or has a dead letter that was trimmed or deleted. A waiting record may have been handled since the last commit, or
+  before the group changed its slice count.</p>`;
+
 /** @type {View} */
 export function traceView(params, closed) {
-  const { log = "", key = "", before } = params;
-  let progress = "Scanning from the newest record…";
+  const { log = "", key = "", before, offset } = params;
+  let progress = offset === undefined ? "Scanning from the newest record…" : "Loading…";
 
   const query = new Query(async () => {
+    if (offset !== undefined) return get("trace/offset", { ...READ, log, offset });
     let trace = await get("trace", { ...READ, log, key, before, limit: MAX_MATCHES });
     for (let requests = 1; requests < MAX_REQUESTS && trace.more && trace.records.length < MAX_MATCHES; requests++) {
       closed.throwIfAborted();
@@ -51,12 +56,15 @@ export function traceView(params, closed) {
 
   /** @param {Trace} trace */
   const results = (trace) => [
-    coverage(log, key, trace),
+    offset === undefined ? coverage(log, key, trace) : "",
+    trace.records.length > 0 ? CAVEATS : "",
     trace.notes.map((note) => banner("warn", sentence(note))),
     trace.records.map((traced) => recordCard(log, traced, query.refresh)),
   ];
   return () => [
-    heading(key, html`Trace of a key in ${logLink(log)}`, query.refreshButton()),
+    offset === undefined
+      ? heading(key, html`Trace of a key in ${logLink(log)}`, query.refreshButton())
+      : heading(`Record ${offset}`, html`Trace of a record in ${logLink(log)}`, query.refreshButton()),
     searchForms(log, params),
     banner("warn", key !== key.trim() && "This key begins or ends with white space, which must match too."),
     query.render(results, progress),
@@ -81,10 +89,7 @@ function coverage(log, key, { fromOffset, toOffset, startOffset, more, records }
   const older = html`<a href=${href("trace", { log, key, before: fromOffset })}>Scan older records</a>.`;
   const trimmed = startOffset > 0n ? "Older records have been trimmed." : "";
   return html`<p>Found ${plural(records.length, "record")} in offsets ${fromOffset} to ${toOffset - 1n}.
-    ${more ? older : trimmed}</p>
-    <p class="muted">A committed record was handled, was skipped, precedes the group's start, or has a dead letter that
-    was trimmed or deleted. A waiting record may have been handled since the last commit, or before the group changed
-    its slice count.</p>`;
+    ${more ? older : trimmed}</p>`;
 }
 
 /** @param {string} log @param {TracedRecord} traced @param {() => unknown} refresh */
@@ -95,20 +100,24 @@ function recordCard(log, { record, replayOf, groups }, refresh) {
   /** @param {Delivery} delivery */
   const actions = ({ name, state, deadLetter }) =>
     state === "DEAD_LETTERED" && deadLetter
-      ? replayAndDiscardButtons({ log, name, letters: deadLetter.log }, deadLetter.offset, refresh)
+      ? replayAndDiscardButtons({ log, name, letters: deadLetter.log }, deadLetter.offset, refresh, {
+          offset: record.offset,
+          key: record.key,
+        })
       : "";
   const deliveries = table(groups, [
     ["Group", ({ name }) => groupLink({ log, name }), "nowrap"],
-    ["Slice", (delivery) => delivery.slice, "number"],
-    ["State", (delivery) => STATES[delivery.state]],
+    ["Slice", ({ slice }) => html`<span class="stacked-label">slice</span> ${slice}`, "number"],
+    ["State", ({ state, skipped }) => (skipped && state === "COMMITTED" ? badge("warn", "Skipped") : STATES[state])],
     ["Detail", detail, "wide"],
     ["Actions", actions, "nowrap"],
   ]);
-  const origin = replayOf === undefined ? "" : html`Replayed copy of offset ${offsetLink(log, replayOf)} · `;
+  const origin = replayOf === undefined ? "" : html`Replayed copy of offset ${traceLink(log, replayOf)} · `;
   return card(
     `Offset ${record.offset}`,
-    html`<details><summary><code>${excerpt(record.payload, 200)}</code></summary>${recordDetails(record)}</details>
-      ${groups.length > 0 ? deliveries : empty("No consumer group receives this record.")}`,
-    html`<span class="muted">${origin}${dateTime(record.timestamp)}</span>`,
+    html`<details><summary><code>${excerpt(readable(record.payload), 200)}</code></summary>${recordDetails(record, log)}</details>
+      ${groups.length > 0 ? html`<div class="stacked">${deliveries}</div>` : empty("No consumer group receives this record.")}`,
+    html`<span class="muted">${origin}Key ${keyLink(log, record.key, record.offset)} · ${dateTime(record.timestamp)} ·
+      ${offsetLink(log, record.offset, "View in log")}</span>`,
   );
 }

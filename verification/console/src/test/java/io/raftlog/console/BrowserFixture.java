@@ -1,5 +1,6 @@
 package io.raftlog.console;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftlog.ConsumeOptions;
@@ -69,7 +70,8 @@ public final class BrowserFixture {
         List.of(
             message("base64:json", "{\"id\":9007199254740993,\"2\":[1.10,{}],\"1\":\"a\\\",{\"}"),
             message("two\nlines é", "x".repeat(900_000)),
-            Message.of(new byte[900_000]).withKey(new byte[] {-5, -1, 0})));
+            Message.of(new byte[900_000]).withKey(new byte[] {-5, -1, 0}),
+            Message.of("{\"name\":\"caf\u00e9\"}".getBytes(ISO_8859_1))));
   }
 
   private static void appendClicks(RaftLog log) {
