@@ -83,6 +83,9 @@ class TraceCommandTest extends OrdersNodeTest {
           .containsPattern("at this record, which fails on n1: .*java.io.IOException")
           .doesNotContain("mailbox full");
     }
+    until(() -> orders.consumers().get(0).state() == ConsumerStatus.State.BLOCKED);
+    assertThat(shell.fails(Exit.PROBLEM_FOUND, "status"))
+        .containsPattern("also fails at offset( \\d+ \\(java.io.IOException\\)[,.]){3}");
   }
 
   @Test

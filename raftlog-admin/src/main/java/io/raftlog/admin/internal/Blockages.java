@@ -31,6 +31,7 @@ public final class Blockages {
       Set.of(ProblemKind.DELAYED, ProblemKind.RECORD);
 
   private static final int MAX_NAMED_INSTANCES = 5;
+  private static final int MAX_NAMED_RECORDS = 3;
 
   private Blockages() {}
 
@@ -218,16 +219,40 @@ public final class Blockages {
     Long offset = consumer.blockedOffset();
     Finding finding =
         report.finding(
-            "consumer %s of log %s is blocked on %s%s: %s"
+            "consumer %s of log %s is blocked on %s%s: %s%s"
                 .formatted(
                     consumer.name(),
                     report.log().log(),
                     instances,
                     offset == null ? "" : " at offset " + offset,
-                    consumer.problem()));
+                    consumer.problem(),
+                    describeOtherFailures(report)));
     return offset == null
         ? finding
         : finding.withCommandAdvice(remedy(report.log(), consumer, offset));
+  }
+
+  /** Names the failing records of a consumer's other slices, which its problem does not mention. */
+  private static String describeOtherFailures(Report report) {
+    NodeView.Consumer consumer = report.consumer();
+    List<NodeView.Consumer.Failing> failing =
+        Objects.requireNonNullElse(consumer.failing(), List.of());
+    List<String> others =
+        failing.stream()
+            .filter(each -> !Objects.equals(consumer.blockedOffset(), each.offset()))
+            .filter(each -> each.offset() >= report.log().startOffset())
+            .map(
+                each ->
+                    each.offset()
+                        + (each.rootCause().isEmpty() ? "" : " (" + each.rootCause() + ")"))
+            .toList();
+    if (others.isEmpty()) {
+      return "";
+    }
+    int named = Math.min(others.size(), MAX_NAMED_RECORDS);
+    return "; it also fails at offset "
+        + String.join(", ", others.subList(0, named))
+        + (named < others.size() ? " and %s more".formatted(others.size() - named) : "");
   }
 
   private static String remedy(NodeView.Log log, NodeView.Consumer consumer, long offset) {
