@@ -22,17 +22,18 @@ export function recordsView(params) {
   /** @param {RecordPage} page */
   function recordsTable({ records, endOffset }) {
     if (records.length === 0) return empty(`There are no records here. The log's next offset is ${endOffset}.`);
-    return table(
+    const rows = table(
       records,
       [
         ["Offset", (record) => expanded.toggle(record), "nowrap"],
-        ["Groups", (record) => traceLink(log, record.offset, "Trace"), "nowrap"],
+        ["Delivery", (record) => traceLink(log, record.offset, "Trace"), "nowrap"],
         ["Time", (record) => dateTime(record.timestamp), "nowrap"],
         ["Key", (record) => keyLink(log, record.key, record.offset), "nowrap"],
         ["Payload", (record) => html`<code>${excerpt(readable(record.payload), 200)}</code>`, "clipped"],
       ],
       (record) => expanded.details(record, log),
     );
+    return html`<div class="stacked">${rows}</div>`;
   }
 
   return ({ logs, groups }) => {
