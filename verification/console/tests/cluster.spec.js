@@ -9,7 +9,7 @@ test("reports a stopped peer, a lost majority, and stale data", ({ ui, page }) =
     await expect(ui.figure("Members reachable")).toHaveText("3 of 3");
 
     await cluster.send("stop n3");
-    await expect(ui.rows("Members", "n3")).toContainText("Unreachable");
+    await expect(ui.rows("Members", /^\s*n3/)).toContainText("Unreachable");
     await expect(page.getByRole("status")).toContainText("Member n1 cannot reach n3");
     await expect(ui.card("Findings")).toContainText("n3");
 

@@ -12,7 +12,7 @@ test("reports lost records, another member's full disk, and a failing election",
     await expect(ui.rows("Findings", "sender of log mails has lost")).toContainText(/Problem.*up to 3 records/s);
     await expect(ui.rows("Findings", "n3 has a full disk")).toContainText("Problem");
     await expect(ui.rows("Members", "This member")).toContainText(/\d [KMGT]iB/);
-    await expect(ui.rows("Members", "n3")).toContainText(/full disk.*unknown/s);
+    await expect(ui.rows("Members", /^\s*n3/)).toContainText(/full disk.*unknown/s);
     await expect(ui.rows("Logs", "mails")).toContainText(/\d (Ki)?B/);
     await expect(ui.card("State machines")).toContainText("election importer is held by n2");
     await expect(ui.card("State machines")).toContainText("the table is 0% full");
