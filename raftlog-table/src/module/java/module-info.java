@@ -6,7 +6,7 @@ module io.raftlog.table {
   requires transitive io.raftlog.core;
   requires org.slf4j;
   requires static org.jspecify;
-  requires static transitive net.javacrumbs.shedlock.core;
+  requires static net.javacrumbs.shedlock.core;
 
   exports io.raftlog.table;
   exports io.raftlog.table.shedlock;

@@ -177,11 +177,9 @@ class ClientEventsAccessTest {
             Request.newBuilder().setKeyRead(KeyRead.newBuilder().setKey("a").setFind("")));
 
     try (RawClient client = new RawClient(cluster, ServedCluster.TOKEN)) {
-      for (Request.Builder request : invalid) {
-        Fault fault = client.call(request).getFault();
-        assertThat(fault.getKind())
-            .as("request %s", invalid.indexOf(request))
-            .isEqualTo(Fault.Kind.ILLEGAL_ARGUMENT);
+      for (int i = 0; i < invalid.size(); i++) {
+        Fault fault = client.call(invalid.get(i)).getFault();
+        assertThat(fault.getKind()).as("request %s", i).isEqualTo(Fault.Kind.ILLEGAL_ARGUMENT);
         assertThat(fault.getMayHaveEffect()).isFalse();
       }
       Request.Builder newer = Request.newBuilder().setKeyRead(KeyRead.getDefaultInstance());

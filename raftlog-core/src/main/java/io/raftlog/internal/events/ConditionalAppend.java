@@ -13,9 +13,9 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** The checked arguments of one conditional append. Immutable. */
@@ -24,7 +24,7 @@ public final class ConditionalAppend {
   static final String ID_HEADER = "raftlog-append-id";
 
   private final String id;
-  private final SortedMap<String, Long> versions;
+  private final NavigableMap<String, Long> versions;
   private final List<Message> events = new ArrayList<>();
   private final List<Message> eventsWithoutId = new ArrayList<>();
   private final RecordBodies records;
@@ -36,7 +36,7 @@ public final class ConditionalAppend {
   public ConditionalAppend(String id, Map<String, Long> versions, List<Message> given) {
     byte[] idBytes = Arguments.id(id);
     this.id = id;
-    this.versions = Collections.unmodifiableSortedMap(new TreeMap<>(versions));
+    this.versions = Collections.unmodifiableNavigableMap(new TreeMap<>(versions));
     if (given.isEmpty()) {
       throw new IllegalArgumentException("an append needs at least one event");
     }
@@ -101,7 +101,7 @@ public final class ConditionalAppend {
     return id;
   }
 
-  public SortedMap<String, Long> versions() {
+  public NavigableMap<String, Long> versions() {
     return versions;
   }
 

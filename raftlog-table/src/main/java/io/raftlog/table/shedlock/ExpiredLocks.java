@@ -1,15 +1,19 @@
 package io.raftlog.table.shedlock;
 
 import io.raftlog.table.Table;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes the keys of expired locks, because the table has no expiry. A sweep runs in the
- * background after as many attempts to lock as the previous sweep has left keys. Expired keys
- * therefore stay in proportion to the held locks, at a constant cost for each attempt. Thread-safe.
+ * Removes the keys of expired locks, because the table has no expiry. An attempt to lock starts a
+ * sweep in the background if half of the locks that the previous sweep has left are expired, or
+ * after as many attempts as it has left locks. Expired keys therefore stay in proportion to the
+ * held locks, at a constant cost for each attempt. Thread-safe.
  */
 final class ExpiredLocks {
   private static final Logger LOG = LoggerFactory.getLogger(ExpiredLocks.class);
@@ -18,6 +22,10 @@ final class ExpiredLocks {
   private final Table table;
   private final String prefix;
   private long attemptsUntilSweep;
+
+  /** Of the locks that the previous sweep has left, the one with the median expiry. */
+  private @Nullable LockValue median;
+
   private boolean isSweeping;
 
   ExpiredLocks(Table table, String prefix) {
@@ -28,51 +36,52 @@ final class ExpiredLocks {
   /** Counts an attempt. A failed attempt starts a sweep, because the table may be full. */
   void onAttempt(boolean hasFailed) {
     if (tryBegin(hasFailed)) {
-      var unused = sweep(null, 0).whenComplete(this::end);
+      List<LockValue> held = new ArrayList<>();
+      var unused = sweep(null, held).whenComplete((done, thrown) -> end(held, thrown));
     }
   }
 
   private synchronized boolean tryBegin(boolean isUrgent) {
-    if ((--attemptsUntilSweep > 0 && !isUrgent) || isSweeping) {
+    boolean isDue = --attemptsUntilSweep <= 0 || isUrgent || (median != null && median.isExpired());
+    if (!isDue || isSweeping) {
       return false;
     }
     isSweeping = true;
     return true;
   }
 
-  private synchronized void end(@Nullable Long kept, @Nullable Throwable thrown) {
+  private synchronized void end(List<LockValue> held, @Nullable Throwable thrown) {
     isSweeping = false;
-    attemptsUntilSweep = Math.max(MIN_ATTEMPTS_BETWEEN_SWEEPS, kept == null ? 0 : kept);
+    attemptsUntilSweep = Math.max(MIN_ATTEMPTS_BETWEEN_SWEEPS, held.size());
+    held.sort(Comparator.comparingLong(LockValue::untilMillis));
+    median = held.isEmpty() ? null : held.get(held.size() / 2);
     if (thrown != null) {
       LOG.debug(
           "log={} could not remove the expired locks under {}", table.logId(), prefix, thrown);
     }
   }
 
-  /** Sweeps the pages after a key, and returns the total number of keys that remain. */
-  private CompletableFuture<Long> sweep(@Nullable String afterKey, long keptBefore) {
+  /** Sweeps the pages after a key, one at a time, and adds the locks that remain to a list. */
+  private CompletableFuture<Void> sweep(@Nullable String afterKey, List<LockValue> held) {
     return table
         .list(prefix, afterKey)
         .thenCompose(
             page -> {
-              CompletableFuture<?>[] removals =
-                  page.entries().stream()
-                      .filter(ExpiredLocks::isExpired)
-                      .map(entry -> table.removeIf(entry.key(), entry.version()))
-                      .toArray(CompletableFuture<?>[]::new);
-              int size = page.entries().size();
-              long kept = keptBefore + size - removals.length;
-              return CompletableFuture.allOf(removals)
-                  .thenCompose(
-                      removed ->
-                          page.hasMore()
-                              ? sweep(page.entries().get(size - 1).key(), kept)
-                              : CompletableFuture.completedFuture(kept));
+              List<CompletableFuture<?>> removals = new ArrayList<>();
+              for (Table.Entry entry : page.entries()) {
+                LockValue value = LockValue.decode(entry);
+                if (value != null && value.isExpired()) {
+                  removals.add(table.removeIf(entry.key(), entry.version()));
+                } else if (value != null) {
+                  held.add(value);
+                }
+              }
+              CompletableFuture<Void> removed =
+                  CompletableFuture.allOf(removals.toArray(CompletableFuture<?>[]::new));
+              int last = page.entries().size() - 1;
+              return page.hasMore()
+                  ? removed.thenCompose(done -> sweep(page.entries().get(last).key(), held))
+                  : removed;
             });
-  }
-
-  private static boolean isExpired(Table.Entry entry) {
-    LockValue value = LockValue.decode(entry);
-    return value != null && value.isExpired();
   }
 }

@@ -28,11 +28,11 @@ final class TableLock extends AbstractSimpleLock {
   private final String key;
   final LockValue value;
 
-  TableLock(Table table, String key, LockConfiguration configuration, String holder) {
+  TableLock(Table table, String key, LockConfiguration configuration, LockValue value) {
     super(configuration);
     this.table = table;
     this.key = key;
-    this.value = LockValue.of(configuration.getLockAtMostUntil(), holder);
+    this.value = value;
   }
 
   @Override
@@ -52,18 +52,31 @@ final class TableLock extends AbstractSimpleLock {
 
   @Override
   protected Optional<SimpleLock> doExtend(LockConfiguration configuration) {
-    TableLock extended = new TableLock(table, key, configuration, value.holder());
-    boolean isExtended =
-        !value.isExpired()
-            && untilExpiry(() -> replace(extended.value))
-                .completeOnTimeout(false, value.remainingMillis(), TimeUnit.MILLISECONDS)
-                .join();
-    return isExtended ? Optional.of(extended) : Optional.empty();
+    if (value.isExpired()) {
+      return Optional.empty();
+    }
+    LockValue longer = LockValue.of(configuration.getLockAtMostUntil(), value.holder());
+    TableLock extended = new TableLock(table, key, configuration, longer);
+    CompletableFuture<Boolean> written = untilExpiry(() -> replace(longer));
+    if (written
+        .copy()
+        .completeOnTimeout(false, value.remainingMillis(), TimeUnit.MILLISECONDS)
+        .join()) {
+      return Optional.of(extended);
+    }
+    var unused = written.thenRun(() -> extended.undo(value));
+    return Optional.empty();
   }
 
-  /** Removes the lock in the background, because its caller was told that it has no lock. */
-  void abandon() {
-    var unused = untilExpiry(() -> replace(null));
+  /**
+   * Takes this lock back in the background, because it may have been stored after its caller was
+   * told that it has failed.
+   *
+   * @param previous the holder's value before this lock, or null if it had none
+   */
+  void undo(@Nullable LockValue previous) {
+    var unused =
+        untilExpiry(() -> replace(previous == null || previous.isExpired() ? null : previous));
   }
 
   /** Replaces or removes the key's value, and returns false if this holder has lost the lock. */

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
@@ -27,6 +28,7 @@ import net.javacrumbs.shedlock.support.Utils;
  * {@code extend} keeps trying until the lock expires. {@code unlock} waits up to five seconds, then
  * continues in the background, and does not throw.
  */
+@SuppressWarnings("exports") // A transitive dependency would make every module need ShedLock.
 public final class TableLockProvider implements ExtensibleLockProvider {
   /** How long {@code lock} and {@code unlock} wait. This outlasts an election or a restart. */
   static final int WAIT_SECONDS = 5;
@@ -59,40 +61,53 @@ public final class TableLockProvider implements ExtensibleLockProvider {
   @Override
   public Optional<SimpleLock> lock(LockConfiguration configuration) {
     String key = prefix + configuration.getName();
-    TableLock lock =
-        new TableLock(table, key, configuration, Utils.getHostname() + " " + UUID.randomUUID());
+    String holder = Utils.getHostname() + " " + UUID.randomUUID();
+    long beginNanos = System.nanoTime();
+    // The time spent waiting for the table does not count, so that it cannot use up the lock.
+    Supplier<TableLock> own =
+        () ->
+            new TableLock(
+                table,
+                key,
+                configuration,
+                LockValue.of(
+                    configuration.getLockAtMostUntil().plusNanos(System.nanoTime() - beginNanos),
+                    holder));
     CompletableFuture<Table.Entry> read = table.get(key);
-    CompletableFuture<Boolean> acquired = read.thenCompose(entry -> acquire(entry, lock.value));
+    CompletableFuture<Optional<SimpleLock>> acquired =
+        read.thenCompose(entry -> acquire(entry, own));
     try {
-      boolean isAcquired = acquired.copy().orTimeout(WAIT_SECONDS, TimeUnit.SECONDS).join();
+      Optional<SimpleLock> lock = acquired.copy().orTimeout(WAIT_SECONDS, TimeUnit.SECONDS).join();
       expired.onAttempt(false);
-      return isAcquired ? Optional.of(lock) : Optional.empty();
+      return lock;
     } catch (CompletionException e) {
       // Nothing was written if the read is still pending, and cancelling it keeps it that way.
       if (!read.cancel(false) && !read.isCompletedExceptionally()) {
-        var unused = acquired.whenComplete((isAcquired, thrown) -> lock.abandon());
+        var unused = acquired.whenComplete((lock, thrown) -> own.get().undo(null));
         expired.onAttempt(true);
       }
       throw failure(key, Failure.of(e).cause());
     }
   }
 
-  private CompletableFuture<Boolean> acquire(Table.Entry entry, LockValue own) {
+  private CompletableFuture<Optional<SimpleLock>> acquire(
+      Table.Entry entry, Supplier<TableLock> own) {
     LockValue stored = LockValue.decode(entry);
     if (stored == null && entry.isPresent()) {
       throw new IllegalStateException(
           "expected a lock of format 1 as the key's value; upgrade this instance, or remove the key");
     }
     if (stored != null && !stored.isExpired()) {
-      return CompletableFuture.completedFuture(false);
+      return CompletableFuture.completedFuture(Optional.empty());
     }
+    TableLock lock = own.get();
     // A conflict does not prove that the lock is held: a sweep may have removed the expired key.
     return table
-        .putIf(entry.key(), entry.version(), own.encode())
+        .putIf(entry.key(), entry.version(), lock.value.encode())
         .thenCompose(
             result ->
                 result.isApplied()
-                    ? CompletableFuture.completedFuture(true)
+                    ? CompletableFuture.completedFuture(Optional.<SimpleLock>of(lock))
                     : acquire(result.entry(), own));
   }
 

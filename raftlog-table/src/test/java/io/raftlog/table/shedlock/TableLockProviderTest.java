@@ -122,7 +122,7 @@ class TableLockProviderTest {
   @Test
   void shouldRemoveExpiredLocksThatNobodyTakesAgain() {
     for (int i = 0; i < 20; i++) {
-      one.lock(named("order-" + i, ZERO)).orElseThrow();
+      assertThat(one.lock(named("order-" + i, ZERO))).isPresent();
     }
     setClockAhead(61);
 
@@ -157,6 +157,21 @@ class TableLockProviderTest {
     assertThatThrownBy(() -> lock(one))
         .isInstanceOf(LockException.class)
         .hasMessageContaining("full");
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldUndoAnExtensionThatIsStoredAfterItsLockHasExpired() {
+    RaftLogClient client = cluster.addClient();
+    LockProvider remote = new TableLockProvider(Table.of(client, "shared"), "shop");
+    SimpleLock held = lock(remote).orElseThrow();
+    cluster.isolate(client);
+    ClockProvider.setClock(Clock.offset(Clock.systemUTC(), HOUR.minusSeconds(1)));
+
+    assertThat(held.extend(HOUR, ZERO)).isEmpty();
+    cluster.heal();
+
+    cluster.await(() -> !table.get(KEY).join().isPresent());
   }
 
   @Test

@@ -46,7 +46,7 @@ abstract class StorageKeyIndexes extends StorageRecovery {
       addBatch(index);
 
       // then
-      assertThat(index.endOffset()).isEqualTo(FIRST + batch * BATCH);
+      assertThat(index.endOffset()).isEqualTo(FIRST + (long) batch * BATCH);
       assertRows(index);
     }
   }
@@ -226,7 +226,7 @@ abstract class StorageKeyIndexes extends StorageRecovery {
   }
 
   private static int labelOf(long offset) {
-    return (int) (offset * 0x9e3779b97f4a7c15L >>> 32 & 0xffff) % LABELS;
+    return (int) (((offset * 0x9e3779b97f4a7c15L) >>> 32) & 0xffff) % LABELS;
   }
 
   private static void addBatch(KeyIndex index) {

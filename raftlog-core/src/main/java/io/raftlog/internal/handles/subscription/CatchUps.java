@@ -3,6 +3,7 @@ package io.raftlog.internal.handles.subscription;
 import io.raftlog.NodeClosedException;
 import io.raftlog.internal.support.FeedEnd;
 import io.raftlog.internal.support.Futures;
+import java.util.Iterator;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -71,10 +72,12 @@ public final class CatchUps {
 
   /** Completes, on an executor, the calls that wait for at most this offset. */
   public void reached(long offset, Executor executor) {
-    for (Call call : calls) {
+    for (Iterator<Call> all = calls.iterator(); all.hasNext(); ) {
+      Call call = all.next();
       long target = call.target;
       // A feed that has ended drops records, so its progress no longer counts.
-      if (target >= 0 && target <= offset && !ended.isDone() && calls.remove(call)) {
+      if (target >= 0 && target <= offset && !ended.isDone()) {
+        all.remove();
         executor.execute(() -> call.result.complete(null));
       }
     }
