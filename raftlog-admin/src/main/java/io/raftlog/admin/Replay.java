@@ -268,6 +268,10 @@ final class Replay {
   private Subscription beginSingle(long offset) throws IOException {
     if (singleReplays.isFull()) {
       tryPassFinishedMarks(); // An earlier version may have left marks that are no longer needed.
+      // The group's oldest pending dead letter is exempt, because its mark is removed at once.
+      if (oldestPending(ReplayProgress.of(deadLetterLog, source, request)) < offset) {
+        singleReplays.checkCapacity();
+      }
     }
     return singleReplays.begin(offset);
   }
@@ -300,12 +304,12 @@ final class Replay {
 
   /**
    * Returns an offset before which the group has no pending dead letter. The search ends after the
-   * last mark, or when its budget is spent.
+   * last mark or this request's last offset, whichever is later, or when its budget is spent.
    */
   private long oldestPending(ReplayProgress progress) throws IOException {
     long from = progress.firstOffset();
     long afterMarks = progress.done().stream().mapToLong(offset -> offset + 1).max().orElse(from);
-    long to = Math.min(afterMarks, from + ScanBudget.MAX_OFFSETS);
+    long to = Math.min(Math.max(afterMarks, until), from + ScanBudget.MAX_OFFSETS);
     ScanBudget budget = new ScanBudget(request);
     DeadLetterReader reader = new DeadLetterReader(deadLetterLog, from, to, request, any -> true);
     for (StoredDeadLetter letter = reader.next(); letter != null; letter = reader.next()) {

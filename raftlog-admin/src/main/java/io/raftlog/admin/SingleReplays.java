@@ -75,13 +75,17 @@ final class SingleReplays {
         >= MAX_MARKS;
   }
 
-  /** Begins the replay of one record by claiming its reservation (step 1). */
-  Subscription begin(long offset) throws IOException {
+  /** Throws if the dead-letter log has no capacity for another mark. */
+  void checkCapacity() {
     if (isFull()) {
       throw new IllegalStateException(
           "log %s has reached the limit of %s dead letters that were replayed or discarded ahead of an older pending one; replay or discard the oldest ones first, or all remaining ones together"
               .formatted(deadLetterLog.id(), MAX_MARKS));
     }
+  }
+
+  /** Begins the replay of one record by claiming its reservation (step 1). */
+  Subscription begin(long offset) throws IOException {
     return claim(RESERVED, offset);
   }
 

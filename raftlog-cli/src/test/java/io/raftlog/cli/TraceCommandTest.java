@@ -131,6 +131,24 @@ class TraceCommandTest extends OrdersNodeTest {
   }
 
   @Test
+  void shouldForgetTheSkipsOfARemovedGroup() {
+    shell.ok("append orders --key k bad tea");
+    ConsumerFeed feed = consume(ConsumeOptions.DEFAULT.withSlices(1));
+    until(() -> feed.status().state() == ConsumerStatus.State.BLOCKED);
+    orders.skip("mails", 0).join();
+    feed.close();
+    feed.ended().join();
+    orders.removeSubscription("mails").join();
+
+    isFixed = true;
+    consume(ConsumeOptions.DEFAULT.withSlices(1));
+    awaitCaughtUp(orders, "mails");
+
+    assertThat(handled).contains("bad");
+    assertThat(shell.ok(TRACE)).doesNotContain("skipped at");
+  }
+
+  @Test
   void shouldFindLargeRecordsThatExceedOneWindow() {
     for (int i = 0; i < 40; i++) {
       byte[] key = (i % 13 == 0 ? "k" : "other").getBytes(UTF_8);

@@ -36,7 +36,7 @@ public final class GroupWarnings {
     List<Finding> warnings = new ArrayList<>();
     for (GroupsView.DeadLetters each : view.deadLetters()) {
       if (logs.containsKey(each.log()) || logs.containsKey(each.deadLetterLog())) {
-        warnings.add(describe(each, view, logs.getOrDefault(each.log(), List.of())));
+        warnings.add(describe(each, view, logs));
       }
     }
     for (GroupsView.Group group : view.groups()) {
@@ -114,7 +114,8 @@ public final class GroupWarnings {
   }
 
   private static Finding describe(
-      GroupsView.DeadLetters letters, GroupsView view, List<NodeView.Log> source) {
+      GroupsView.DeadLetters letters, GroupsView view, Map<String, List<NodeView.Log>> logs) {
+    List<NodeView.Log> source = logs.getOrDefault(letters.log(), List.of());
     String operands =
         Stream.of(letters.log(), letters.name(), letters.deadLetterLog())
             .map(Words::word)
@@ -151,6 +152,12 @@ public final class GroupWarnings {
         "group %s of log %s has %s"
             .formatted(
                 letters.name(), letters.log(), Words.count(letters.count(), "pending dead letter"));
+    if (logs.getOrDefault(letters.deadLetterLog(), List.of()).stream()
+        .anyMatch(Trims::isNearlyFull)) {
+      fact +=
+          ", and may lose them: log %s is near its size limit, at which its oldest records are trimmed"
+              .formatted(letters.deadLetterLog());
+    }
     String text =
         "%s; see `raftlog subscriptions dead-letters %s %s`. %s"
             .formatted(fact, Words.word(letters.log()), Words.word(letters.name()), remedy);

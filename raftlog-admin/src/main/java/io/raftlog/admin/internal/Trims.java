@@ -78,6 +78,13 @@ final class Trims {
         : Optional.empty();
   }
 
+  /** Whether a log is nearly at the size from which its oldest records are trimmed. */
+  static boolean isNearlyFull(NodeView.Log log) {
+    Long size = log.retainedBytes();
+    Long limit = log.retention() == null ? null : log.retention().maxBytes();
+    return size != null && limit != null && size >= NEARLY_FULL * limit;
+  }
+
   /**
    * Returns the smallest size at which the group's records can be trimmed. The limit for lagging
    * groups applies only to records that the log would no longer retain for their age.

@@ -85,6 +85,21 @@ class GroupFindingsTest {
   }
 
   @Test
+  void shouldSayThatDeadLettersMayBeLostOnlyInANearlyFullLog() {
+    GroupsView.DeadLetters letters = new GroupsView.DeadLetters("source", "g", "orders", 3, 200);
+    GroupsView view = new GroupsView(List.of(), List.of(letters), List.of());
+
+    assertThat(Finding.texts(GroupWarnings.of(view, nodes("g", 200, "{'maxBytes': 1000}", ""))))
+        .singleElement()
+        .asString()
+        .contains("3 pending dead letters, and may lose them");
+    assertThat(Finding.texts(GroupWarnings.of(view, nodes("g", 200, "{'maxBytes': 1001}", ""))))
+        .singleElement()
+        .asString()
+        .contains("3 pending dead letters; see");
+  }
+
+  @Test
   void shouldApplyTheLimitForLaggingGroupsOnlyBeyondTheRetentionAge() {
     String retention = "{'keepMillis': 120000, 'heldBytes': 1000}";
 
