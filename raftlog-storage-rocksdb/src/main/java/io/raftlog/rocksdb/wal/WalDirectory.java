@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -82,7 +81,9 @@ public final class WalDirectory {
 
   /** The path of the file with a number, whether the file exists or not. */
   public Path file(long number) {
-    return path.resolve(String.format(Locale.ROOT, "%06d.wal", number));
+    // Every read calls this, and String.format would be a tenth of the cost of reading one entry.
+    String digits = Long.toString(number);
+    return path.resolve("0".repeat(Math.max(0, 6 - digits.length())) + digits + ".wal");
   }
 
   /** The log's files, in the order of their numbers. */
