@@ -19,7 +19,7 @@ public final class VerdictFixture {
   private VerdictFixture() {}
 
   /** Runs until the standard input is closed. */
-  public static void main(String[] arguments) throws IOException {
+  public static void main(String[] arguments) throws IOException, InterruptedException {
     long free = new File(System.getProperty("data")).getUsableSpace();
     DemoCluster cluster =
         DemoCluster.start(
@@ -45,13 +45,14 @@ public final class VerdictFixture {
     System.exit(0);
   }
 
-  private static void loseRecords(RaftLogNode node) {
+  private static void loseRecords(RaftLogNode node) throws InterruptedException {
     RaftLog log = node.log("mails");
     log.subscription("sender").join().close();
     log.pause("sender").join();
     try (var producer = log.producer("shop").join()) {
       for (int i = 0; i < 5; i++) {
-        producer.append(new byte[100]).join();
+        // If n3 wins the first election, appends are rejected until it has transferred leadership.
+        producer.whenRoom(() -> producer.append(new byte[100])).join();
       }
     }
     log.trimBefore(3).join();
