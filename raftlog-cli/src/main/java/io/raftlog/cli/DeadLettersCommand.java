@@ -109,7 +109,7 @@ final class DeadLettersCommand extends Subcommand {
       terminal.progress("at offset %s of %s".formatted(from, page.endOffset()));
     }
     terminal.text(
-        "Subscription %s of log %s has %s in %s:"
+        "Group %s of log %s has %s in %s:"
             .formatted(
                 group.name(),
                 group.log(),
