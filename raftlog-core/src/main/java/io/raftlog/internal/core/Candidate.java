@@ -10,8 +10,12 @@ final class Candidate implements Role {
   /** The write that makes the candidate's vote for itself durable; the vote counts only then. */
   final long ownVoteWriteId;
 
-  Candidate(long ownVoteWriteId) {
+  /** The pre-votes that started this election; empty after a leadership transfer. */
+  final VoteTally preVotes;
+
+  Candidate(long ownVoteWriteId, VoteTally preVotes) {
     this.ownVoteWriteId = ownVoteWriteId;
+    this.preVotes = preVotes;
   }
 
   @Override

@@ -30,6 +30,10 @@ final class VoteTally {
     rejected.put(from, incarnation);
   }
 
+  boolean isGrantedBy(NodeId node, UUID incarnation) {
+    return incarnation.equals(granted.get(node));
+  }
+
   boolean isWon(@Nullable Membership membership, List<NodeId> configured) {
     return membership == null
         ? granted.keySet().equals(Set.copyOf(configured))
