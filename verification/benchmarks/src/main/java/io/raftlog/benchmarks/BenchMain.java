@@ -1,11 +1,12 @@
 package io.raftlog.benchmarks;
 
-import io.raftlog.benchmarks.report.Machine;
 import io.raftlog.benchmarks.report.Report;
 import io.raftlog.benchmarks.report.Results;
+import io.raftlog.benchmarks.report.Run;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 
 /**
@@ -15,7 +16,7 @@ import java.util.List;
  * record was lost, 1 if not, and 2 if the arguments are invalid.
  */
 public final class BenchMain {
-  private static final String RESULTS = "results.jsonl";
+  private static final String RESULTS = "benchmarks.jsonl";
 
   private BenchMain() {}
 
@@ -38,29 +39,26 @@ public final class BenchMain {
       System.exit(2);
     }
     Path given = options.from();
-    Results results = Results.read(given == null ? measure(options, module, target) : given);
+    Results results =
+        Results.read(given == null ? measure(options, sources, module, target) : given);
     new Report(results)
         .write(options.report())
         .forEach(page -> System.err.println("report: " + page));
-    System.exit(results.unsound() > 0 || !results.failures().isEmpty() ? 1 : 0);
+    System.exit(results.unsound() > 0 || !results.isComplete() ? 1 : 0);
   }
 
-  private static Path measure(Options options, Path module, Path target)
+  private static Path measure(Options options, Path sources, Path module, Path target)
       throws IOException, InterruptedException {
     Files.createDirectories(target);
     Files.createDirectories(options.data());
-    Path results = target.resolve(RESULTS);
-    Machine machine = Machine.here(options.data());
-    Machine earlier =
-        options.adds() && Files.exists(results) ? Results.read(results).machine() : null;
-    if (earlier == null) {
-      Files.deleteIfExists(results);
-    } else {
-      machine = earlier;
+    Path results = Files.createDirectories(options.report()).resolve(RESULTS).toAbsolutePath();
+    if (!options.adds() && Files.exists(results)) {
+      Files.move(results, target.resolve("previous.jsonl"), StandardCopyOption.REPLACE_EXISTING);
     }
-    Results.append(
-        results, List.of(Results.line(machine.withRun(options.command(), options.rounds()))));
-    new Rounds(options, new ChildJvm(module), target, results).run(machine.rounds() + 1);
+    Run run = Run.begin(options.command(), options.rounds(), sources, options.data());
+    Results.append(results, List.of(Results.line(run)));
+    int rounds = Results.read(results).runs().stream().mapToInt(Run::rounds).sum();
+    new Rounds(options, new ChildJvm(module), target, results).run(rounds - options.rounds() + 1);
     System.out.print(Files.readString(results));
     return results;
   }

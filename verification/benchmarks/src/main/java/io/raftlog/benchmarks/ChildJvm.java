@@ -1,11 +1,13 @@
 package io.raftlog.benchmarks;
 
+import io.raftlog.benchmarks.comparison.CpuTime;
 import io.raftlog.benchmarks.contender.ContenderKind;
 import io.raftlog.benchmarks.load.Flags;
 import io.raftlog.harness.JavaProcess;
 import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,6 +33,7 @@ record ChildJvm(Path module) {
       JavaProcess.PLAIN
           .withNativeAccess()
           .with(
+              CpuTime.JVM_FLAG,
               "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
               "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
               "--add-opens=java.base/java.nio=ALL-UNNAMED",
@@ -45,6 +48,9 @@ record ChildJvm(Path module) {
    * does not disturb the measurement.
    */
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
+
+  /** How long a child may take to exit before it is killed. */
+  private static final Duration SHUTDOWN_LIMIT = Duration.ofSeconds(5);
 
   /** The number of output lines that are shown when a run fails. */
   private static final int TAIL_LINES = 15;
@@ -75,14 +81,24 @@ record ChildJvm(Path module) {
             .start();
     try {
       if (!ends(process, limit, new ProgressLines(output), progress)) {
-        return Optional.of("no result after " + limit.toSeconds() + " s; see " + output);
+        return Optional.of(
+            "no result after " + limit.toSeconds() + " s; see " + output.getFileName());
       }
     } finally {
-      process.destroyForcibly();
+      // Let the shutdown hooks run first, because they stop the database servers.
+      process.destroy();
+      process.waitFor(SHUTDOWN_LIMIT.toSeconds(), TimeUnit.SECONDS);
+      process.destroyForcibly().waitFor();
     }
     return process.exitValue() == 0
         ? Optional.empty()
-        : Optional.of("exit code " + process.exitValue() + ": " + tail(output));
+        : Optional.of(
+            "exit code "
+                + process.exitValue()
+                + "; see "
+                + output.getFileName()
+                + "\n"
+                + tail(output));
   }
 
   private static boolean ends(
@@ -146,7 +162,8 @@ record ChildJvm(Path module) {
   }
 
   private static String tail(Path output) throws IOException {
-    List<String> lines = Files.readAllLines(output);
+    List<String> lines =
+        new String(Files.readAllBytes(output), StandardCharsets.UTF_8).lines().toList();
     return String.join("\n", lines.subList(Math.max(0, lines.size() - TAIL_LINES), lines.size()));
   }
 }

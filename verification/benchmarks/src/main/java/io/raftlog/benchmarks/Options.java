@@ -1,9 +1,11 @@
 package io.raftlog.benchmarks;
 
+import io.raftlog.benchmarks.comparison.Row;
+import io.raftlog.benchmarks.comparison.Session;
+import io.raftlog.benchmarks.comparison.Setup;
 import io.raftlog.benchmarks.contender.ContenderKind;
 import io.raftlog.benchmarks.load.Flags;
 import io.raftlog.benchmarks.load.Load;
-import io.raftlog.benchmarks.pipeline.Pipeline;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,32 +21,33 @@ import org.jspecify.annotations.Nullable;
 /**
  * The options of the command line, with their defaults.
  *
- * @param workloads {@code --workloads}: the workloads to measure; default: {@code peers}, or all
- *     other workloads if an option is given that {@code peers} does not support
+ * @param workloads {@code --workloads}: the workloads to measure; default: {@code comparison}, or
+ *     all other workloads if an option is given that {@code comparison} does not support
  * @param contenders {@code --contenders}: the contenders, in the order in which they run; default:
- *     all, or a selection of eight for {@code peers}
+ *     all, but {@code comparison} then runs only the contenders that are published
  * @param payloadBytes {@code --payload}: payload sizes in bytes; default: 100, 1024, 16384
  * @param inFlight {@code --inflight}: numbers of appends in flight; default: 1, 64, 1024, 4096
  * @param loads {@code --loads}: how appends are kept in flight; default: all
  * @param flags {@code --flags}: the flags of the JVMs that append; default: both
  * @param rounds {@code --rounds}: how many times everything is run; default: 3
  * @param warmUp {@code --warmup}: seconds of load before each measurement; default: 40, which two
- *     slow cores need to compile the hot code, or 12 for {@code peers}
+ *     slow cores need to compile the hot code, or at most 600 for {@code comparison}
  * @param duration {@code --seconds}: seconds of each measurement; default: 10
  * @param kills {@code --kills}: how many times a leader is killed; default: 20
  * @param records {@code --records}: numbers of records in the log for restarts; the first is also
  *     the number of records that are read back; default: 1000000, 10000000
  * @param sustained {@code --minutes}: minutes of each of the two sustained loads; default: 10
  * @param perSecond {@code --rate}: appends per second of the load with a fixed rate; default: 20000
- * @param parts {@code --parts}: the parts of {@code pipeline}; default: all
- * @param backlog {@code --backlog}: records in the backlog of {@code pipeline}; default: 1200000
+ * @param rows {@code --rows}: the rows of {@code comparison}; default: all
+ * @param budget {@code --budget}: the minutes that {@code comparison} may take; default: 52
+ * @param backlog {@code --backlog}: records in the backlog of {@code comparison}; default: 600000
  * @param text {@code --text}: a file whose lines supply the text records; default: generated lines
  * @param limits {@code --limits}: whether to measure the machine's limits, {@code yes} or {@code
- *     no}; default: yes, or no for {@code peers}
+ *     no}; default: yes, or no for {@code comparison}
  * @param data {@code --data}: the directory for the replicas' data, which must be on a real disk;
  *     default: {@code target/benchmarks/data}
- * @param report {@code --report}: the folder for the pages and their plots; default: {@code
- *     docs/evidence} if there are no arguments, otherwise {@code target/benchmarks}
+ * @param report {@code --report}: the folder for the results, the pages and their plots; default:
+ *     {@code docs/evidence} if there are no arguments, otherwise {@code target/benchmarks}
  * @param from {@code --from}: the results file of an earlier run, to write only the report; nothing
  *     is measured then
  * @param adds {@code --add}: whether to keep the results of the last run, and add to them
@@ -64,7 +67,8 @@ record Options(
     List<Integer> records,
     Duration sustained,
     int perSecond,
-    List<Pipeline.Part> parts,
+    List<Row> rows,
+    Duration budget,
     int backlog,
     @Nullable Path text,
     boolean limits,
@@ -74,30 +78,9 @@ record Options(
     boolean adds,
     List<String> arguments) {
 
-  /** The options that the workload {@code peers} does not support. */
+  /** The options that the workload {@code comparison} does not support. */
   private static final List<String> OF_OTHER_WORKLOADS =
-      List.of(
-          "--payload",
-          "--inflight",
-          "--loads",
-          "--flags",
-          "--kills",
-          "--records",
-          "--minutes",
-          "--rate",
-          "--parts",
-          "--backlog");
-
-  private static final List<ContenderKind> PEERS =
-      List.of(
-          ContenderKind.RAFTLOG,
-          ContenderKind.JGROUPS,
-          ContenderKind.JRAFT,
-          ContenderKind.RATIS,
-          ContenderKind.AERON,
-          ContenderKind.DLEDGER,
-          ContenderKind.KAFKA_TUNED_FLUSH,
-          ContenderKind.KAFKA_TUNED);
+      List.of("--payload", "--inflight", "--loads", "--flags", "--kills", "--minutes", "--rate");
 
   /**
    * Each started process needs its own range of record numbers, and the number of ranges is
@@ -120,6 +103,7 @@ record Options(
     require(duration.toSeconds() >= 1, "--seconds must be at least 1, is " + duration.toSeconds());
     require(
         sustained.toMinutes() >= 1, "--minutes must be at least 1, is " + sustained.toMinutes());
+    require(budget.toMinutes() >= 1, "--budget must be at least 1, but was " + budget.toMinutes());
     require(backlog >= 100, "--backlog must be at least 100, but was " + backlog);
     require(perSecond >= 1, "--rate must be at least 1, is " + perSecond);
     require(!warmUp.isNegative(), "--warmup must not be negative, is " + warmUp.toSeconds());
@@ -138,16 +122,31 @@ record Options(
     return String.join(" ", words);
   }
 
+  /** Returns the command line for a worker JVM, which resolves no relative paths. */
+  List<String> workerArguments() {
+    List<String> words = new ArrayList<>(arguments);
+    if (text != null) {
+      words.addAll(List.of("--text", text.toAbsolutePath().toString()));
+    }
+    return words;
+  }
+
+  /** Returns the sessions of the workload {@code comparison}, in the order in which they run. */
+  List<Session> sessions() {
+    return Session.plan(
+        rows, arguments.contains("--contenders") ? setup -> contenders : Setup::defaults);
+  }
+
   private static <E extends Enum<E>> E constant(String option, E[] all, String value) {
     return Arrays.stream(all)
-        .filter(constant -> constant.name().equalsIgnoreCase(value))
+        .filter(constant -> constant.name().replace('_', '-').equalsIgnoreCase(value))
         .findFirst()
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
                     option
                         + " takes "
-                        + Arrays.toString(all).toLowerCase(Locale.ROOT)
+                        + Arrays.toString(all).toLowerCase(Locale.ROOT).replace('_', '-')
                         + ", not "
                         + value));
   }
@@ -176,33 +175,29 @@ record Options(
     String from = given.values().remove("--from");
     String text = given.values().remove("--text");
     List<Workload> workloads = workloads(given);
-    boolean hasPeers = workloads.contains(Workload.PEERS);
+    boolean compares = workloads.contains(Workload.COMPARISON);
     Options options =
         new Options(
             workloads,
             given.list(
-                "--contenders",
-                hasPeers ? PEERS : List.of(ContenderKind.values()),
-                (o, v) -> ContenderKind.of(v)),
+                "--contenders", List.of(ContenderKind.values()), (o, v) -> ContenderKind.of(v)),
             given.list("--payload", List.of(100, 1024, 16_384), Options::number),
             given.list("--inflight", List.of(1, 64, 1024, 4096), Options::number),
             given.list("--loads", List.of(Load.values()), (o, v) -> constant(o, Load.values(), v)),
             given.list(
                 "--flags", List.of(Flags.values()), (o, v) -> constant(o, Flags.values(), v)),
             given.number("--rounds", 3),
-            Duration.ofSeconds(given.number("--warmup", hasPeers ? 12 : 40)),
+            Duration.ofSeconds(given.number("--warmup", compares ? 600 : 40)),
             Duration.ofSeconds(given.number("--seconds", 10)),
             given.number("--kills", 20),
             given.list("--records", List.of(1_000_000, 10_000_000), Options::number),
             Duration.ofMinutes(given.number("--minutes", 10)),
             given.number("--rate", 20_000),
-            given.list(
-                "--parts",
-                List.of(Pipeline.Part.values()),
-                (o, v) -> constant(o, Pipeline.Part.values(), v)),
-            given.number("--backlog", 1_200_000),
+            given.list("--rows", List.of(Row.values()), (o, v) -> constant(o, Row.values(), v)),
+            Duration.ofMinutes(given.number("--budget", 52)),
+            given.number("--backlog", 600_000),
             text == null ? null : sources.resolve(text),
-            given.take("--limits", !hasPeers, Options::yesOrNo),
+            given.take("--limits", !compares, Options::yesOrNo),
             given.take("--data", target.resolve("data"), (o, v) -> Path.of(v)),
             given.take("--report", report, (o, v) -> Path.of(v)),
             from == null ? null : Path.of(from),
@@ -215,13 +210,16 @@ record Options(
   }
 
   private static List<Workload> workloads(Given given) {
-    List<Workload> others = Stream.of(Workload.values()).filter(w -> w != Workload.PEERS).toList();
+    List<Workload> others =
+        Stream.of(Workload.values()).filter(w -> w != Workload.COMPARISON).toList();
     if (given.values().remove("--workloads", "all")) {
       return others;
     }
     boolean asksForOthers = OF_OTHER_WORKLOADS.stream().anyMatch(given.values()::containsKey);
     return given.list(
-        "--workloads", asksForOthers ? others : List.of(Workload.PEERS), (o, v) -> Workload.of(v));
+        "--workloads",
+        asksForOthers ? others : List.of(Workload.COMPARISON),
+        (o, v) -> Workload.of(v));
   }
 
   private static int number(String option, String value) {

@@ -9,7 +9,6 @@ import io.raftlog.benchmarks.footprint.Footprint;
 import io.raftlog.benchmarks.footprint.FootprintMain;
 import io.raftlog.benchmarks.load.Flags;
 import io.raftlog.benchmarks.load.Measurement;
-import io.raftlog.benchmarks.pipeline.Pipeline;
 import io.raftlog.benchmarks.report.Results;
 import io.raftlog.benchmarks.scenario.Observation;
 import java.io.IOException;
@@ -27,7 +26,8 @@ import java.util.stream.Collectors;
 /**
  * Runs all requested measurements, round by round. Each round measures the machine's limits first,
  * and then every combination of settings with one contender after another. Drift in the machine's
- * speed therefore affects all contenders alike. Used by one thread.
+ * speed therefore affects all contenders alike. The workload {@code comparison} runs only once,
+ * before the rounds. Used by one thread.
  */
 final class Rounds {
   /** Time limit for everything except the load: starting, filling, closing and reading back. */
@@ -53,15 +53,17 @@ final class Rounds {
   }
 
   void run(int firstRound) throws IOException, InterruptedException {
+    if (options.workloads().contains(Workload.COMPARISON)) {
+      new Comparison(options, jvm, folder, results, this::say).run();
+    }
     for (int round = firstRound; round < firstRound + options.rounds(); round++) {
       if (options.limits()) {
         runLimits(round);
       }
       for (Workload workload : options.workloads()) {
         switch (workload) {
-          case PEERS -> runAppends(workload, List.of(Flags.DEFAULT), round);
-          case APPEND -> runAppends(workload, options.flags(), round);
-          case PIPELINE -> runPipelines(round);
+          case COMPARISON -> {}
+          case APPEND -> runAppends(round);
           case FAILOVER -> runFailovers(round);
           case FOOTPRINT -> runFootprints(round);
           default -> runScenario(workload, round);
@@ -70,19 +72,11 @@ final class Rounds {
     }
   }
 
-  private void runAppends(Workload workload, List<Flags> allFlags, int round)
-      throws IOException, InterruptedException {
-    for (Flags flags : allFlags) {
+  private void runAppends(int round) throws IOException, InterruptedException {
+    for (Flags flags : options.flags()) {
       for (ContenderKind kind : options.contenders()) {
-        runContender(workload, kind, round, flags);
+        runContender(Workload.APPEND, kind, round, flags);
       }
-    }
-  }
-
-  private void runPipelines(int round) throws IOException, InterruptedException {
-    for (ContenderKind kind :
-        options.contenders().stream().filter(Pipeline.KINDS::contains).toList()) {
-      runContender(Workload.PIPELINE, kind, round, Flags.TUNED);
     }
   }
 
@@ -192,10 +186,7 @@ final class Rounds {
     String cell = flags.title();
     say("round %d: %s, %s, %s".formatted(round, workload.label(), kind.label(), cell));
     List<String> arguments = new ArrayList<>(List.of(kind.label(), flags.name()));
-    arguments.addAll(options.arguments());
-    if (options.text() != null) {
-      arguments.addAll(List.of("--text", options.text().toAbsolutePath().toString()));
-    }
+    arguments.addAll(options.workerArguments());
     int before = Results.read(results).measurements().size();
     String name =
         String.join(
@@ -213,12 +204,10 @@ final class Rounds {
   private static String summary(Measurement m) {
     return String.format(
         Locale.ROOT,
-        "  %d B%s x %d, %s, %s: %,.0f/s, %.1f MB/s, p50 %.2f ms, p99 %.2f ms, %.1f us CPU, %,.0f B allocated, lost %d,"
+        "  %d B x %d, %s: %,.0f/s, %.1f MB/s, p50 %.2f ms, p99 %.2f ms, %.1f us CPU, %,.0f B allocated, lost %d,"
             + " failed %d",
         m.payloadBytes(),
-        m.text() ? " of text" : "",
         m.inFlight(),
-        m.route().title(),
         m.client().load().title(),
         m.appendsPerSecond(),
         m.megabytesPerSecond(),
@@ -243,25 +232,15 @@ final class Rounds {
     all.addAll(List.of(what, results.toString(), data.toString(), String.valueOf(round)));
     all.addAll(arguments);
     Path output = folder.resolve(name + ".log");
-    Duration limit = what.equals(Workload.PEERS.label()) ? limitOfPeer() : limit(options);
     try {
-      return jvm.run(kind, flags, all, output, limit, text -> say("  " + text));
+      return jvm.run(kind, flags, all, output, limit(options), text -> say("  " + text));
     } finally {
       Directories.delete(data);
     }
   }
 
   /**
-   * Returns the timeout of a {@code peers} run. It is about three times the longest normal run, so
-   * that a hang wastes little time.
-   */
-  private Duration limitOfPeer() {
-    return options.warmUp().plus(options.duration()).multipliedBy(15).plusMinutes(2);
-  }
-
-  /**
-   * Returns the timeout of all workloads except {@code peers}. It allows for two sustained loads,
-   * which no workload exceeds.
+   * Returns the timeout of a worker. It allows for two sustained loads, which no workload exceeds.
    */
   static Duration limit(Options options) {
     return options

@@ -1,16 +1,12 @@
 package io.raftlog.benchmarks;
 
-import io.raftlog.benchmarks.contender.AccessLog;
 import io.raftlog.benchmarks.contender.ContenderKind;
 import io.raftlog.benchmarks.contender.Directories;
 import io.raftlog.benchmarks.contender.Payloads;
 import io.raftlog.benchmarks.limits.Limits;
 import io.raftlog.benchmarks.load.AppendWorkload;
 import io.raftlog.benchmarks.load.Flags;
-import io.raftlog.benchmarks.load.Step;
-import io.raftlog.benchmarks.pipeline.Pipeline;
 import io.raftlog.benchmarks.report.Results;
-import io.raftlog.benchmarks.scenario.Observation;
 import io.raftlog.benchmarks.scenario.Scenario;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +22,7 @@ import java.util.stream.Collectors;
  */
 public final class WorkerMain {
   static final String LIMITS = "limits";
-  private static final String PEERS = "peers";
+  static final String COMPARISON = "comparison";
   private static final String APPEND = "append";
   static final String SCENARIO = "scenario";
 
@@ -34,7 +30,7 @@ public final class WorkerMain {
 
   /**
    * Runs with the arguments {@code WHAT RESULTS DIRECTORY ROUND}, followed by the workload's own
-   * arguments, which {@link Rounds} supplies.
+   * arguments, which {@link Rounds} or {@link Comparison} supplies.
    */
   public static void main(String[] arguments) {
     int code = 0;
@@ -47,9 +43,8 @@ public final class WorkerMain {
             case LIMITS ->
                 new Limits(directory, round)
                     .measure().stream().map(Results::line).collect(Collectors.toList());
-            case PEERS -> peers(arguments, round, directory);
+            case COMPARISON -> comparison(arguments, directory, results);
             case APPEND -> append(arguments, round, directory);
-            case Pipeline.LABEL -> pipeline(arguments, round, directory);
             case SCENARIO -> scenario(arguments, round, directory);
             default -> throw new IllegalArgumentException("cannot run " + arguments[0]);
           };
@@ -62,30 +57,17 @@ public final class WorkerMain {
     System.exit(code);
   }
 
-  /** Measures all steps on one cluster, to avoid the cost of restarting it. */
-  private static List<String> peers(String[] arguments, int round, Path directory)
+  /** Returns no lines, because a session saves each row as soon as it has ended. */
+  private static List<String> comparison(String[] arguments, Path directory, Path results)
       throws Exception {
-    ContenderKind kind = ContenderKind.of(arguments[4]);
-    List<Step> steps = Steps.ofPeers(options(arguments, directory), kind, round);
-    return new AppendWorkload(kind, round, Flags.valueOf(arguments[5]), steps, false)
-        .run(directory).stream().map(Results::line).toList();
-  }
-
-  private static List<String> pipeline(String[] arguments, int round, Path directory)
-      throws Exception {
-    ContenderKind kind = ContenderKind.of(arguments[4]);
     Options options = options(arguments, directory);
-    Pipeline.Plan plan =
-        new Pipeline.Plan(
-            options.parts(),
-            options.backlog(),
-            AccessLog.payloads(options.text()),
-            options.warmUp(),
-            options.duration());
-    return List.of(
-        Results.line(
-            new Observation(
-                Pipeline.LABEL, round, kind.label(), Pipeline.measure(kind, plan, directory))));
+    Comparison.measure(
+        options,
+        options.sessions().get(Integer.parseInt(arguments[4])),
+        Duration.ofSeconds(Long.parseLong(arguments[5])),
+        directory,
+        results);
+    return List.of();
   }
 
   private static Options options(String[] arguments, Path directory) {
@@ -107,8 +89,7 @@ public final class WorkerMain {
               ContenderKind.of(arguments[4]),
               round,
               Flags.valueOf(arguments[5]),
-              Steps.ofAppend(options, new Payloads(payloadBytes), warmUp),
-              true)
+              Steps.ofAppend(options, new Payloads(payloadBytes), warmUp))
           .run(data)
           .forEach(measurement -> lines.add(Results.line(measurement)));
       Directories.delete(data);

@@ -27,11 +27,8 @@ import java.util.stream.Collectors;
 
 /** The workloads, in the order in which they run. */
 enum Workload {
-  /**
-   * Compares raftlog with similar systems on a few append loads. Each contender runs in its own
-   * JVM.
-   */
-  PEERS,
+  /** The published comparison of raftlog with similar systems, which has only warm figures. */
+  COMPARISON,
   /** Appends in a closed loop, with all contenders, sizes, loads and flags. */
   APPEND,
   /**
@@ -42,11 +39,6 @@ enum Workload {
 
   /** The startup time, memory and idle CPU time of three processes, for raftlog and Kafka. */
   FOOTPRINT,
-  /**
-   * Throughput and latency from a producer to a consumer group, with three server processes, for
-   * raftlog and Kafka.
-   */
-  PIPELINE,
 
   /** Reading a whole log, and tailing it. This workload and all later ones run only for raftlog. */
   READ,
@@ -79,7 +71,7 @@ enum Workload {
   STATE,
   /** A table: puts compared with appends, a snapshot's pause, and takeovers of an election. */
   TABLE,
-  /** The event store: conditional appends compared with plain appends, and with PostgreSQL. */
+  /** The event store: conditional appends compared with plain appends. */
   EVENTS,
   /**
    * Consumer groups: throughput, scaling with slices, handover time, and the cost of idle groups.
@@ -100,7 +92,7 @@ enum Workload {
   /** The scenario to run, if the workload is for raftlog only. */
   Optional<Scenario> scenario() {
     return switch (this) {
-      case PEERS, APPEND, FAILOVER, FOOTPRINT, PIPELINE -> Optional.empty();
+      case COMPARISON, APPEND, FAILOVER, FOOTPRINT -> Optional.empty();
       case READ -> Optional.of(new ReadScenario());
       case RESTART -> Optional.of(new RestartScenario());
       case IDLE -> Optional.of(new IdleScenario());

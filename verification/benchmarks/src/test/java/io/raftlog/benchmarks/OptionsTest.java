@@ -3,6 +3,9 @@ package io.raftlog.benchmarks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.raftlog.benchmarks.comparison.Row;
+import io.raftlog.benchmarks.comparison.Session;
+import io.raftlog.benchmarks.comparison.Setup;
 import io.raftlog.benchmarks.contender.ContenderKind;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,21 +17,42 @@ class OptionsTest {
   private static final Path TARGET = Path.of("target");
 
   @Test
-  void shouldDefaultToThePeerComparisonAndTheDocsFolder() {
+  void shouldDefaultToTheComparisonAndTheDocsFolder() {
     Options options = parse();
 
-    assertThat(options.workloads()).containsExactly(Workload.PEERS);
-    assertThat(options.contenders()).hasSize(8);
-    assertThat(options.warmUp()).isEqualTo(Duration.ofSeconds(12));
+    assertThat(options.workloads()).containsExactly(Workload.COMPARISON);
+    assertThat(options.sessions())
+        .map(Session::label)
+        .containsExactly(
+            "appends-raftlog",
+            "appends-jgroups",
+            "appends-kafka-tuned-flush",
+            "appends-kafka-tuned",
+            "embedded-raftlog",
+            "clients-raftlog",
+            "clients-kafka-kafka-flush",
+            "events-raftlog-postgresql");
     assertThat(options.limits()).isFalse();
     assertThat(options.report()).isEqualTo(SOURCES.resolve("docs/evidence"));
+  }
+
+  @Test
+  void shouldRunOnlyTheChosenRowsThatAContenderSupports() {
+    Options options =
+        parse("--rows", "backlog-8,single,events", "--contenders", "ratis,kafka-flush");
+
+    assertThat(options.sessions())
+        .containsExactly(
+            new Session(Setup.APPENDS, List.of(ContenderKind.RATIS), List.of(Row.SINGLE)),
+            new Session(Setup.APPENDS, List.of(ContenderKind.KAFKA_FLUSH), List.of(Row.SINGLE)),
+            new Session(Setup.CLIENTS, List.of(ContenderKind.KAFKA_FLUSH), List.of(Row.BACKLOG_8)));
   }
 
   @Test
   void shouldOmitTheTextFilesFolderFromTheReportedCommand() {
     Options options = parse("--text", "/home/me/access.log", "--report", "docs/evidence");
 
-    assertThat(options.workloads()).containsExactly(Workload.PEERS);
+    assertThat(options.workloads()).containsExactly(Workload.COMPARISON);
     assertThat(options.command()).isEqualTo("--text access.log --report docs/evidence");
   }
 
@@ -38,7 +62,7 @@ class OptionsTest {
 
     assertThat(options.workloads())
         .hasSize(Workload.values().length - 1)
-        .doesNotContain(Workload.PEERS)
+        .doesNotContain(Workload.COMPARISON)
         .isEqualTo(parse("--payload", "100").workloads());
     assertThat(options.warmUp()).isEqualTo(Duration.ofSeconds(40));
     assertThat(options.kills()).isEqualTo(20);

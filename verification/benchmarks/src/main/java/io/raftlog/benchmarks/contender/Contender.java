@@ -40,14 +40,10 @@ public interface Contender extends AppendTarget, AutoCloseable {
   /**
    * Prepares the target of a load, after {@link #awaitLeader}. Blocks.
    *
-   * @param route where the appends go
    * @param isText whether the payloads are text, for which a user would turn compression on
-   * @throws Exception if the contender fails, or does not support the route
+   * @throws Exception if the contender fails
    */
-  default AppendTarget target(Route route, boolean isText) throws Exception {
-    if (route != Route.LEADER) {
-      throw new UnsupportedOperationException(description().name() + " has no route " + route);
-    }
+  default AppendTarget target(boolean isText) throws Exception {
     return this;
   }
 

@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -28,19 +27,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Three Kafka brokers and an idempotent producer. The topic has one partition, to match the total
- * order of a raftlog log. Text payloads and the multi-partition topic each use a separate producer.
+ * order of a raftlog log. Text payloads use a separate producer, which compresses them.
  */
 final class KafkaContender implements Contender {
   private static final String TOPIC = "log";
-
-  private static final String MANY = "logs";
-
-  /**
-   * Kafka's default batch size, used for the multi-partition topic. The producer allocates a whole
-   * batch for each partition with pending records, so the tuned batch size would exceed its buffer
-   * memory.
-   */
-  private static final String SMALL_BATCH_BYTES = "16384";
 
   private final boolean flushes;
   private final Map<String, String> ofBroker = new TreeMap<>(Map.of("min.insync.replicas", "2"));
@@ -49,7 +39,6 @@ final class KafkaContender implements Contender {
   private final List<KafkaBroker> brokers = new ArrayList<>();
   private final List<KafkaProducer<byte[], byte[]>> producers = new ArrayList<>();
   private @Nullable AppendTarget plain;
-  private @Nullable AppendTarget many;
 
   KafkaContender(boolean isTuned, boolean flushes) {
     this.flushes = flushes;
@@ -113,48 +102,25 @@ final class KafkaContender implements Contender {
     if (plain != null) {
       return; // the producer finds a new leader by itself
     }
-    plain = toNewTopic(TOPIC, 1, Map.of());
+    try (Admin admin = Admin.create(bootstrap())) {
+      admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) REPLICAS))).all().get();
+      Waiting.until("the topic's leader", LEADER_LIMIT, () -> hasLeader(admin));
+    }
+    plain = to(producer(Map.of()));
   }
 
   @Override
-  public AppendTarget target(Route route, boolean isText) throws Exception {
-    return switch (route) {
-      case LEADER, ONE_LOG ->
-          isText
-              ? to(producer(Map.of("compression.type", "lz4")), new TopicPartition(TOPIC, 0))
-              : this;
-      case ALL_NODES -> Contender.super.target(route, isText);
-      case MANY_LOGS -> {
-        if (many == null) {
-          many = toNewTopic(MANY, Route.LOGS, Map.of("batch.size", SMALL_BATCH_BYTES));
-        }
-        yield many;
-      }
-    };
-  }
-
-  private AppendTarget toNewTopic(String topic, int count, Map<String, String> settings)
-      throws Exception {
-    List<TopicPartition> partitions =
-        IntStream.range(0, count).mapToObj(i -> new TopicPartition(topic, i)).toList();
-    try (Admin admin = Admin.create(bootstrap())) {
-      admin.createTopics(List.of(new NewTopic(topic, count, (short) REPLICAS))).all().get();
-      Waiting.until("the leaders of " + topic, LEADER_LIMIT, () -> haveLeaders(admin, partitions));
-    }
-    KafkaProducer<byte[], byte[]> producer = producer(settings);
-    return count == 1
-        ? to(producer, partitions.get(0))
-        : AppendTarget.inTurn(partitions.stream().map(p -> to(producer, p)).toList());
+  public AppendTarget target(boolean isText) {
+    return isText ? to(producer(Map.of("compression.type", "lz4"))) : this;
   }
 
   /**
-   * Whether the leader of every partition responds to an offset query. The query fails until the
-   * brokers have learned of a new topic.
+   * Whether the partition's leader responds to an offset query. The query fails until the brokers
+   * have learned of a new topic.
    */
-  private static boolean haveLeaders(Admin admin, List<TopicPartition> partitions) {
+  private static boolean hasLeader(Admin admin) {
     return admin
-        .listOffsets(
-            partitions.stream().collect(Collectors.toMap(p -> p, p -> OffsetSpec.latest())))
+        .listOffsets(Map.of(new TopicPartition(TOPIC, 0), OffsetSpec.latest()))
         .all()
         .toCompletionStage()
         .handle((offsets, failure) -> failure == null)
@@ -176,13 +142,13 @@ final class KafkaContender implements Contender {
     return producer;
   }
 
-  private static AppendTarget to(KafkaProducer<byte[], byte[]> producer, TopicPartition partition) {
+  private static AppendTarget to(KafkaProducer<byte[], byte[]> producer) {
     return AppendTarget.of(
         payload -> {
           CompletableFuture<Object> outcome = new CompletableFuture<>();
           var unused =
               producer.send(
-                  new ProducerRecord<>(partition.topic(), partition.partition(), null, payload),
+                  new ProducerRecord<>(TOPIC, 0, null, payload),
                   (stored, failure) -> {
                     if (failure == null) {
                       outcome.complete(stored);
@@ -206,12 +172,8 @@ final class KafkaContender implements Contender {
   @Override
   public SeenNumbers seenBy(int replica, List<Payloads> payloads) {
     SeenNumbers seen = new SeenNumbers();
-    try (var partitions =
-        Files.newDirectoryStream(
-            seats.get(replica).directory(), "{" + TOPIC + "," + MANY + "}-[0-9]*")) {
-      for (Path partition : partitions) {
-        read(partition, payloads, seen);
-      }
+    try {
+      read(seats.get(replica).directory().resolve(TOPIC + "-0"), payloads, seen);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -66,16 +66,9 @@ public final class Footprint {
     figures.put("start to first append, s", (System.nanoTime() - began) / 1e9);
     double started = ask(others, Request.BESIDE_HEAP_MIB);
     ask(client, Request.LOAD);
-    ask(client, Request.ORDINARY_LOAD); // warms up the code paths for small batches
-    double cpu = ask(all, Request.CPU_NANOS);
-    began = System.nanoTime();
-    ask(client, Request.ORDINARY_LOAD);
-    figures.put(
-        "500 appends/s, % of a core",
-        100 * (ask(all, Request.CPU_NANOS) - cpu) / (System.nanoTime() - began));
     figures.put("added threads", ask(others, Request.THREADS) - bareThreads);
     Thread.sleep(window.toMillis());
-    cpu = ask(others, Request.CPU_NANOS);
+    double cpu = ask(others, Request.CPU_NANOS);
     began = System.nanoTime();
     Thread.sleep(window.toMillis());
     figures.put(

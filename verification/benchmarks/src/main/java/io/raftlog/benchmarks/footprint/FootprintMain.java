@@ -6,7 +6,6 @@ import io.raftlog.benchmarks.contender.Payloads;
 import io.raftlog.benchmarks.contender.Seat;
 import io.raftlog.benchmarks.load.AppendRun;
 import io.raftlog.benchmarks.load.MemoryUse;
-import io.raftlog.benchmarks.load.PacedRun;
 import io.raftlog.benchmarks.load.ProcessCounters;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
@@ -30,7 +29,6 @@ public final class FootprintMain {
     START,
     APPEND,
     LOAD,
-    ORDINARY_LOAD,
     THREADS,
     HEAP_MIB,
     BESIDE_HEAP_MIB,
@@ -81,11 +79,6 @@ public final class FootprintMain {
           yield (double) load.stop().appended();
         }
       }
-      case ORDINARY_LOAD ->
-          (double)
-              new PacedRun(contender, PAYLOADS, 500)
-                  .run(Duration.ofSeconds(10), () -> true)
-                  .acknowledged();
       case THREADS -> {
         try (Stream<Path> threads = Files.list(Path.of("/proc/self/task"))) {
           yield (double) threads.count();

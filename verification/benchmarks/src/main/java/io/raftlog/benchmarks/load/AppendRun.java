@@ -98,6 +98,11 @@ public final class AppendRun implements AutoCloseable {
    */
   public void warmUp(Duration duration) throws InterruptedException {
     Thread.sleep(duration.toMillis());
+    awaitFirst();
+  }
+
+  /** Waits up to a minute until an append was acknowledged. */
+  void awaitFirst() throws InterruptedException {
     long startNanos = System.nanoTime();
     while (acknowledged() == 0 && System.nanoTime() - startNanos < FIRST_LIMIT.toNanos()) {
       Thread.sleep(POLL_MILLIS);

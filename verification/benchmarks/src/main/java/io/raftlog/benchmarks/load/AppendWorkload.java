@@ -4,7 +4,6 @@ import io.raftlog.benchmarks.contender.AppendTarget;
 import io.raftlog.benchmarks.contender.Contender;
 import io.raftlog.benchmarks.contender.ContenderKind;
 import io.raftlog.benchmarks.contender.Payloads;
-import io.raftlog.benchmarks.contender.SeenNumbers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,21 +24,12 @@ import org.jspecify.annotations.Nullable;
  * @param round the number of the round, from 1
  * @param flags the flags of this JVM
  * @param steps the loads, which run one after the other on one cluster
- * @param readsAll whether the logs of all replicas are read back, which takes about as long as the
- *     loads; otherwise each round reads the log of a different replica. State machines are always
- *     checked
  */
-public record AppendWorkload(
-    ContenderKind kind, int round, Flags flags, List<Step> steps, boolean readsAll) {
+public record AppendWorkload(ContenderKind kind, int round, Flags flags, List<Step> steps) {
 
   private static final double NANOS_PER_MICRO = 1e3;
   private static final double NANOS_PER_SECOND = 1e9;
   private static final double BYTES_PER_MEGABYTE = 1e6;
-
-  /** How long a replica may take to receive the last acknowledged records. */
-  private static final Duration LAG_LIMIT = Duration.ofSeconds(60);
-
-  private static final long POLL_MILLIS = 50;
 
   /**
    * Runs the workload. Blocks.
@@ -56,7 +46,7 @@ public record AppendWorkload(
       AppendRun.Totals totals = new AppendRun.Totals(0, Set.of(), 0, null);
       Map<Step, AppendRun.Window> windows = new LinkedHashMap<>();
       for (Step step : steps) {
-        AppendTarget target = contender.target(step.route(), step.payloads().isText());
+        AppendTarget target = contender.target(step.payloads().isText());
         sayTime(startNanos, "step with " + totals.appended() + " records before it");
         try (AppendRun load =
             new AppendRun(
@@ -70,7 +60,8 @@ public record AppendWorkload(
         }
       }
       sayTime(startNanos, "audit of " + totals.appended() + " records");
-      Findings findings = audit(contender, totals);
+      List<Payloads> payloads = steps.stream().map(Step::payloads).distinct().toList();
+      Audit findings = Audit.of(contender, Contender.REPLICAS, payloads, totals);
       sayTime(startNanos, "close");
       List<Measurement> measurements = new ArrayList<>();
       for (var step : windows.entrySet()) {
@@ -103,36 +94,12 @@ public record AppendWorkload(
     }
   }
 
-  /**
-   * Compares the acknowledged records with those of each replica, after it has had time to catch
-   * up.
-   */
-  private Findings audit(Contender contender, AppendRun.Totals totals) throws InterruptedException {
-    Findings worst = new Findings(0, 0, 0);
-    List<Payloads> payloads = steps.stream().map(Step::payloads).distinct().toList();
-    for (int replica = 0; replica < Contender.REPLICAS; replica++) {
-      if (!readsAll
-          && contender.description().readsBack()
-          && replica != round % Contender.REPLICAS) {
-        continue;
-      }
-      long startNanos = System.nanoTime();
-      Findings found = Findings.of(contender.seenBy(replica, payloads), totals);
-      while (found.lost() > 0 && System.nanoTime() - startNanos < LAG_LIMIT.toNanos()) {
-        Thread.sleep(POLL_MILLIS);
-        found = Findings.of(contender.seenBy(replica, payloads), totals);
-      }
-      worst = worst.worseOf(found);
-    }
-    return worst;
-  }
-
   private Measurement measurement(
       Contender contender,
       Step step,
       AppendRun.Window window,
       AppendRun.Totals totals,
-      Findings findings) {
+      Audit findings) {
     ProcessCounters used = window.used();
     Histogram latencies = window.latencies();
     double seconds = used.nanos() / NANOS_PER_SECOND;
@@ -143,9 +110,7 @@ public record AppendWorkload(
         kind.label(),
         round,
         payloadBytes,
-        step.payloads().isText(),
         step.inFlight(),
-        step.route(),
         new Client(step.load(), flags),
         contender.description(),
         seconds,
@@ -170,26 +135,5 @@ public record AppendWorkload(
 
   private static @Nullable Double divided(OptionalLong dividend, double divisor) {
     return dividend.isPresent() ? dividend.getAsLong() / divisor : null;
-  }
-
-  private record Findings(long lost, long duplicates, long foreign) {
-    static Findings of(SeenNumbers seen, AppendRun.Totals totals) {
-      // Must come first: reading count() makes the other fields visible.
-      boolean empty = seen.count() == 0;
-      long lost = 0;
-      for (long number = 0; number < totals.appended(); number++) {
-        if ((empty || !seen.contains(number)) && !totals.failed().contains(number)) {
-          lost++;
-        }
-      }
-      return new Findings(lost, seen.duplicates(), seen.foreign());
-    }
-
-    Findings worseOf(Findings other) {
-      return new Findings(
-          Math.max(lost, other.lost),
-          Math.max(duplicates, other.duplicates),
-          Math.max(foreign, other.foreign));
-    }
   }
 }

@@ -1,8 +1,6 @@
 package io.raftlog.benchmarks.load;
 
 import io.raftlog.benchmarks.contender.Contender.Description;
-import io.raftlog.benchmarks.contender.Route;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,10 +9,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param contender the contender's label
  * @param round the number of the round, from 1
- * @param payloadBytes size of each payload; for text, the mean size
- * @param text whether the payloads are text, and not random bytes
+ * @param payloadBytes size of each payload
  * @param inFlight the largest number of appends in flight
- * @param route where the appends went
  * @param client the load and the flags
  * @param description the contender's name, version and settings
  * @param seconds duration of the measurement, without the warm-up
@@ -41,9 +37,7 @@ public record Measurement(
     String contender,
     int round,
     int payloadBytes,
-    boolean text,
     int inFlight,
-    Route route,
     Client client,
     Description description,
     double seconds,
@@ -64,12 +58,6 @@ public record Measurement(
     long lost,
     long duplicates,
     long foreign) {
-
-  /** Supplies defaults for the route and the client, which older result files lack. */
-  public Measurement {
-    route = Objects.requireNonNullElse(route, Route.LEADER);
-    client = Objects.requireNonNullElse(client, new Client(Load.BULK, Flags.TUNED));
-  }
 
   /** Returns the total number of lost, duplicated and unexpected records. */
   public long unsound() {

@@ -2,6 +2,7 @@ package io.raftlog.benchmarks.load;
 
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.ThreadMXBean;
+import io.raftlog.benchmarks.comparison.CpuTime;
 import java.io.IOException;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
@@ -9,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.stream.Stream;
 
 /**
  * Resources that this process has used, since its start or between two moments, and the activity of
@@ -118,18 +118,7 @@ public record ProcessCounters(
    * excluded.
    */
   public static long cpuNanosWithoutCompiler() {
-    long nanos = SYSTEM.getProcessCpuTime();
-    try (Stream<Path> threads = Files.list(Path.of("/proc/self/task"))) {
-      return nanos
-          - threads
-              .filter(
-                  thread -> String.join("", lines(thread.resolve("comm"))).contains("CompilerThre"))
-              .flatMap(thread -> lines(thread.resolve("schedstat")).stream())
-              .mapToLong(line -> Long.parseLong(line.substring(0, line.indexOf(' '))))
-              .sum();
-    } catch (IOException e) {
-      return nanos;
-    }
+    return SYSTEM.getProcessCpuTime() - CpuTime.compilerNanos(ProcessHandle.current()).orElse(0);
   }
 
   private static OptionalLong processIo(String key) {

@@ -45,10 +45,18 @@ final class Arrivals {
     return System.nanoTime() - firstNanos;
   }
 
+  /**
+   * Waits until the group has handled the given number of records.
+   *
+   * @throws IllegalStateException if a record was lost or reordered
+   */
   void await(long records) throws InterruptedException {
     Waiting.until(
         "the group to handle %s records".formatted(records),
         Clients.LIMIT,
         () -> count() >= records);
+    if (skipped() > 0) {
+      throw new IllegalStateException(skipped() + " records were lost, or reordered in their key");
+    }
   }
 }

@@ -1,24 +1,28 @@
 package io.raftlog.benchmarks.pipeline;
 
+import io.raftlog.benchmarks.contender.Contender.Description;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The producers and consumer groups of one system. A topic is a log in raftlog. */
 interface Clients {
-  /**
-   * The number of partitions of a Kafka topic. A raftlog group uses as many slices, or one per
-   * consumer if it has more consumers.
-   */
+  /** The number of partitions of a Kafka topic, and of slices of a raftlog group. */
   int PARTITIONS = 16;
 
   /** How long any step may take before the run fails. */
-  Duration LIMIT = Duration.ofMinutes(5);
+  Duration LIMIT = Duration.ofMinutes(2);
+
+  /** The system's version and settings; null if the report does not list them. */
+  default @Nullable Description description() {
+    return null;
+  }
 
   /** Opens an idempotent producer, which stays open until the JVM exits. */
-  Sender producer(String topic);
+  Sender producer(String topic) throws InterruptedException;
 
   /** Opens a producer that sends immediately; empty if the default producer already does. */
   default Optional<Sender> producerWithoutLinger(String topic) {

@@ -1,6 +1,7 @@
 package io.raftlog.benchmarks.pipeline;
 
 import io.raftlog.benchmarks.contender.Contender;
+import io.raftlog.benchmarks.contender.Contender.Description;
 import io.raftlog.harness.Waiting;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.ByteBufferDeserializer;
+import org.apache.kafka.common.utils.AppInfoParser;
 
 /** Clients of Kafka with LZ4 and otherwise default settings. Used by one thread. */
 final class KafkaClients implements Clients {
@@ -28,21 +30,42 @@ final class KafkaClients implements Clients {
   private static final Duration POLL = Duration.ofMillis(600);
 
   private final String servers;
+  private final boolean flushes;
   private int groups;
 
-  KafkaClients(List<String> addresses, List<String> topics) {
+  /** Creates the topics. Those that flush every write get other names than those that do not. */
+  KafkaClients(List<String> addresses, List<String> topics, boolean flushes) {
+    this.flushes = flushes;
     servers = String.join(",", addresses);
     try (Admin admin = Admin.create(settings(Map.of()))) {
       admin
           .createTopics(
               topics.stream()
-                  .map(topic -> new NewTopic(topic, PARTITIONS, (short) Contender.REPLICAS))
+                  .map(
+                      topic ->
+                          new NewTopic(name(topic), PARTITIONS, (short) Contender.REPLICAS)
+                              .configs(topicSettings()))
                   .toList())
           .all()
           .toCompletionStage()
           .toCompletableFuture()
           .join();
     }
+  }
+
+  private String name(String name) {
+    return flushes ? name + "-flush" : name;
+  }
+
+  private Map<String, String> topicSettings() {
+    return flushes ? Map.of("flush.messages", "1") : Map.of();
+  }
+
+  @Override
+  public Description description() {
+    Map<String, String> settings = new HashMap<>(topicSettings());
+    settings.putAll(Map.of("compression.type", "lz4", "min.insync.replicas", "2"));
+    return new Description("Apache Kafka", AppInfoParser.getVersion(), flushes, true, settings);
   }
 
   private Map<String, Object> settings(Map<String, String> further) {
@@ -53,12 +76,12 @@ final class KafkaClients implements Clients {
 
   @Override
   public Sender producer(String topic) {
-    return open(topic, Map.of("compression.type", "lz4"));
+    return open(name(topic), Map.of("compression.type", "lz4"));
   }
 
   @Override
   public Optional<Sender> producerWithoutLinger(String topic) {
-    return Optional.of(open(topic, Map.of("compression.type", "lz4", "linger.ms", "0")));
+    return Optional.of(open(name(topic), Map.of("compression.type", "lz4", "linger.ms", "0")));
   }
 
   private Sender open(String topic, Map<String, String> further) {
@@ -84,10 +107,10 @@ final class KafkaClients implements Clients {
   @Override
   public Group group(String topic, int consumers, Consumer<ByteBuffer> handler)
       throws InterruptedException {
-    Map<String, Object> settings = settings(Map.of("group.id", "group-" + ++groups));
+    Map<String, Object> settings = settings(Map.of("group.id", name("group-" + ++groups)));
     Phaser rewound = new Phaser(consumers);
     List<PollLoop> loops =
-        Stream.generate(() -> new PollLoop(settings, topic, handler, rewound))
+        Stream.generate(() -> new PollLoop(settings, name(topic), handler, rewound))
             .limit(consumers)
             .toList();
     List<CompletableFuture<Void>> running =

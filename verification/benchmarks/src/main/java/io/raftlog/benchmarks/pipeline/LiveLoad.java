@@ -1,8 +1,10 @@
 package io.raftlog.benchmarks.pipeline;
 
+import io.raftlog.benchmarks.comparison.Row;
 import io.raftlog.benchmarks.contender.Payloads;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
@@ -13,18 +15,15 @@ import org.HdrHistogram.Histogram;
 /** A producer, and a group that follows the end of its topic. Used by one thread. */
 final class LiveLoad {
   static final String TOPIC = "live";
-  static final int CONSUMERS = 8;
   private static final int IN_FLIGHT = 1_024;
   private static final int PER_SECOND = 500;
 
-  final Arrivals arrivals = new Arrivals();
-  final Clients.Sender producer;
+  private final Arrivals arrivals = new Arrivals();
   private final Source source;
   private volatile LongConsumer stopwatch = number -> {};
 
-  LiveLoad(Clients clients, Payloads payloads) {
+  LiveLoad(Payloads payloads) {
     source = new Source(payloads, IN_FLIGHT);
-    producer = clients.producer(TOPIC);
   }
 
   /** Handles one record for the consumer group. May be called by any thread. */
@@ -34,22 +33,20 @@ final class LiveLoad {
     arrivals.add(number);
   }
 
-  /** Appends as fast as possible, and returns the records handled per second meanwhile. */
-  double saturate(Duration duration) throws InterruptedException {
-    long before = arrivals.count();
+  /** Appends as fast as possible, and returns the rate up to the last handled record. */
+  Map<String, Double> saturate(Clients.Sender sender, Duration duration)
+      throws InterruptedException {
+    long before = source.sent();
     long startNanos = System.nanoTime();
     while (System.nanoTime() - startNanos < duration.toNanos()) {
-      source.send(producer);
+      source.send(sender);
     }
-    double rate = (arrivals.count() - before) * 1e9 / (System.nanoTime() - startNanos);
     finish();
-    return rate;
+    return Map.of(Row.RATE, (source.sent() - before) * 1e9 / (System.nanoTime() - startNanos));
   }
 
-  /**
-   * Appends 500 records a second, and returns the nanoseconds from each append call to its handler.
-   */
-  Histogram pace(Clients.Sender sender, Duration duration) throws InterruptedException {
+  /** Appends 500 records a second, and returns the latency from each append call to its handler. */
+  Map<String, Double> pace(Clients.Sender sender, Duration duration) throws InterruptedException {
     AtomicLongArray sentNanos =
         new AtomicLongArray((int) (duration.toMillis() * PER_SECOND / 1_000));
     Histogram latencies = new ConcurrentHistogram(3);
@@ -69,7 +66,11 @@ final class LiveLoad {
     }
     finish();
     stopwatch = number -> {};
-    return latencies;
+    return Map.of(
+        Row.P50,
+        latencies.getValueAtPercentile(50) / 1e6,
+        Row.P99,
+        latencies.getValueAtPercentile(99) / 1e6);
   }
 
   private void finish() throws InterruptedException {

@@ -5,6 +5,7 @@ import io.raftlog.ConsumerFeed;
 import io.raftlog.LogOptions;
 import io.raftlog.Message;
 import io.raftlog.Producer;
+import io.raftlog.RaftLog;
 import io.raftlog.RaftLogClient;
 import io.raftlog.RaftLogNode;
 import io.raftlog.StartAt;
@@ -42,7 +43,11 @@ final class RaftLogClients implements Clients {
 
   @Override
   public Sender producer(String topic) {
-    Producer producer = connect().log(topic).producer("load").join();
+    return producerOf(connect().log(topic));
+  }
+
+  static Sender producerOf(RaftLog log) {
+    Producer producer = log.producer("load").join();
     return (key, payload) -> producer.append(Message.of(payload).withKey(key));
   }
 
@@ -53,32 +58,44 @@ final class RaftLogClients implements Clients {
   @Override
   public Group group(String topic, int consumers, Consumer<ByteBuffer> handler)
       throws InterruptedException {
-    String name = "group-" + ++groups;
-    int slices = Math.max(PARTITIONS, consumers);
-    ConsumeOptions options = ConsumeOptions.DEFAULT.withSlices(slices).withStart(StartAt.latest());
     List<RaftLogClient> clients = Stream.generate(this::connect).limit(consumers).toList();
+    return groupOf(
+        clients.stream().map(client -> client.log(topic)).toList(),
+        "group-" + ++groups,
+        handler,
+        () -> clients.forEach(RaftLogClient::close));
+  }
+
+  /**
+   * Starts a consumer on each of the given handles of one log, and waits until they are balanced.
+   */
+  static Group groupOf(
+      List<RaftLog> logs, String name, Consumer<ByteBuffer> handler, Runnable afterClose)
+      throws InterruptedException {
+    ConsumeOptions options =
+        ConsumeOptions.DEFAULT.withSlices(PARTITIONS).withStart(StartAt.latest());
     List<ConsumerFeed> feeds =
-        clients.stream()
-            .map(
-                client ->
-                    client
-                        .log(topic)
-                        .consume(name, options, record -> handler.accept(record.payload())))
+        logs.stream()
+            .map(log -> log.consume(name, options, record -> handler.accept(record.payload())))
             .toList();
     Waiting.until(
         "the group to be balanced",
         LIMIT,
-        () -> feeds.stream().allMatch(feed -> feed.status().slices().size() == slices / consumers));
+        () -> {
+          var slices =
+              feeds.stream().mapToInt(feed -> feed.status().slices().size()).summaryStatistics();
+          return slices.getSum() == PARTITIONS && slices.getMax() - slices.getMin() <= 1;
+        });
     return new Group() {
       @Override
       public void rewind() {
-        clients.get(0).log(topic).seek(name, StartAt.earliest()).join();
+        logs.get(0).seek(name, StartAt.earliest()).join();
       }
 
       @Override
       public void close() {
         feeds.forEach(ConsumerFeed::close);
-        clients.forEach(RaftLogClient::close);
+        afterClose.run();
       }
     };
   }

@@ -2,33 +2,15 @@ package io.raftlog.benchmarks.pipeline;
 
 import io.raftlog.benchmarks.contender.ContenderKind;
 import io.raftlog.benchmarks.contender.Seat;
-import io.raftlog.benchmarks.load.MemoryUse;
-import io.raftlog.benchmarks.load.ProcessCounters;
-import java.io.BufferedReader;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 
-/**
- * Runs a raftlog member or a Kafka broker. It responds to one request per line of its standard
- * input, and exits when that input ends.
- */
+/** Runs a raftlog member or a Kafka broker, until its standard input ends. */
 public final class ServerMain {
-  static final String MARK = "answer ";
-
-  /** What a process can report about itself. */
-  enum Request {
-    CPU_NANOS,
-    HEAP_BYTES;
-
-    long measure() {
-      return this == CPU_NANOS
-          ? ProcessCounters.cpuNanosWithoutCompiler()
-          : MemoryUse.afterCollection().heapBytes();
-    }
-  }
+  /** The line that a server prints once it accepts clients. */
+  static final String READY = "server is ready";
 
   private ServerMain() {}
 
@@ -47,9 +29,8 @@ public final class ServerMain {
       } else {
         kind.create().startOne(seat);
       }
-      new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
-          .lines()
-          .forEach(line -> System.out.println(MARK + Request.valueOf(line).measure()));
+      System.out.println(READY);
+      System.in.transferTo(OutputStream.nullOutputStream());
     } catch (Exception e) {
       e.printStackTrace();
       Runtime.getRuntime().halt(1);

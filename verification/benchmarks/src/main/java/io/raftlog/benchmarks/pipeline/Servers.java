@@ -1,5 +1,6 @@
 package io.raftlog.benchmarks.pipeline;
 
+import io.raftlog.benchmarks.comparison.CpuTime;
 import io.raftlog.benchmarks.contender.Contender;
 import io.raftlog.benchmarks.contender.ContenderKind;
 import io.raftlog.harness.FreePorts;
@@ -8,16 +9,19 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The three server processes of a run. Used by one thread. */
 final class Servers implements AutoCloseable {
   private static final JavaProcess JVM =
-      JavaProcess.PLAIN.withNativeAccess().with("-Xms1g", "-Xmx1g", "-XX:+AlwaysPreTouch");
+      JavaProcess.PLAIN
+          .withNativeAccess()
+          .with("-Xms1g", "-Xmx1g", "-XX:+AlwaysPreTouch", CpuTime.JVM_FLAG);
 
   private final List<Process> processes = new ArrayList<>();
 
-  /** Starts the servers, and waits until they are ready. */
-  Clients start(ContenderKind kind, Path directory, List<String> topics) throws IOException {
+  /** Starts the servers, waits until they are ready, and returns their addresses. */
+  List<String> start(ContenderKind kind, Path directory, List<String> topics) throws IOException {
     List<String> ports =
         FreePorts.find(2 * Contender.REPLICAS).stream().map(String::valueOf).toList();
     List<String> addresses = new ArrayList<>();
@@ -32,30 +36,19 @@ final class Servers implements AutoCloseable {
               .start());
       addresses.add(FreePorts.HOST + ":" + ports.get(i));
     }
-    var unused = total(ServerMain.Request.CPU_NANOS); // a server responds once it is ready
-    return kind == ContenderKind.RAFTLOG
-        ? new RaftLogClients(addresses)
-        : new KafkaClients(addresses, topics);
+    for (Process process : processes) {
+      if (process.inputReader().lines().noneMatch(ServerMain.READY::equals)) {
+        throw new IOException("server process %s has exited".formatted(process.pid()));
+      }
+    }
+    return addresses;
   }
 
-  /** Returns the sum of a measurement over the servers and this process, which runs the clients. */
-  long total(ServerMain.Request request) throws IOException {
-    for (Process process : processes) {
-      process.outputWriter().append(request.name()).append('\n').flush();
-    }
-    long sum = request.measure();
-    for (Process process : processes) {
-      String answer =
-          process
-              .inputReader()
-              .lines()
-              .filter(line -> line.startsWith(ServerMain.MARK))
-              .findFirst()
-              .orElseThrow(
-                  () -> new IOException("server process %s has exited".formatted(process.pid())));
-      sum += Long.parseLong(answer.substring(ServerMain.MARK.length()));
-    }
-    return sum;
+  /** Returns the CPU time of the servers and of this process, which runs the clients. */
+  CpuTime cpuTime() {
+    return CpuTime.of(
+        Stream.concat(Stream.of(ProcessHandle.current()), processes.stream().map(Process::toHandle))
+            .toList());
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.raftlog.benchmarks.report;
 
-import io.raftlog.benchmarks.contender.Route;
 import io.raftlog.benchmarks.load.Measurement;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,14 +12,8 @@ import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
-/** Writes the comparison of the contenders' appends. Used once, by one thread. */
+/** Writes the sections of the workload {@code append}. Used once, by one thread. */
 final class AppendSection {
-  /**
-   * The results of one load on its baseline route, and when it is spread over several nodes or
-   * logs.
-   */
-  private record Pair(Cell base, Cell spread) {}
-
   private final List<Measurement> measurements;
   private final List<Cell> cells;
   private final Path folder;
@@ -37,26 +30,10 @@ final class AppendSection {
     if (cells.isEmpty()) {
       return List.of();
     }
-    List<Pair> pairs = pairs();
-    List<Cell> single = new ArrayList<>(cells);
-    pairs.forEach(pair -> single.removeAll(List.of(pair.base(), pair.spread())));
     ahead();
-    appends(single);
-    services(pairs);
+    appends(cells);
     method();
     return lines;
-  }
-
-  private List<Pair> pairs() {
-    List<Pair> pairs = new ArrayList<>();
-    for (Cell spread : cells) {
-      Route route = spread.route().base();
-      cells.stream()
-          .filter(base -> route != spread.route() && base.route() == route)
-          .filter(base -> base.load().equals(spread.load()))
-          .forEach(base -> pairs.add(new Pair(base, spread)));
-    }
-    return pairs;
   }
 
   private void ahead() {
@@ -146,44 +123,18 @@ final class AppendSection {
                 new Bars.Panel(
                     cell.title() + ": " + figure.title() + " (" + better + " is better)",
                     cell.contenders().stream()
-                        .map(who -> new Bars.Bar(who, cell.syncs(who), cell.spread(who, figure)))
+                        .map(
+                            who ->
+                                new Bars.Bar(
+                                    name(cell, who), cell.syncs(who), cell.spread(who, figure)))
                         .sorted(fastestFirst)
                         .toList()))
         .toList();
   }
 
-  private void services(List<Pair> pairs) throws IOException {
-    if (pairs.isEmpty()) {
-      return;
-    }
-    lines.add("");
-    lines.addAll(Method.heading("## Many logs and many producers", "services"));
-    List<Bars.Panel> panels = new ArrayList<>();
-    for (Pair pair : pairs) {
-      List<Bars.Bar> bars = new ArrayList<>();
-      for (String who : pair.spread().contenders()) {
-        List<Double> shares = Cell.leads(pair.spread().of(who), pair.base().of(who), Figure.RATE);
-        lines.add(
-            "- %s, %s: %s ÷ %s = **%s**"
-                .formatted(
-                    name(pair.spread(), who),
-                    pair.base().load(),
-                    pair.spread().route().title(),
-                    pair.base().route().title(),
-                    Spread.text(Spread.of(shares), Figures::number)));
-        for (Cell cell : List.of(pair.base(), pair.spread())) {
-          String label = who + ", " + cell.route().title();
-          bars.add(new Bars.Bar(label, cell.syncs(who), cell.spread(who, Figure.RATE)));
-        }
-      }
-      panels.add(new Bars.Panel(pair.base().load() + ": appends/s (higher is better)", bars));
-    }
-    draw("services", panels);
-  }
-
   private void draw(String name, List<Bars.Panel> panels) throws IOException {
     if (!panels.isEmpty()) {
-      String file = "benchmarks-" + name + ".png";
+      String file = "workloads-" + name + ".png";
       Bars.draw(folder.resolve(file), panels);
       lines.addAll(List.of("", "![" + name + ", as bars](" + file + ")"));
     }
@@ -192,11 +143,6 @@ final class AppendSection {
   private void method() {
     lines.add("");
     lines.addAll(Method.heading("## Method", "method"));
-    // Text payloads identify the workload "peers", because no other workload measured here uses
-    // them.
-    if (measurements.stream().anyMatch(Measurement::text)) {
-      lines.addAll(Method.text("peers"));
-    }
     lines.add(
         "Failed appends: %s. Records that a replica lacked, had twice or had changed: %s."
             .formatted(byContender(Measurement::failed), byContender(Measurement::unsound)));

@@ -12,15 +12,15 @@ import javax.imageio.ImageIO;
 
 /**
  * Draws panels of horizontal bars, one below the other, each on its own linear scale from zero. A
- * bar is a median, and the line across it runs from the lowest round to the highest.
+ * bar is a median, and the line across it runs from the lowest value to the highest.
  */
 final class Bars {
   /** Positions and sizes, in pixels. */
   private static final int WIDTH = 900;
 
   private static final int MARGIN = 10;
-  private static final int ZERO_X = 270;
-  private static final int LONGEST = 430;
+  private static final int ZERO_X = 230;
+  private static final int LONGEST = 410;
   private static final int ROW = 20;
   private static final int THICKNESS = 14;
   private static final int FONT_SIZE = 13;
@@ -76,7 +76,7 @@ final class Bars {
     int from = ZERO_X + (int) (spread.min() * scale);
     int to = ZERO_X + (int) (spread.max() * scale);
     canvas.fillRect(from, top + THICKNESS / 2, to - from, 1);
-    String label = bar.syncs() ? bar.label() : bar.label() + " (no sync)";
+    String label = bar.label();
     canvas.drawString(label, ZERO_X - MARGIN - canvas.getFontMetrics().stringWidth(label), 0);
     canvas.drawString(spread.text(Figures::number), to + MARGIN, 0);
   }

@@ -1,6 +1,5 @@
 package io.raftlog.benchmarks.report;
 
-import io.raftlog.benchmarks.contender.Route;
 import io.raftlog.benchmarks.load.Client;
 import io.raftlog.benchmarks.load.Measurement;
 import java.util.ArrayList;
@@ -11,11 +10,10 @@ import java.util.Map;
 /**
  * The measurements of all contenders and rounds under one load.
  *
- * @param load describes the load, except for its route
- * @param route where the appends went
+ * @param title describes the load
  * @param measurements the measurements of every contender in every round, at least one
  */
-record Cell(String load, Route route, List<Measurement> measurements) {
+record Cell(String title, List<Measurement> measurements) {
   /** The baseline contender for all ratios. */
   static final String OURS = "raftlog";
 
@@ -27,23 +25,15 @@ record Cell(String load, Route route, List<Measurement> measurements) {
   /** Groups the measurements of a run into cells, in the order in which they ran. */
   static List<Cell> of(List<Measurement> measurements) {
     Map<String, List<Measurement>> groups = new LinkedHashMap<>();
-    measurements.forEach(
-        m -> groups.computeIfAbsent(load(m) + m.route(), unused -> new ArrayList<>()).add(m));
-    return groups.values().stream()
-        .map(all -> new Cell(load(all.get(0)), all.get(0).route(), all))
-        .toList();
+    measurements.forEach(m -> groups.computeIfAbsent(load(m), unused -> new ArrayList<>()).add(m));
+    return groups.values().stream().map(all -> new Cell(load(all.get(0)), all)).toList();
   }
 
   private static String load(Measurement m) {
-    return (m.text()
-            ? "text of " + Figures.number(m.payloadBytes() / 1e3) + " kB"
-            : "random " + Figures.bytes(m.payloadBytes()))
+    return "random "
+        + Figures.bytes(m.payloadBytes())
         + (m.inFlight() == 1 ? ", one at a time" : " × " + Figures.count(m.inFlight()))
         + (m.client().equals(Client.NATURAL) ? "" : ", " + m.client().title());
-  }
-
-  String title() {
-    return route == Route.LEADER ? load : load + ", " + route.title();
   }
 
   /** Returns the metrics by which this cell compares the contenders, the main metric first. */

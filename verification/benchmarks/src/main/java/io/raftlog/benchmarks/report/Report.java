@@ -1,9 +1,8 @@
 package io.raftlog.benchmarks.report;
 
+import io.raftlog.benchmarks.comparison.Series;
 import io.raftlog.benchmarks.contender.Contender.Description;
 import io.raftlog.benchmarks.limits.Limit;
-import io.raftlog.benchmarks.pipeline.Pipeline;
-import io.raftlog.benchmarks.scenario.Observation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -18,16 +17,17 @@ import java.util.TreeMap;
 import java.util.function.DoubleFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the report of a run: {@code benchmarks.md} with bar charts for the appends of all
- * contenders, {@code pipeline.md} for the pipeline workload, and {@code workloads.md} for the other
- * workloads. A page without results is not written. The pages show the main figures; the results
- * file contains all of them.
+ * Writes the report of a run. {@code benchmarks.md} is the published page, with the workload {@code
+ * comparison} and any results of {@code footprint} and {@code failover}. {@code workloads.md} has
+ * the other workloads, whose warm-up is not checked. A page without results is not written.
  */
 public final class Report {
-  /** The workloads of {@code benchmarks.md}. */
-  private static final Set<String> APPENDS = Set.of("peers", "append");
+  /** The workloads that share the page of the comparison, if there is one. */
+  private static final Set<String> OF_PROCESSES = Set.of("footprint", "failover");
 
   private static final int SMALL_BYTES = 1_024;
 
@@ -52,64 +52,44 @@ public final class Report {
    */
   public List<Path> write(Path folder) throws IOException {
     Files.createDirectories(folder);
-    List<Results.Failure> ofAppends = failures(true);
-    List<Results.Failure> ofOthers = new ArrayList<>(failures(false));
-    List<Results.Failure> ofPipeline =
-        ofOthers.stream().filter(failure -> failure.workload().equals(Pipeline.LABEL)).toList();
-    ofOthers.removeAll(ofPipeline);
-    List<Observation> pipeline =
-        results.observations().stream().filter(o -> o.workload().equals(Pipeline.LABEL)).toList();
+    List<Series> series = results.currentSeries();
     ScenarioSection scenarios = new ScenarioSection(results.observations());
-    // The workloads with one process for each replica share the pipeline's page, if there is one.
-    boolean hasPipeline = !pipeline.isEmpty() || !ofPipeline.isEmpty();
     List<List<String>> processes =
-        List.of(new FailoverSection(results.failovers()).lines(), scenarios.footprint());
-    boolean hasOthers =
-        !scenarios.lines().isEmpty()
-            || !ofOthers.isEmpty()
-            || (!hasPipeline && !processes.stream().allMatch(List::isEmpty));
+        List.of(scenarios.footprint(), new FailoverSection(results.failovers()).lines());
+    List<List<String>> others = new ArrayList<>();
+    List<Results.Failure> failures = new ArrayList<>(results.failures());
     List<Path> pages = new ArrayList<>();
-    if (!results.measurements().isEmpty() || !ofAppends.isEmpty()) {
+    if (series.isEmpty()) {
+      others.addAll(processes);
+    } else {
+      List<Results.Failure> ofProcesses =
+          failures.stream().filter(failure -> OF_PROCESSES.contains(failure.workload())).toList();
+      failures.removeAll(ofProcesses);
       begin("# Benchmarks", "benchmarks");
-      section(new AppendSection(results.measurements(), folder).write());
-      machine();
-      if (!hasOthers) {
-        limits();
-      }
-      contenders();
-      pages.add(end(folder.resolve("benchmarks.md"), ofAppends));
-    }
-    if (hasOthers) {
-      begin("# Workloads", "workloads");
-      if (!hasPipeline) {
-        processes.forEach(this::section);
-      }
-      section(scenarios.lines());
-      machine();
-      limits();
-      pages.add(end(folder.resolve("workloads.md"), ofOthers));
-    }
-    if (hasPipeline) {
-      begin("# From producer to consumer", Pipeline.LABEL);
-      section(new PipelineSection(pipeline).lines());
+      section(new ComparisonSection(series, folder).write());
       processes.forEach(this::section);
-      machine();
-      pages.add(end(folder.resolve("pipeline.md"), ofPipeline));
+      runs();
+      section(List.of(Method.text("repeat").get(0)));
+      contenders(series.stream().map(one -> new Entrant(one.contender(), one.description())));
+      pages.add(end(folder.resolve("benchmarks.md"), ofProcesses));
+    }
+    others.add(new AppendSection(results.measurements(), folder).write());
+    others.add(scenarios.lines());
+    if (!others.stream().allMatch(List::isEmpty) || !failures.isEmpty()) {
+      begin("# Workloads", "workloads");
+      others.forEach(this::section);
+      runs();
+      limits();
+      contenders(
+          results.measurements().stream().map(m -> new Entrant(m.contender(), m.description())));
+      pages.add(end(folder.resolve("workloads.md"), failures));
     }
     return pages;
   }
 
-  private List<Results.Failure> failures(boolean ofAppends) {
-    return results.failures().stream()
-        .filter(failure -> APPENDS.contains(failure.workload()) == ofAppends)
-        .toList();
-  }
-
   private void begin(String title, String key) {
     lines.clear();
-    lines.addAll(Method.heading(title, "page"));
-    lines.addAll(Method.text(key));
-    lines.add("[The benchmarks](../../verification/benchmarks/README.md) generate this page.");
+    lines.addAll(List.of(title, "", Method.text(key).get(0)));
   }
 
   private Path end(Path file, List<Results.Failure> failures) throws IOException {
@@ -117,55 +97,41 @@ public final class Report {
     return Files.write(file, lines, StandardCharsets.UTF_8);
   }
 
-  private void machine() {
-    Machine machine = results.machine();
-    if (machine == null) {
+  private void runs() {
+    if (results.runs().isEmpty()) {
       return;
     }
     title("## Machine and commands");
-    lines.add(
-        "%s, %d cores, %s GB, %s, %s; %s; %s, load average before it %s."
-            .formatted(
-                machine.processor(),
-                machine.cores(),
-                Figures.number(machine.memoryGigabytes()),
-                machine.system(),
-                machine.fileSystem(),
-                machine.jvm(),
-                machine.date(),
-                Figures.number(machine.loadAverage())));
-    section(
-        List.of(
-            "Unless they are given, `--rounds` is 3, `--seconds` of each measurement is 10, and `--warmup` is 12 s for the"
-                + " comparison with peers and 40 s for other `--workloads`.",
-            ""));
-    machine
-        .runs()
-        .forEach(
-            run ->
-                lines.add(
-                    "    mvn -q -Pbench" + (run.isEmpty() ? "" : " -Dbench.args=\"" + run + "\"")));
+    results.runs().stream().map(run -> run.machine().text()).distinct().forEach(lines::add);
+    for (Run run : results.runs()) {
+      section(List.of(run.text(), "", "    " + run.command()));
+    }
   }
 
-  private void contenders() {
-    if (results.measurements().isEmpty()) {
-      return;
+  /** A contender's label, and its settings if the report lists them. */
+  private record Entrant(String label, @Nullable Description description) {}
+
+  private void contenders(Stream<Entrant> entrants) {
+    List<List<String>> rows = new ArrayList<>();
+    for (Entrant entrant : entrants.distinct().toList()) {
+      Description description = entrant.description();
+      if (description != null) {
+        rows.add(
+            List.of(
+                "`" + entrant.label() + "`",
+                description.name() + " " + description.version(),
+                new TreeMap<>(description.settings())
+                    .entrySet().stream()
+                        .map(setting -> setting.getKey() + ": " + setting.getValue())
+                        .collect(Collectors.joining("; "))));
+      }
     }
-    Map<String, Description> descriptions = new LinkedHashMap<>();
-    results.measurements().forEach(m -> descriptions.put(m.contender(), m.description()));
-    title("## Contenders");
-    Table table = new Table("", "version", "settings");
-    descriptions.forEach(
-        (label, description) ->
-            table.row(
-                List.of(
-                    label.equals(description.name()) ? label : label + ": " + description.name(),
-                    description.version(),
-                    new TreeMap<>(description.settings())
-                        .entrySet().stream()
-                            .map(setting -> setting.getKey() + ": " + setting.getValue())
-                            .collect(Collectors.joining("; ")))));
-    lines.addAll(table.lines());
+    if (!rows.isEmpty()) {
+      title("## Contenders");
+      Table table = new Table("", "version", "settings");
+      rows.forEach(table::row);
+      lines.addAll(table.lines());
+    }
   }
 
   private void limits() {

@@ -3,6 +3,8 @@ package io.raftlog.benchmarks.report;
 import com.google.gson.Gson;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.raftlog.benchmarks.comparison.Row;
+import io.raftlog.benchmarks.comparison.Series;
 import io.raftlog.benchmarks.failover.FailoverRun;
 import io.raftlog.benchmarks.limits.Limit;
 import io.raftlog.benchmarks.load.Measurement;
@@ -14,12 +16,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 
 /**
  * The results of a run. They are stored as lines of JSON, each with its kind.
  *
- * @param machine the machine; null if the file does not have it
+ * @param runs the commands that produced the results
+ * @param series the series of the comparison, including those that were measured again later
  * @param limits the limits of the machine
  * @param measurements the runs of the append workload
  * @param failovers the runs in which leaders were killed
@@ -27,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * @param failures the runs without a result
  */
 public record Results(
-    @Nullable Machine machine,
+    List<Run> runs,
+    List<Series> series,
     List<Limit> limits,
     List<Measurement> measurements,
     List<FailoverRun> failovers,
@@ -37,6 +41,8 @@ public record Results(
 
   /** Makes the lists unmodifiable. */
   public Results {
+    runs = List.copyOf(runs);
+    series = List.copyOf(series);
     limits = List.copyOf(limits);
     measurements = List.copyOf(measurements);
     failovers = List.copyOf(failovers);
@@ -55,9 +61,14 @@ public record Results(
    */
   public record Failure(String workload, String contender, int round, String cell, String cause) {}
 
-  /** Serializes a host description as one line of JSON. */
-  public static String line(Machine machine) {
-    return line("machine", machine);
+  /** Serializes the description of a run as one line of JSON. */
+  public static String line(Run run) {
+    return line("run", run);
+  }
+
+  /** Serializes a series as one line of JSON. */
+  public static String line(Series series) {
+    return line("series", series);
   }
 
   /** Serializes a limit as one line of JSON. */
@@ -107,6 +118,26 @@ public record Results(
         file, lines, StandardCharsets.UTF_8, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
   }
 
+  /** Returns the last of the given series for a row and a contender, which replaces the others. */
+  public static Optional<Series> latest(List<Series> all, Row row, String contender) {
+    return all.stream()
+        .filter(one -> one.row() == row && one.contender().equals(contender))
+        .reduce((earlier, later) -> later);
+  }
+
+  /** Returns the latest series for each row and contender. */
+  List<Series> currentSeries() {
+    return series.stream()
+        .flatMap(one -> latest(series, one.row(), one.contender()).stream())
+        .distinct()
+        .toList();
+  }
+
+  /** Whether every run gave a result, and the report refuses none. */
+  public boolean isComplete() {
+    return failures.isEmpty() && currentSeries().stream().allMatch(one -> one.refusal().isEmpty());
+  }
+
   /** Returns the total number of lost, duplicated and incorrect records in all runs. */
   public long unsound() {
     return measurements.stream().mapToLong(Measurement::unsound).sum()
@@ -122,7 +153,8 @@ public record Results(
    * @throws IOException if the file cannot be read, or has a line of an unknown kind
    */
   public static Results read(Path file) throws IOException {
-    Machine machine = null;
+    List<Run> runs = new ArrayList<>();
+    List<Series> series = new ArrayList<>();
     List<Limit> limits = new ArrayList<>();
     List<Measurement> measurements = new ArrayList<>();
     List<FailoverRun> failovers = new ArrayList<>();
@@ -132,7 +164,8 @@ public record Results(
       JsonObject json = JsonParser.parseString(line).getAsJsonObject();
       String kind = json.get("kind").getAsString();
       switch (kind) {
-        case "machine" -> machine = GSON.fromJson(json, Machine.class);
+        case "run" -> runs.add(GSON.fromJson(json, Run.class));
+        case "series" -> series.add(GSON.fromJson(json, Series.class));
         case "limit" -> limits.add(GSON.fromJson(json, Limit.class));
         case "append" -> measurements.add(GSON.fromJson(json, Measurement.class));
         case "failover" -> failovers.add(GSON.fromJson(json, FailoverRun.class));
@@ -141,6 +174,6 @@ public record Results(
         default -> throw new IOException(file + " has a line of unknown kind: " + line);
       }
     }
-    return new Results(machine, limits, measurements, failovers, observations, failures);
+    return new Results(runs, series, limits, measurements, failovers, observations, failures);
   }
 }

@@ -36,6 +36,7 @@ final class ScenarioSection {
     titles.put("retention", "A log with a retention");
     titles.put("state", "A state machine");
     titles.put("table", "A table and its elections");
+    titles.put("events", "Conditional appends");
     titles.put("consume", "Consumers");
     titles.put("jdbc", "Outbox and transactional consumer");
     titles.put("clients", "Clients");

@@ -71,15 +71,15 @@ final class ClosedLoop {
     cpuNanos = 0;
   }
 
-  /** Returns the rate and the median latency. */
-  FigureMap figures() {
-    return new FigureMap()
-        .put("calls/s", FigureMap.perSecond(latencies.getTotalCount(), nanos))
-        .put("p50 ms", FigureMap.millis(latencies.getValueAtPercentile(50)));
+  double callsPerSecond() {
+    return FigureMap.perSecond(latencies.getTotalCount(), nanos);
   }
 
-  /** Like {@link #figures}, with this JVM's CPU time for each call. */
-  FigureMap figuresWithCpu() {
-    return figures().put("CPU µs", cpuNanos / 1e3 / latencies.getTotalCount());
+  /** Returns the rate, the median latency, and this JVM's CPU time for each call. */
+  FigureMap figures() {
+    return new FigureMap()
+        .put("calls/s", callsPerSecond())
+        .put("p50 ms", FigureMap.millis(latencies.getValueAtPercentile(50)))
+        .put("CPU µs", cpuNanos / 1e3 / latencies.getTotalCount());
   }
 }

@@ -7,27 +7,20 @@ import io.raftlog.RaftLogNode;
 import io.raftlog.benchmarks.contender.Contender;
 import io.raftlog.benchmarks.contender.RaftLogNodes;
 import io.raftlog.harness.Waiting;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/**
- * Measures the event store: conditional appends compared with plain appends, and reading a history
- * before each append compared with PostgreSQL. Used by one thread.
- */
+/** Compares conditional appends with plain appends. Used by one thread. */
 public final class EventsScenario implements Scenario {
   static final int PAYLOAD_BYTES = 100;
 
   private static final String INDEXED = RaftLogNodes.INDEXED_LOG;
-  private static final int HISTORY = 10;
-  private static final int WRITERS = 64;
   private static final int PIPELINED = 500;
   private static final Duration TURN = Duration.ofMillis(500);
   private static final Duration INDEX_LIMIT = Duration.ofMinutes(10);
@@ -35,17 +28,13 @@ public final class EventsScenario implements Scenario {
   private long nextNewKey;
 
   @Override
-  public List<Observation> run(Setting setting) throws InterruptedException, SQLException {
+  public List<Observation> run(Setting setting) throws InterruptedException {
     List<Observation> observations = new ArrayList<>();
     try (LocalCluster cluster = new LocalCluster(setting.directory(), 1)) {
       cluster.node(0).createLog(INDEXED).join();
       for (int inFlight : List.of(1, PIPELINED)) {
         measure(appends(cluster, inFlight), cluster, setting)
-            .forEach(
-                (name, loop) -> observations.add(setting.observed(name, loop.figuresWithCpu())));
-      }
-      for (int records : setting.records()) {
-        observations.addAll(histories(cluster, setting, records / HISTORY));
+            .forEach((name, loop) -> observations.add(setting.observed(name, loop.figures())));
       }
     }
     return observations;
@@ -72,39 +61,6 @@ public final class EventsScenario implements Scenario {
     return loops;
   }
 
-  private List<Observation> histories(LocalCluster cluster, Setting setting, int keys)
-      throws InterruptedException, SQLException {
-    cluster.node(0).deleteLog(INDEXED).join();
-    cluster.node(0).createLog(INDEXED).join();
-    Producer importer = leader(cluster, INDEXED).log(INDEXED).producer("import").join();
-    for (int i = 0; i < keys * HISTORY; i++) {
-      Message event = event("key-" + i % keys);
-      var unused = importer.whenRoom(() -> importer.append(event));
-    }
-    importer.flush().join();
-    awaitIndexes(cluster);
-    Events events = leader(cluster, INDEXED).events(INDEXED);
-    Supplier<String> anyKey = () -> "key-" + ThreadLocalRandom.current().nextInt(keys);
-    try (PostgresEvents postgres =
-        new PostgresEvents(setting.directory().resolve("postgres"), WRITERS, keys, HISTORY)) {
-      String load = "read and append, %,d keys".formatted(keys);
-      Map<String, ClosedLoop> loops = new LinkedHashMap<>();
-      loops.put(load, new ClosedLoop(WRITERS, () -> readAndAppend(events, anyKey.get())));
-      loops.put(
-          load + ", PostgreSQL",
-          new ClosedLoop(WRITERS, () -> postgres.readAndAppend(anyKey.get(), payload())));
-      return measure(loops, cluster, setting).entrySet().stream()
-          .map(loop -> setting.observed(loop.getKey(), loop.getValue().figures()))
-          .toList();
-    }
-  }
-
-  private static CompletableFuture<?> readAndAppend(Events events, String key) {
-    return events
-        .read(key, 0, record -> {})
-        .thenCompose(version -> events.append(key, version, List.of(Message.of(payload()))));
-  }
-
   /** Lets the loads take turns, first for the warm-up and then for the measurement. */
   private static Map<String, ClosedLoop> measure(
       Map<String, ClosedLoop> loops, LocalCluster cluster, Setting setting)
@@ -120,7 +76,7 @@ public final class EventsScenario implements Scenario {
     return loops;
   }
 
-  private static void awaitIndexes(LocalCluster cluster) throws InterruptedException {
+  static void awaitIndexes(LocalCluster cluster) throws InterruptedException {
     Waiting.until(
         "the key indexes",
         INDEX_LIMIT,
@@ -130,7 +86,7 @@ public final class EventsScenario implements Scenario {
                 .allMatch(index -> index.isPresent() && index.get().lag() == 0));
   }
 
-  private static RaftLogNode leader(LocalCluster cluster, String log) throws InterruptedException {
+  static RaftLogNode leader(LocalCluster cluster, String log) throws InterruptedException {
     Waiting.until(
         "the log " + log,
         Contender.LEADER_LIMIT,
@@ -140,11 +96,11 @@ public final class EventsScenario implements Scenario {
     return cluster.node(cluster.awaitLeader(log));
   }
 
-  private static Message event(String key) {
+  static Message event(String key) {
     return Message.of(payload()).withTextKey(key);
   }
 
-  private static byte[] payload() {
+  static byte[] payload() {
     byte[] payload = new byte[PAYLOAD_BYTES];
     ThreadLocalRandom.current().nextBytes(payload);
     return payload;

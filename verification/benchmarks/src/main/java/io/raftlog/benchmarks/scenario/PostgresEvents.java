@@ -1,14 +1,17 @@
 package io.raftlog.benchmarks.scenario;
 
+import io.raftlog.benchmarks.contender.Contender.Description;
 import io.raftlog.harness.TrialException;
 import io.raftlog.harness.database.PostgresServer;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -49,6 +52,17 @@ final class PostgresEvents implements AutoCloseable {
               .formatted(EventsScenario.PAYLOAD_BYTES, history, keys - 1));
     }
     server.startSynchronousStandby();
+  }
+
+  /** The server's version and settings. Must not be called while a write is in flight. */
+  Description description() throws SQLException {
+    DatabaseMetaData database = idle.element().getMetaData();
+    return new Description(
+        "PostgreSQL",
+        database.getDatabaseMajorVersion() + "." + database.getDatabaseMinorVersion(),
+        true,
+        false,
+        Map.of("synchronous_standby_names", "`*`, with one standby"));
   }
 
   /** Reads a key's history, then appends an event unless the key has changed. */

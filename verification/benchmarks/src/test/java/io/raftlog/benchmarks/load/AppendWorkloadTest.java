@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlog.benchmarks.contender.AccessLog;
 import io.raftlog.benchmarks.contender.ContenderKind;
 import io.raftlog.benchmarks.contender.Payloads;
-import io.raftlog.benchmarks.contender.Route;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -24,16 +23,15 @@ class AppendWorkloadTest {
     Payloads random = new Payloads(100);
     List<Step> steps =
         List.of(
-            new Step(random, Route.LEADER, Load.PERMIT, 1, Duration.ZERO, Duration.ZERO),
-            step(random, Route.ALL_NODES, Load.PERMIT),
-            step(AccessLog.payloads(null), Route.LEADER, Load.BULK),
-            step(random, Route.LEADER, Load.THREADS));
+            new Step(random, Load.PERMIT, 1, Duration.ZERO, Duration.ZERO),
+            step(random, Load.PERMIT),
+            step(AccessLog.payloads(null), Load.BULK),
+            step(random, Load.THREADS));
 
     List<Measurement> all =
-        new AppendWorkload(ContenderKind.RAFTLOG, 1, Flags.DEFAULT, steps, true).run(directory);
+        new AppendWorkload(ContenderKind.RAFTLOG, 1, Flags.DEFAULT, steps).run(directory);
 
     assertThat(all).map(m -> m.client().load()).containsExactly(Load.values());
-    assertThat(all).map(Measurement::text).containsExactly(false, true, false);
     Measurement measurement = Collections.max(all, Comparator.comparing(Measurement::acknowledged));
 
     assertThat(measurement.acknowledged()).isPositive();
@@ -48,7 +46,7 @@ class AppendWorkloadTest {
     assertThat(measurement.foreign()).isZero();
   }
 
-  private static Step step(Payloads payloads, Route route, Load load) {
-    return new Step(payloads, route, load, 16, Duration.ZERO, Duration.ofSeconds(1));
+  private static Step step(Payloads payloads, Load load) {
+    return new Step(payloads, load, 16, Duration.ZERO, Duration.ofSeconds(1));
   }
 }

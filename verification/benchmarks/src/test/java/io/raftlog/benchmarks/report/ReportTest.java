@@ -3,7 +3,6 @@ package io.raftlog.benchmarks.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.benchmarks.contender.Contender.Description;
-import io.raftlog.benchmarks.contender.Route;
 import io.raftlog.benchmarks.failover.FailoverRun;
 import io.raftlog.benchmarks.limits.Limit;
 import io.raftlog.benchmarks.load.Client;
@@ -46,25 +45,24 @@ class ReportTest {
   void shouldReportMediansRatiosAndFailures() throws IOException {
     new Report(results()).write(folder);
 
-    assertThat(Files.readString(folder.resolve("benchmarks.md")))
+    assertThat(Files.readString(folder.resolve("workloads.md")))
         .contains("No peer is ahead in any cell.")
         .contains("|  | raftlog | peer (no sync) |")
         .contains("| random 1 KiB × 1,024, appends/s | 200 | 100 (0.50) |")
-        .contains("| peer | 9 | sync: off |")
+        .contains("| `peer` | peer 9 | sync: off |")
         .contains("Failed appends: 6 of peer.", "had changed: none.")
         .contains("| append | ratis | 2 | 1024 B, 64 in flight | exit code 1 |")
-        .contains("](benchmarks-throughput.png)")
-        .doesNotContain("fdatasync", "killed");
-    assertThat(folder.resolve("benchmarks-throughput.png")).isNotEmptyFile();
+        .contains("](workloads-throughput.png)");
+    assertThat(folder.resolve("workloads-throughput.png")).isNotEmptyFile();
   }
 
   @Test
-  void shouldDescribeOtherWorkloadsOnTheirOwnPage() throws IOException {
+  void shouldDescribeOnlyTheWorkloadsThatRan() throws IOException {
     new Report(results()).write(folder);
 
     assertThat(Files.readString(folder.resolve("workloads.md")))
         .contains("## Leader's process killed", "One reader fetches", "| fdatasync | 512 B | 1 |")
-        .doesNotContain("JMH", "exit code");
+        .doesNotContain("JMH");
   }
 
   @Test
@@ -74,7 +72,14 @@ class ReportTest {
     Observation misread = new Observation("read", 1, "100 B", Map.of("wrong", 8.0));
 
     Results unsound =
-        new Results(null, List.of(), List.of(), List.of(losing), List.of(misread), List.of());
+        new Results(
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(losing),
+            List.of(misread),
+            List.of());
 
     assertThat(unsound.unsound()).isEqualTo(15);
     assertThat(results().unsound()).isZero();
@@ -89,9 +94,9 @@ class ReportTest {
             measurement("quick", 1, 200),
             measurement("quick", 2, 216),
             measurement("slow", 1, 50),
-            measurement("raftlog", 1, 1, Route.LEADER, 1_000),
-            measurement("quick", 1, 1, Route.LEADER, 500),
-            measurement("slow", 1, 1, Route.LEADER, 2_000));
+            measurement("raftlog", 1, 1, 1_000),
+            measurement("quick", 1, 1, 500),
+            measurement("slow", 1, 1, 2_000));
 
     assertThat(page.lines().filter(line -> line.startsWith("- **")))
         .containsExactly(
@@ -101,34 +106,23 @@ class ReportTest {
     assertThat(page).contains("p50 ms | 1.0 | 2.0 (0.50) | **0.50 (2.0)** |");
   }
 
-  @Test
-  void shouldCompareManyLogsWithOneLogInEachRound() throws IOException {
-    String page =
-        pageOf(
-            measurement("raftlog", 1, 999),
-            measurement("raftlog", 1, 1024, Route.ONE_LOG, 100),
-            measurement("raftlog", 1, 1024, Route.MANY_LOGS, 20),
-            measurement("raftlog", 2, 1024, Route.MANY_LOGS, 80),
-            measurement("raftlog", 2, 1024, Route.ONE_LOG, 200));
-
-    assertThat(page)
-        .contains("- raftlog, random 1 KiB × 1,024: 256 logs ÷ 1 log = **0.30 (0.20–0.40)**");
-  }
-
   /**
    * Writes a report with only append measurements, and returns its page. Asserts that no other page
    * is written.
    */
   private String pageOf(Measurement... runs) throws IOException {
-    Results results = new Results(null, List.of(), List.of(runs), List.of(), List.of(), List.of());
-    Path page = folder.resolve("benchmarks.md");
+    Results results =
+        new Results(
+            List.of(), List.of(), List.of(), List.of(runs), List.of(), List.of(), List.of());
+    Path page = folder.resolve("workloads.md");
     assertThat(new Report(results).write(folder)).containsExactly(page);
     return Files.readString(page);
   }
 
   private static Results results() {
     return new Results(
-        null,
+        List.of(),
+        List.of(),
         List.of(new Limit(Limit.Name.FDATASYNC, 1, 512, 1, 5, 6, 7)),
         List.of(
             measurement("raftlog", 1, 300),
@@ -146,20 +140,18 @@ class ReportTest {
   }
 
   private static Measurement measurement(String contender, int round, double perSecond) {
-    return measurement(contender, round, 1024, Route.LEADER, perSecond);
+    return measurement(contender, round, 1024, perSecond);
   }
 
   private static Measurement measurement(
-      String contender, int round, int inFlight, Route route, double perSecond) {
+      String contender, int round, int inFlight, double perSecond) {
     Description description =
         new Description(contender, "9", contender.equals("raftlog"), false, Map.of("sync", "off"));
     return new Measurement(
         contender,
         round,
         1024,
-        false,
         inFlight,
-        route,
         Client.NATURAL,
         description,
         10,

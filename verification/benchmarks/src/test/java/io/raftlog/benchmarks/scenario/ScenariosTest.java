@@ -2,9 +2,7 @@ package io.raftlog.benchmarks.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.offset;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.raftlog.harness.database.PostgresServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -71,12 +69,10 @@ class ScenariosTest {
   }
 
   @Test
-  void shouldCompareConditionalAppendsWithPlainAppendsAndPostgres() throws Exception {
-    assumeTrue(PostgresServer.isAvailable(), "PostgreSQL is not installed");
-
+  void shouldCompareConditionalAppendsWithPlainAppends() throws Exception {
     List<Observation> observations = new EventsScenario().run(setting("events"));
 
-    assertThat(observations).hasSize(8).allMatch(o -> o.figures().get("calls/s") > 0);
+    assertThat(observations).hasSize(6).allMatch(o -> o.figures().get("calls/s") > 0);
   }
 
   @Test

@@ -1,0 +1,214 @@
+package io.raftlog.benchmarks.report;
+
+import io.raftlog.benchmarks.comparison.Period;
+import io.raftlog.benchmarks.comparison.Row;
+import io.raftlog.benchmarks.comparison.Series;
+import io.raftlog.benchmarks.comparison.Session;
+import io.raftlog.benchmarks.comparison.Setup;
+import io.raftlog.benchmarks.contender.ContenderKind;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Writes the tables and charts of the workload {@code comparison}. A series that was not warm or
+ * has failed gets no figure. Used once, by one thread.
+ */
+final class ComparisonSection {
+  private static final String REFUSED = "refused";
+
+  /** The column titles in their order. Other contenders follow, under their labels. */
+  private static final Map<String, String> TITLES = titles();
+
+  private final List<Series> series;
+  private final Path folder;
+  private final List<String> lines = new ArrayList<>();
+
+  /** Takes at most one series for each row and contender. */
+  ComparisonSection(List<Series> series, Path folder) {
+    List<String> order = List.copyOf(TITLES.keySet());
+    this.series =
+        series.stream()
+            .sorted(
+                Comparator.comparing(
+                    one ->
+                        order.contains(one.contender())
+                            ? order.indexOf(one.contender())
+                            : order.size()))
+            .toList();
+    this.folder = folder;
+  }
+
+  private static Map<String, String> titles() {
+    Map<String, String> titles = new LinkedHashMap<>();
+    titles.put(ContenderKind.RAFTLOG.label(), "raftlog");
+    titles.put(ContenderKind.JGROUPS.label(), "jgroups-raft");
+    titles.put(ContenderKind.KAFKA_TUNED_FLUSH.label(), "tuned Kafka with fsync");
+    titles.put(ContenderKind.KAFKA_TUNED.label(), "tuned Kafka without fsync");
+    titles.put(ContenderKind.KAFKA_FLUSH.label(), "Kafka with fsync");
+    titles.put(ContenderKind.KAFKA.label(), "default Kafka, without fsync");
+    titles.put(Session.POSTGRESQL, "PostgreSQL");
+    return titles;
+  }
+
+  private static String title(Series one) {
+    return TITLES.getOrDefault(one.contender(), one.contender() + (syncs(one) ? "" : " (no sync)"));
+  }
+
+  private static boolean syncs(Series one) {
+    return one.description() == null || one.description().durable();
+  }
+
+  /** Draws the charts, and returns the lines of the sections. */
+  List<String> write() throws IOException {
+    section("Embedded", "embedded", List.of(Setup.APPENDS, Setup.EMBEDDED));
+    section("Through clients", "through-clients", List.of(Setup.CLIENTS));
+    section("Event store", "event-store", List.of(Setup.EVENTS));
+    warmUps();
+    return lines;
+  }
+
+  private void section(String heading, String key, List<Setup> setups) throws IOException {
+    List<Series> own = series.stream().filter(one -> setups.contains(one.row().setup())).toList();
+    if (own.isEmpty()) {
+      return;
+    }
+    Map<String, String> columns = new LinkedHashMap<>();
+    own.forEach(one -> columns.putIfAbsent(one.contender(), title(one)));
+    Table table =
+        new Table(Stream.concat(Stream.of(""), columns.values().stream()).toArray(String[]::new));
+    List<String> contenders = List.copyOf(columns.keySet());
+    List<Row> rows = own.stream().map(Series::row).distinct().sorted().toList();
+    List<Bars.Panel> panels = new ArrayList<>();
+    for (Row row : rows) {
+      for (String figure : row.figures()) {
+        String name = row.title() + ", " + figure;
+        table.row(cells(name, row, figure, contenders, ComparisonSection::published));
+      }
+      panel(row).ifPresent(panels::add);
+    }
+    for (Row row : rows) {
+      if (row.showsFirstMinute()) {
+        String name = "*first minute after a start, not warm:* " + row.title() + ", " + Row.RATE;
+        table.row(cells(name, row, Row.RATE, contenders, Series::firstMinute));
+      }
+    }
+    lines.addAll(List.of("## " + heading, ""));
+    lines.addAll(table.lines());
+    lines.add("");
+    lines.addAll(Method.text(key));
+    if (panels.size() > 1) {
+      String file = "benchmarks-" + key + ".png";
+      Bars.draw(folder.resolve(file), panels);
+      lines.addAll(List.of("![The table above, as bars](" + file + ")", ""));
+    }
+  }
+
+  private static List<Period> published(Series one) {
+    return one.refusal().isEmpty() ? one.measured() : List.of();
+  }
+
+  private static Optional<Spread> spread(List<Period> periods, String figure) {
+    return Spread.of(
+        periods.stream().map(one -> one.figures().get(figure)).filter(Objects::nonNull).toList());
+  }
+
+  /** Returns one line of a table. The best median is bold, if there is more than one. */
+  private List<String> cells(
+      String name,
+      Row row,
+      String figure,
+      List<String> contenders,
+      Function<Series, List<Period>> periods) {
+    List<Double> medians =
+        of(row)
+            .flatMap(one -> spread(periods.apply(one), figure).stream())
+            .map(Spread::median)
+            .sorted(bestFirst(figure))
+            .toList();
+    String best = medians.size() > 1 ? Figures.number(medians.get(0)) : "";
+    List<String> cells = new ArrayList<>(List.of(name));
+    for (String contender : contenders) {
+      cells.add(
+          Results.latest(series, row, contender)
+              .map(
+                  one -> spread(periods.apply(one), figure).map(s -> text(s, best)).orElse(REFUSED))
+              .orElse(Figures.NONE));
+    }
+    return cells;
+  }
+
+  private static String text(Spread spread, String best) {
+    String text = spread.text(Figures::number);
+    return Figures.number(spread.median()).equals(best)
+        ? "**" + best + "**" + text.substring(best.length())
+        : text;
+  }
+
+  private static Comparator<Double> bestFirst(String figure) {
+    return figure.equals(Row.RATE) ? Comparator.reverseOrder() : Comparator.naturalOrder();
+  }
+
+  private Stream<Series> of(Row row) {
+    return series.stream().filter(one -> one.row() == row);
+  }
+
+  /** Returns a panel with a row's main figure; empty unless there are contenders to compare. */
+  private Optional<Bars.Panel> panel(Row row) {
+    String figure = row.figures().get(0);
+    List<Bars.Bar> bars =
+        of(row)
+            .flatMap(
+                one ->
+                    spread(published(one), figure)
+                        .map(spread -> new Bars.Bar(title(one), syncs(one), spread))
+                        .stream())
+            .toList();
+    String better = figure.equals(Row.RATE) ? "higher" : "lower";
+    return bars.size() < 2
+        ? Optional.empty()
+        : Optional.of(
+            new Bars.Panel("%s, %s (%s is better)".formatted(row.title(), figure, better), bars));
+  }
+
+  private void warmUps() {
+    lines.addAll(Method.heading("## Warm-up", "warm-up"));
+    Table table = new Table("`--rows`", "warm-up, and the compilers' share afterwards");
+    List<String> refusals = new ArrayList<>();
+    for (Row row : Row.values()) {
+      List<String> warm = new ArrayList<>();
+      for (Series one : of(row).toList()) {
+        Optional<String> refusal = one.refusal();
+        if (refusal.isPresent()) {
+          String cause = refusal.get().lines().findFirst().orElseThrow();
+          refusals.add("- %s, %s: %s".formatted(title(one), row.title(), cause));
+        } else {
+          warm.add(
+              String.format(
+                  Locale.ROOT,
+                  "%s: %.0f s, %.1f%%",
+                  one.contender(),
+                  one.warmUpSeconds(),
+                  100 * Period.compilerShare(one.measured())));
+        }
+      }
+      if (!warm.isEmpty()) {
+        table.row(List.of("`" + row.label() + "`", String.join("; ", warm)));
+      }
+    }
+    lines.addAll(table.lines());
+    if (!refusals.isEmpty()) {
+      lines.addAll(List.of("", "These measurements were refused:", ""));
+      lines.addAll(refusals);
+    }
+  }
+}

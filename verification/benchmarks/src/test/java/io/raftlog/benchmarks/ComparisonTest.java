@@ -1,0 +1,43 @@
+package io.raftlog.benchmarks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.raftlog.benchmarks.comparison.Row;
+import io.raftlog.benchmarks.comparison.Series;
+import io.raftlog.benchmarks.report.Results;
+import io.raftlog.harness.database.PostgresServer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("long")
+class ComparisonTest {
+  @TempDir private Path directory;
+
+  @Test
+  void shouldSaveTheEventStoreRowForRaftlogAndPostgres() throws Exception {
+    assumeTrue(PostgresServer.isAvailable(), "PostgreSQL is not installed");
+    assumeTrue(Files.exists(Path.of("/proc/self/schedstat")), "the kernel has no schedstat");
+    Options options =
+        Options.parse(
+            List.of("--rows", "events", "--records", "1000", "--seconds", "1"),
+            directory,
+            directory);
+    Path results = directory.resolve("results.jsonl");
+
+    Comparison.measure(options, options.sessions().get(0), Duration.ZERO, directory, results);
+
+    List<Series> saved = Results.read(results).series();
+    assertThat(saved).map(Series::contender).containsExactly("raftlog", "postgresql");
+    assertThat(saved)
+        .allMatch(series -> series.failure() == null)
+        .flatMap(Series::periods)
+        .hasSize(6)
+        .allMatch(period -> period.figures().get(Row.RATE) > 0);
+  }
+}

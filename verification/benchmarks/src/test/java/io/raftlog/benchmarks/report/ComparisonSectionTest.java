@@ -1,0 +1,80 @@
+package io.raftlog.benchmarks.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlog.benchmarks.comparison.Period;
+import io.raftlog.benchmarks.comparison.Row;
+import io.raftlog.benchmarks.comparison.Series;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.DoubleStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ComparisonSectionTest {
+  private static final double WARM = 0.05;
+  private static final double COLD = 0.1;
+
+  @TempDir private Path folder;
+
+  @Test
+  void shouldShowTheLastThreePeriodsAndMarkTheBestContender() throws IOException {
+    String page =
+        pageOf(
+            series(Row.LIVE, "kafka", WARM, 1, 400, 500, 600),
+            series(Row.LIVE, "raftlog", WARM, 1, 300, 100, 200));
+
+    assertThat(page)
+        .contains("|  | raftlog | default Kafka, without fsync |")
+        .contains("eight consumers, records/s | 200 (100–300) | **500** (400–600) |")
+        .contains("| `live` | raftlog: 10 s, 5.0%; kafka: 10 s, 5.0% |");
+  }
+
+  @Test
+  void shouldRefuseColdAndFailedSeriesExceptInTheRowOfTheFirstMinute() throws IOException {
+    String page =
+        pageOf(
+            series(Row.BULK_TEXT, "raftlog", COLD, 10, 20, 30, 30, 40, 50, 77),
+            series(Row.BULK_TEXT, "dledger", WARM, 88, 88, 88, 88, 88, 88).failed("9 appends"));
+
+    assertThat(page)
+        .contains("| appends of text in bulk, records/s | refused | refused |")
+        .contains("not warm:* appends of text in bulk, records/s | 30 (10–50) | refused |")
+        .contains("- raftlog, appends of text in bulk: not warm: the JIT compilers used 10%")
+        .contains("- dledger, appends of text in bulk: failed: 9 appends")
+        .doesNotContain("77", "88");
+  }
+
+  @Test
+  void shouldReplaceASeriesThatWasMeasuredAgain() throws IOException {
+    String page =
+        pageOf(
+            series(Row.LIVE, "raftlog", COLD, 1, 1, 1), series(Row.LIVE, "raftlog", WARM, 2, 2, 2));
+
+    assertThat(page).contains("records/s | 2.0 |").doesNotContain("| refused", "were refused");
+  }
+
+  /** Writes the page through a results file. */
+  private String pageOf(Series... all) throws IOException {
+    Path file = folder.resolve("benchmarks.jsonl");
+    Machine machine = new Machine("CPU", 2, 8, "Linux", "ext4", "JDK");
+    Results.append(
+        file, List.of(Results.line(new Run("", 3, "today", "abc123", true, 0.5, 2, machine))));
+    Results.append(file, List.of(all).stream().map(Results::line).toList());
+    Path page = folder.resolve("benchmarks.md");
+    assertThat(new Report(Results.read(file)).write(folder)).containsExactly(page);
+    assertThat(page).content().contains("Commit abc123, **with uncommitted changes**", "2% busy");
+    return Files.readString(page);
+  }
+
+  private static Series series(Row row, String contender, double compilerShare, double... rates) {
+    List<Period> periods =
+        DoubleStream.of(rates)
+            .mapToObj(rate -> new Period(10, 10, 10 * compilerShare, Map.of(Row.RATE, rate)))
+            .toList();
+    return new Series(row, contender, null, periods, null);
+  }
+}
