@@ -9,7 +9,8 @@ import java.util.List;
  * @param name what is broken
  * @param bug the bug of another system that this mutant repeats, or that has the same effect
  * @param slow whether the simulator needs many seeds to find it
- * @param run the class of {@code io.raftlog.simulation} whose runs find it
+ * @param run the class of {@code io.raftlog.simulation} whose runs find it, or for a {@linkplain
+ *     PlantedRaces planted race} the thread test
  * @param edits the replaced lines
  */
 public record Mutant(String name, String bug, boolean slow, String run, List<Edit> edits) {

@@ -69,7 +69,7 @@ class MutantsTest {
 
   @Test
   void shouldFindEveryPatternOnceInTheSources() throws IOException {
-    for (Mutant mutant : ALL) {
+    for (Mutant mutant : Stream.concat(ALL.stream(), PlantedRaces.ALL.stream()).toList()) {
       Map<String, String> edited = new HashMap<>();
       for (Mutant.Edit edit : mutant.edits()) {
         String source =

@@ -1,0 +1,158 @@
+package io.raftlog.simulation.mutants;
+
+import java.util.List;
+
+/**
+ * Mutants that only a race between threads reveals. The tests in verification/threads must catch
+ * them. They are listed here so that every build checks that they still match the sources.
+ */
+public final class PlantedRaces {
+  /** The storage's sources, relative to the internal package of raftlog-core. */
+  private static final String ROCKSDB =
+      "../../../../../../../raftlog-storage-rocksdb/src/main/java/io/raftlog/rocksdb/";
+
+  public static final List<Mutant> ALL =
+      List.of(
+          race(
+                  "callsDuringFailover",
+                  "a producer reads its sequence number before it locks",
+                  "two appends get the same sequence number",
+                  "handles/ProducerHandle.java",
+                  "RaftLogException rejection = null;",
+                  "RaftLogException rejection = null; long sequence = nextSequence;")
+              .and(
+                  "handles/ProducerHandle.java",
+                  "new OutstandingAppend(nextSequence,",
+                  "new OutstandingAppend(sequence,"),
+          race(
+              "callsDuringNodeClose",
+              "an append checks for a close before it locks",
+              "the append is queued after the last drain, and never completes",
+              "replica/append/AppendAccumulator.java",
+              "boolean isAdded = false;",
+              "boolean isAdded = false; RaftLogException closed = this.closed;"),
+          race(
+              "callsDuringNodeClose",
+              "a new consumer checks for a close before it registers",
+              "the close misses the consumer, which never ends",
+              "handles/consume/Consumers.java",
+              "localConsumers.put(consumer.id(), consumer);\n    RaftLogException cause = closing;",
+              "RaftLogException cause = closing; localConsumers.put(consumer.id(), consumer);"),
+          race(
+              "callsDuringDeletion",
+              "a waiting read checks for a close before it is queued",
+              "the read is queued after the last drain, and never completes",
+              "replica/read/LogReader.java",
+              "queue.add(read);\n      RaftLogException cause = records.closed();",
+              "RaftLogException cause = records.closed(); queue.add(read);"),
+          race(
+              "callsDuringDeletion",
+              "a call of Events checks for a close before it locks",
+              "the close misses the call, which never completes",
+              "events/PendingCalls.java",
+              "EventCall<T> call;",
+              "EventCall<T> call; RuntimeException closed = this.closed;"),
+          race(
+              "callsDuringClientClose",
+              "a new subscriber checks for a close before it registers",
+              "the close misses the subscriber, which never ends",
+              "handles/subscription/Subscriptions.java",
+              "live.put(number, subscription);",
+              "RaftLogException closed = this.closed; live.put(number, subscription);"),
+          race(
+              "flushCoversEarlierAppends",
+              "a flush does not wait for the future of an append",
+              "the flush completes before an earlier append",
+              "handles/AppendOutcomes.java",
+              "return decided.isDone() && future.isDone();",
+              "return decided.isDone();"),
+          race(
+              "readersReceiveEveryRecord",
+              "a subscription discards the wake-ups that arrive during a delivery",
+              "the subscriber receives no further record",
+              "handles/subscription/LogSubscription.java",
+              "seen = pendingWakeUps.addAndGet(-seen);",
+              "seen = 0; pendingWakeUps.set(0);"),
+          race(
+              "oneConditionalAppendWins",
+              "a conditional append sends the current end of the log",
+              "an event that is committed during the lookup escapes the version check",
+              "events/AppendLoop.java",
+              "attempt(range.endOffset());",
+              "attempt(log.endOffset());"),
+          race(
+              "oneConditionalAppendWins",
+              "the key index discards the wake-ups that arrive during a round",
+              "a lookup waits until its timeout",
+              "events/Indexer.java",
+              "if (wakeUps.addAndGet(-seen) > 0) {",
+              "if (wakeUps.getAndSet(0) < 0) {"),
+          race(
+              "gateKeepsOrder",
+              "the append gate opens before it sends the waiting appends",
+              "a later append overtakes them",
+              "support/AppendGate.java",
+              "sendReleased(after::add);",
+              "isOpen = barriers.isEmpty(); sendReleased(after::add);"),
+          race(
+              "releasedLeaseHoldsNoMemory",
+              "a read lease checks for its release before it joins the budget",
+              "the memory of the read is never freed",
+              "replica/memory/ReadLease.java",
+              "budget = joined;\n    return !isReleased;",
+              "boolean wasReleased = isReleased; budget = joined; return !wasReleased;"),
+          race(
+              "takeoverRunsCallbacksOnce",
+              "a takeover does not check that the callback is still blocked",
+              "the following callbacks run twice",
+              "support/threads/CallbackQueue.java",
+              "return begun.compareAndSet(begunTasks, TAKEN_OVER);",
+              "begun.set(TAKEN_OVER); return true;"),
+          race(
+              "loopWakesUp",
+              "the event loop checks for work before it announces its sleep",
+              "a wake-up is lost",
+              "node/NodeLoop.java",
+              "sleeping = true;",
+              "boolean woken = this.woken; sleeping = true;"),
+          race(
+              "loopWakesUpOnLentThread",
+              "the lent thread records a missed round after it tries the lock",
+              "a wake-up is lost",
+              "node/NodeLoop.java",
+              "lentRoundMissed = true;\n    if (turn.hasQueuedThreads() || !turn.tryLock()) {",
+              "if (turn.hasQueuedThreads() || !turn.tryLock()) { lentRoundMissed = true;"),
+          race(
+              "abandonedCallChangesNothing",
+              "a handler call is abandoned without the lock",
+              "the abandoned call advances its slice, or the interrupt reaches a later call",
+              "handles/consume/delivery/Delivery.java",
+              "boolean tryAbandon(Running slow, boolean interrupts) {",
+              "boolean tryAbandon(Running slow, boolean interrupts) { ReentrantLock lock = new ReentrantLock();"),
+          race(
+                  "freedCapacityWakesCallers",
+                  "a caller registers for capacity after its call is rejected",
+                  "a wake-up is lost",
+                  "handles/CapacityWaiters.java",
+                  "queueHeads.add(thread);",
+                  "")
+              .and(
+                  "handles/CapacityWaiters.java",
+                  "LockSupport.parkNanos(",
+                  "queueHeads.add(thread); LockSupport.parkNanos("),
+          race(
+              "stoppedWriterLeavesNoWrite",
+              "the storage writer stops without its lock",
+              "a write is queued behind the stop, and never completes",
+              ROCKSDB + "BatchWriter.java",
+              "void stop() {",
+              "void stop() { ReentrantLock submitLock = new ReentrantLock();"));
+
+  private PlantedRaces() {}
+
+  private static Mutant race(
+      String test, String name, String effect, String file, String original, String replacement) {
+    return new Mutant(
+        name, effect, false, test, List.of(new Mutant.Edit(file, original, replacement)));
+  }
+}

@@ -1,0 +1,167 @@
+package io.raftlog.threads.tests;
+
+import static io.raftlog.threads.Race.check;
+import static io.raftlog.threads.Race.failureOf;
+import static io.raftlog.threads.Race.resultOf;
+import static io.raftlog.threads.tests.Nodes.LOG;
+
+import io.raftlog.ClientAccess;
+import io.raftlog.ClientRights;
+import io.raftlog.ConsumerFeed;
+import io.raftlog.Events;
+import io.raftlog.Message;
+import io.raftlog.Producer;
+import io.raftlog.RaftLog;
+import io.raftlog.RaftLogClient;
+import io.raftlog.RaftLogException;
+import io.raftlog.RaftLogNode;
+import io.raftlog.ReadOptions;
+import io.raftlog.StartAt;
+import io.raftlog.memory.MemoryNetwork;
+import io.raftlog.memory.MemoryStorage;
+import io.raftlog.threads.Race;
+import io.raftlog.threads.Schedules;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/**
+ * Races between public calls and the close of a node, the close of a client, or the deletion of a
+ * log. Every call must complete, and the outcome of an append must agree with the log.
+ */
+public final class CloseRaces {
+  private static final String TOKEN = "0123456789abcdef0123456789abcdef";
+
+  private CloseRaces() {}
+
+  @Schedules(40)
+  public static void callsDuringNodeClose() throws Exception {
+    MemoryStorage storage = new MemoryStorage();
+    RaftLogNode node = Nodes.start(storage);
+    Calls calls = new Calls(node.log(LOG), node.events(LOG));
+
+    calls.raceWith(node::close);
+
+    try (RaftLogNode restarted = Nodes.start(storage.reopened())) {
+      Nodes.checkOutcomes(calls.appends, Nodes.contents(restarted.log(LOG)));
+    }
+  }
+
+  @Schedules(40)
+  public static void callsDuringDeletion() throws Exception {
+    try (RaftLogNode node =
+        Nodes.single(new MemoryNetwork(), new MemoryStorage()).indexKeys(LOG).start()) {
+      Calls calls = new Calls(resultOf("createLog", node.createLog(LOG)), node.events(LOG));
+
+      calls.raceWith(() -> resultOf("deleteLog", node.deleteLog(LOG)));
+    }
+  }
+
+  @Schedules(40)
+  public static void callsDuringClientClose() throws Exception {
+    MemoryNetwork network = new MemoryNetwork();
+    try (RaftLogNode node =
+        Nodes.single(network, new MemoryStorage()).log(LOG).indexKeys(LOG).start()) {
+      node.serveClients(
+          network.listen(), ClientAccess.ofToken(TOKEN, ClientRights.of("test").allowAll("*")));
+      RaftLogClient client =
+          RaftLogClient.builder()
+              .cluster(Nodes.CLUSTER)
+              .token(TOKEN)
+              .transport(network.dial("a"))
+              .start();
+      Calls calls = new Calls(client.log(LOG), client.events(LOG));
+
+      calls.raceWith(client::close);
+
+      Nodes.checkOutcomes(calls.appends, Nodes.contents(node.log(LOG)));
+    }
+  }
+
+  /** One call of each kind on a log. */
+  private static final class Calls {
+    /** The futures of the appends, by the text of their records. */
+    final Map<String, CompletableFuture<?>> appends = new ConcurrentSkipListMap<>();
+
+    private final RaftLog log;
+    private final Events events;
+    private final Producer producer;
+
+    Calls(RaftLog log, Events events) throws InterruptedException {
+      this.log = log;
+      this.events = events;
+      this.producer = resultOf("producer", log.producer("p"));
+    }
+
+    /** Makes each call on its own thread during {@code end}, and waits until all have completed. */
+    void raceWith(Race.Action end) throws Exception {
+      Race.during(
+          end,
+          List.of(
+              this::appendAndFlush,
+              this::appendWithSequence,
+              this::appendEvent,
+              this::read,
+              this::subscribe,
+              this::consume));
+    }
+
+    private void appendAndFlush() throws InterruptedException {
+      CompletableFuture<?> append = producer.append(Message.ofText("produced"));
+      appends.put("produced", append);
+      Throwable flushFailure = failureOf("flush", producer.flush());
+      check(append.isDone(), "the flush completed before the append");
+      check(
+          append.isCompletedExceptionally() == (flushFailure != null),
+          "the flush ended with %s after %s",
+          flushFailure,
+          append);
+    }
+
+    private void appendWithSequence() throws InterruptedException {
+      awaitAppend("numbered", log.append("q", 0, Message.ofText("numbered")));
+    }
+
+    private void appendEvent() throws InterruptedException {
+      awaitAppend("event", events.append("id", "key", 0, Nodes.event("event")));
+    }
+
+    private void awaitAppend(String text, CompletableFuture<?> append) throws InterruptedException {
+      appends.put(text, append);
+      checkEnds("append " + text, append);
+    }
+
+    /** Reads the log to its end, where only the close can end the wait for another record. */
+    private void read() throws InterruptedException {
+      checkEnds("read", readFrom(0));
+    }
+
+    private CompletableFuture<Void> readFrom(long offset) {
+      return log.read(offset, ReadOptions.DEFAULT.withWaitFor(Duration.ofHours(1)))
+          .thenCompose(result -> readFrom(result.nextOffset()));
+    }
+
+    private void subscribe() throws InterruptedException {
+      checkEnds("subscribe", log.subscribe(StartAt.earliest(), record -> {}).ended());
+    }
+
+    private void consume() throws InterruptedException {
+      ConsumerFeed consumer = log.consume("group", record -> {});
+      checkEnds("ConsumerFeed.subscribed", consumer.subscribed());
+      checkEnds("ConsumerFeed.ended", consumer.ended());
+      checkEnds("ConsumerFeed.stopped", consumer.stopped());
+    }
+
+    private static void checkEnds(String what, CompletableFuture<?> call)
+        throws InterruptedException {
+      Throwable failure = failureOf(what, call);
+      check(
+          failure == null || failure instanceof RaftLogException,
+          "%s failed with %s",
+          what,
+          failure);
+    }
+  }
+}
