@@ -37,16 +37,17 @@ record TestProcess(
    * How a run ended.
    *
    * @param lastSeed the seed of the last schedule that started
-   * @param failure what the test found in that schedule, or null if all schedules passed
+   * @param failure what went wrong in that schedule, or null if all schedules passed
+   * @param isVerdict false if the JVM hung or crashed, so that the test did not decide the result
    * @param output all that the JVM printed, from the start of that schedule
    */
-  record Result(long lastSeed, @Nullable String failure, List<String> output) {}
+  record Result(long lastSeed, @Nullable String failure, boolean isVerdict, List<String> output) {}
 
-  /**
-   * Runs the schedules.
-   *
-   * @throws IllegalStateException if the JVM hangs, or ends without the result of a test
-   */
+  /** Returns a process that runs only the schedule with the given seed. */
+  static TestProcess ofSeed(ThreadTest test, @Nullable Mutant race, long seed) {
+    return new TestProcess(test, race, seed, 1, UNLIMITED);
+  }
+
   Result run() throws IOException, InterruptedException {
     Path directory = Files.createTempDirectory(TARGET, "run-");
     Path log = directory.resolve("output.log");
@@ -56,27 +57,30 @@ record TestProcess(
             .redirectErrorStream(true)
             .redirectOutput(log.toFile())
             .start();
+    String problem;
     try {
-      for (long bytes = 0; !process.waitFor(MAX_SILENT_MINUTES, TimeUnit.MINUTES); ) {
-        if (Files.size(log) == bytes) {
-          throw new IllegalStateException(
-              "the JVM of %s hangs; see %s".formatted(test.name(), log));
-        }
-        bytes = Files.size(log);
-      }
+      problem = awaitExit(process, log);
     } finally {
-      process.destroyForcibly();
+      process.destroyForcibly().waitFor();
     }
-    Result result = parse(Files.readAllLines(log));
-    if (process.exitValue() != 0 && result.failure() == null) {
-      throw new IllegalStateException(
-          "the JVM of %s exited with status %s:%n%s"
-              .formatted(test.name(), process.exitValue(), String.join("\n", result.output())));
-    }
+    Result result = parse(Files.readAllLines(log), problem);
     try (Stream<Path> files = Files.walk(directory)) {
       files.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
     }
     return result;
+  }
+
+  /** Returns null if the JVM exits with status 0, and otherwise what it did instead. */
+  private static @Nullable String awaitExit(Process process, Path log)
+      throws IOException, InterruptedException {
+    long bytes = 0;
+    while (!process.waitFor(MAX_SILENT_MINUTES, TimeUnit.MINUTES)) {
+      if (Files.size(log) == bytes) {
+        return "the JVM printed nothing for %s minutes".formatted(MAX_SILENT_MINUTES);
+      }
+      bytes = Files.size(log);
+    }
+    return process.exitValue() == 0 ? null : "the JVM exited with status " + process.exitValue();
   }
 
   private void plantRace(Path directory) throws IOException {
@@ -127,7 +131,7 @@ record TestProcess(
         Long.toString(seconds));
   }
 
-  private Result parse(List<String> lines) {
+  private Result parse(List<String> lines, @Nullable String problem) {
     long seed = firstSeed;
     int from = 0;
     String failure = null;
@@ -140,6 +144,9 @@ record TestProcess(
         failure = line.substring(FrayMain.FAILURE.length());
       }
     }
-    return new Result(seed, failure, List.copyOf(lines.subList(from, lines.size())));
+    List<String> output = List.copyOf(lines.subList(from, lines.size()));
+    return failure == null && problem != null
+        ? new Result(seed, problem, false, output)
+        : new Result(seed, failure, true, output);
   }
 }

@@ -28,6 +28,9 @@ public final class ThreadsMain {
   /** A test must catch its planted races within this multiple of the schedules that CI runs. */
   private static final int PLANTED_FACTOR = 20;
 
+  /** Identity hash codes differ between JVMs, and occasionally change the schedule of a seed. */
+  private static final int REPLAY_ATTEMPTS = 3;
+
   private ThreadsMain() {}
 
   /** Exits with status 0 if the command passed, 1 if it failed, and 2 for invalid arguments. */
@@ -134,6 +137,13 @@ public final class ThreadsMain {
           TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beganNanos));
       return true;
     }
+    return reportFailure(process, result);
+  }
+
+  /** Prints a failure and keeps its log. Always returns false, the result of the failed job. */
+  private static boolean reportFailure(TestProcess process, TestProcess.Result result)
+      throws IOException {
+    String name = process.test().name();
     String replay = replayCommand(process, result);
     Path log =
         Files.createDirectories(TestProcess.TARGET.resolve("failures"))
@@ -145,25 +155,38 @@ public final class ThreadsMain {
   }
 
   private static Callable<Boolean> replay(ThreadTest test, @Nullable Mutant race, long seed) {
+    TestProcess process = TestProcess.ofSeed(test, race, seed);
     return () -> {
-      TestProcess.Result result = new TestProcess(test, race, seed, 1, TestProcess.UNLIMITED).run();
+      TestProcess.Result result = process.run();
+      for (int i = 1; i < REPLAY_ATTEMPTS && result.failure() == null; i++) {
+        result = process.run();
+      }
       result.output().forEach(System.out::println);
       return result.failure() == null;
     };
   }
 
+  /** The test must fail with the race, and pass with the same seed on the unchanged code. */
   private static Callable<Boolean> planted(Mutant race) {
     ThreadTest test = ThreadTest.named(race.run());
     long schedules = (long) PLANTED_FACTOR * test.schedules();
     TestProcess process = new TestProcess(test, race, 1, schedules, TestProcess.UNLIMITED);
     return () -> {
       TestProcess.Result result = process.run();
+      if (!result.isVerdict()) {
+        return reportFailure(process, result);
+      }
       if (result.failure() == null) {
         System.out.printf("MISSED  %s: %s passed %s schedules%n", race, test.name(), schedules);
         return false;
       }
+      TestProcess control = TestProcess.ofSeed(test, null, result.lastSeed());
+      TestProcess.Result unchanged = control.run();
+      if (unchanged.failure() != null) {
+        return reportFailure(control, unchanged);
+      }
       System.out.printf(
-          "caught  %s, in schedule %s: %s%n  replay: %s%n",
+          "caught  %s, with seed %s: %s%n  replay: %s%n",
           race, result.lastSeed(), result.failure(), replayCommand(process, result));
       return true;
     };

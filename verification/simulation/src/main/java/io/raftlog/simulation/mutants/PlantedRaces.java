@@ -53,12 +53,16 @@ public final class PlantedRaces {
               "EventCall<T> call;",
               "EventCall<T> call; RuntimeException closed = this.closed;"),
           race(
-              "callsDuringClientClose",
-              "a new subscriber checks for a close before it registers",
-              "the close misses the subscriber, which never ends",
-              "handles/subscription/Subscriptions.java",
-              "live.put(number, subscription);",
-              "RaftLogException closed = this.closed; live.put(number, subscription);"),
+                  "callsDuringClientClose",
+                  "a client's append checks for a close before it locks",
+                  "the append is queued after the close, and never completes",
+                  "remote/client/RemoteAppends.java",
+                  "// Register the callback before adding the call.",
+                  "if (log.mirror.ended != null) { return log.mirror.ended; } //")
+              .and(
+                  "remote/client/LogChannel.java",
+                  "mirror.ended != null || call.belongsToHandle ? mirror.ended : link.rejection();",
+                  "call.isInOrder() ? null : mirror.ended;"),
           race(
               "flushCoversEarlierAppends",
               "a flush does not wait for the future of an append",
@@ -125,7 +129,7 @@ public final class PlantedRaces {
           race(
               "abandonedCallChangesNothing",
               "a handler call is abandoned without the lock",
-              "the abandoned call advances its slice, or the interrupt reaches a later call",
+              "the interrupt reaches the thread after the call has returned",
               "handles/consume/delivery/Delivery.java",
               "boolean tryAbandon(Running slow, boolean interrupts) {",
               "boolean tryAbandon(Running slow, boolean interrupts) { ReentrantLock lock = new ReentrantLock();"),

@@ -19,6 +19,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 
@@ -40,18 +41,21 @@ public final class DeliveryRaces {
     slice.received(records(), RECORDS, () -> {});
     Delivery delivery = new Delivery(call, slice, RECORDS);
     AtomicLong expectedPosition = new AtomicLong(RECORDS);
+    CompletableFuture<Void> monitored = new CompletableFuture<>();
 
     Race.together(
         () -> {
           delivery.run(now -> true, now -> false, count -> {});
+          monitored.join();
           check(!Thread.interrupted(), "the interrupt outlasted the delivery");
         },
         () -> {
-          Race.delay(60);
+          Race.delay(30);
           Delivery.Running running = delivery.running();
           if (running != null && delivery.tryAbandon(running, true)) {
             expectedPosition.set(running.batch().lastOffset());
           }
+          monitored.complete(null);
         });
 
     long expected = expectedPosition.get();
