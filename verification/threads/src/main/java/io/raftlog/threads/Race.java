@@ -34,21 +34,32 @@ public final class Race {
 
   /** Runs each caller on a thread of its own, and waits for all of them. */
   public static void together(Action... callers) throws Exception {
-    during(() -> {}, List.of(callers));
+    awaitAll(start(List.of(callers)));
   }
 
   /**
    * Runs an event, such as a close, on this thread while each caller runs on a thread of its own.
-   * The scheduler often holds a caller in the middle of a call until the event is over.
+   * The event starts before, during or after the calls. The scheduler often holds a caller in the
+   * middle of a call until the event is over.
    */
   public static void during(Action event, List<Action> callers) throws Exception {
+    List<CompletableFuture<Void>> ends = start(callers);
+    delay(1 << new SplittableRandom().nextInt(12));
+    event.run();
+    awaitAll(ends);
+  }
+
+  private static List<CompletableFuture<Void>> start(List<Action> callers) {
     List<CompletableFuture<Void>> ends = new ArrayList<>();
     for (Action caller : callers) {
       CompletableFuture<Void> end = new CompletableFuture<>();
       ends.add(end);
       new Caller(() -> run(caller, end)).start();
     }
-    event.run();
+    return ends;
+  }
+
+  private static void awaitAll(List<CompletableFuture<Void>> ends) throws InterruptedException {
     for (CompletableFuture<Void> end : ends) {
       // Twice the usual limit, so that a caller that waits for a future reports that future first.
       await("a caller", end, 2 * MAX_WAIT_SECONDS);

@@ -3,6 +3,7 @@ package io.raftlog.threads;
 import io.raftlog.internal.handles.CapacityWaitersRaces;
 import io.raftlog.internal.handles.consume.delivery.DeliveryRaces;
 import io.raftlog.internal.node.schedule.NodeLoopRaces;
+import io.raftlog.internal.replica.log.TailCacheRaces;
 import io.raftlog.rocksdb.BatchWriterRaces;
 import io.raftlog.threads.tests.ClassRaces;
 import io.raftlog.threads.tests.CloseRaces;
@@ -25,6 +26,7 @@ record ThreadTest(Method method) {
               ClassRaces.class,
               NodeLoopRaces.class,
               DeliveryRaces.class,
+              TailCacheRaces.class,
               CapacityWaitersRaces.class,
               BatchWriterRaces.class)
           .flatMap(

@@ -64,6 +64,20 @@ public final class PlantedRaces {
                   "mirror.ended != null || call.belongsToHandle ? mirror.ended : link.rejection();",
                   "call.isInOrder() ? null : mirror.ended;"),
           race(
+              "stateMachineCallsDuringClose",
+              "a state machine's call checks for a close before it locks",
+              "the close misses the call, which never completes",
+              "machine/Mailbox.java",
+              "lock.lock();\n    try {\n      RaftLogException closed = log.closed();",
+              "RaftLogException closed = log.closed(); lock.lock(); try {"),
+          race(
+              "consumerHandsOverOnClose",
+              "a closing consumer does not wait for a running delivery",
+              "the slice is released during a handler call, and its record is redelivered",
+              "handles/consume/delivery/SliceWork.java",
+              "(slice.isRetired() && !delivery.hasThread())",
+              "slice.isRetired()"),
+          race(
               "flushCoversEarlierAppends",
               "a flush does not wait for the future of an append",
               "the flush completes before an earlier append",
@@ -105,6 +119,13 @@ public final class PlantedRaces {
               "replica/memory/ReadLease.java",
               "budget = joined;\n    return !isReleased;",
               "boolean wasReleased = isReleased; budget = joined; return !wasReleased;"),
+          race(
+              "cacheFindsEntryDuringEviction",
+              "the cache clears its slots before it publishes their eviction",
+              "a reader misses an entry that is still cached",
+              "replica/log/TailCache.java",
+              "range = new Range(now.slots(), from, now.to());\n      for (long i = now.from(); i < from; i++) {\n        remove(now, i);\n      }",
+              "for (long i = now.from(); i < from; i++) { remove(now, i); } range = new Range(now.slots(), from, now.to());"),
           race(
               "takeoverRunsCallbacksOnce",
               "a takeover does not check that the callback is still blocked",

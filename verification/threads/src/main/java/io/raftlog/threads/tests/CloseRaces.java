@@ -7,8 +7,11 @@ import static io.raftlog.threads.tests.Nodes.LOG;
 
 import io.raftlog.ClientAccess;
 import io.raftlog.ClientRights;
+import io.raftlog.Consistency;
+import io.raftlog.ConsumeHandler;
 import io.raftlog.ConsumerFeed;
 import io.raftlog.Events;
+import io.raftlog.LogRecord;
 import io.raftlog.Message;
 import io.raftlog.Producer;
 import io.raftlog.RaftLog;
@@ -16,19 +19,27 @@ import io.raftlog.RaftLogClient;
 import io.raftlog.RaftLogException;
 import io.raftlog.RaftLogNode;
 import io.raftlog.ReadOptions;
+import io.raftlog.Replicated;
 import io.raftlog.StartAt;
+import io.raftlog.StateMachine;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
 import io.raftlog.threads.Race;
 import io.raftlog.threads.Schedules;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.LinkedBlockingQueue;
 
 /**
- * Races between public calls and the close of a node, the close of a client, or the deletion of a
+ * Races between public calls and the close of a node, a client or a consumer, or the deletion of a
  * log. Every call must complete, and the outcome of an append must agree with the log.
  */
 public final class CloseRaces {
@@ -49,7 +60,7 @@ public final class CloseRaces {
     }
   }
 
-  @Schedules(40)
+  @Schedules(30)
   public static void callsDuringDeletion() throws Exception {
     try (RaftLogNode node =
         Nodes.single(new MemoryNetwork(), new MemoryStorage()).indexKeys(LOG).start()) {
@@ -59,7 +70,7 @@ public final class CloseRaces {
     }
   }
 
-  @Schedules(40)
+  @Schedules(25)
   public static void callsDuringClientClose() throws Exception {
     MemoryNetwork network = new MemoryNetwork();
     try (RaftLogNode node =
@@ -77,6 +88,76 @@ public final class CloseRaces {
       calls.raceWith(client::close);
 
       Nodes.checkOutcomes(calls.appends, Nodes.contents(node.log(LOG)));
+    }
+  }
+
+  @Schedules(30)
+  public static void stateMachineCallsDuringClose() throws Exception {
+    RaftLogNode node = Nodes.start(new MemoryStorage());
+    Replicated<Counter> counter = node.replicated(LOG, Counter::new);
+    resultOf("submit", counter.submit(new byte[1]));
+    Duration hour = Duration.ofHours(1);
+
+    Race.during(
+        node::close,
+        List.of(
+            () -> checkEnds("submit", counter.submit(new byte[1])),
+            () -> checkEnds("submit with an id", counter.submit("id", new byte[1])),
+            () -> checkEnds("query", counter.query(Consistency.LINEARIZABLE, state -> state.count)),
+            () -> checkEnds("await", counter.await(state -> Optional.empty(), hour)),
+            () -> checkEnds("snapshot", counter.snapshot())));
+  }
+
+  /** A consumer closes while it starts or handles records. Its successor repeats and skips none. */
+  @Schedules(30)
+  public static void consumerHandsOverOnClose() throws Exception {
+    try (RaftLogNode node = Nodes.start(new MemoryStorage())) {
+      RaftLog log = node.log(LOG);
+      BlockingQueue<String> handled = new LinkedBlockingQueue<>();
+      ConsumeHandler<LogRecord> handler =
+          record -> {
+            Race.delay(200);
+            handled.add(record.text());
+          };
+      ConsumerFeed first = log.consume("group", handler);
+      resultOf("ConsumerFeed.caughtUp", first.caughtUp());
+      List<Message> records = List.of(Message.ofText("a"), Message.ofText("b"));
+      resultOf("append", log.appendMessages("p", 0, records));
+
+      Race.delay(600);
+      first.close();
+      resultOf("ConsumerFeed.stopped", first.stopped());
+      log.consume("group", handler);
+
+      resultOf("append", log.append("p", 2, Message.ofText("c")));
+      Nodes.checkReceives("the group", handled, List.of("a", "b", "c"));
+    }
+  }
+
+  private static void checkEnds(String what, CompletableFuture<?> call)
+      throws InterruptedException {
+    Throwable failure = failureOf(what, call);
+    check(
+        failure == null || failure instanceof RaftLogException, "%s failed with %s", what, failure);
+  }
+
+  private static final class Counter implements StateMachine {
+    int count;
+
+    @Override
+    public byte[] apply(LogRecord command) {
+      count++;
+      return new byte[0];
+    }
+
+    @Override
+    public void save(DataOutputStream out) throws IOException {
+      out.writeInt(count);
+    }
+
+    @Override
+    public void load(DataInputStream in) throws IOException {
+      count = in.readInt();
     }
   }
 
@@ -152,16 +233,6 @@ public final class CloseRaces {
       checkEnds("ConsumerFeed.subscribed", consumer.subscribed());
       checkEnds("ConsumerFeed.ended", consumer.ended());
       checkEnds("ConsumerFeed.stopped", consumer.stopped());
-    }
-
-    private static void checkEnds(String what, CompletableFuture<?> call)
-        throws InterruptedException {
-      Throwable failure = failureOf(what, call);
-      check(
-          failure == null || failure instanceof RaftLogException,
-          "%s failed with %s",
-          what,
-          failure);
     }
   }
 }

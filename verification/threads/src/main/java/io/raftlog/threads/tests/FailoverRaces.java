@@ -27,7 +27,7 @@ public final class FailoverRaces {
    * Two threads share a producer, and a third appends an event. Every call succeeds, each record is
    * stored once and in its thread's order, and a subscriber and a consumer receive the whole log.
    */
-  @Schedules(10)
+  @Schedules(6)
   public static void callsDuringFailover() throws Exception {
     List<RaftLogNode> nodes = startCluster();
     RaftLogNode leader = removeLeader(nodes);

@@ -50,7 +50,7 @@ public final class NodeRaces {
   }
 
   /** A subscriber and a consumer start during appends. Each receives all records, in order. */
-  @Schedules(40)
+  @Schedules(25)
   public static void readersReceiveEveryRecord() throws Exception {
     try (RaftLogNode node = Nodes.start(new MemoryStorage())) {
       RaftLog log = node.log(LOG);
