@@ -77,6 +77,7 @@ public final class Race {
   }
 
   /** Lets other threads overtake this thread, by taking fewer than {@code maxSteps} idle steps. */
+  @SuppressWarnings("UnnecessaryAsync") // Each operation on the atomic is a step.
   public static void delay(int maxSteps) {
     AtomicInteger left = new AtomicInteger(new SplittableRandom().nextInt(maxSteps));
     while (left.get() > 0) {

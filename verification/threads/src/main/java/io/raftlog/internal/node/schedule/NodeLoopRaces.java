@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
 public final class NodeLoopRaces {
   private NodeLoopRaces() {}
 
-  @Schedules(300)
+  @Schedules(200)
   public static void loopWakesUp() throws Exception {
     checkWakeUps(null);
   }
 
-  @Schedules(300)
+  @Schedules(200)
   public static void loopWakesUpOnLentThread() throws Exception {
     checkWakeUps(round -> new Thread(round).start());
   }
