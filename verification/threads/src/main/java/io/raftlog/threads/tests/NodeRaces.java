@@ -15,6 +15,7 @@ import io.raftlog.StartAt;
 import io.raftlog.memory.MemoryStorage;
 import io.raftlog.threads.Race;
 import io.raftlog.threads.Schedules;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
@@ -24,6 +25,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 
 /** Races between public calls and the threads of a running node. */
 public final class NodeRaces {
+  private static final int MAX_FLUSHES = 50;
+
   private NodeRaces() {}
 
   /** A flush completes after the earlier appends, and fails if one of them has failed. */
@@ -38,14 +41,21 @@ public final class NodeRaces {
   }
 
   private static void appendAndFlush(Producer producer, boolean mustFail) throws Exception {
-    for (int i = 0; i < 4; i++) {
+    for (int i = 0; i < 3; i++) {
       CompletableFuture<AppendResult> append = producer.append(Message.ofText("a"));
-      Race.delay(200);
-      CompletableFuture<Void> flush = producer.flush();
-      CompletableFuture<Boolean> wasLast = flush.handle((nothing, thrown) -> append.isDone());
-      check(resultOf("flush", wasLast), "the flush completed before the append");
-      Throwable failure = failureOf("flush", flush);
-      check((failure != null) == mustFail, "the flush ended with %s after %s", failure, append);
+      // Flush repeatedly, so that some flush falls between the steps that complete the append.
+      List<CompletableFuture<Void>> flushes = new ArrayList<>();
+      List<CompletableFuture<Boolean>> wereLast = new ArrayList<>();
+      do {
+        CompletableFuture<Void> flush = producer.flush();
+        flushes.add(flush);
+        wereLast.add(flush.handle((nothing, thrown) -> append.isDone()));
+      } while (!append.isDone() && flushes.size() < MAX_FLUSHES);
+      for (int each = 0; each < flushes.size(); each++) {
+        check(resultOf("flush", wereLast.get(each)), "the flush completed before the append");
+        Throwable failure = failureOf("flush", flushes.get(each));
+        check((failure != null) == mustFail, "the flush ended with %s after %s", failure, append);
+      }
     }
   }
 
