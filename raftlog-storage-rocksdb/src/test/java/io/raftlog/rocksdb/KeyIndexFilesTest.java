@@ -18,6 +18,8 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -61,12 +63,55 @@ class KeyIndexFilesTest {
   @Test
   void shouldRemoveAllIndexesWhenDamagedDataIsReplaced() throws IOException {
     fill();
+    try (NodeStorage storage = opened()) {
+      assertThat(storage.openKeyIndex("Orders.v2_eu-1", FORMATION)).isPresent();
+    }
     DamagedFiles.begin(directory);
 
     opened().close();
 
-    assertThat(directory.resolve("keys")).doesNotExist();
+    assertThat(directory.resolve("keys")).isEmptyDirectory();
     assertThat(directory.resolve("damaged/keys")).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "keys",
+        "keys/tls.key",
+        "keys/customers/4711.key",
+        "keys/log-signing.key",
+        "keys/log-signing",
+        "keys/log-signing.old/2024.key",
+        "uploads/invoice.pdf"
+      })
+  void shouldKeepTheFilesOfTheApplication(String name) throws IOException {
+    Path file = directory.resolve(name);
+    Files.createDirectories(file.getParent());
+    Files.writeString(file, "the only copy");
+
+    try (NodeStorage storage = opened()) {
+      storage.openLog("signing", new RecordingListener());
+      assertThat(storage.deleteLog("signing")).isTrue();
+    }
+    DamagedFiles.begin(directory);
+    opened().close();
+
+    assertThat(file).hasContent("the only copy");
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void shouldDeleteOnlyTheIndexesWhenKeysIsASymbolicLink(@TempDir Path target) throws IOException {
+    Files.writeString(target.resolve("tls.key"), "the only copy");
+    Files.createSymbolicLink(directory.resolve("keys"), target);
+    fill();
+    DamagedFiles.begin(directory);
+
+    opened().close();
+
+    assertThat(directory.resolve("keys/tls.key")).hasContent("the only copy");
+    assertThat(target.resolve("log-orders")).doesNotExist();
   }
 
   @ParameterizedTest

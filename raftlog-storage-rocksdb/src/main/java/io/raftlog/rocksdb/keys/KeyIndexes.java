@@ -18,6 +18,8 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.RocksDB;
@@ -29,10 +31,16 @@ import org.slf4j.LoggerFactory;
  * Opens, drops and closes the key indexes of a storage, and bounds their write buffers. Each index
  * is a database in a subfolder of {@code keys}, so older releases ignore it, and its failure stops
  * no log. Thread-safe: a lock serializes opening, dropping and closing.
+ *
+ * <p>The application may keep its own files in {@code keys}. This class therefore deletes only
+ * subfolders that have the name of an index, and never {@code keys} itself.
  */
 public final class KeyIndexes implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(KeyIndexes.class);
   private static final String FOLDER = "keys";
+
+  /** Matches the names that {@link #pathOf} generates. */
+  private static final Pattern INDEX_NAME = Pattern.compile("log-([a-z0-9-]|_[0-9a-f]{2})+");
 
   /** The maximum number of rows in the write buffers of all indexes: about 16 MiB. */
   static final long MAX_BUFFERED_ROWS = 262_144;
@@ -64,10 +72,27 @@ public final class KeyIndexes implements AutoCloseable {
    * an index that remains is checked against its log before it is used.
    */
   public static void deleteAll(String node, Path dataDirectory) {
-    try {
-      DurableFiles.deleteRecursively(dataDirectory.resolve(FOLDER));
+    Path folder = dataDirectory.resolve(FOLDER);
+    if (!Files.isDirectory(folder)) {
+      return;
+    }
+    try (Stream<Path> paths = Files.list(folder)) {
+      for (Path path : paths.toList()) {
+        if (INDEX_NAME.matcher(path.getFileName().toString()).matches()) {
+          deleteIndex(path);
+        }
+      }
     } catch (IOException | UncheckedIOException e) {
       LOG.warn("node={} could not remove its old key indexes path={}", node, dataDirectory, e);
+    }
+  }
+
+  /** Deletes the folder of an index. Keeps a regular file, which belongs to the application. */
+  private static void deleteIndex(Path path) throws IOException {
+    if (Files.isDirectory(path)) {
+      // Without this file, the remains of an interrupted deletion cannot be opened.
+      Files.deleteIfExists(path.resolve("CURRENT"));
+      DurableFiles.deleteRecursively(path);
     }
   }
 
@@ -150,12 +175,7 @@ public final class KeyIndexes implements AutoCloseable {
       if (index != null) {
         index.close();
       }
-      Path path = pathOf(logId);
-      if (Files.isDirectory(path)) {
-        // Without this file, the remains of an interrupted deletion cannot be opened.
-        Files.deleteIfExists(path.resolve("CURRENT"));
-      }
-      DurableFiles.deleteRecursively(path);
+      deleteIndex(pathOf(logId));
     } catch (IOException | UncheckedIOException e) {
       throw failure("remove", logId, e);
     } finally {
