@@ -29,10 +29,14 @@ public record EarlierBuild(Path directory) {
   private static final List<String> MODULES =
       List.of("raftlog-core", "raftlog-transport-netty", "raftlog-storage-rocksdb");
 
+  private static final List<String> SHARED_TYPES =
+      List.of(Ledger.class.getName(), Account.class.getName());
+
   /**
    * Selects from the builds that {@code -Dearlier=DIRECTORY,DIRECTORY} lists, oldest first. Returns
    * the oldest and the newest build that a test applies to, so that a new baseline adds little to
-   * the time of CI. With {@code -Deffort=full}, it also returns the builds between them.
+   * the time of CI. With {@code -Deffort=full}, it also returns the builds between them. Fails if
+   * the test applies to no build, so that moving the baseline cannot disable a test.
    */
   public static Stream<EarlierBuild> given(Predicate<EarlierBuild> applies) {
     List<EarlierBuild> builds =
@@ -40,6 +44,9 @@ public record EarlierBuild(Path directory) {
             .map(directory -> new EarlierBuild(Path.of(directory)))
             .filter(applies)
             .toList();
+    assertThat(builds)
+        .as("the builds in -Dearlier that this test applies to; list all that .ci/earlier builds")
+        .isNotEmpty();
     return builds.size() <= 2 || "full".equals(System.getProperty("effort"))
         ? builds.stream()
         : Stream.of(builds.get(0), builds.get(builds.size() - 1));
@@ -88,7 +95,7 @@ public record EarlierBuild(Path directory) {
 
   /**
    * Returns a class loader that loads raftlog from the earlier jars, and its own copy of the test
-   * classes. It shares {@link Ledger} and all third-party libraries with the test.
+   * classes. It shares {@link Ledger}, {@link Account} and all third-party libraries with the test.
    */
   URLClassLoader classLoader() throws IOException {
     List<URL> urls = new ArrayList<>();
@@ -103,7 +110,7 @@ public record EarlierBuild(Path directory) {
         new ClassLoader(null) {
           @Override
           protected Class<?> findClass(String name) throws ClassNotFoundException {
-            if (name.startsWith("io.raftlog.") && !name.equals(Ledger.class.getName())) {
+            if (name.startsWith("io.raftlog.") && !SHARED_TYPES.contains(name)) {
               throw new ClassNotFoundException(name);
             }
             return EarlierBuild.class.getClassLoader().loadClass(name);
