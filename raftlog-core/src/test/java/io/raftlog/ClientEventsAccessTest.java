@@ -113,7 +113,7 @@ class ClientEventsAccessTest {
   @Tag("slow")
   void shouldReportTheSameFailuresAsAMember() {
     Events member = cluster.node("n1").events(LOG);
-    Events client = cluster.client("c1").events(LOG);
+    Events client = cluster.client("c1", ServedCluster.TOKEN, "n1").events(LOG);
     get(member.append("a", 0, List.of(KEYED, KEYED)));
     get(member.append("id", "a", 2, EVENT));
     get(cluster.node("n1").log(LOG).trimBefore(1));

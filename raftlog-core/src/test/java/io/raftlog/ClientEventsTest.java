@@ -54,6 +54,7 @@ class ClientEventsTest {
   private LogOptions options = TestCluster.CALM;
   private Function<String, NodeStorage> storages = id -> new MemoryStorage();
   private ServedCluster cluster;
+  private PinnedDialer dialer;
   private RaftLogClient client;
 
   @AfterEach
@@ -62,7 +63,7 @@ class ClientEventsTest {
     cluster.close();
   }
 
-  /** Starts a cluster in which some members index the log, and a client that connects to n1. */
+  /** Starts a cluster in which some members index the log, and a client that is pinned to n1. */
   private Events start(String... indexing) {
     cluster =
         new ServedCluster(
@@ -72,15 +73,15 @@ class ClientEventsTest {
                     ? RaftLogNode.builder(id).indexKeys(LOG).indexKeys("created")
                     : RaftLogNode.builder(id),
             storages);
+    dialer = new PinnedDialer(cluster.network, "n1", "n2", "n3");
     client =
         RaftLogClient.builder()
             .id("c1")
             .cluster("test")
             .token(ServedCluster.TOKEN)
-            .transport(new WatchedDialer(cluster.network.dial("n1", "n2", "n3")))
+            .transport(new WatchedDialer())
             .start();
     get(client.log(LOG).read(0));
-    assertThat(member()).isEqualTo("n1");
     return client.events(LOG);
   }
 
@@ -92,12 +93,13 @@ class ClientEventsTest {
     return received.stream().filter(which).count();
   }
 
-  /** Appends to key "a", and loses the member's reply. */
+  /** Appends to key "a", loses the member's reply, and allows a failover. */
   private CompletableFuture<Events.Result> appendWithoutReply(Events events) {
     isDropped = Reply::hasKeyOutcome;
     CompletableFuture<Events.Result> append = events.append("request-7", "a", 0, EVENT);
     until(() -> count(Reply::hasKeyOutcome) == 1);
     isDropped = reply -> false;
+    dialer.allowFailover(client);
     return append;
   }
 
@@ -114,6 +116,7 @@ class ClientEventsTest {
     until(() -> sent.stream().anyMatch(isNextPage));
     get(cluster.node("n2").events(LOG).append("a", 600, EVENT));
     assertThat(read).isNotDone();
+    dialer.allowFailover(client);
     cluster.stopServing("n1");
 
     assertThat(get(read)).isEqualTo(600);
@@ -149,6 +152,7 @@ class ClientEventsTest {
     CompletableFuture<Events.Result> append = events.append("id", "a", 1, EVENT);
     until(() -> count(Reply::hasFault) == 1);
     isDropped = reply -> false;
+    dialer.allowFailover(client);
 
     cluster.stopServing("n1");
 
@@ -158,6 +162,7 @@ class ClientEventsTest {
   @Test
   void shouldMoveToTheMemberThatHasAKeyIndex() {
     Events events = start("n3");
+    dialer.allowFailover(client);
 
     List<CompletableFuture<Events.Result>> appends =
         IntStream.range(0, 300).mapToObj(i -> events.append("k" + i, 0, EVENT)).toList();
@@ -169,6 +174,7 @@ class ClientEventsTest {
   @Test
   void shouldStayAndNameTheMemberIfNoMemberHasAKeyIndex() {
     Events events = start();
+    dialer.allowFailover(client);
 
     for (int i = 0; i < 10; i++) {
       assertThat(thrownBy(i % 2 == 0 ? events.last("a") : events.append("a", 0, EVENT)))
@@ -185,6 +191,7 @@ class ClientEventsTest {
     List<byte[]> list = Collections.nCopies(1_000, new byte[0]);
     IntStream.range(0, 70).forEach(i -> get(client.log(LOG).append("p", i * 1_000L, list)));
     cluster.stopServing("n2");
+    dialer.allowFailover(client);
 
     assertThat(failure(events.append("a", 0, EVENT), BackpressureException.class))
         .hasMessageContainingAll("member n1", "70000 records behind");
@@ -217,6 +224,7 @@ class ClientEventsTest {
   void shouldFailOnlyTheCallThatAnOlderMemberDoesNotKnow() {
     Events events = start();
     Producer producer = get(client.log(LOG).producer("p"));
+    dialer.allowFailover(client);
     UnknownFieldSet unknown =
         UnknownFieldSet.newBuilder()
             .addField(99, UnknownFieldSet.Field.newBuilder().addVarint(1).build())
@@ -355,12 +363,6 @@ class ClientEventsTest {
 
   /** Records all frames, and lets a test drop replies and rewrite requests. */
   private final class WatchedDialer implements ClientDialer {
-    private final ClientDialer dialer;
-
-    WatchedDialer(ClientDialer dialer) {
-      this.dialer = dialer;
-    }
-
     @Override
     public void start(NodeId id) {
       dialer.start(id);

@@ -33,7 +33,8 @@ class ClientHandoverTest {
   private static final byte[] COMMAND = bytes("command");
 
   private final ServedCluster cluster = new ServedCluster(TestCluster.CALM);
-  private final RaftLogClient client = cluster.client("c1");
+  private final PinnedDialer dialer = new PinnedDialer(cluster.network, "n1", "n2", "n3");
+  private final RaftLogClient client = cluster.client("c1", ServedCluster.TOKEN, dialer);
   private final CompletableFuture<Void> entered = new CompletableFuture<>();
   private final CompletableFuture<Void> released = new CompletableFuture<>();
 
@@ -51,6 +52,7 @@ class ClientHandoverTest {
       CompletableFuture<Answer> open = client.commands(LOG).submit(COMMAND);
       long openOfOlder = older.send(submit);
       await().atMost(SOON).until(() -> cluster.payloads("n2").size() == 2);
+      dialer.allowFailover(client);
 
       CompletableFuture<Void> closed =
           CompletableFuture.runAsync(
@@ -73,6 +75,7 @@ class ClientHandoverTest {
     start(LOG, this::block, () -> {});
     CompletableFuture<Answer> open = client.commands(LOG).submit(COMMAND);
     get(entered);
+    dialer.allowFailover(client);
 
     cluster.stopServing("n1");
 
@@ -83,6 +86,7 @@ class ClientHandoverTest {
   @Tag("slow")
   void shouldSpreadOutAfterARollingRestartWithoutFailuresOrReassignments() {
     start(LOG, () -> {}, () -> {});
+    dialer.allowFailover(client);
     List<RaftLogClient> pods = new ArrayList<>(List.of(client));
     IntStream.range(1, 12).forEach(i -> pods.add(cluster.client("pod" + i)));
     List<ConsumerFeed> feeds =
@@ -128,6 +132,7 @@ class ClientHandoverTest {
     MEMBERS.forEach(id -> thrownBy(cluster.node(id).commands("broken").submit(COMMAND)));
     CompletableFuture<Answer> open = client.commands(LOG).submit(COMMAND);
     get(entered);
+    dialer.allowFailover(client);
 
     assertThat(thrownBy(client.commands("broken").ask("any", COMMAND, ReadOptions.DEFAULT)))
         .isInstanceOf(StateMachineStoppedException.class);
@@ -143,6 +148,7 @@ class ClientHandoverTest {
     start(LOG, ClientHandoverTest::crash, ClientHandoverTest::crash);
     MEMBERS.forEach(id -> thrownBy(cluster.node(id).commands(LOG).submit(COMMAND)));
     thrownBy(client.log("missing").read(0));
+    dialer.allowFailover(client);
 
     thrownBy(client.commands(LOG).ask("any", COMMAND, ReadOptions.DEFAULT));
 
@@ -153,6 +159,7 @@ class ClientHandoverTest {
   void shouldFailOverToAMemberWhoseStateMachineWorks() {
     start(LOG, ClientHandoverTest::crash, () -> {});
     thrownBy(cluster.node("n1").commands(LOG).submit(COMMAND));
+    dialer.allowFailover(client);
 
     get(client.commands(LOG).submit(COMMAND));
 

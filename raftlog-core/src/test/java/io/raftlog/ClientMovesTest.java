@@ -32,7 +32,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 class ClientMovesTest {
   private final ServedCluster cluster = new ServedCluster(TestCluster.CALM);
-  private final RaftLogClient client = cluster.client("c1");
+  private final PinnedDialer dialer = new PinnedDialer(cluster.network, "n1", "n2", "n3");
+  private final RaftLogClient client = cluster.client("c1", ServedCluster.TOKEN, dialer);
   private final RaftLog log = client.log(LOG);
 
   @AfterEach
@@ -40,10 +41,17 @@ class ClientMovesTest {
     cluster.close();
   }
 
-  /** From now on n1 gets the client's requests, but its replies are lost. */
+  /** From now on n1 gets the client's requests, but its replies are lost. Allows a failover. */
   private void loseReplies() {
     await().atMost(SOON).until(client::isReady);
+    dialer.allowFailover(client);
     cluster.network.cut(new NodeId("n1"), client.id());
+  }
+
+  private void awaitAnotherMember() {
+    await()
+        .atMost(SOON)
+        .until(() -> client.member().filter(id -> !id.value().equals("n1")).isPresent());
   }
 
   private void awaitInLog(int records) {
@@ -54,6 +62,7 @@ class ClientMovesTest {
   void shouldAppendOnceAndInOrderWhileMembersComeAndGo() throws InterruptedException {
     Producer producer = get(log.producer("p"));
     List<CompletableFuture<AppendResult>> appends = new ArrayList<>();
+    dialer.allowFailover(client);
 
     for (int i = 0; i < 6_000; i++) {
       byte[] payload = bytes("r" + i);
@@ -81,7 +90,7 @@ class ClientMovesTest {
     AppendResult result = get(log.append("p", 1, bytes("second")));
 
     TestCluster.assertAppended(1, result);
-    assertThat(client.member()).contains(new NodeId("n2"));
+    awaitAnotherMember();
     assertThat(ServedCluster.text(get(log.read(1)).records().get(0))).isEqualTo("second");
     assertThat(cluster.payloads("n3")).containsExactly("first", "second");
   }
@@ -124,9 +133,10 @@ class ClientMovesTest {
   void shouldKeepAFencedProducerFencedOnTheNextMember() {
     Producer old = get(log.producer("p"));
     Producer successor = get(cluster.node("n3").log(LOG).producer("p"));
+    dialer.allowFailover(client);
 
     cluster.stopServing("n1");
-    await().atMost(SOON).until(() -> client.member().equals(Optional.of(new NodeId("n2"))));
+    awaitAnotherMember();
 
     failure(old.append(bytes("old")), ProducerFencedException.class);
     TestCluster.assertAppended(0, get(successor.append(bytes("new"))));
@@ -138,6 +148,7 @@ class ClientMovesTest {
     cluster.network.cut(new NodeId("n1"), new NodeId("n2"));
     cluster.network.cut(new NodeId("n3"), new NodeId("n2"));
     get(log.append("p", 0, bytes("mine")));
+    dialer.allowFailover(client);
 
     cluster.stopServing("n1");
 
@@ -158,6 +169,7 @@ class ClientMovesTest {
         .atMost(SOON)
         .until(() -> own.status().slices().size() == 2 && other.status().slices().size() == 2);
 
+    dialer.allowFailover(client);
     cluster.node("n1").close();
     get(log.append("p", 0, Stream.of("a", "b", "c", "d").map(TestCluster::bytes).toList()));
 
@@ -209,13 +221,14 @@ class ClientMovesTest {
     cluster.node("n1").replicated(LOG, () -> new Ledger(line -> released.join()));
     List.of("n2", "n3")
         .forEach(id -> cluster.node(id).replicated(LOG, () -> new Ledger(line -> {})));
+    dialer.allowFailover(client);
     try {
       CompletableFuture<Answer> answer = client.commands(LOG).submit("request-1", bytes("a"));
 
       await().atMost(SOON).until(() -> client.problem().orElse("").contains("state machine"));
 
       assertThat(get(answer).value()).isEqualTo(bytes("1"));
-      assertThat(client.member()).contains(new NodeId("n2"));
+      awaitAnotherMember();
     } finally {
       released.complete(null);
     }
@@ -244,6 +257,7 @@ class ClientMovesTest {
     Feed feed = log.subscribe(StartAt.earliest(), received::add);
     get(log.append("p", 0, bytes("before")));
     await().atMost(SOON).until(() -> received.size() == 1);
+    dialer.allowFailover(client);
     ClientRights rights = cluster.rights.remove(ServedCluster.TOKEN);
     cluster.stopServing("n1");
     await().atMost(SOON).until(() -> thrownBy(log.read(0)) instanceof AccessRefusedException);

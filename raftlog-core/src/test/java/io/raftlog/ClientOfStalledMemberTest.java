@@ -37,10 +37,13 @@ class ClientOfStalledMemberTest {
 
   @Test
   void shouldAvoidAMemberWhileItsCallbackExecutorIsBlocked() {
-    RaftLog log = cluster.client("c1").log(LOG);
+    PinnedDialer dialer = new PinnedDialer(cluster.network, "n1", "n2", "n3");
+    RaftLogClient client = cluster.client("c1", ServedCluster.TOKEN, dialer);
+    RaftLog log = client.log(LOG);
     RaftLogClient pinned = cluster.client("c2", ServedCluster.TOKEN, "n1");
     get(log.append("p", 0, bytes("before")));
     get(pinned.log(LOG).read(0));
+    dialer.allowFailover(client);
     ReadOptions brief =
         ReadOptions.DEFAULT
             .withConsistency(Consistency.LINEARIZABLE)

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
+import io.raftlog.spi.ClientDialer;
 import io.raftlog.spi.NodeStorage;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -80,19 +81,26 @@ final class ServedCluster implements AutoCloseable {
     return nodes.get(id);
   }
 
-  /** Starts a client that connects to n1, and fails over to n2 and n3. */
+  /**
+   * Starts a client that may use any member. If its member matters, name that member, or use a
+   * {@link PinnedDialer}.
+   */
   RaftLogClient client(String id) {
     return client(id, TOKEN, "n1", "n2", "n3");
   }
 
   RaftLogClient client(String id, String token, String... members) {
+    return client(id, token, network.dial(members));
+  }
+
+  RaftLogClient client(String id, String token, ClientDialer dialer) {
     RaftLogClient client =
         RaftLogClient.builder()
             .id(id)
             .cluster("test")
             .token(token)
             .closeTimeout(Duration.ofSeconds(1))
-            .transport(network.dial(members))
+            .transport(dialer)
             .start();
     clients.add(client);
     return client;

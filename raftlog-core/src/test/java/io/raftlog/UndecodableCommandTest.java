@@ -118,7 +118,10 @@ class UndecodableCommandTest {
     try (ServedCluster cluster = new ServedCluster(TestCluster.CALM)) {
       var sum = cluster.node("n1").replicatedTyped(LOG, TypedMachineTest.Sum::new);
       get(sum.submit(2L));
-      RaftLog log = cluster.client("newer", ServedCluster.TOKEN, "n2", "n1").log(LOG);
+      PinnedDialer dialer = new PinnedDialer(cluster.network, "n2", "n1");
+      RaftLogClient client = cluster.client("newer", ServedCluster.TOKEN, dialer);
+      RaftLog log = client.log(LOG);
+      dialer.allowFailover(client);
 
       get(log.append("p", 0, bytes("3")));
 
