@@ -113,6 +113,13 @@ public final class PlantedRaces {
               "sendReleased(after::add);",
               "isOpen = barriers.isEmpty(); sendReleased(after::add);"),
           race(
+              "gateKeepsOrder",
+              "the append gate stays open when it queues an append",
+              "a later append overtakes the queued append",
+              "support/AppendGate.java",
+              "waitingBytes += bytes;\n      isOpen = false;",
+              "waitingBytes += bytes;"),
+          race(
               "releasedLeaseHoldsNoMemory",
               "a read lease checks for its release before it joins the budget",
               "the memory of the read is never freed",
@@ -165,6 +172,13 @@ public final class PlantedRaces {
                   "handles/CapacityWaiters.java",
                   "LockSupport.parkNanos(",
                   "queueHeads.add(thread); LockSupport.parkNanos("),
+          race(
+              "freedCapacityWakesCallers",
+              "freed capacity trusts the estimated size of the set of waiting callers",
+              "a wake-up is lost",
+              "handles/CapacityWaiters.java",
+              "if (activeQueues.get() == 0) {",
+              "if (queueHeads.isEmpty()) {"),
           race(
               "stoppedWriterLeavesNoWrite",
               "the storage writer stops without its lock",

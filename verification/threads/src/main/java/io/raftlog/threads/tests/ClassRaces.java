@@ -52,11 +52,13 @@ public final class ClassRaces {
    */
   @Schedules(300)
   public static void gateKeepsOrder() throws Exception {
+    // A callback that ran inline would send a queued append before the next one could overtake it.
+    Queue<Runnable> callbacks = new ConcurrentLinkedQueue<>();
     AppendGate gate =
         new AppendGate(
             new Limits("log", 1, 10, 10, false),
             new StoppedTimer(),
-            Callbacks.onOneThread(Runnable::run));
+            Callbacks.onOneThread(callbacks::add));
     CompletableFuture<Void> barrier = new CompletableFuture<>();
     Queue<Integer> sent = new ConcurrentLinkedQueue<>();
     gate.holdUntil(barrier);
@@ -68,6 +70,9 @@ public final class ClassRaces {
             var unused = gate.pass(1, () -> CompletableFuture.completedFuture(sent.add(append)));
           }
         });
+    while (!callbacks.isEmpty()) {
+      callbacks.remove().run();
+    }
 
     check(List.copyOf(sent).equals(List.of(1, 2, 3)), "the log received %s", sent);
     check(gate.isOpen(), "the gate stayed closed");
