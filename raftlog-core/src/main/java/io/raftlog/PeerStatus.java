@@ -13,7 +13,9 @@ import java.util.OptionalLong;
  * @param problem why the last attempt to connect failed, for instance because of a wrong address.
  *     The leader also reports why a connected member cannot catch up: the member's version is too
  *     old, or an entry is corrupted. Every node reports a member's full disk, once the leader knows
- *     of it. Empty if there is no problem
+ *     of it. A node without a leader reports a member that was bootstrapped separately or runs on
+ *     an older copy of its data, and the absent voters that such a copy must wait for. Empty if
+ *     there is no problem
  * @param behind on the leader, how many committed records the member has not stored yet; 0 when it
  *     has caught up. Empty on other nodes, and until the member has responded to this leader
  */

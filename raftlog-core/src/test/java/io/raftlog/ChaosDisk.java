@@ -40,6 +40,17 @@ final class ChaosDisk {
     return log(TestCluster.LOG);
   }
 
+  /** Returns a copy with the same incarnation, like a volume snapshot. */
+  ChaosDisk snapshot() {
+    ChaosDisk copy = new ChaosDisk();
+    synchronized (logs) {
+      copy.incarnation = incarnation;
+      copy.owner = owner;
+      logs.forEach((id, log) -> log.copyTo(copy.log(id)));
+    }
+    return copy;
+  }
+
   /** Simulates a power failure: unsynced writes are lost, and the node gets no more callbacks. */
   void crash() {
     synchronized (logs) {

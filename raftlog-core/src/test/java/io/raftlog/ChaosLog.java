@@ -66,6 +66,14 @@ public final class ChaosLog {
     hangs = false;
   }
 
+  /** Copies the durable state into an empty log. */
+  synchronized void copyTo(ChaosLog copy) {
+    copy.entries.putAll(entries);
+    copy.hardState = hardState;
+    copy.checkpoint = checkpoint;
+    copy.lastIndex = lastIndex;
+  }
+
   /** Keeps accepting writes, but does not make them durable until {@link #resume}. */
   synchronized void hang() {
     hangs = true;

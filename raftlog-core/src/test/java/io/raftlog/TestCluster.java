@@ -168,7 +168,12 @@ final class TestCluster implements AutoCloseable {
   }
 
   void wipe(String id) {
-    disks.put(id, new ChaosDisk());
+    restore(id, new ChaosDisk());
+  }
+
+  /** Replaces the disk of a stopped node. */
+  void restore(String id, ChaosDisk snapshot) {
+    disks.put(id, snapshot);
   }
 
   RaftLogNode node(String id) {

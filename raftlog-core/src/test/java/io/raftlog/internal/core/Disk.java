@@ -31,17 +31,23 @@ final class Disk {
   }
 
   private record Pending(
-      Effects.Write write, List<Entry> entries, long commitIndex, long dueNanos) {}
+      Effects.Write write,
+      List<Entry> entries,
+      long commitIndex,
+      long storedByAll,
+      long dueNanos) {}
 
   private final ArrayDeque<Pending> pending = new ArrayDeque<>();
   private final List<Entry> log = new ArrayList<>();
   private HardState hardState = HardState.EMPTY;
   private long commitIndex;
+  private long storedByAll;
   private boolean stalled;
 
   /** Queues a write. The commit index is stored with it, as a checkpoint would store it. */
-  void submit(Effects.Write write, List<Entry> entries, long commitIndex, long dueNanos) {
-    pending.add(new Pending(write, List.copyOf(entries), commitIndex, dueNanos));
+  void submit(
+      Effects.Write write, List<Entry> entries, long commitIndex, long storedByAll, long dueNanos) {
+    pending.add(new Pending(write, List.copyOf(entries), commitIndex, storedByAll, dueNanos));
   }
 
   /** Stops completing writes automatically until {@link #resume} is called. */
@@ -104,6 +110,7 @@ final class Disk {
     }
     check(next.commitIndex() <= log.size(), "committed, but not in this write", write);
     commitIndex = next.commitIndex();
+    storedByAll = next.storedByAll();
   }
 
   private void check(boolean holds, String what, Object value) {
@@ -129,6 +136,16 @@ final class Disk {
       log.add(Entry.after(log.isEmpty() ? null : log.get(log.size() - 1), extent));
     }
     commitIndex = committed;
+  }
+
+  /** Marks a preset log's entries up to an index as committed, and as stored by all voters. */
+  void presetStoredByAll(long index) {
+    commitIndex = index;
+    storedByAll = index;
+  }
+
+  long storedByAll() {
+    return storedByAll;
   }
 
   HardState hardState() {
@@ -165,6 +182,6 @@ final class Disk {
         memberships.add(new EntryLog.MembershipAt(extent.index(), extent.membership()));
       }
     }
-    return new Recovered(hardState, 1, log.size(), terms, memberships, commitIndex);
+    return new Recovered(hardState, 1, log.size(), terms, memberships, commitIndex, 0, storedByAll);
   }
 }

@@ -3,7 +3,6 @@ package io.raftlog.internal.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftlog.internal.core.state.InvariantViolation;
 import io.raftlog.internal.format.message.AppendResponse;
 import io.raftlog.internal.format.message.Envelope;
 import org.junit.jupiter.api.DisplayName;
@@ -206,8 +205,19 @@ final class FollowerLogTest {
     lone.receive("n2", lone.append(2, 1, 1, 1, 3, "2 2"));
 
     assertThatThrownBy(() -> lone.core().receive(wrong(lone, "3 3"), lone.server().now()))
-        .isInstanceOf(InvariantViolation.class)
-        .hasMessageContaining("would replace a committed entry");
+        .isInstanceOf(TwoHistoriesException.class)
+        .hasMessageContaining("entry 2 has term 3 on the leader");
+  }
+
+  @Test
+  void shouldStopWhenATrimmedEntryHasALaterTermOnTheLeader() {
+    LoneCore lone = LoneCore.voter(3, 2, "1");
+    lone.receive("n2", lone.append(2, 1, 1, 1, 4, "2 2 2"));
+    lone.core().trimTo(4);
+    lone.receive("n2", lone.append(2, 2, 2, 2, 4, ""));
+
+    assertThatThrownBy(() -> lone.receive("n3", lone.append(3, 1, 2, 3, 2, "")))
+        .isInstanceOf(TwoHistoriesException.class);
   }
 
   private static Envelope wrong(LoneCore lone, String terms) {

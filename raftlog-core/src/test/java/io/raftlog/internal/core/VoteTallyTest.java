@@ -28,7 +28,7 @@ final class VoteTallyTest {
   }
 
   private void grant(String id) {
-    tally.grant(new NodeId(id), incarnation(1));
+    tally.grant(new NodeId(id), incarnation(1), false);
   }
 
   private void refuse(String id) {
@@ -72,9 +72,31 @@ final class VoteTallyTest {
   void shouldCountOnlyTheIncarnationThatVotes() {
     Membership three = members("n1", "n2", "n3");
     grant("n1");
-    tally.grant(new NodeId("n2"), incarnation(2));
+    tally.grant(new NodeId("n2"), incarnation(2), false);
 
     assertThat(tally.isWon(three, CONFIGURED)).isFalse();
+  }
+
+  @Test
+  void shouldCountAWeakVoteOnlyIfAllVotersConsent() {
+    Membership five = members("n1", "n2", "n3", "n4", "n5");
+    grant("n1");
+    grant("n2");
+    tally.grant(new NodeId("n3"), incarnation(1), true);
+    tally.abstain(new NodeId("n4"));
+    assertThat(tally.isWon(five, CONFIGURED)).isFalse();
+
+    tally.abstain(new NodeId("n5"));
+    assertThat(tally.isWon(five, CONFIGURED)).isTrue();
+  }
+
+  @Test
+  void shouldNeedAMajorityEvenIfTheOthersAbstain() {
+    grant("n1");
+    tally.abstain(new NodeId("n2"));
+    tally.abstain(new NodeId("n3"));
+
+    assertThat(tally.isWon(members("n1", "n2", "n3"), CONFIGURED)).isFalse();
   }
 
   @Test
@@ -92,7 +114,7 @@ final class VoteTallyTest {
   void shouldNeedBothMajoritiesWhenMembershipIsJoint() {
     Membership joint = members("n1", "n2", "n3").readmitting(new NodeId("n3"), incarnation(2));
     grant("n1");
-    tally.grant(new NodeId("n3"), incarnation(2));
+    tally.grant(new NodeId("n3"), incarnation(2), false);
     assertThat(tally.isWon(joint, CONFIGURED)).isFalse();
 
     grant("n2");

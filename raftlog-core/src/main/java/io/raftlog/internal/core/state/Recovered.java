@@ -13,6 +13,7 @@ import java.util.List;
  * @param memberships the newest committed membership and all later memberships, oldest first
  * @param commitIndex the last index that is known to be committed
  * @param snapshotIndex the index of an installed snapshot that is ahead of the log's entries, or 0
+ * @param storedByAll a committed index that all voters have stored, or 0
  */
 public record Recovered(
     HardState hardState,
@@ -21,7 +22,8 @@ public record Recovered(
     List<TermStart> terms,
     List<EntryLog.MembershipAt> memberships,
     long commitIndex,
-    long snapshotIndex) {
+    long snapshotIndex,
+    long storedByAll) {
   /** Creates the state of a log that is not behind an installed snapshot. */
   public Recovered(
       HardState hardState,
@@ -30,6 +32,6 @@ public record Recovered(
       List<TermStart> terms,
       List<EntryLog.MembershipAt> memberships,
       long commitIndex) {
-    this(hardState, firstIndex, lastIndex, terms, memberships, commitIndex, 0);
+    this(hardState, firstIndex, lastIndex, terms, memberships, commitIndex, 0, 0);
   }
 }

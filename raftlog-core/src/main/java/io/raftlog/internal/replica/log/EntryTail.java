@@ -1,6 +1,7 @@
 package io.raftlog.internal.replica.log;
 
 import io.raftlog.NodeId;
+import io.raftlog.internal.core.TwoHistoriesException;
 import io.raftlog.internal.core.state.WantedControl;
 import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.format.entry.EntryDraft;
@@ -123,6 +124,23 @@ public final class EntryTail {
     cache.append(entry);
     timestamps.appended(entry.header().timestamp());
     lastLogTime = Math.max(lastLogTime, entry.header().logTimeNanos());
+  }
+
+  /**
+   * Appends an entry from the leader.
+   *
+   * @throws TwoHistoriesException if its offsets do not continue the previous entry, although the
+   *     leader's previous entry has the same index and term
+   */
+  public void appendReceived(LogEntry entry) {
+    LogEntry previous = cache.get(entry.index() - 1);
+    long endOffset = previous == null ? appliedEndOffset : previous.header().endOffset();
+    if (entry.header().firstOffset() != endOffset) {
+      throw new TwoHistoriesException(
+          "entry %s begins at offset %s on the leader, and would begin at %s here"
+              .formatted(entry.index(), entry.header().firstOffset(), endOffset));
+    }
+    append(entry);
   }
 
   /**

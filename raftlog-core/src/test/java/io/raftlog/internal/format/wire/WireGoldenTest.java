@@ -9,9 +9,11 @@ import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.internal.format.entry.TrimState;
 import io.raftlog.internal.format.message.AppendRequest;
 import io.raftlog.internal.format.message.AppendResponse;
+import io.raftlog.internal.format.message.DiskReport;
 import io.raftlog.internal.format.message.Envelope;
 import io.raftlog.internal.format.message.ForwardRequest;
 import io.raftlog.internal.format.message.ForwardResponse;
+import io.raftlog.internal.format.message.Lineage;
 import io.raftlog.internal.format.message.PreVoteRequest;
 import io.raftlog.internal.format.message.PreVoteResponse;
 import io.raftlog.internal.format.message.RaftMessage;
@@ -101,6 +103,23 @@ class WireGoldenTest {
     RaftMessage response =
         new ForwardResponse(7, 8, 12, ForwardResponse.Status.ACCEPTED, List.of(), 0, 0, 1010);
     assertGolden("wire/forward_response_last_index", formed(response).with(response, 14));
+  }
+
+  @Test
+  void shouldWriteAndReadTheGoldenBytesOfTheStoredIndexAndTheLineage() {
+    assertGolden(
+        "wire/append_request_lineage",
+        new Envelope(
+            N1,
+            N2,
+            FORMATION,
+            INCARNATION_1,
+            INCARNATION_2,
+            sample(RaftMessage.Kind.APPEND_REQUEST).message(),
+            14,
+            DiskReport.NONE,
+            998,
+            new Lineage(3, 7, 0xf1f2f3f4)));
   }
 
   private void assertGolden(String file, Envelope envelope) {

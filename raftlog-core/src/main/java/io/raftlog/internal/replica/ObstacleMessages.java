@@ -1,0 +1,40 @@
+package io.raftlog.internal.replica;
+
+import io.raftlog.NodeId;
+import io.raftlog.internal.core.ElectionObstacles;
+import io.raftlog.internal.replica.log.ReplicaLogger;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Describes {@link ElectionObstacles} for {@link io.raftlog.PeerStatus#problem}. */
+final class ObstacleMessages {
+  private ObstacleMessages() {}
+
+  /** The problem of one peer. The text continues a sentence that begins with the peer's id. */
+  static Optional<String> of(NodeId peer, ElectionObstacles obstacles) {
+    if (obstacles.foreignPeers().contains(peer)) {
+      return Optional.of(ReplicaLogger.BOOTSTRAPPED_SEPARATELY);
+    }
+    List<NodeId> absent = obstacles.absentVoters();
+    if (obstacles.olderCopies().contains(peer)) {
+      return Optional.of(
+          "runs on an older copy of its data, so its vote counts only if all voters take part"
+              + (absent.isEmpty() ? "" : ". " + remedy(absent)));
+    }
+    if (absent.contains(peer)) {
+      return Optional.of(
+          "has not responded, but must vote, because an older copy of the data is running on %s. %s"
+              .formatted(names(obstacles.olderCopies()), remedy(absent)));
+    }
+    return Optional.empty();
+  }
+
+  private static String remedy(List<NodeId> absent) {
+    return "Start or reconnect %s. %s".formatted(names(absent), ReplicaLogger.IF_DISK_IS_LOST);
+  }
+
+  private static String names(List<NodeId> nodes) {
+    return nodes.stream().map(NodeId::value).collect(Collectors.joining(", "));
+  }
+}

@@ -1,0 +1,63 @@
+package io.raftlog.internal.replica.log;
+
+import io.raftlog.internal.core.TwoHistoriesException;
+import io.raftlog.internal.format.entry.EntryHeader;
+import io.raftlog.internal.format.message.Lineage;
+
+/**
+ * Keeps this replica's {@link Lineage}, and compares it with the leader's. Raft takes entries with
+ * the same index and term to be equal, which is false once a restored disk has let a term be used
+ * twice. Owned by the loop thread.
+ *
+ * <p>There are no false alarms: for a given origin and term, the checksum depends only on committed
+ * entries. Because the checksum is chained, neither later elections nor trims hide a difference.
+ */
+public final class LineageCheck {
+  private Lineage own;
+  private Lineage ofLeader = Lineage.NONE;
+
+  LineageCheck(Lineage stored) {
+    this.own = stored;
+  }
+
+  /** The lineage of the applied entries. */
+  public Lineage own() {
+    return own;
+  }
+
+  /**
+   * Compares the lineages, now or as soon as this replica applies an entry of the leader's term.
+   *
+   * @throws TwoHistoriesException if they differ
+   */
+  public void onLeaderLineage(Lineage lineage) {
+    ofLeader = lineage;
+    compare();
+  }
+
+  /**
+   * Adds the next committed entry, before its records become visible.
+   *
+   * @throws TwoHistoriesException if the lineage then differs from the leader's
+   */
+  void onApply(EntryHeader entry) {
+    own = own.after(entry);
+    compare();
+  }
+
+  /** Starts a new lineage with the next entry, because a leader's checkpoint may skip terms. */
+  void onCheckpointInstalled() {
+    own = Lineage.NONE;
+  }
+
+  private void compare() {
+    if (own.term() != ofLeader.term()) {
+      return;
+    }
+    if (own.origin() == ofLeader.origin() && own.checksum() != ofLeader.checksum()) {
+      throw new TwoHistoriesException("in or before term " + own.term());
+    }
+    // A checksum with another origin cannot be compared. Adopt it, so that later ones can be.
+    own = ofLeader;
+  }
+}
