@@ -24,6 +24,7 @@ jobs:
           - {name: replicas-and-nodes, command: mvn -B -q -Psimulate -Dseeds=3000 -Dseconds=20}
           - {name: forgetting, command: mvn -B -q -Psimulate -Dforgetting=true -Dseeds=1000 -Dseconds=20}
           - {name: restoring, command: mvn -B -q -Psimulate -Drestoring=true -Dseeds=1000 -Dseconds=20}
+          - {name: disks, command: mvn -B -q -Psimulate -Ddisks=true -Dseeds=3000}
           - {name: machines, command: mvn -B -q -Psimulate -Dmachines=true -Dseeds=1000 -Dseconds=20}
           - {name: queues, command: mvn -B -q -Psimulate -Dqueues=true -Dseeds=1000 -Dseconds=15}
           - {name: progress, command: mvn -B -q -Psimulate -Dprogress=true -Dseeds=1000}

@@ -30,10 +30,15 @@ import org.jspecify.annotations.Nullable;
  * EventsTrial}) and {@code tables} ({@link TableTrial}). By default, consecutive seeds alternate
  * between {@link Simulation} and {@link OperationsTrial}.
  *
+ * <p>The property {@code disks} selects {@link BootstrapTrial} with the value {@code bootstrap},
+ * {@link OlderCopyTrial} with {@code copies}, and {@link TwoHistoriesTrial} with {@code histories}.
+ * With {@code true}, consecutive seeds take turns between the three.
+ *
  * <p>With {@code elections}, the program only writes the election report to the docs directory.
  */
 public final class SimulateMain {
   private static final int MAX_FAILURES = 10;
+  private static final List<String> DISK_KINDS = List.of("bootstrap", "copies", "histories");
 
   private final PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
   private final long seconds = Long.getLong("seconds", 60);
@@ -98,6 +103,9 @@ public final class SimulateMain {
     if (System.getProperty("restoring") != null) {
       return new RestoredDiskTrial(seed, seconds, trace);
     }
+    if (System.getProperty("disks") != null) {
+      return newDiskRun(System.getProperty("disks"), seed, trace);
+    }
     if (System.getProperty("forgetting") != null) {
       return new ForgettingTrial(seed, seconds, trace);
     }
@@ -105,6 +113,18 @@ public final class SimulateMain {
     return System.getProperty("seed") == null && seed % 2 == 0
         ? new OperationsTrial(seed, seconds, trace)
         : new Simulation(seed, seconds, trace);
+  }
+
+  private SeededRun newDiskRun(String kind, long seed, @Nullable PrintStream trace) {
+    return switch (kind) {
+      case "bootstrap" -> new BootstrapTrial(seed, seconds, trace);
+      case "copies" -> new OlderCopyTrial(seed, seconds, trace);
+      case "histories" -> new TwoHistoriesTrial(seed, seconds, trace);
+      case "true" -> newDiskRun(DISK_KINDS.get(Math.floorMod(seed, 3)), seed, trace);
+      default ->
+          throw new IllegalArgumentException(
+              "disks must be true or one of " + DISK_KINDS + ", but was " + kind);
+    };
   }
 
   private void runMany(long start, long seeds) throws InterruptedException {

@@ -21,7 +21,9 @@ import io.raftlog.internal.replica.port.ReplicaPorts;
 import io.raftlog.internal.support.Callbacks;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.cluster.SimulatedDisk.OpenLog;
+import io.raftlog.simulation.invariants.CommittedLog;
 import io.raftlog.simulation.invariants.Invariants;
+import io.raftlog.simulation.invariants.NoFalseAccusation;
 import io.raftlog.spi.Frame;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -136,17 +138,16 @@ public final class Life implements SimulatedProcess {
 
   private void openLog(String logId) {
     Journal journal = new Journal(this::wakeUp);
-    Invariants rules = rules(logId);
     OpenLog storage =
         disk.open(
             logId,
-            rules.committed(),
+            committed(logId),
             journal,
             (log, write) -> {
               world.formats.onWrite(write);
               ObservedReplica replica = observed.get(logId);
               if (replica != null) {
-                rules.onWrite(replica, write);
+                rules(logId).onWrite(replica, write);
               }
             });
     ReplicaPorts ports =
@@ -167,7 +168,7 @@ public final class Life implements SimulatedProcess {
     replicas.put(logId, replica);
     ObservedReplica seen = new ObservedReplica(node, logId, replica, storage);
     observed.put(logId, seen);
-    rules.afterStart(seen);
+    rules(logId).afterStart(seen);
     world.opened(replica);
     if (seen.applier().isRestoring()) {
       world.counters.add("snapshot.restartsWhileRestoring");
@@ -179,7 +180,15 @@ public final class Life implements SimulatedProcess {
     return clock.steadyNanos();
   }
 
+  private CommittedLog committed(String logId) {
+    return rulesOfLog(logId).committed();
+  }
+
   private Invariants rules(String logId) {
+    return disk.hasDiverged() ? Invariants.none() : rulesOfLog(logId);
+  }
+
+  private Invariants rulesOfLog(String logId) {
     Invariants rules = node.invariants().get(logId);
     if (rules == null) {
       throw new IllegalArgumentException("no log " + logId);
@@ -235,6 +244,7 @@ public final class Life implements SimulatedProcess {
           "SilentAfterFailure",
           () -> sender.name() + " sends " + addressed.envelope().message());
       rules(addressed.logId()).onSend(sender, addressed.envelope());
+      NoFalseAccusation.checkSent(addressed.envelope(), disk.isOlderCopy());
     }
   }
 
@@ -320,10 +330,10 @@ public final class Life implements SimulatedProcess {
   private void stopsOnlyForCause(Replica replica) {
     LogStatus status = replica.status();
     if (status.role() == LogStatus.Role.FAILED) {
+      String failure = status.failure().orElse("no reason");
       Violation.unless(
-          disk.justifiesStop(),
-          "StopsOnlyForCause",
-          () -> node.id() + " stopped: " + status.failure().orElse("no reason"));
+          disk.justifiesStop(), "StopsOnlyForCause", () -> node.id() + " stopped: " + failure);
+      NoFalseAccusation.checkStop(node.id(), failure, disk.isOlderCopy(), disk.hasDiverged());
     }
   }
 

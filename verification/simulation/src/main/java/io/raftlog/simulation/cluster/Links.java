@@ -25,6 +25,11 @@ public final class Links {
     starved[node] = true;
   }
 
+  /** Ends {@link #starve} for one node. */
+  public void feed(int node) {
+    starved[node] = false;
+  }
+
   /** Ends {@link #starve} for all nodes. */
   public void feedAll() {
     java.util.Arrays.fill(starved, false);

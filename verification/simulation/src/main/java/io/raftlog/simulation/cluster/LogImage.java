@@ -145,6 +145,14 @@ public final class LogImage {
     return items.get((int) index - 1);
   }
 
+  /** The bytes of the entry at a Raft index, or null if the storage does not have that entry. */
+  public @Nullable ByteBuffer storedBytesAt(long index) {
+    long shifted = index - decoded.indexShift();
+    return shifted < stored.firstIndex() || shifted > stored.lastIndex()
+        ? null
+        : stored.at(shifted).bytes();
+  }
+
   /** The hash of all entries up to an index; 0 for index 0, -1 after the last entry. */
   long prefixHashAt(long index) {
     if (index == 0) {

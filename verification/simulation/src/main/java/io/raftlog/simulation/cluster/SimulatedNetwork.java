@@ -10,7 +10,9 @@ import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.spi.Frame;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +50,11 @@ public final class SimulatedNetwork {
   private final ArrayDeque<Runnable> recording = new ArrayDeque<>();
 
   private @Nullable SimulatedNode recorded;
+
+  /** The deliveries that {@link #withhold} has kept back. */
+  private final List<Runnable> withheld = new ArrayList<>();
+
+  private Predicate<Envelope> withholds = envelope -> false;
 
   private long slowness = 1;
   private boolean lossy = true;
@@ -87,6 +94,21 @@ public final class SimulatedNetwork {
     slowness = 1;
   }
 
+  /** From now on, keeps back the messages that match, and sends all others. */
+  public void withhold(Predicate<Envelope> which) {
+    withholds = which;
+  }
+
+  /**
+   * Delivers each withheld message with a probability, even over a link that is cut by now. The
+   * other messages stay withheld.
+   */
+  public void deliverWithheld(double probability) {
+    List<Runnable> due = withheld.stream().filter(delivery -> random.chance(probability)).toList();
+    withheld.removeAll(due);
+    due.forEach(world::watch);
+  }
+
   void send(Life sender, NodeId to, Frame frame) {
     if (to.equals(ABSENT)) {
       return;
@@ -103,6 +125,10 @@ public final class SimulatedNetwork {
         sender.node().id() + ">" + to,
         crc,
         () -> describe(addressed) + " body " + frame.bodyBytes());
+    if (withholds.test(addressed.envelope())) {
+      withheld.add(() -> deliver(sender.node(), receiver, frame, crc, true));
+      return;
+    }
     Settings.NetworkSettings net = world.settings.network();
     if (lossy && random.chance(net.loss() * direction.lossiness())) {
       world.counters.add("fault.net.lost");

@@ -221,9 +221,15 @@ public final class SimulatedNode {
 
   /** Replaces the disk by an older snapshot of it. The process must be down. */
   public void restore(SimulatedDisk snapshot) {
+    swapIn(snapshot);
+    invariants.values().forEach(rules -> rules.onRestore(snapshot.incarnation()));
+  }
+
+  /** Replaces the disk by one that this node has used before. The process must be down. */
+  public void swapIn(SimulatedDisk other) {
     world.trace("restore", id.value(), lives, () -> "");
     replacedDisks.add(disk);
-    disk = snapshot;
+    disk = other;
   }
 
   /** Pauses or resumes the process. Its clocks continue meanwhile. */

@@ -2,6 +2,7 @@ package io.raftlog.simulation.invariants;
 
 import io.raftlog.internal.format.message.Envelope;
 import io.raftlog.spi.StorageWrite;
+import java.util.UUID;
 
 /** Checks a rule that the replicas of one log must keep at all times. */
 interface Invariant {
@@ -16,6 +17,9 @@ interface Invariant {
 
   /** Called when a replica has handed a write to its storage. */
   default void onWrite(ReplicaState replica, StorageWrite write) {}
+
+  /** Called when the simulator has replaced a disk by an older snapshot of it. */
+  default void onRestore(UUID incarnation) {}
 
   /** Called at the end of a run. */
   default void atEnd() {}

@@ -3,6 +3,7 @@ package io.raftlog.simulation.invariants;
 import io.raftlog.internal.format.message.Envelope;
 import io.raftlog.spi.StorageWrite;
 import java.util.List;
+import java.util.UUID;
 
 /** Runs all invariants of one log, and collects its committed entries. */
 public final class Invariants {
@@ -35,6 +36,19 @@ public final class Invariants {
             checkpoints,
             new ElectedByQuorum(),
             new RemovedNodeIsIgnored());
+  }
+
+  private Invariants() {
+    all = List.of();
+  }
+
+  /**
+   * Creates an instance without invariants, for a replica that takes part in a second history.
+   *
+   * @return an instance that checks nothing
+   */
+  public static Invariants none() {
+    return new Invariants();
   }
 
   /** The entries that are committed so far. */
@@ -76,6 +90,11 @@ public final class Invariants {
     for (Invariant invariant : all) {
       invariant.onWrite(replica, write);
     }
+  }
+
+  /** Must be called when a disk was replaced by an older snapshot of it. */
+  public void onRestore(UUID incarnation) {
+    all.forEach(invariant -> invariant.onRestore(incarnation));
   }
 
   /** Runs the checks that need the whole committed log. */

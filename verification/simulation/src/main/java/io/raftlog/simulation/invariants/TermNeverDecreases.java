@@ -30,6 +30,12 @@ final class TermNeverDecreases implements Invariant {
         before == null || term >= before, name(), () -> replica.name() + " was in term " + before);
   }
 
+  /** A snapshot has the term of the time at which it was taken. */
+  @Override
+  public void onRestore(UUID incarnation) {
+    durable.remove(incarnation);
+  }
+
   private void checkDurable(ReplicaState replica) {
     long term = replica.durableTerm();
     Long before = durable.put(replica.incarnation(), term);

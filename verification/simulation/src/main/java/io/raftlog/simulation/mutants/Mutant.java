@@ -58,6 +58,21 @@ public record Mutant(String name, String bug, boolean slow, String run, List<Edi
     return new Mutant(name, bug, slow, "RestoredDiskTrial", edits);
   }
 
+  /** Returns this mutant for {@code BootstrapTrial}, which swaps disks during a bootstrap. */
+  Mutant andSwapsDisks() {
+    return new Mutant(name, bug, slow, "BootstrapTrial", edits);
+  }
+
+  /** Returns this mutant for {@code OlderCopyTrial}, in which older copies vote. */
+  Mutant andElectsWithCopies() {
+    return new Mutant(name, bug, slow, "OlderCopyTrial", edits);
+  }
+
+  /** Returns this mutant for {@code TwoHistoriesTrial}, the only run with two histories. */
+  Mutant andForksTheLog() {
+    return new Mutant(name, bug, slow, "TwoHistoriesTrial", edits);
+  }
+
   /** Returns this mutant for {@code MachineTrial}, which injects faults into state machines. */
   Mutant andRunsMachines() {
     return new Mutant(name, bug, slow, "MachineTrial", edits);

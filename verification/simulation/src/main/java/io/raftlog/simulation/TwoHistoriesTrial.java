@@ -1,0 +1,364 @@
+package io.raftlog.simulation;
+
+import static io.raftlog.simulation.DiskScenario.ELECTION_TIMEOUT;
+import static io.raftlog.simulation.DiskScenario.LOG;
+import static io.raftlog.simulation.DiskScenario.core;
+import static io.raftlog.simulation.DiskScenario.durable;
+import static io.raftlog.simulation.DiskScenario.life;
+import static io.raftlog.simulation.DiskScenario.status;
+
+import io.raftlog.internal.format.entry.EntryLayout;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.simulation.checkers.RecordKey;
+import io.raftlog.simulation.checkers.Violation;
+import io.raftlog.simulation.cluster.Life;
+import io.raftlog.simulation.cluster.SeededRandom;
+import io.raftlog.simulation.cluster.SimulatedDisk;
+import io.raftlog.simulation.cluster.SimulatedNode;
+import io.raftlog.simulation.invariants.NoFalseAccusation;
+import java.io.PrintStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Restores a member from a volume snapshot that no candidate can recognize as an older copy, and
+ * checks that the two resulting histories are detected.
+ *
+ * <ol>
+ *   <li>A minority with the leader crashes, and the disk of another member is copied.
+ *   <li>The majority commits the <i>first history</i>, and stops.
+ *   <li>The copy is restored. With the minority, it commits the <i>second history</i>, usually in
+ *       the same term.
+ *   <li>The other members, which are the <i>holders</i> of the first history, return.
+ * </ol>
+ *
+ * <p>Raft's invariants do not observe the first history. To them, the restored member has only been
+ * down since its snapshot, so they still check the second history.
+ */
+public final class TwoHistoriesTrial implements SeededRun {
+  private static final String STOPS = "DivergedFollowerStops";
+  private static final String KEEPS_DATA = "DivergedFollowerKeepsItsData";
+
+  enum Case {
+    SAME_TERM,
+    LATER_ELECTIONS,
+    LEADER_HAS_TRIMMED,
+    HOLDER_HAS_TRIMMED,
+    ALL_RESTART
+  }
+
+  /** How the appends of the two histories differ. Similar entries are the hardest to tell apart. */
+  private enum Workload {
+    ONE_PRODUCER,
+    PRODUCER_PER_RECORD,
+    BATCHES_OF_RANDOM_SIZE
+  }
+
+  /** The start offset of a holder at its start, and the term of its last committed entry. */
+  private record HolderAtStart(SimulatedNode holder, long startOffset, long lastTerm) {
+    static HolderAtStart of(SimulatedNode holder) {
+      long lastTerm = core(holder).termAt(core(holder).commitIndex());
+      return new HolderAtStart(holder, TwoHistoriesTrial.startOffset(holder), lastTerm);
+    }
+  }
+
+  private final long seconds;
+  private final DiskScenario scenario;
+  private final SeededRandom random;
+  private final Workload workload;
+
+  /** The members that are running, and take part in the history that is being written. */
+  private List<SimulatedNode> writers;
+
+  /** The committed entries that each member had on its disk when the histories met, by index. */
+  private final Map<SimulatedNode, Map<Long, ByteBuffer>> kept = new LinkedHashMap<>();
+
+  private int appends;
+
+  /**
+   * Creates a run, which {@link #run} starts.
+   *
+   * @param seed determines everything in the run
+   * @param seconds has no effect, because each case runs to its end
+   * @param trace receives a line for each event, or null
+   */
+  public TwoHistoriesTrial(long seed, long seconds, @Nullable PrintStream trace) {
+    this.seconds = seconds;
+    // No message is lost, because the script decides when the leader changes.
+    this.scenario = new DiskScenario(seed, new DiskScenario.Noise(0, 0, false), trace);
+    this.random = scenario.random;
+    this.workload = random.pick(List.of(Workload.values()));
+    this.writers = scenario.nodes;
+  }
+
+  @Override
+  public SimulationResult run() {
+    return scenario.run("histories", seconds, this::play);
+  }
+
+  private void play() {
+    Case chosen = scenario.choose(Case.values());
+    append(random.between(1, 10));
+    List<SimulatedNode> away = scenario.groupWith(scenario.awaitLeader(), scenario.minority);
+    away.forEach(SimulatedNode::crash);
+    writers = scenario.except(away);
+    SimulatedNode restored = random.pick(writers);
+    SimulatedDisk snapshot = restored.disk().snapshot();
+
+    writers.forEach(node -> node.disk().markDiverged());
+    append(random.between(3, 20));
+    if (chosen == Case.HOLDER_HAS_TRIMMED) {
+      append(40);
+      trim(endOffset() - random.between(0, 10));
+    }
+    long firstTerm = core(scenario.awaitLeader()).term();
+    scenario.crash(writers);
+
+    restored.restore(snapshot);
+    scenario.world.counters.add("fault.RESTORED");
+    writers = DiskScenario.join(away, List.of(restored));
+    scenario.start(writers);
+    append(random.between(3, 20));
+    // A holder with a higher term would depose the leader. ALL_RESTART covers that case.
+    while (chosen != Case.ALL_RESTART && core(scenario.awaitLeader()).term() < firstTerm) {
+      elect();
+    }
+
+    if (chosen == Case.ALL_RESTART) {
+      restartAll();
+    } else {
+      returnHolders(chosen);
+    }
+  }
+
+  /** Starts the holders three times, while the second history continues between their starts. */
+  private void returnHolders(Case chosen) {
+    List<SimulatedNode> holders = scenario.except(writers);
+    for (int round = 0; round < 3 && !holders.isEmpty(); round++) {
+      continueHistory(chosen);
+      scenario.start(holders);
+      holders.forEach(this::rememberEntries);
+      List<SimulatedNode> mustStop = holders.stream().filter(this::isDetectable).toList();
+      List<HolderAtStart> atStart = holders.stream().map(HolderAtStart::of).toList();
+      List<SimulatedNode> started = holders;
+      scenario.await(
+          STOPS,
+          "the holders of the first history to stop",
+          () ->
+              mustStop.stream().noneMatch(DiskScenario::isRunning)
+                  && started.stream().allMatch(n -> !DiskScenario.isRunning(n) || hasCaughtUp(n)));
+      checkReadyMembersAgree();
+      holders = stopped();
+      atStart.forEach(this::excuseForeignTrim);
+      scenario.world.counters.add("disks.historiesReplaced", started.size() - holders.size());
+      checkAndCrash(holders);
+      // The invariants would not count the acknowledgements of a holder that has installed the
+      // leader's checkpoint, because they remember its replaced entries.
+      scenario.crash(started);
+    }
+    append(1);
+    checkReadyMembersAgree();
+  }
+
+  private void continueHistory(Case chosen) {
+    int elections =
+        switch (chosen) {
+          case SAME_TERM, ALL_RESTART -> 0;
+          case LATER_ELECTIONS -> (int) random.between(1, 3);
+          case LEADER_HAS_TRIMMED, HOLDER_HAS_TRIMMED -> random.nextInt(2);
+        };
+    if (chosen == Case.LEADER_HAS_TRIMMED) {
+      trim(random.between(status(scenario.awaitLeader()).startOffset(), endOffset()));
+    }
+    for (int i = 0; i < elections; i++) {
+      elect();
+    }
+    append(random.between(1, 4));
+  }
+
+  /**
+   * Whether a holder must detect the second history. It cannot if a leader of a later term has
+   * trimmed past the holder's committed entries, and replaces them with its checkpoint.
+   */
+  private boolean isDetectable(SimulatedNode holder) {
+    SimulatedNode leader = scenario.awaitLeader();
+    long commit = core(holder).commitIndex();
+    return core(leader).baseIndex() <= commit || core(leader).term() == core(holder).termAt(commit);
+  }
+
+  /** Restarts all members together, so that either history can win the election. */
+  private void restartAll() {
+    scenario.crash(writers);
+    writers.forEach(node -> node.disk().markDiverged());
+    scenario.start(scenario.nodes);
+    scenario.nodes.forEach(this::rememberEntries);
+    scenario.await(STOPS, "a member to stop", () -> !stopped().isEmpty());
+    scenario.pass(5 * ELECTION_TIMEOUT);
+    checkReadyMembersAgree();
+    boolean hasFirstWon = stopped().stream().anyMatch(writers::contains);
+    scenario.world.counters.add(hasFirstWon ? "disks.firstHistoryWon" : "disks.secondHistoryWon");
+    checkAndCrash(stopped());
+  }
+
+  private List<SimulatedNode> stopped() {
+    return scenario.nodes.stream().filter(n -> n.life() != null && life(n).hasFailed()).toList();
+  }
+
+  private void rememberEntries(SimulatedNode node) {
+    if (!kept.containsKey(node)) {
+      kept.put(node, committedEntries(node));
+      forgetTrimmed(node);
+    }
+  }
+
+  /** Stops requiring the entries that end at or before a member's start offset. */
+  private void forgetTrimmed(SimulatedNode node) {
+    long start = startOffset(node);
+    Objects.requireNonNull(kept.get(node))
+        .values()
+        .removeIf(bytes -> start > 0 && EntryLayout.header(bytes.duplicate()).endOffset() <= start);
+  }
+
+  /**
+   * Excuses the entries that a trim of the second history has removed from a holder. Under a leader
+   * of a later term, a holder applies the rest of the reused term before it can compare.
+   */
+  private void excuseForeignTrim(HolderAtStart before) {
+    SimulatedNode holder = before.holder();
+    SimulatedNode leader = scenario.awaitLeader();
+    long start = startOffset(holder);
+    if (!DiskScenario.isRunning(holder) && start > before.startOffset()) {
+      Violation.unless(
+          core(leader).term() > before.lastTerm() && start <= status(leader).startOffset(),
+          KEEPS_DATA,
+          () -> holder.id() + " has trimmed its records before offset " + start);
+      scenario.world.counters.add("disks.foreignTrims");
+      forgetTrimmed(holder);
+    }
+  }
+
+  private static Map<Long, ByteBuffer> committedEntries(SimulatedNode node) {
+    Map<Long, ByteBuffer> entries = new TreeMap<>();
+    for (long index = core(node).baseIndex() + 1; index <= core(node).commitIndex(); index++) {
+      ByteBuffer bytes = durable(node).storedBytesAt(index);
+      if (bytes != null) {
+        entries.put(index, bytes);
+      }
+    }
+    return entries;
+  }
+
+  /** Checks what stopped members report, and that their disks still hold their entries. */
+  private void checkAndCrash(List<SimulatedNode> stopped) {
+    for (SimulatedNode node : stopped) {
+      String failure = status(node).failure().orElse("");
+      Violation.unless(
+          NoFalseAccusation.reportsTwoHistories(failure) && failure.contains("raftlog export"),
+          "StopExplainsTheExport",
+          () -> node.id() + " stopped with: " + failure);
+      scenario.world.counters.add("disks.divergedStops");
+    }
+    scenario.crash(stopped);
+    for (SimulatedNode node : stopped) {
+      Objects.requireNonNull(kept.get(node))
+          .forEach(
+              (index, bytes) ->
+                  Violation.unless(
+                      bytes.equals(durable(node).storedBytesAt(index)),
+                      KEEPS_DATA,
+                      () -> node.id() + " has lost its committed entry " + index));
+    }
+  }
+
+  /** Checks that the ready members have the same commit index, and the same entries up to it. */
+  private void checkReadyMembersAgree() {
+    scenario.pass(ELECTION_TIMEOUT);
+    List<SimulatedNode> ready = scenario.nodes.stream().filter(DiskScenario::isReady).toList();
+    Map<Long, ByteBuffer> agreed = new TreeMap<>();
+    for (SimulatedNode node : ready) {
+      List<Long> differing = new ArrayList<>();
+      committedEntries(node)
+          .forEach(
+              (index, bytes) -> {
+                if (!agreed.computeIfAbsent(index, i -> bytes).equals(bytes)) {
+                  differing.add(index);
+                }
+              });
+      Violation.unless(
+          differing.isEmpty() && core(node).commitIndex() == core(ready.get(0)).commitIndex(),
+          "ReadyMembersAgree",
+          () -> node.id() + " is ready, and differs at " + differing + scenario.describe());
+    }
+  }
+
+  /** Appends entries through the leader, one at a time, and waits until all writers have them. */
+  private void append(long entries) {
+    for (long i = 0; i < entries; i++) {
+      awaitWriters();
+      RecordKey key =
+          workload == Workload.PRODUCER_PER_RECORD
+              ? new RecordKey("p" + appends, 0, 0)
+              : new RecordKey("p", endOffset(), appends);
+      int count = workload == Workload.BATCHES_OF_RANDOM_SIZE ? (int) random.between(1, 3) : 1;
+      appends++;
+      complete(
+          life(scenario.awaitLeader())
+              .replica(LOG)
+              .appends()
+              .append(
+                  ProducerId.of(key.producer()),
+                  0,
+                  key.sequence(),
+                  scenario.clients.payloads().of(key, count)));
+    }
+    awaitWriters();
+  }
+
+  /** Trims the log, and waits until the writers have had the time to delete the entries. */
+  private void trim(long beforeOffset) {
+    Life leader = life(scenario.awaitLeader());
+    complete(leader.replica(LOG).trims().trimBefore(beforeOffset, leader.nowNanos()));
+    append(1);
+    scenario.pass(4 * ELECTION_TIMEOUT);
+  }
+
+  private void elect() {
+    List<SimulatedNode> leader = List.of(scenario.awaitLeader());
+    scenario.crash(leader);
+    scenario.start(leader);
+    awaitWriters();
+  }
+
+  private void complete(CompletableFuture<?> call) {
+    scenario.await(
+        "Liveness", "a call to succeed", () -> call.isDone() && !call.isCompletedExceptionally());
+  }
+
+  private void awaitWriters() {
+    scenario.await(
+        "Liveness", "the members to catch up", () -> writers.stream().allMatch(this::hasCaughtUp));
+  }
+
+  private boolean hasCaughtUp(SimulatedNode node) {
+    return DiskScenario.isReady(node)
+        && scenario
+            .leader()
+            .filter(l -> core(l).nextIndex() - 1 == core(node).commitIndex())
+            .isPresent();
+  }
+
+  private static long startOffset(SimulatedNode node) {
+    return life(node).replica(LOG).reader().startOffset();
+  }
+
+  private long endOffset() {
+    return status(scenario.awaitLeader()).endOffset();
+  }
+}
