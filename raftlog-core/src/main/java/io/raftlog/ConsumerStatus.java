@@ -15,9 +15,9 @@ import java.util.OptionalLong;
  * @param handled the number of records that were handled successfully
  * @param failures the number of handler calls that failed
  * @param deadLetters the number of records that were sent to the dead-letter log
- * @param blockedOffset the offset of a record that blocks a slice, for {@link RaftLog#skip}; empty
- *     if no single record is known to be the cause. {@link RaftLog#failingRecords} lists the
- *     records of all slices
+ * @param blockedOffset the offset of a record that blocks a slice or is being retried, for {@link
+ *     RaftLog#skip}; empty if no single record is known to be the cause. {@link
+ *     RaftLog#failingRecords} lists the records of all slices
  * @param problem why the consumer is blocked, retrying, waiting or without slices, or else empty.
  *     It names only the classes of a handler's exception and its root cause, because a message may
  *     contain a payload. A consumer without another problem may show a {@linkplain Batch#warn
@@ -42,14 +42,16 @@ public record ConsumerStatus(
      */
     STANDBY,
     /**
-     * The consumer is handling records, waiting for new records, or retrying a record that can
-     * still go to the dead-letter log.
+     * The consumer is handling records, waiting for new records, retrying a record that can still
+     * go to the dead-letter log, or retrying a record that has failed only a few times.
      */
     ACTIVE,
     /**
      * The consumer is making no progress on at least one slice, or cannot take slices. {@link
-     * ConsumerStatus#problem} gives the cause, such as a record that is retried indefinitely, a
-     * missing dead-letter log, or a handler that has been running for over a minute.
+     * ConsumerStatus#problem} gives the cause, such as a record that keeps failing, a missing
+     * dead-letter log, or a handler that has been running for over a minute. Without a dead-letter
+     * log, a record blocks from its fifth failure. It blocks earlier if it has reached {@link
+     * ConsumeOptions#withAttempts}, or if its next backoff is 10 seconds or longer.
      */
     BLOCKED,
     /** The consumer was closed or has failed. */

@@ -18,8 +18,8 @@ import java.util.OptionalLong;
  * prefixes. Other versions of raftlog read them too, so they must not change.
  *
  * @param offset the record that an operator may skip; empty if a skip could lose a good record
- * @param isBlocking false if the work continues elsewhere, or will continue once the record goes to
- *     the dead-letter log
+ * @param isBlocking false if the work continues elsewhere, the record is in a short retry, or the
+ *     work will continue once the record goes to the dead-letter log
  */
 public record ConsumerProblem(String text, OptionalLong offset, boolean isBlocking) {
   public static final int MAX_CHARS = 400;
