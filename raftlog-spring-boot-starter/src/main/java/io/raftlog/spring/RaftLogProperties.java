@@ -33,7 +33,7 @@ import org.springframework.util.unit.DataSize;
  *     and the client's id.
  * @param probes Whether the application's liveness and readiness include those of the node.
  * @param shutdownTimeout Maximum time that a shutdown waits for listeners, and then again for the
- *     template's pending appends.
+ *     template's pending appends and for jobs that hold a ShedLock lock.
  * @param defaults Default options of all logs.
  * @param options Options of individual logs, by log id. Each option overrides its default.
  * @param listener Startup and retry settings of listeners.

@@ -2,6 +2,7 @@ package io.raftlog.spring;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlog.spring.internal.node.ServedClients;
 import io.raftlog.table.Table;
@@ -11,8 +12,10 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import net.javacrumbs.shedlock.core.LockAssert;
 import net.javacrumbs.shedlock.core.LockProvider;
@@ -27,6 +30,7 @@ import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 @Timeout(60)
 class SchedulerLockTest {
@@ -97,6 +101,41 @@ class SchedulerLockTest {
     }
   }
 
+  /** A job that runs until its scheduler is destroyed, and then needs time to clean up. */
+  static class Interrupted extends Daily {
+    private final CountDownLatch interrupted = new CountDownLatch(1);
+    private final Semaphore cleanedUp = new Semaphore(0);
+
+    @Bean
+    static ThreadPoolTaskScheduler taskScheduler() {
+      ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
+      // Otherwise the context would first wait 30 s for the job.
+      scheduler.setAcceptTasksAfterContextClose(true);
+      return scheduler;
+    }
+
+    @Override
+    @Scheduled(fixedRate = 1, timeUnit = TimeUnit.DAYS)
+    @SchedulerLock(name = "job")
+    void run() {
+      super.run();
+      try {
+        new CountDownLatch(1).await();
+      } catch (InterruptedException e) {
+        interrupted.countDown();
+        cleanedUp.acquireUninterruptibly();
+      }
+    }
+
+    CountDownLatch interrupted() {
+      return interrupted;
+    }
+
+    Semaphore cleanedUp() {
+      return cleanedUp;
+    }
+  }
+
   static class OwnProvider {
     @Bean
     LockProvider own() {
@@ -137,11 +176,13 @@ class SchedulerLockTest {
         "client.token=" + TOKEN,
         "client.id=" + id,
         "table.log=shared",
+        "shutdown-timeout=5m",
         "SPRING_APPLICATION_NAME=shop");
   }
 
-  private static Table.Entry lockOf(AnnotationConfigApplicationContext member) {
-    return member.getBean(Table.class).get(KEY).join();
+  private static Instant expiryOf(AnnotationConfigApplicationContext member) {
+    String lock = member.getBean(Table.class).get(KEY).join().text();
+    return Instant.ofEpochMilli(Long.parseLong(lock.split(" ", 3)[1]));
   }
 
   /** Waits for a condition; the class's timeout interrupts the wait. */
@@ -177,7 +218,7 @@ class SchedulerLockTest {
     try (var member = member();
         var monday = client(addressOf(member), "monday", Daily.class)) {
       monday.getBean(Daily.class).runs().acquire();
-      await(() -> !lockOf(member).isPresent());
+      await(() -> !expiryOf(member).isAfter(Instant.now()));
 
       try (var tuesday = client(addressOf(member), "tuesday", Daily.class)) {
         assertThat(tuesday.getBean(Daily.class).runs().tryAcquire(30, TimeUnit.SECONDS)).isTrue();
@@ -206,6 +247,28 @@ class SchedulerLockTest {
   }
 
   @Test
+  void shouldReleaseALockOnlyWhenItsJobEndsDuringTheShutdown() throws Exception {
+    try (var member = member();
+        var leaving = client(addressOf(member), "leaving", Interrupted.class)) {
+      Interrupted job = leaving.getBean(Interrupted.class);
+      job.runs().acquire();
+      CompletableFuture<Void> closed = CompletableFuture.runAsync(leaving::close);
+      try {
+        job.interrupted().await();
+
+        assertThatThrownBy(() -> closed.get(200, TimeUnit.MILLISECONDS))
+            .isInstanceOf(TimeoutException.class);
+        assertThat(expiryOf(member)).isAfter(Instant.now());
+      } finally {
+        job.cleanedUp().release();
+      }
+      closed.get();
+
+      assertThat(expiryOf(member)).isBeforeOrEqualTo(Instant.now());
+    }
+  }
+
+  @Test
   @Tag("slow")
   void shouldRunAJobElsewhereOnlyAfterTheLockOfAKilledProcessHasExpired() throws Exception {
     try (var member = member()) {
@@ -221,8 +284,7 @@ class SchedulerLockTest {
               .start();
       try (BufferedReader output = holder.inputReader(UTF_8)) {
         assertThat(output.lines().anyMatch("locked"::equals)).isTrue();
-        Instant expiry =
-            Instant.ofEpochMilli(Long.parseLong(lockOf(member).text().split(" ", 3)[1]));
+        Instant expiry = expiryOf(member);
         holder.destroyForcibly().waitFor();
 
         try (var next = client(addressOf(member), "next", Frequent.class)) {

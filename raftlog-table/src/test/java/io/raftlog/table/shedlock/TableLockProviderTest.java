@@ -13,7 +13,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
@@ -23,6 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests the provider against the contract that ShedLock documents, and through outages. */
@@ -33,7 +37,7 @@ class TableLockProviderTest {
 
   private final TestCluster cluster = TestCluster.builder().log("shared").start();
   private Table table;
-  private LockProvider one;
+  private TableLockProvider one;
   private LockProvider other;
 
   @BeforeEach
@@ -74,7 +78,7 @@ class TableLockProviderTest {
     assertThat(lock(new TableLockProvider(table, "billing"))).isPresent();
 
     held.unlock();
-    assertThat(table.get(KEY).join().isPresent()).isFalse();
+    assertThat(LockValue.decode(table.get(KEY).join())).matches(LockValue::isExpired);
     assertThatIllegalStateException().isThrownBy(held::unlock);
     assertThat(lock(other)).isPresent();
   }
@@ -129,8 +133,80 @@ class TableLockProviderTest {
     cluster.await(
         () -> {
           lock(one).orElseThrow().unlock();
-          return table.list("shedlock/").join().entries().isEmpty();
+          return table.list("shedlock/shop/order-").join().entries().isEmpty();
         });
+  }
+
+  @Test
+  void shouldRemoveTheKeyOfAReleasedLockLater() {
+    one.lock(named("once", ZERO)).orElseThrow().unlock();
+    setClockAhead(1);
+
+    cluster.await(
+        () -> {
+          lock(one).orElseThrow().unlock();
+          return !table.get("shedlock/shop/once").join().isPresent();
+        });
+  }
+
+  @Test
+  void shouldSkipAFiringWhoseJobRanElsewhereWhileItWaitedForTheTable() {
+    RaftLogClient client = cluster.addClient();
+    Table remote = Table.of(client, "shared");
+    remote.get(KEY).join();
+    LockProvider late = new TableLockProvider(remote, "shop");
+    cluster.isolate(client);
+    CompletableFuture<Optional<SimpleLock>> firing = new CompletableFuture<>();
+    Thread scheduler = new Thread(() -> firing.completeAsync(() -> lock(late), Runnable::run));
+    scheduler.start();
+    cluster.await(() -> isWaitingInLock(scheduler));
+
+    setClockAhead(1);
+    lock(one).orElseThrow().unlock();
+    cluster.heal();
+
+    assertThat(cluster.await(firing)).isEmpty();
+    assertThat(lock(late)).isPresent();
+  }
+
+  private static boolean isWaitingInLock(Thread thread) {
+    return Stream.of(thread.getStackTrace())
+        .anyMatch(frame -> frame.getMethodName().equals("join"));
+  }
+
+  @Test
+  void shouldAwaitTheUnlockOfAnExtendedLockWithoutReleasingIt() throws Exception {
+    SimpleLock held = lock(one).orElseThrow().extend(HOUR.multipliedBy(3), ZERO).orElseThrow();
+    assertThat(lock(one)).isEmpty();
+    setClockAhead(90);
+    FutureTask<Void> shutdown =
+        new FutureTask<>(
+            () -> {
+              one.awaitReleased(HOUR);
+              return null;
+            });
+    new Thread(shutdown).start();
+
+    one.awaitReleased(Duration.ofMillis(50));
+    assertThat(lock(other)).isEmpty();
+    assertThat(shutdown).isNotDone();
+
+    held.unlock();
+    shutdown.get(30, TimeUnit.SECONDS);
+    assertThat(lock(other)).isPresent();
+  }
+
+  @Test
+  @Timeout(30)
+  void shouldNotAwaitALockThatHasExpired() throws Exception {
+    assertThat(
+            one.lock(
+                new LockConfiguration(ClockProvider.now(), "job", Duration.ofMillis(200), ZERO)))
+        .isPresent();
+
+    one.awaitReleased(HOUR);
+
+    assertThat(lock(other)).isPresent();
   }
 
   @Test
