@@ -34,14 +34,35 @@ final class Repairs {
   }
 
   /** Computes the changed retention. A POST stores it, and a GET only previews it. */
-  static NodeView.RetentionChange retention(RaftLog log, AdminRequest request) throws IOException {
+  static NodeView.RetentionChange retention(RaftLogNode node, RaftLog log, AdminRequest request)
+      throws IOException {
     request.await(log.endOffset(Consistency.LINEARIZABLE));
     NodeView.Limits before = NodeView.Limits.of(log.retention());
     Retention after = changed(before, request);
     if (request.isChange()) {
+      if (after.age().isZero() && after.minBytes() == 0 && Groups.processing(log).isEmpty()) {
+        keepPendingDeadLetters(node, log, request);
+      }
       request.awaitChange(log.changeRetention(after));
     }
     return new NodeView.RetentionChange(before, NodeView.Limits.of(after));
+  }
+
+  /**
+   * Creates the missing replay bookmarks of the groups that have pending dead letters in a log. A
+   * consumer creates its bookmark only if the log already keeps nothing but uncommitted records.
+   */
+  private static void keepPendingDeadLetters(RaftLogNode node, RaftLog log, AdminRequest request)
+      throws IOException {
+    for (var source : request.await(node.backlog(log.id())).deadLetters().entrySet()) {
+      for (var group : source.getValue().entrySet()) {
+        String bookmark = Protocol.replayCursor(source.getKey(), group.getKey());
+        if (group.getValue() > 0
+            && log.subscriptions().stream().noneMatch(each -> each.name().equals(bookmark))) {
+          request.await(log.subscription(bookmark)).close();
+        }
+      }
+    }
   }
 
   /**

@@ -39,6 +39,7 @@ public final class GroupWarnings {
         warnings.add(describe(each, view, logs));
       }
     }
+    warnings.addAll(Trims.deadLetterLosses(nodes));
     for (GroupsView.Group group : view.groups()) {
       List<NodeView.Log> replicas = logs.get(group.log());
       if (replicas != null && LetterHold.parse(group.name()).isEmpty()) {

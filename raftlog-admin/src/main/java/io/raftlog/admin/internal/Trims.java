@@ -9,6 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the consumer groups whose unhandled records were trimmed, or soon will be. It compares
@@ -19,6 +22,9 @@ final class Trims {
 
   /** A group is close to the start of its log while it is in the oldest fifth. */
   private static final int OLDEST_PARTS = 5;
+
+  /** Matches {@link Protocol#replayCursor}, and captures the source log and the group. */
+  private static final Pattern BOOKMARK = Pattern.compile("(?s)replay/([^@/][^/]*)/(.+)");
 
   private Trims() {}
 
@@ -60,10 +66,38 @@ final class Trims {
                 .formatted(operands, group.position(), operands));
   }
 
+  /**
+   * Warns of each replay bookmark that a trim has passed. The trimmed records can no longer be
+   * examined, and some may have belonged to other groups, so the loss is not certain.
+   */
+  static List<Finding> deadLetterLosses(Collection<NodeView> nodes) {
+    List<Finding> losses = new ArrayList<>();
+    for (NodeView.Log log : newestReplicas(nodes).values()) {
+      for (SubscriptionStatus bookmark : log.subscriptions()) {
+        Matcher source = BOOKMARK.matcher(bookmark.name());
+        if (bookmark.position() < log.startOffset() && source.matches()) {
+          losses.add(
+              Finding.of(
+                  "group %s of log %s may have lost up to %s: log %s was trimmed past the group's replay bookmark. To accept the loss, run `raftlog subscriptions skip %s %s %s --yes`"
+                      .formatted(
+                          source.group(2),
+                          source.group(1),
+                          Words.count(
+                              log.startOffset() - bookmark.position(), "pending dead letter"),
+                          log.log(),
+                          Words.word(log.log()),
+                          Words.word(bookmark.name()),
+                          bookmark.position())));
+        }
+      }
+    }
+    return losses;
+  }
+
   /** Warns if the log is nearly at its size limit, and the group still needs its oldest records. */
   static Optional<String> warning(GroupsView.Group group, NodeView.Log log) {
     Long size = log.retainedBytes();
-    long limit = sizeLimit(group, log);
+    long limit = sizeLimit(group.lagMillis(), log);
     long start = log.startOffset();
     long position = group.committedOffset();
     boolean isAtRisk =
@@ -78,18 +112,17 @@ final class Trims {
         : Optional.empty();
   }
 
-  /** Whether a log is nearly at the size from which its oldest records are trimmed. */
+  /** Whether a log is nearly at the size from which even new records are trimmed. */
   static boolean isNearlyFull(NodeView.Log log) {
     Long size = log.retainedBytes();
-    Long limit = log.retention() == null ? null : log.retention().maxBytes();
-    return size != null && limit != null && size >= NEARLY_FULL * limit;
+    return size != null && size >= NEARLY_FULL * sizeLimit(0L, log);
   }
 
   /**
-   * Returns the smallest size at which the group's records can be trimmed. The limit for lagging
+   * Returns the smallest size at which records of a given age can be trimmed. The limit for lagging
    * groups applies only to records that the log would no longer retain for their age.
    */
-  private static long sizeLimit(GroupsView.Group group, NodeView.Log log) {
+  private static long sizeLimit(@Nullable Long lagMillis, NodeView.Log log) {
     NodeView.Limits limits = log.retention();
     if (limits == null) {
       return Long.MAX_VALUE;
@@ -97,7 +130,6 @@ final class Trims {
     Long maxBytes = limits.maxBytes();
     Long heldBytes = limits.heldBytes();
     Long keepMillis = limits.keepMillis();
-    Long lagMillis = group.lagMillis();
     long limit = maxBytes == null ? Long.MAX_VALUE : maxBytes;
     boolean isHeld = keepMillis != null && lagMillis != null && lagMillis >= keepMillis;
     return isHeld && heldBytes != null && heldBytes < limit - limits.minBytes()

@@ -93,6 +93,11 @@ class GroupFindingsTest {
         .singleElement()
         .asString()
         .contains("3 pending dead letters, and may lose them");
+    String queue = "{'keepMillis': 0, 'heldBytes': 1000}";
+    assertThat(Finding.texts(GroupWarnings.of(view, nodes("g", 200, queue, ""))))
+        .singleElement()
+        .asString()
+        .contains("3 pending dead letters, and may lose them");
     assertThat(Finding.texts(GroupWarnings.of(view, nodes("g", 200, "{'maxBytes': 1001}", ""))))
         .singleElement()
         .asString()
