@@ -199,7 +199,7 @@ final class MembersCommand {
     for (NodeView node : cluster.survey(null).nodes().values()) {
       for (NodeView.Log log : node.logs()) {
         log.peers().stream()
-            .filter(peer -> peer.connected() && peer.problem() != null)
+            .filter(peer -> peer.connected() && peer.problem() != null && !peer.polled())
             .forEach(
                 peer -> problems.putIfAbsent(peer.node(), peer.problem() + " [" + log.log() + "]"));
       }
@@ -213,7 +213,9 @@ final class MembersCommand {
                         m.address(),
                         m.voting(),
                         m.connected(),
-                        m.problem() == null ? problems.get(m.node()) : m.problem(),
+                        m.connected() && problems.containsKey(m.node())
+                            ? problems.get(m.node())
+                            : m.problem(),
                         m.behind(),
                         m.leads()))
             .toList(),

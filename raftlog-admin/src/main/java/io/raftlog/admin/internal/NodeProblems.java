@@ -128,6 +128,7 @@ public final class NodeProblems {
     List<String> problems = new ArrayList<>();
     Map<String, Set<String>> logsByProblem = new LinkedHashMap<>();
     Map<String, String> formations = new HashMap<>();
+    List<String> queried = nodes.stream().map(NodeView::node).toList();
     for (NodeView node : nodes) {
       if (node.removed()) {
         problems.add(node.node() + " was removed from the cluster; stop it");
@@ -154,6 +155,7 @@ public final class NodeProblems {
             problem ->
                 logsByProblem.computeIfAbsent(problem, first -> new TreeSet<>()).add(log.log());
         diagnoseReplica(node.node(), log, found);
+        diagnosePeers(node.node(), log, queried, found);
         diagnoseMachine(node, log, found);
         String formation = log.formationId();
         if (formation != null
@@ -196,12 +198,17 @@ public final class NodeProblems {
       found.accept(
           "appends are rejected: full disk on %s".formatted(String.join(", ", log.fullDisks())));
     }
+  }
+
+  /** Omits what a poll says about a member that was queried, whose own status gives the cause. */
+  private static void diagnosePeers(
+      String node, NodeView.Log log, List<String> queried, Consumer<String> found) {
     for (NodeView.Peer peer : log.peers()) {
       if (!peer.connected()) {
         found.accept(
             "%s cannot reach %s%s"
                 .formatted(node, peer.node(), peer.problem() == null ? "" : ": " + peer.problem()));
-      } else if (peer.problem() != null) {
+      } else if (peer.problem() != null && !(peer.polled() && queried.contains(peer.node()))) {
         found.accept(peer.node() + " " + peer.problem());
       }
     }

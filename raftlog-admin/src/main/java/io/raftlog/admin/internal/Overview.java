@@ -95,7 +95,7 @@ public record Overview(
   private static List<Member> membersOf(NodeView node) {
     Map<String, NodeView.Peer> peers = new TreeMap<>();
     Map<String, Long> leads = new HashMap<>();
-    peers.put(node.node(), new NodeView.Peer(node.node(), true, null, null));
+    peers.put(node.node(), new NodeView.Peer(node.node(), true, null, null, false));
     for (NodeView.Log log : node.logs()) {
       log.peers().forEach(peer -> peers.merge(peer.node(), peer, Overview::lessHealthy));
       if (log.leader() != null) {
@@ -121,7 +121,12 @@ public record Overview(
   }
 
   private static NodeView.Peer lessHealthy(NodeView.Peer first, NodeView.Peer second) {
-    return !first.connected() || (second.connected() && second.problem() == null) ? first : second;
+    if (!first.connected() || !second.connected()) {
+      return first.connected() ? second : first;
+    }
+    return second.problem() == null || (second.polled() && first.problem() != null)
+        ? first
+        : second;
   }
 
   private static List<Group> groupsOf(NodeView node, GroupsView view) {

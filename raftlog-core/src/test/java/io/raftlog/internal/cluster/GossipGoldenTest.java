@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Pins the byte format of each kind of gossip message. */
@@ -39,7 +40,8 @@ class GossipGoldenTest {
 
   @Test
   void shouldPutLeavingMembersBehindTheFieldsThatEarlierVersionsRead() {
-    GossipMessage message = sample(GossipMessage.Kind.WANTS_CATALOG, List.of(new NodeId("n3")));
+    GossipMessage message =
+        sample(GossipMessage.Kind.WANTS_CATALOG, List.of(new NodeId("n3")), MemberHealth.READY);
     String golden = HexFormat.of().formatHex(GoldenBytes.read(file(message.kind())));
 
     assertThat(HexFormat.of().formatHex(message.encode().array()))
@@ -47,16 +49,38 @@ class GossipGoldenTest {
     assertThat(GossipMessage.decode(message.encode())).isEqualTo(message);
   }
 
-  private static GossipMessage sample(GossipMessage.Kind kind) {
-    return sample(kind, List.of());
+  @ParameterizedTest
+  @CsvSource({"NOT_READY, 01", "STOPPED, 02"})
+  void shouldPutTheHealthBehindTheFieldsThatEarlierVersionsRead(MemberHealth health, String code) {
+    GossipMessage message = sample(GossipMessage.Kind.ANSWER, List.of(), health);
+    String golden = HexFormat.of().formatHex(GoldenBytes.read(file(message.kind())));
+
+    assertThat(HexFormat.of().formatHex(message.encode().array()))
+        .isEqualTo(golden + "00000000" + code);
+    assertThat(GossipMessage.decode(message.encode())).isEqualTo(message);
   }
 
-  private static GossipMessage sample(GossipMessage.Kind kind, List<NodeId> leaving) {
+  @Test
+  void shouldReadAnUnknownHealthAsNotReadyAndIgnoreLaterFields() {
+    String golden = HexFormat.of().formatHex(GoldenBytes.read(file(GossipMessage.Kind.ANSWER)));
+    byte[] later = HexFormat.of().parseHex(golden + "00000000" + "ff" + "0102");
+
+    assertThat(GossipMessage.decode(ByteBuffer.wrap(later)).report().health())
+        .isEqualTo(MemberHealth.NOT_READY);
+  }
+
+  private static GossipMessage sample(GossipMessage.Kind kind) {
+    return sample(kind, List.of(), MemberHealth.READY);
+  }
+
+  private static GossipMessage sample(
+      GossipMessage.Kind kind, List<NodeId> leaving, MemberHealth health) {
     LogsReport report =
         new LogsReport(
             true,
             5,
-            new TreeMap<>(Map.of(SampleCatalog.N1, 300L, SampleCatalog.N2, LogsReport.UNKNOWN)));
+            new TreeMap<>(Map.of(SampleCatalog.N1, 300L, SampleCatalog.N2, LogsReport.UNKNOWN)),
+            health);
     return new GossipMessage(
         kind,
         SampleCatalog.INCARNATION_1,

@@ -1,0 +1,200 @@
+package io.raftlog.cli;
+
+import io.raftlog.DiskSpace;
+import io.raftlog.NodeId;
+import io.raftlog.RaftLogNode;
+import io.raftlog.admin.AdminServer;
+import io.raftlog.admin.internal.Overview;
+import io.raftlog.memory.MemoryNetwork;
+import io.raftlog.memory.MemoryStorage;
+import io.raftlog.spi.Frame;
+import io.raftlog.spi.LogStorage;
+import io.raftlog.spi.NodeStorage;
+import io.raftlog.spi.PeerConnection;
+import io.raftlog.spi.StorageListener;
+import io.raftlog.spi.StorageWrite;
+import io.raftlog.spi.StoredState;
+import io.raftlog.spi.Transport;
+import io.raftlog.spi.TransportContext;
+import io.raftlog.spi.TransportListener;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * An in-memory member with an admin endpoint, whose disk and network a test can break. It has the
+ * logs "orders", "failed" and "shared". Thread-safe.
+ */
+final class FaultyMember implements AutoCloseable {
+  enum Disk {
+    HEALTHY,
+    FAILED,
+    HUNG,
+    FULL
+  }
+
+  final RaftLogNode node;
+  final AtomicLong sentFrames = new AtomicLong();
+  volatile Disk disk = Disk.HEALTHY;
+
+  /** Whether the member sends nothing, although its connections stay open. */
+  volatile boolean isSilent;
+
+  private final AdminServer server;
+  private final Queue<Runnable> hungWrites = new ArrayDeque<>();
+
+  FaultyMember(String id, String members, MemoryNetwork network) {
+    node =
+        RaftLogNode.builder(id)
+            .cluster("test")
+            .members(members)
+            .transport(new FaultyTransport(network.transport()))
+            .storage(new FaultyStorage())
+            .log("orders", Shell.QUICK)
+            .log("failed", Shell.QUICK)
+            .log("shared", Shell.QUICK)
+            .start();
+    server = AdminServer.builder(node).address("127.0.0.1:0").token(Shell.TOKEN).start();
+  }
+
+  String address() {
+    return "127.0.0.1:" + server.address().getPort();
+  }
+
+  /** Returns what this member's console shows. */
+  Overview.Findings findings() {
+    return new Endpoint(
+            URI.create("http://" + address()), Shell.TOKEN, null, Duration.ofSeconds(30))
+        .get(Endpoint.Query.of("overview"), Overview.class)
+        .findings();
+  }
+
+  @Override
+  public void close() {
+    synchronized (hungWrites) {
+      disk = Disk.HEALTHY;
+      while (!hungWrites.isEmpty()) {
+        hungWrites.remove().run();
+      }
+    }
+    server.close();
+    node.close();
+  }
+
+  private final class FaultyStorage implements NodeStorage {
+    private final MemoryStorage memory = new MemoryStorage();
+
+    @Override
+    public UUID open(String clusterId, NodeId nodeId) {
+      return memory.open(clusterId, nodeId);
+    }
+
+    @Override
+    public LogStorage openLog(String logId, StorageListener listener) {
+      return new FaultyLog(memory.openLog(logId, listener), listener);
+    }
+
+    @Override
+    public void close() {
+      memory.close();
+    }
+  }
+
+  private final class FaultyLog implements LogStorage {
+    private final LogStorage memory;
+    private final StorageListener listener;
+
+    FaultyLog(LogStorage memory, StorageListener listener) {
+      this.memory = memory;
+      this.listener = listener;
+    }
+
+    @Override
+    public void write(StorageWrite write) {
+      synchronized (hungWrites) {
+        switch (disk) {
+          case HEALTHY, FULL -> memory.write(write);
+          case FAILED -> listener.onFailure(write.writeId(), new IOException("I/O error"));
+          case HUNG -> hungWrites.add(() -> memory.write(write));
+        }
+      }
+    }
+
+    @Override
+    public Optional<DiskSpace> space() {
+      return Optional.of(
+          disk == Disk.FULL
+              ? new DiskSpace(DiskSpace.Level.FULL, 0, 1L << 40)
+              : new DiskSpace(DiskSpace.Level.OK, 1L << 39, 1L << 40));
+    }
+
+    @Override
+    public StoredState storedState() {
+      return memory.storedState();
+    }
+
+    @Override
+    public List<ByteBuffer> read(long fromIndex, int maxBytes) {
+      return memory.read(fromIndex, maxBytes);
+    }
+
+    @Override
+    public long indexOf(long offset) {
+      return memory.indexOf(offset);
+    }
+  }
+
+  private final class FaultyTransport implements Transport {
+    private final Transport memory;
+
+    FaultyTransport(Transport memory) {
+      this.memory = memory;
+    }
+
+    @Override
+    public void send(NodeId to, Frame frame) {
+      if (!isSilent) {
+        sentFrames.incrementAndGet();
+        memory.send(to, frame);
+      }
+    }
+
+    @Override
+    public void start(TransportContext context, TransportListener listener) {
+      memory.start(context, listener);
+    }
+
+    @Override
+    public Map<NodeId, PeerConnection> connections() {
+      return memory.connections();
+    }
+
+    @Override
+    public boolean setMembers(Map<NodeId, String> addresses) {
+      return memory.setMembers(addresses);
+    }
+
+    @Override
+    public void introduce(NodeId to, String address, ByteBuffer note) {
+      memory.introduce(to, address, note);
+    }
+
+    @Override
+    public boolean isInProcess() {
+      return true;
+    }
+
+    @Override
+    public void close() {
+      memory.close();
+    }
+  }
+}
