@@ -5,6 +5,7 @@ import static io.raftlog.TestCluster.bytes;
 import static io.raftlog.TestCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftlog.spi.StoredEntry;
 import java.time.Duration;
@@ -105,6 +106,29 @@ final class RestoredVolumeTest {
       append("n3", "after" + start);
       cluster.stop("n2");
     }
+  }
+
+  @Test
+  void shouldElectNoLeaderBetweenTwoHistoriesOfOneTerm() {
+    stopAll();
+    ChaosDisk snapshot = cluster.disk("n1").snapshot();
+    commitWithN1And("n2", "paid");
+    stopAll();
+    cluster.restore("n1", snapshot);
+    commitWithN1And("n3", "void");
+    stopAll();
+    assumeTrue(lastTerm("n2") == lastTerm("n3"), "a split vote has used another term");
+
+    cluster.start("n2");
+    cluster.start("n3");
+
+    await().atMost(SOON).until(() -> problem("n3", "n2").contains("different committed entries"));
+    assertThat(cluster.log("n3").status().failure()).isEmpty();
+  }
+
+  private long lastTerm(String node) {
+    List<StoredEntry> entries = cluster.stored(node).entries();
+    return entries.get(entries.size() - 1).term();
   }
 
   private void commitWithN1And(String other, String name) {

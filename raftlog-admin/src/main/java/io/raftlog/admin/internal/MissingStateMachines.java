@@ -27,6 +27,7 @@ public final class MissingStateMachines {
     for (NodeView node : nodes) {
       for (NodeView.Log log : node.logs()) {
         if (!node.removed()
+            && log.failure() == null
             && Boolean.TRUE.equals(log.hasStateMachine())
             && !log.runsStateMachine()
             && Boolean.TRUE.equals(log.blocksClients()) == blocksClients) {

@@ -2,9 +2,12 @@ package io.raftlog.internal.core;
 
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.Effects.Notice;
+import io.raftlog.internal.core.ElectionObstacles.Cause;
 import io.raftlog.internal.format.message.Envelope;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -13,8 +16,7 @@ import java.util.TreeSet;
  */
 final class ObstacleTracker {
   private final RaftState state;
-  private final Set<NodeId> olderCopies = new TreeSet<>();
-  private final Set<NodeId> foreignPeers = new TreeSet<>();
+  private final Map<NodeId, Cause> causes = new TreeMap<>();
 
   /** The peers that have sent an election message since the last election timeout. */
   private Set<NodeId> present = new TreeSet<>();
@@ -33,35 +35,42 @@ final class ObstacleTracker {
 
   void onForeignMessage(NodeId peer) {
     state.outbox.notice(Notice.Kind.FOREIGN_FORMATION, peer);
-    if (state.role().leader() == null && state.cluster.peers().contains(peer)) {
-      foreignPeers.add(peer);
-    }
+    record(peer, Cause.FOREIGN_FORMATION);
+  }
+
+  void onOtherHistory(NodeId peer) {
+    state.outbox.notice(Notice.Kind.OTHER_HISTORY, peer);
+    record(peer, Cause.OTHER_HISTORY);
   }
 
   /** Handles a pre-vote or vote request. */
   void onRequest(Envelope request) {
-    if (state.role().leader() == null) {
-      present.add(request.from());
-      foreignPeers.remove(request.from());
-    }
+    present.add(request.from());
+    causes.remove(request.from(), Cause.FOREIGN_FORMATION);
   }
 
   /** Handles a response to a pre-vote or vote request. */
   void onResponse(Envelope response) {
-    onRequest(response);
-    if (!OlderCopyCheck.isFromOlderCopy(response)) {
-      olderCopies.remove(response.from());
-      return;
+    NodeId peer = response.from();
+    present.add(peer);
+    if (OlderCopyCheck.isFromOlderCopy(response)) {
+      state.outbox.notice(Notice.Kind.OLDER_COPY, peer);
+      record(peer, Cause.OLDER_COPY);
+    } else if (!state.cluster.isVoter(response)) {
+      record(peer, Cause.NO_VOTE);
+    } else {
+      causes.remove(peer);
     }
-    state.outbox.notice(Notice.Kind.OLDER_COPY, response.from());
-    if (state.role().leader() == null) {
-      olderCopies.add(response.from());
+  }
+
+  private void record(NodeId peer, Cause cause) {
+    if (state.role().leader() == null && state.cluster.peers().contains(peer)) {
+      causes.put(peer, cause);
     }
   }
 
   void onLeaderKnown() {
-    olderCopies.clear();
-    foreignPeers.clear();
+    causes.clear();
     present.clear();
   }
 
@@ -69,14 +78,14 @@ final class ObstacleTracker {
     if (state.role().leader() != null) {
       return ElectionObstacles.NONE;
     }
-    Set<NodeId> older = new TreeSet<>(olderCopies);
+    Map<NodeId, Cause> all = new TreeMap<>(causes);
     if (state.copyCheck.isOlderCopy()) {
-      older.add(state.config.self());
+      all.put(state.config.self(), Cause.OLDER_COPY);
     }
-    Set<NodeId> absent = older.isEmpty() ? new TreeSet<>() : state.cluster.otherVoters();
+    Set<NodeId> absent =
+        all.containsValue(Cause.OLDER_COPY) ? state.cluster.otherVoters() : new TreeSet<>();
     absent.removeAll(present);
     absent.removeAll(presentBefore);
-    return new ElectionObstacles(
-        List.copyOf(older), List.copyOf(absent), List.copyOf(foreignPeers));
+    return new ElectionObstacles(all, List.copyOf(absent));
   }
 }

@@ -13,21 +13,29 @@ final class ObstacleMessages {
 
   /** The problem of one peer. The text continues a sentence that begins with the peer's id. */
   static Optional<String> of(NodeId peer, ElectionObstacles obstacles) {
-    if (obstacles.foreignPeers().contains(peer)) {
-      return Optional.of(ReplicaLogger.BOOTSTRAPPED_SEPARATELY);
-    }
     List<NodeId> absent = obstacles.absentVoters();
-    if (obstacles.olderCopies().contains(peer)) {
-      return Optional.of(
-          "runs on an older copy of its data, so its vote counts only if all voters take part"
-              + (absent.isEmpty() ? "" : ". " + remedy(absent)));
+    ElectionObstacles.Cause cause = obstacles.causes().get(peer);
+    if (cause != null) {
+      return Optional.of(describe(cause, absent));
     }
     if (absent.contains(peer)) {
       return Optional.of(
-          "has not responded, but must vote, because an older copy of the data is running on %s. %s"
+          "has not responded, and its vote may be needed, because an older copy of the data is running on %s. %s"
               .formatted(names(obstacles.olderCopies()), remedy(absent)));
     }
     return Optional.empty();
+  }
+
+  private static String describe(ElectionObstacles.Cause cause, List<NodeId> absent) {
+    return switch (cause) {
+      case OLDER_COPY ->
+          "runs on an older copy of its data, so its vote counts only if all voters take part"
+              + (absent.isEmpty() ? "" : ". " + remedy(absent));
+      case NO_VOTE ->
+          "runs on a new or replaced disk, which does not count towards a majority until a leader has readmitted it";
+      case FOREIGN_FORMATION -> ReplicaLogger.BOOTSTRAPPED_SEPARATELY;
+      case OTHER_HISTORY -> ReplicaLogger.OTHER_HISTORY;
+    };
   }
 
   private static String remedy(List<NodeId> absent) {

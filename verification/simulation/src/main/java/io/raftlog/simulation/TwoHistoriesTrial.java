@@ -134,12 +134,12 @@ public final class TwoHistoriesTrial implements SeededRun {
     if (chosen == Case.ALL_RESTART) {
       restartAll();
     } else {
-      returnHolders(chosen);
+      returnHolders(chosen, firstTerm);
     }
   }
 
   /** Starts the holders three times, while the second history continues between their starts. */
-  private void returnHolders(Case chosen) {
+  private void returnHolders(Case chosen, long firstTerm) {
     List<SimulatedNode> holders = scenario.except(writers);
     for (int round = 0; round < 3 && !holders.isEmpty(); round++) {
       continueHistory(chosen);
@@ -163,8 +163,28 @@ public final class TwoHistoriesTrial implements SeededRun {
       // leader's checkpoint, because they remember its replaced entries.
       scenario.crash(started);
     }
+    // After a later term, the logs of the holders are too old to win.
+    if (core(scenario.awaitLeader()).term() == firstTerm) {
+      restartWithoutTheLeader(holders);
+    }
     append(1);
     checkReadyMembersAgree();
+  }
+
+  /**
+   * Restarts the stopped holders, as a supervisor would, at a moment when they could be elected.
+   */
+  private void restartWithoutTheLeader(List<SimulatedNode> holders) {
+    List<SimulatedNode> leader = List.of(scenario.awaitLeader());
+    scenario.crash(leader);
+    scenario.start(holders);
+    scenario.pass(6 * ELECTION_TIMEOUT);
+    Violation.unless(
+        stopped().stream().noneMatch(writers::contains),
+        "StoppedFollowerIsNotElected",
+        () -> "a restarted holder has stopped the majority" + scenario.describe());
+    scenario.crash(holders);
+    scenario.start(leader);
   }
 
   private void continueHistory(Case chosen) {

@@ -50,11 +50,18 @@ public final class LineageCheck {
     own = Lineage.NONE;
   }
 
+  /** Whether a lineage is comparable with this replica's, and shows another history. */
+  public boolean differsFrom(Lineage other) {
+    return own.term() == other.term()
+        && own.origin() == other.origin()
+        && own.checksum() != other.checksum();
+  }
+
   private void compare() {
     if (own.term() != ofLeader.term()) {
       return;
     }
-    if (own.origin() == ofLeader.origin() && own.checksum() != ofLeader.checksum()) {
+    if (differsFrom(ofLeader)) {
       throw new TwoHistoriesException("in or before term " + own.term());
     }
     // A checksum with another origin cannot be compared. Adopt it, so that later ones can be.

@@ -35,6 +35,7 @@ import java.util.Locale;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Pins the byte format of each kind of message header. */
@@ -105,21 +106,23 @@ class WireGoldenTest {
     assertGolden("wire/forward_response_last_index", formed(response).with(response, 14));
   }
 
-  @Test
-  void shouldWriteAndReadTheGoldenBytesOfTheStoredIndexAndTheLineage() {
+  @ParameterizedTest
+  @CsvSource({"APPEND_REQUEST, 7", "VOTE_REQUEST, 6"})
+  void shouldWriteAndReadTheGoldenBytesOfTheStoredIndexAndTheLineage(
+      RaftMessage.Kind kind, long lineageTerm) {
     assertGolden(
-        "wire/append_request_lineage",
+        file(kind) + "_lineage",
         new Envelope(
             N1,
             N2,
             FORMATION,
             INCARNATION_1,
             INCARNATION_2,
-            sample(RaftMessage.Kind.APPEND_REQUEST).message(),
+            sample(kind).message(),
             14,
             DiskReport.NONE,
             998,
-            new Lineage(3, 7, 0xf1f2f3f4)));
+            new Lineage(3, lineageTerm, 0xf1f2f3f4)));
   }
 
   private void assertGolden(String file, Envelope envelope) {

@@ -92,7 +92,13 @@ public final class HistoryMutants {
               "a follower does not compare its lineage with the leader's",
               "ready members served different records at the same offsets",
               LINEAGE_CHECK,
-              "own.checksum() != ofLeader.checksum()",
+              "own.checksum() != other.checksum()",
+              "false"),
+          Mutant.of(
+              "a candidate with another history gets votes",
+              "a stopped follower was restarted and elected, and then stopped the majority",
+              "replica/MessageIntake.java",
+              "lineage.differsFrom(envelope.lineage())",
               "false"),
           Mutant.of(
               "a lineage omits the timestamps",
@@ -140,7 +146,7 @@ public final class HistoryMutants {
               "lineages with different origins are compared",
               "a member that had installed a checkpoint was stopped",
               LINEAGE_CHECK,
-              "own.origin() == ofLeader.origin() &&",
+              "&& own.origin() == other.origin()",
               ""),
           Mutant.of(
               "a lineage continues across an installed checkpoint",
