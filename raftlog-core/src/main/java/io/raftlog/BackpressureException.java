@@ -2,7 +2,7 @@ package io.raftlog;
 
 /**
  * A limit was reached, so the call was rejected and had no effect. Retry later, with the same
- * sequence number. {@link Producer#whenRoom} and {@link RaftLog#whenRoom} do that for you.
+ * sequence number. {@link Producer#send(byte[])} and {@link RaftLog#whenRoom} do that for you.
  *
  * <p>An append is rejected while too many appends are in flight, or while {@linkplain
  * LogStatus#fullDisks disks are full}. A command is also rejected while the state machine's table

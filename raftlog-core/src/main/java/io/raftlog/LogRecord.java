@@ -107,6 +107,16 @@ public record LogRecord(
   }
 
   /**
+   * Returns the key as text, as {@link Message#withTextKey} has stored it.
+   *
+   * @return the key decoded as UTF-8, with U+FFFD in place of malformed bytes; null when the record
+   *     has no key
+   */
+  public @Nullable String keyText() {
+    return key == null ? null : new String(copy(key), StandardCharsets.UTF_8);
+  }
+
+  /**
    * Returns the last header with the given name. {@link #headers} also lists earlier headers with
    * that name.
    *

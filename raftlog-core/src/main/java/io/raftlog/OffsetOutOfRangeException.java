@@ -1,9 +1,9 @@
 package io.raftlog;
 
 /**
- * Thrown when the requested offset is beyond the end of what this node knows to be committed. This
- * node may just be lagging, so the read may succeed on another node, or on this node a moment
- * later. A linearizable read fails with this exception only when a leader has confirmed the end.
+ * Thrown when the requested offset is beyond the end of the log, as confirmed by a leader. A node
+ * that merely lags never causes this exception: it catches up first, or fails the read with {@link
+ * StaleReadException}.
  */
 public final class OffsetOutOfRangeException extends RaftLogException {
   private static final long serialVersionUID = 1;

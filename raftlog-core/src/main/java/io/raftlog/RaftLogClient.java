@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -156,6 +157,16 @@ public final class RaftLogClient implements RaftLogs {
   @Override
   public boolean isReady() {
     return problem().isEmpty();
+  }
+
+  /**
+   * {@inheritDoc}
+   *
+   * <p>A client waits for the logs that were requested with {@link #log} so far.
+   */
+  @Override
+  public void awaitReady(Duration timeout) throws InterruptedException, TimeoutException {
+    client.awaitReady(timeout);
   }
 
   /**

@@ -1,13 +1,17 @@
 package io.raftlog;
 
+import io.raftlog.internal.support.ReadyWait;
 import io.raftlog.spi.NodeObserver;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeoutException;
 
 /**
  * Gives an application access to the logs of a cluster. It is implemented by {@link RaftLogNode}, a
  * member that stores the logs, and by {@link RaftLogClient}, which connects to a member. Write
- * against this interface to run the same code on both. Thread-safe; only {@link #close} blocks.
+ * against this interface to run the same code on both. Thread-safe; only {@link #awaitReady} and
+ * {@link #close} block.
  */
 public interface RaftLogs extends AutoCloseable {
   /**
@@ -85,6 +89,33 @@ public interface RaftLogs extends AutoCloseable {
    * @return whether it is ready
    */
   boolean isReady();
+
+  /**
+   * Blocks until this instance {@linkplain #isReady is ready}. Call it once at startup, before the
+   * first append or read. Consumers need no such wait.
+   *
+   * <p>The first start of a cluster needs all members. If one process runs several members, start
+   * them all before you wait for any of them.
+   *
+   * @param timeout how long to wait; zero checks once
+   * @throws TimeoutException if the instance is not ready in time. The message says what it is
+   *     waiting for. The instance keeps running, so you may wait again
+   * @throws NodeClosedException as soon as the instance is closed
+   * @throws LogFailedException as soon as a member has failed, or was removed from its cluster
+   * @throws InterruptedException if the thread is interrupted while it waits
+   * @throws IllegalStateException if called on a callback thread
+   */
+  default void awaitReady(Duration timeout) throws InterruptedException, TimeoutException {
+    ReadyWait.await(
+        "instance " + id(),
+        timeout,
+        () -> {
+          if (!isAlive()) {
+            throw new NodeClosedException("instance %s is closed or has failed".formatted(id()));
+          }
+          return isReady() ? Optional.empty() : Optional.of("it cannot serve its logs yet");
+        });
+  }
 
   /**
    * Stops the consumers, waits a limited time for unacknowledged appends, and releases threads and

@@ -2,8 +2,8 @@ package io.raftlog;
 
 /**
  * Thrown when this node did not catch up in time to satisfy {@link ReadOptions#withAtLeast} or
- * {@link ReadOptions#withMaxStaleness}. The node is partitioned or lagging; the log is intact.
- * Retry later, or read on another node.
+ * {@link ReadOptions#withMaxStaleness}, or to check an offset beyond its own end with a leader. The
+ * node is partitioned or lagging; the log is intact. Retry later, or read on another node.
  */
 public final class StaleReadException extends RaftLogException {
   private static final long serialVersionUID = 1;

@@ -28,6 +28,8 @@ class ReadContractTest {
   private static final ReadOptions LINEARIZABLE =
       ReadOptions.DEFAULT.withConsistency(Consistency.LINEARIZABLE);
 
+  private static final ReadOptions BRIEF = ReadOptions.DEFAULT.withTimeout(Duration.ofMillis(50));
+
   private static TestCluster cluster;
 
   private String p;
@@ -226,13 +228,40 @@ class ReadContractTest {
             frame.bodyBytes() > 0 && to.value().equals(follower) ? Fate.HOLD : Fate.DELIVER);
     long offset = get(log(leader).append(p, 0, bytes("x"))).offset();
     // when
-    failure(log(follower).read(offset + 1), OffsetOutOfRangeException.class);
     CompletableFuture<ReadResult> read = log(follower).read(offset, LINEARIZABLE);
     // then
     await().during(Duration.ofMillis(100)).atMost(SOON).until(() -> !read.isDone());
     cluster.network.heal();
     cluster.network.releaseHeld();
     assertThat(get(read).records()).hasSize(1);
+  }
+
+  @Test
+  void shouldCatchUpForAValidOffsetBeyondTheLocalEnd() {
+    // given: a partitioned follower lacks two records
+    String leader = cluster.awaitLeader();
+    String follower = cluster.other(leader);
+    cluster.network.isolate(follower);
+    get(log(leader).append(p, 0, List.of(bytes("tea"), bytes("cake"))));
+    // when
+    ReadOptions patient = ReadOptions.DEFAULT.withTimeout(SOON);
+    CompletableFuture<ReadResult> valid = log(follower).read(end + 1, patient);
+    CompletableFuture<ReadResult> atEnd = log(follower).read(end + 2, patient);
+    CompletableFuture<ReadResult> next = log(follower).read(end + 2, patient.withWaitFor(SOON));
+    CompletableFuture<ReadResult> wrong = log(follower).read(end + 100, patient);
+    // then: without a leader, only a read beyond the local end fails, and may be retried
+    assertThat(get(log(follower).read(end)).records()).isEmpty();
+    StaleReadException unchecked =
+        failure(log(follower).read(end + 1, BRIEF), StaleReadException.class);
+    assertThat(unchecked).hasMessageContaining("could not check offset " + (end + 1));
+    assertThat(Failure.of(unchecked).retry()).isEqualTo(Failure.Retry.LATER);
+    // and with a leader, only the wrong offset fails
+    cluster.network.heal();
+    assertThat(get(valid).records()).extracting(LogRecord::text).containsExactly("cake");
+    assertThat(get(atEnd).records()).isEmpty();
+    assertThat(failure(wrong, OffsetOutOfRangeException.class).endOffset()).isEqualTo(end + 2);
+    get(log(leader).append(p, 2, bytes("milk")));
+    assertThat(get(next).records()).extracting(LogRecord::text).containsExactly("milk");
   }
 
   @Test
@@ -290,7 +319,7 @@ class ReadContractTest {
         .until(
             () -> {
               ReadResult local = get(log(leader).read(end));
-              failure(log(leader).read(end + 2), OffsetOutOfRangeException.class);
+              failure(log(leader).read(end + 2, BRIEF), StaleReadException.class);
               return local.records().size() == 1 && local.endOffset() == end + 1;
             });
     assertThat(uncommitted).isNotDone();

@@ -34,6 +34,7 @@ class TextRecordsTest {
       assertThat(record.text()).isEqualTo("3 × 🍵");
       assertThat(record.payloadBytes()).isEqualTo("3 × 🍵".getBytes(UTF_8));
       assertThat(record.keyBytes()).isEqualTo("Zoë".getBytes(UTF_8));
+      assertThat(record.keyText()).isEqualTo("Zoë");
       assertThat(record.header("type").map(Header::text)).contains("订单");
       assertThat(record.header("Type")).isEmpty();
     }
@@ -56,6 +57,7 @@ class TextRecordsTest {
 
     assertThat(record.text()).isEqualTo("a\uFFFD");
     assertThat(record.keyBytes()).containsExactly('a', 0xff);
+    assertThat(record.keyText()).isEqualTo("a\uFFFD");
     assertThat(record.header("h").map(Header::text)).contains("a\uFFFD");
     assertThat(bytes.position()).isEqualTo(1);
   }
@@ -66,5 +68,7 @@ class TextRecordsTest {
 
     assertThat(new LogRecord(0, 0, "p", 0, null, List.of(), empty).keyBytes()).isNull();
     assertThat(new LogRecord(0, 0, "p", 0, empty, List.of(), empty).keyBytes()).isEmpty();
+    assertThat(new LogRecord(0, 0, "p", 0, null, List.of(), empty).keyText()).isNull();
+    assertThat(new LogRecord(0, 0, "p", 0, empty, List.of(), empty).keyText()).isEmpty();
   }
 }

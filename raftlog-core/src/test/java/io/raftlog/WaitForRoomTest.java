@@ -42,9 +42,13 @@ class WaitForRoomTest {
   }
 
   private void fill() {
+    fill("p");
+  }
+
+  private void fill(String producerId) {
     cluster.stored("n1").hang();
     for (int i = 0; i < 10; i++) {
-      assertThat(log.append("p", i, bytes("" + i))).isNotDone();
+      assertThat(log.append(producerId, i, bytes("" + i))).isNotDone();
     }
   }
 
@@ -85,6 +89,31 @@ class WaitForRoomTest {
     assertThat(appends.stream().map(append -> get(append).offset()))
         .containsExactlyElementsOf(LongStream.range(0, 5_000).boxed().toList());
     assertThat(cluster.readAll("n1").get(4_999)).isEqualTo("p:4999=4999");
+  }
+
+  @Test
+  void shouldStoreEverySentRecordInOrderDespiteAnOutage() throws Exception {
+    // given
+    Producer producer = get(log.producer("p"));
+    fill("other");
+    // when
+    FutureTask<Void> export =
+        waiting(
+            () -> {
+              for (int i = 0; i < 100; i += 4) {
+                var unused = producer.send(bytes("" + i));
+                unused = producer.send(List.of(bytes("" + (i + 1))));
+                unused = producer.send(Message.ofText("" + (i + 2)));
+                unused = producer.sendMessages(List.of(Message.ofText("" + (i + 3))));
+              }
+              return producer.flush().get();
+            });
+    cluster.stored("n1").resume();
+    export.get();
+    // then
+    assertThat(cluster.readAll("n1").subList(10, 110))
+        .containsExactlyElementsOf(
+            LongStream.range(0, 100).mapToObj(i -> "p:" + i + "=" + i).toList());
   }
 
   @Test

@@ -52,7 +52,7 @@ class ProducingPageTest {
     Producer importer = log.producer("import-42").join();
     int next = (int) importer.lastSequence() + 1; // all earlier lines are in the log
     for (byte[] line : lines.subList(next, lines.size())) {
-      importer.whenRoom(() -> importer.append(line)); // many appends are in flight concurrently
+      importer.send(line); // many appends are in flight concurrently
     }
     importer.flush().join();
     // end
@@ -130,11 +130,11 @@ class ProducingPageTest {
   }
 
   @Test
-  void shouldFenceTheOlderProducer() {
+  void shouldFenceTheOlderProducer() throws InterruptedException {
     // snippet fencing
     Producer old = log.producer("orders-eu-1").join();
     Producer successor = log.producer("orders-eu-1").join(); // on any node
-    CompletableFuture<AppendResult> late = old.append(payload); // ProducerFencedException
+    CompletableFuture<AppendResult> late = old.send(payload); // ProducerFencedException
     // end
     assertThatThrownBy(late::join).hasCauseInstanceOf(ProducerFencedException.class);
     assertThat(successor.lastSequence()).isEqualTo(-1);

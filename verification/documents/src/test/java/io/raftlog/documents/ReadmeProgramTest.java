@@ -24,6 +24,7 @@ class ReadmeProgramTest {
       import io.raftlog.netty.NettyTransport;
       import io.raftlog.rocksdb.RocksDbStorage;
       import java.nio.file.Path;
+      import java.time.Duration;
       import java.util.List;
       import java.util.concurrent.*;
 
@@ -34,7 +35,7 @@ class ReadmeProgramTest {
           if (order.equals("3 teas")) HANDLED.countDown();
         }
 
-        static RaftLogNode instance(String id) throws InterruptedException {
+        static RaftLogNode instance(String id) throws Exception {
           README
           return node;
         }

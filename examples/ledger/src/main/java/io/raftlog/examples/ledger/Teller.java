@@ -68,7 +68,7 @@ final class Teller {
 
   private void project(LogRecord event) {
     if (!DeadLetter.isReplay(event)) {
-      String account = new String(Objects.requireNonNull(event.keyBytes()), UTF_8);
+      String account = Objects.requireNonNull(event.keyText());
       balances.merge(account, Long.parseLong(event.text()), Long::sum);
     }
   }

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.TimeoutException;
 
 /**
  * Publishes the lines of a file through three nodes, stops the leader in the middle, starts it
@@ -43,11 +44,15 @@ public final class Quickstart {
   }
 
   /** Runs the scenario, and returns whether every node's log then contains exactly these lines. */
-  static boolean run(List<byte[]> lines, Path directory) throws InterruptedException {
+  static boolean run(List<byte[]> lines, Path directory)
+      throws InterruptedException, TimeoutException {
     List<RaftLogNode> nodes = new ArrayList<>();
     try {
       for (String id : List.of("n1", "n2", "n3")) {
         nodes.add(start(id, directory));
+      }
+      for (RaftLogNode node : nodes) {
+        node.awaitReady(Duration.ofMinutes(1));
       }
       say("n1, n2 and n3 run, with their data in %s", directory);
       int half = lines.size() / 2;
