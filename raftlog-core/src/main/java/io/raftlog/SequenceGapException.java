@@ -21,13 +21,16 @@ public final class SequenceGapException extends RaftLogException {
    */
   public SequenceGapException(String producerId, long sequence, int count, long expectedSequence) {
     super(
-        "producer \"%s\" appended sequence %s%s, but the log expects %s; nothing was stored, resend from %s"
+        "producer \"%s\" appended sequence %s%s, but the log expects %s; nothing was stored, resend from %s%s"
             .formatted(
                 producerId,
                 sequence,
                 count == 1 ? "" : " to " + (sequence + count - 1),
                 expectedSequence,
-                expectedSequence),
+                expectedSequence,
+                sequence > expectedSequence
+                    ? ". If several threads share this id, their calls arrive out of order; use a Producer, which assigns the sequence numbers"
+                    : ""),
         null);
     this.expectedSequence = expectedSequence;
   }

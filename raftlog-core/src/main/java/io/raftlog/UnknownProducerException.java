@@ -17,7 +17,7 @@ public final class UnknownProducerException extends RaftLogException {
    */
   public UnknownProducerException(String producerId, long sequence) {
     super(
-        "producer \"%s\" is not known (never seen, expired or evicted), so sequence %s cannot be deduplicated and was not appended by this call; check which records the log contains, then start again at sequence 0 with a new producer id"
+        "producer \"%s\" is not known (never seen, expired or evicted), so sequence %s cannot be deduplicated and was not appended by this call. Sequence numbers start at 0, so a new producer id must append 0 first. If this id has appended before, check which records the log contains, then start again at 0 with another id"
             .formatted(producerId, sequence),
         null);
   }

@@ -129,6 +129,19 @@ public final class Certificates {
   }
 
   /**
+   * Checks whether the certificate in use is valid for a host. Blocks while it runs test handshakes
+   * in memory.
+   *
+   * @param host the host name or IP address that peers connect to
+   * @return why a peer that verifies host names would reject the certificate; empty if the name
+   *     matches, or if the keys do not work for any host
+   */
+  public Optional<String> hostMismatch(String host) {
+    Inspection inUse = current;
+    return inUse.failureWhenTrusted(host).filter(why -> inUse.failureWhenTrusted(null).isEmpty());
+  }
+
+  /**
    * Checks for a renewal immediately, and logs the result. Blocks while it reads and tests the
    * keys.
    *

@@ -59,6 +59,13 @@ final class PemFiles implements Supplier<TlsKeys> {
   }
 
   private TlsKeys parse(PemText chainText, PemText keyText, PemText authoritiesText) {
+    if (!chainText.hasCertificate()
+        && chainText.text().contains(PKCS8_LABEL + "-----")
+        && keyText.hasCertificate()) {
+      throw new IllegalArgumentException(
+          "the certificate and key files are swapped: %s contains a private key, and %s contains a certificate"
+              .formatted(chainFile, keyFile));
+    }
     List<X509Certificate> chain = chainText.certificates();
     List<X509Certificate> authorities = authoritiesText.certificates();
     PrivateKey key = key(keyText, chain.get(0).getPublicKey());

@@ -64,6 +64,10 @@ record PemText(Path file, String text) {
     return blocks;
   }
 
+  boolean hasCertificate() {
+    return !blocks(CERTIFICATE_LABELS).isEmpty();
+  }
+
   /** Returns the file's certificates, and throws if there is none. */
   List<X509Certificate> certificates() {
     List<X509Certificate> certificates = new ArrayList<>();

@@ -159,7 +159,7 @@ public final class Election implements AutoCloseable {
         interrupted = lease;
         interruptTask();
       }
-      Optional<String> problem = candidacy.problem();
+      Optional<String> problem = candidacy.isStarting() ? Optional.empty() : candidacy.problem();
       if (problem.isPresent() && !hadProblem && !candidacy.isClosed()) {
         LOG.warn("{} {}", label, problem.get());
       }

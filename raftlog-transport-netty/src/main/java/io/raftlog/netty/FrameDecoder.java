@@ -7,8 +7,10 @@ import io.netty.handler.codec.CorruptedFrameException;
 import io.raftlog.NodeId;
 import io.raftlog.netty.frame.PacketHeader;
 import io.raftlog.spi.Frame;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -176,15 +178,21 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     control = null;
     bulk = null;
     SSLException tls = Tls.failureIn(cause);
-    log.limitedWarn(
-        "broken|" + peer,
+    Supplier<String> text =
         () ->
             "peer="
                 + peer
                 + " remote="
                 + ctx.channel().remoteAddress()
                 + " closing a connection: "
-                + (tls == null ? cause : "TLS: " + Tls.reason(tls)));
+                + (tls == null ? cause : "TLS: " + Tls.reason(tls));
+    if (tls == null && cause instanceof IOException) {
+      // A member that shuts down with unread data resets its connections. The dialer warns if the
+      // member stays away.
+      log.limitedInfo("reset|" + peer, text);
+    } else {
+      log.limitedWarn("broken|" + peer, text);
+    }
     ctx.close();
   }
 }

@@ -202,7 +202,15 @@ final class RunningTransport {
     try {
       transport.reserveMemory();
       Tls tls = settings.tls();
-      transport.renewals = tls == null ? null : tls.followRenewals(own);
+      if (tls != null) {
+        transport.renewals = tls.followRenewals(own);
+        tls.hostMismatch(own)
+            .ifPresent(
+                why ->
+                    log.warn(
+                        "has a certificate that is not valid for its own host %s, so the other members cannot connect to it: %s. Add the host to the certificate's subject alternative names"
+                            .formatted(own.host(), why)));
+      }
       transport.listen(own, addresses);
       transport.dial(context.addresses());
       return transport;

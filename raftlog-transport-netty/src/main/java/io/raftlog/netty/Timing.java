@@ -51,10 +51,10 @@ record Timing(
   static final Duration DEFAULT_MAX_BACKOFF = Duration.ofSeconds(2);
 
   /**
-   * The default delay before a warning about an unreachable member. Members that are started or
-   * restarted together find each other within this time.
+   * The default delay before a warning about an unreachable member. An ordinary restart, or a first
+   * start of one member after the other, ends within this time.
    */
-  static final Duration DEFAULT_UNREACHABLE_WARNING = Duration.ofSeconds(10);
+  static final Duration DEFAULT_UNREACHABLE_WARNING = Duration.ofMinutes(1);
 
   static final Timing DEFAULT =
       new Timing(

@@ -6,6 +6,10 @@ import static org.awaitility.Awaitility.await;
 import io.netty.pkitesting.X509Bundle;
 import io.raftlog.NodeId;
 import io.raftlog.spi.TransportContext;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -134,8 +138,28 @@ final class NettyTransportReconnectTest {
       transport.start(context("n1", addresses), new RecordingListener());
 
       // then
-      List<String> parts = List.of("peer=n2", unresolvable, "UnknownHost");
+      List<String> parts = List.of("peer=n2", unresolvable, "does not resolve");
       await().until(() -> log.linesWith(parts.toArray(String[]::new)).size() == 1);
+    }
+  }
+
+  /** A member that shuts down may close one connection that it has just accepted. */
+  @Test
+  void shouldWarnOnlyWhenAPeerClosesConsecutiveHandshakes() throws IOException {
+    Map<NodeId, String> addresses = TestCluster.freeAddresses(1);
+    try (CapturedLog log = new CapturedLog();
+        ServerSocket peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        NettyTransport transport = NettyTransport.builder().timing(TestCluster.CALM).build()) {
+      peer.setSoTimeout(20_000);
+      addresses.put(new NodeId("n2"), "127.0.0.1:" + peer.getLocalPort());
+      transport.start(context("n1", addresses), new RecordingListener());
+
+      peer.accept().close();
+      Socket second = peer.accept();
+      assertThat(log.linesWith("WARN", "peer=n2")).isEmpty();
+
+      second.close();
+      await().until(() -> log.linesWith("WARN", "peer=n2", "closed without an answer").size() == 1);
     }
   }
 

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +30,8 @@ record NodeConsumerPorts(
     DeliveryThreads threads,
     Callbacks callbacks,
     BiConsumer<NodeId, ByteBuffer> reports,
-    Function<String, Optional<NodeLog>> logs)
+    Function<String, Optional<NodeLog>> logs,
+    Supplier<String> absent)
     implements ConsumerPorts {
   @Override
   public long nonce() {
@@ -44,6 +46,11 @@ record NodeConsumerPorts(
   @Override
   public void send(NodeId to, ByteBuffer report) {
     reports.accept(to, report);
+  }
+
+  @Override
+  public String absentMembers() {
+    return absent.get();
   }
 
   @Override

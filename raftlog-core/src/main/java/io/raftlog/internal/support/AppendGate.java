@@ -230,7 +230,7 @@ public final class AppendGate {
           backpressure != null
               ? backpressure
               : new NoLeaderException(
-                  "log %s: timed out waiting for a leader to confirm a consumer's subscription; nothing was appended. Check that a majority of the members is reachable, then retry"
+                  "log %s: timed out waiting for a leader to confirm a consumer's subscription; nothing was appended. Check that a majority of the members is reachable, or all members at the first start, then retry. awaitReady names the absent members"
                       .formatted(log.logId())),
           after);
     }

@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -73,6 +74,9 @@ public final class Candidacy {
 
   private boolean isClosed;
 
+  /** When this candidate was created; null once the table has responded or rejected a call. */
+  private @Nullable Long startNanos;
+
   /** Why the last call failed; null if it succeeded. */
   private @Nullable String callFailure;
 
@@ -97,6 +101,7 @@ public final class Candidacy {
     this.wakeUp = wakeUp;
     this.nextCallNanos = nanoTime.getAsLong();
     this.nextClaimNanos = nextCallNanos;
+    this.startNanos = nextCallNanos;
   }
 
   /** Handles a response and sends the next call. Returns the nanoseconds until the next step. */
@@ -193,6 +198,7 @@ public final class Candidacy {
   private void onOutcome(Call call, Outcome outcome) {
     boolean isApplied = outcome.isAppliedOrThrow();
     callFailure = null;
+    startNanos = null;
     mayBeOwner = self.equals(outcome.owner());
     if (seen == null || seen.version != outcome.version()) {
       seen = new Seen(outcome.version(), outcome.owner(), nanoTime.getAsLong());
@@ -243,6 +249,7 @@ public final class Candidacy {
       // The next handle may lead to a restored or recreated log, with unrelated versions.
       endTerm();
       handle = null;
+      startNanos = null;
       seen = null;
       mayBeOwner = false;
     }
@@ -313,6 +320,14 @@ public final class Candidacy {
     return Optional.ofNullable(liveOwner())
         .filter(owner -> !isClosed && !owner.equals(self))
         .map(Owner::instance);
+  }
+
+  /**
+   * Whether the table's members may still be starting: this candidate is less than a minute old,
+   * and has had no response yet.
+   */
+  public synchronized boolean isStarting() {
+    return startNanos != null && ageOf(startNanos) < TimeUnit.MINUTES.toNanos(1);
   }
 
   /** See {@code Election.problem}. */

@@ -5,10 +5,14 @@ import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Says why an attempt to connect failed, in words that an operator can act on. */
 public final class DialProblem {
+  /** Netty's epoll transport may give only the number of ECONNREFUSED, which is 111 on Linux. */
+  private static final Pattern REFUSED = Pattern.compile("refused|error\\(-111\\)");
+
   private DialProblem() {}
 
   /**
@@ -28,7 +32,7 @@ public final class DialProblem {
       return "no answer from " + where;
     }
     if (cause instanceof ConnectException
-        && String.valueOf(cause.getMessage()).contains("refused")) {
+        && REFUSED.matcher(String.valueOf(cause.getMessage())).find()) {
       return "connection refused by " + where;
     }
     return "cannot connect to " + where + ": " + cause;

@@ -35,6 +35,14 @@ public interface ConsumerPorts {
   /** Sends an encoded {@code ConsumerHeartbeat}, which may be lost. */
   void send(NodeId to, ByteBuffer report);
 
+  /**
+   * Returns a suffix for a message that names the members to which this node is not connected. It
+   * is empty if there are none, and on a client.
+   */
+  default String absentMembers() {
+    return "";
+  }
+
   Optional<LogPort> port(String logId);
 
   /** Looks up a log, for use as a dead-letter log. */

@@ -127,6 +127,12 @@ public final class Timings {
   public static final long SLOW_NANOS = SECONDS.toNanos(10);
 
   /**
+   * How long a log may lack a leader before its consumers log a warning. Members that start one
+   * after the other normally need less time.
+   */
+  public static final long RESTART_NANOS = MINUTES.toNanos(1);
+
+  /**
    * How long a consumer stays unfit after a stall. Without slices, it cannot tell whether the stall
    * is over.
    */

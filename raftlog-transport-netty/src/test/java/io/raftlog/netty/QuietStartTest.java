@@ -1,0 +1,119 @@
+package io.raftlog.netty;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.raftlog.ConsumerFeed;
+import io.raftlog.LogOptions;
+import io.raftlog.Message;
+import io.raftlog.Producer;
+import io.raftlog.RaftLog;
+import io.raftlog.RaftLogNode;
+import io.raftlog.StartAt;
+import io.raftlog.memory.MemoryStorage;
+import io.raftlog.testkit.FreePorts;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests what real nodes log during ordinary starts and restarts, and after a mistake. */
+final class QuietStartTest {
+  private static final Duration SOON = Duration.ofSeconds(40);
+  private static final List<String> IDS = List.of("n1", "n2", "n3");
+
+  /** Calls time out while the first members wait for the last, as they do in a slower start. */
+  private static final LogOptions OPTIONS =
+      LogOptions.builder().appendTimeout(Duration.ofSeconds(8)).build();
+
+  private final String members =
+      "n1=127.0.0.1:%s,n2=127.0.0.1:%s,n3=127.0.0.1:%s"
+          .formatted(FreePorts.next(), FreePorts.next(), FreePorts.next());
+  private final Map<String, MemoryStorage> storages = new HashMap<>();
+  private final Map<String, RaftLogNode> nodes = new HashMap<>();
+  private final Set<String> billed = ConcurrentHashMap.newKeySet();
+  private final CapturedLog log = new CapturedLog();
+
+  @AfterEach
+  void close() {
+    nodes.values().forEach(RaftLogNode::close);
+    log.close();
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldLogNoWarningInAStaggeredStartOrARollingRestart() throws Exception {
+    // given: two members wait for the third until their consumers report it
+    ConsumerFeed first = startWithConsumers("n1");
+    var unused = startWithConsumers("n2");
+    await().atMost(SOON).until(() -> first.status().problem().contains("needs all members"));
+    assertThat(first.status().problem()).contains("not connected to n3 (connection refused");
+    assertThatThrownBy(() -> nodes.get("n1").awaitReady(Duration.ZERO))
+        .isInstanceOf(TimeoutException.class)
+        .hasMessageContainingAll("needs all members", "not connected to n3 (connection refused");
+    assertThat(log.linesWith("INFO", "node=n1 is waiting", "needs all members", "n3")).isNotEmpty();
+
+    // when: the third member starts, and then each member restarts
+    unused = startWithConsumers("n3");
+    await().atMost(SOON).until(() -> log.linesWith(" is ready").size() == 3);
+    order("n1", "first");
+    for (String id : IDS) {
+      nodes.remove(id).close();
+      order(id.equals("n1") ? "n2" : "n1", "without " + id);
+      unused = startWithConsumers(id);
+      nodes.get(id).awaitReady(SOON);
+      order(id, "after " + id);
+    }
+
+    // then
+    assertThat(log.linesWith("WARN")).isEmpty();
+    assertThat(log.linesWith("ERROR")).isEmpty();
+    for (String id : IDS) {
+      assertThat(log.linesWith("INFO", "node=" + id + " is ready")).hasSize(2);
+    }
+  }
+
+  @Test
+  void shouldWarnImmediatelyOfAMistypedClusterName() {
+    start("n1", "shop");
+    start("n2", "shop ");
+
+    assertThat(log.linesWith("WARN", "whitespace")).singleElement().asString().contains("node=n2");
+    await().atMost(SOON).until(() -> !log.linesWith("WARN", "node=n1", "WRONG_CLUSTER").isEmpty());
+  }
+
+  private void start(String id, String cluster) {
+    MemoryStorage storage =
+        storages.compute(id, (same, old) -> old == null ? new MemoryStorage() : old.reopened());
+    nodes.put(
+        id,
+        RaftLogNode.builder(id)
+            .cluster(cluster)
+            .members(members)
+            .transport(NettyTransport.builder().build())
+            .storage(storage)
+            .log("orders", OPTIONS)
+            .start());
+  }
+
+  private ConsumerFeed startWithConsumers(String id) {
+    start(id, "shop");
+    RaftLog orders = nodes.get(id).log("orders");
+    var unused = orders.subscribe(StartAt.latest(), record -> {});
+    return orders.consume("billing", record -> billed.add(record.text()));
+  }
+
+  private void order(String id, String text) throws InterruptedException {
+    try (Producer producer = nodes.get(id).log("orders").producer("checkout").join()) {
+      producer.send(Message.ofText(text)).join();
+    }
+    await().atMost(SOON).until(() -> billed.contains(text));
+  }
+}

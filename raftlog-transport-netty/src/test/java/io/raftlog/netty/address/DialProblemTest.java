@@ -1,0 +1,16 @@
+package io.raftlog.netty.address;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.ConnectException;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class DialProblemTest {
+  @ParameterizedTest
+  @ValueSource(strings = {"Connection refused", "finishConnect(..) failed with error(-111)"})
+  void shouldRecognizeARefusalFromEachTransport(String message) {
+    assertThat(DialProblem.describe(new ConnectException(message), Address.parse("n2:7400"), null))
+        .isEqualTo("connection refused by n2:7400");
+  }
+}
