@@ -4,6 +4,7 @@ import static io.raftlog.TestCluster.SOON;
 import static io.raftlog.TestCluster.bytes;
 import static io.raftlog.TestCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -37,7 +38,8 @@ final class RestoredVolumeTest {
               assertThat(problem("n3", "n2")).contains("running on n1", "with a new directory");
               assertThat(problem("n1", "n2")).contains("running on n1", "with a new directory");
             });
-    assertThat(cluster.log("n3").status().leader()).isEmpty();
+    assertThatThrownBy(() -> cluster.node("n3").awaitReady(Duration.ZERO))
+        .hasMessageContaining("n1 runs on an older copy");
 
     cluster.start("n2");
     cluster.awaitLeader();
@@ -122,7 +124,9 @@ final class RestoredVolumeTest {
     cluster.start("n2");
     cluster.start("n3");
 
-    await().atMost(SOON).until(() -> problem("n3", "n2").contains("different committed entries"));
+    await()
+        .atMost(SOON)
+        .until(() -> problem("n3", "n2").contains("other committed entries than n3"));
     assertThat(cluster.log("n3").status().failure()).isEmpty();
   }
 

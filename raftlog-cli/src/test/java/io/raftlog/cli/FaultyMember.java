@@ -45,6 +45,9 @@ final class FaultyMember implements AutoCloseable {
   final AtomicLong sentFrames = new AtomicLong();
   volatile Disk disk = Disk.HEALTHY;
 
+  /** Whether {@link #disk} affects only the catalog's writes. */
+  volatile boolean affectsOnlyCatalog;
+
   /** Whether the member sends nothing, although its connections stay open. */
   volatile boolean isSilent;
 
@@ -99,7 +102,7 @@ final class FaultyMember implements AutoCloseable {
 
     @Override
     public LogStorage openLog(String logId, StorageListener listener) {
-      return new FaultyLog(memory.openLog(logId, listener), listener);
+      return new FaultyLog(memory.openLog(logId, listener), listener, logId.contains("catalog"));
     }
 
     @Override
@@ -111,8 +114,10 @@ final class FaultyMember implements AutoCloseable {
   private final class FaultyLog implements LogStorage {
     private final LogStorage memory;
     private final StorageListener listener;
+    private final boolean isCatalog;
 
-    FaultyLog(LogStorage memory, StorageListener listener) {
+    FaultyLog(LogStorage memory, StorageListener listener, boolean isCatalog) {
+      this.isCatalog = isCatalog;
       this.memory = memory;
       this.listener = listener;
     }
@@ -120,7 +125,7 @@ final class FaultyMember implements AutoCloseable {
     @Override
     public void write(StorageWrite write) {
       synchronized (hungWrites) {
-        switch (disk) {
+        switch (affectsOnlyCatalog && !isCatalog ? Disk.HEALTHY : disk) {
           case HEALTHY, FULL -> memory.write(write);
           case FAILED -> listener.onFailure(write.writeId(), new IOException("I/O error"));
           case HUNG -> hungWrites.add(() -> memory.write(write));

@@ -10,6 +10,7 @@ import io.raftlog.ConsumerFeed;
 import io.raftlog.LogRecord;
 import io.raftlog.NodeId;
 import io.raftlog.RaftLog;
+import io.raftlog.RaftLogNode;
 import io.raftlog.RetryLaterException;
 import io.raftlog.StateMachine;
 import io.raftlog.admin.internal.Finding;
@@ -70,6 +71,11 @@ class VerdictTest {
         row("a full disk", test -> test.breakDisk(Disk.FULL), unsafe, "n3 has (only|a full disk)"),
         row("a failed disk without a majority", VerdictTest::loseMajority, unsafe, STOPPED),
         row("a learner's failed disk", VerdictTest::breakLearner, unsafe, "n4 .*has stopped"),
+        row(
+            "a stopped catalog",
+            VerdictTest::breakCatalog,
+            unsafe,
+            "n3 is unhealthy: it.* stopped"),
         row("a closed member", test -> test.stop(2), unsafe, "cannot reach n3"),
         row("a partition", VerdictTest::partition, unsafe, "cannot reach n3|n3 cannot reach"),
         row("a silent member", VerdictTest::silence, unsafe, "it does not respond"),
@@ -180,6 +186,15 @@ class VerdictTest {
   private void breakDisk(Disk fault) {
     members.get(2).disk = fault;
     retry(() -> orders(0).append("shop", 1, new byte[1]));
+  }
+
+  private void breakCatalog() {
+    RaftLogNode n3 = members.get(2).node;
+    retry(() -> n3.createLog("first", Shell.QUICK));
+    members.get(2).affectsOnlyCatalog = true;
+    members.get(2).disk = Disk.FAILED;
+    retry(() -> members.get(0).node.createLog("second", Shell.QUICK));
+    until(() -> members.get(2).findings().toString().contains("members has stopped: I/O error"));
   }
 
   private void loseMajority() {

@@ -142,7 +142,11 @@ public final class NodeProblems {
         continue;
       }
       problems.addAll(rejectedRenewals(node));
-      if (hasAllLogs && !node.ready() && node.logs().stream().allMatch(log -> isReady(node, log))) {
+      if (node.failure() != null) {
+        problems.add(node.node() + " " + node.failure());
+      } else if (hasAllLogs
+          && !node.ready()
+          && node.logs().stream().allMatch(log -> isReady(node, log))) {
         problems.add(
             node.node()
                 + " is not ready: it is joining, or a state machine is restoring or has stopped");

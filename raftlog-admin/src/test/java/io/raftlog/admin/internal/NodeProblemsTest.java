@@ -8,8 +8,9 @@ import org.junit.jupiter.api.Test;
 class NodeProblemsTest {
   @Test
   void shouldNameAStuckEventLoopAsTheReasonWhyANodeIsNotReady() {
-    NodeView stuck = new NodeView("n1", true, false, false, List.of(), null, null, 6_000, null);
-    NodeView busy = new NodeView("n2", true, true, false, List.of(), null, null, 100, null);
+    NodeView stuck =
+        new NodeView("n1", true, false, false, List.of(), null, null, 6_000, null, null);
+    NodeView busy = new NodeView("n2", true, true, false, List.of(), null, null, 100, null, null);
 
     assertThat(NodeProblems.blockingUpdate(List.of(stuck, busy), true))
         .singleElement()

@@ -55,7 +55,13 @@ final class UnreadyReason {
               .formatted(status.storageDelay().toSeconds()));
     }
     if (status.leader().isEmpty()) {
-      return Optional.of("has no leader, which needs a majority of the members");
+      return Optional.of(
+          status.peers().stream()
+              .filter(peer -> peer.connected() && peer.problem().isPresent())
+              .map(peer -> "; %s %s".formatted(peer.node(), peer.problem().orElseThrow()))
+              .collect(
+                  Collectors.joining(
+                      "", "has no leader, which needs a majority of the members", "")));
     }
     return status.caughtUp()
         ? Optional.empty()

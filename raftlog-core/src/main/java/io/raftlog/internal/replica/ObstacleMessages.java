@@ -12,11 +12,12 @@ final class ObstacleMessages {
   private ObstacleMessages() {}
 
   /** The problem of one peer. The text continues a sentence that begins with the peer's id. */
-  static Optional<String> of(NodeId peer, ElectionObstacles obstacles) {
+  static Optional<String> of(NodeId peer, NodeId self, ElectionObstacles obstacles) {
     List<NodeId> absent = obstacles.absentVoters();
     ElectionObstacles.Cause cause = obstacles.causes().get(peer);
     if (cause != null) {
-      return Optional.of(describe(cause, absent));
+      // The status of a cluster combines the texts of several nodes.
+      return Optional.of(describe(cause, absent).replace("this node", self.value()));
     }
     if (absent.contains(peer)) {
       return Optional.of(
