@@ -6,6 +6,8 @@ import java.util.concurrent.TimeUnit;
  * Schedules RocksDB flushes in addition to those at the end of each write-ahead log file. Startup
  * fails if a write-ahead log record is corrupt and RocksDB has not flushed that record's changes,
  * so these flushes keep the number of unflushed records small. Owned by the reclaimer thread.
+ *
+ * <p>None of these additional flushes runs while the disk is full.
  */
 final class TableFlushes {
   /** A flush is due when no record was written for this long. */

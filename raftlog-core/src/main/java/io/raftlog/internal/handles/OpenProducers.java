@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * Keeps the producers that are open on this node from expiring or being evicted. It checks them
  * four times per expiry period, and each time the number of new producers reaches an eighth of the
  * producer table. A producer that was idle between two checks renews its registration. Thread-safe.
+ *
+ * <p>Appends wait for a renewal to complete. A renewal is an ordinary registration, so all raftlog
+ * versions compute the same producer table.
  */
 final class OpenProducers {
   private static final int CHECKS_PER_EXPIRY = 4;

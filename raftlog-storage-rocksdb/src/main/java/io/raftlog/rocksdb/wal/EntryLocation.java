@@ -8,6 +8,11 @@ import java.util.zip.CRC32C;
  * The location of an entry's bytes in the write-ahead log, which has the only copy of them. Stored
  * in RocksDB as the value of a key of {@code entries}, see {@link Layout}.
  *
+ * <p>An entry's own checksums prove that it is intact, whereas the checksum in its location proves
+ * that it is the entry that was written there. Entries are opaque to the storage, so without this
+ * checksum the storage could not identify a corrupt file, and a move would copy the corruption.
+ * Earlier builds also verify it on every read.
+ *
  * @param file the file's number
  * @param position the position of the first byte in the file
  * @param length the number of bytes

@@ -22,6 +22,22 @@ import java.util.TreeMap;
 /**
  * The replicated state of a table. Keys and elections are in separate maps, so no call for a key
  * can see or change an election. Owned by the state machine's thread.
+ *
+ * <p>The stored formats are big-endian, and {@code TableGoldenTest} pins them. Commands, responses
+ * and snapshots begin with the format byte 1. A <i>row</i> is a key (a u8 length and UTF-8), an i64
+ * version, and a value (an i32 length and bytes).
+ *
+ * <ul>
+ *   <li>A command has a u8 type. Types 0 (put), 1 (remove) and 2 (set an election's owner) continue
+ *       with a row, whose version is the expected version or -1 for any. Type 3 continues with the
+ *       table's limit as an i64.
+ *   <li>A response has a u8 status (0 applied, 1 conflict, 2 full), the i64 version, and a value
+ *       that holds an election's owner or is empty.
+ *   <li>An owner has the format byte, the candidate's random UUID, the instance's id encoded like a
+ *       key, and the lease in nanoseconds as an i64.
+ *   <li>A snapshot has the i64 limit, an i32 count and the rows of the keys, then an i32 count and
+ *       the rows of the elections.
+ * </ul>
  */
 public final class TableMachine extends TypedStateMachine<Command, Outcome>
     implements NamedQueries, StatusLines {

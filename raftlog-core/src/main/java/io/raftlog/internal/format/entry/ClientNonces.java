@@ -7,6 +7,9 @@ import java.util.concurrent.TimeUnit;
  * evicted. The state is encoded in the <i>nonce</i> of the producer's registration, which is
  * otherwise a random number that identifies the registration. Every raftlog version stores and
  * replicates nonces without interpreting them, so this encoding is safe during a rolling update.
+ *
+ * <p>From the highest bit, an open producer's nonce has "opn" in ASCII and 40 random bits. A closed
+ * producer's nonce has "clsd" in ASCII and the lowest 32 bits of the next sequence number.
  */
 public final class ClientNonces {
   /**

@@ -14,6 +14,10 @@ import java.nio.ByteBuffer;
  * <p>The leader compresses an entry after validating its appends. Forwarded and partly accepted
  * batches therefore need no special handling, and the format is chosen by the node that best knows
  * the members' versions.
+ *
+ * <p>A compressed entry keeps an uncompressed outline of its runs and checksums, which is enough to
+ * update the tables and to restart. A node therefore decompresses an entry only if it has a reader.
+ * After an entry that did not shrink, up to {@link #MAX_SKIPPED} entries are not tried.
  */
 public final class EntryCompressor {
   /** An entry stays uncompressed unless compression saves at least 1/8 of its size. */

@@ -11,6 +11,9 @@ import io.raftlog.internal.format.message.Lineage;
  *
  * <p>There are no false alarms: for a given origin and term, the checksum depends only on committed
  * entries. Because the checksum is chained, neither later elections nor trims hide a difference.
+ *
+ * <p>The lineage covers the index, term and timestamp of each term's first committed entry. It is
+ * stored in the hard state, because earlier releases reject trailing bytes in a checkpoint.
  */
 public final class LineageCheck {
   private Lineage own;

@@ -7,6 +7,10 @@ import java.util.Collection;
  * Divides the memory for appends, caches and readers among the logs of a node. One log with default
  * options may use the whole budget; several logs share the budget. If a log's option exceeds its
  * default, the excess is added to the shared total.
+ *
+ * <p>A quarter of the append budget is divided among the logs, and the rest is lent out in pieces
+ * of 1 MiB. One busy log can thus use most of the budget, but cannot prevent another log from
+ * appending. Caches evict the oldest entries across all logs.
  */
 public final class HeapShares {
   /**

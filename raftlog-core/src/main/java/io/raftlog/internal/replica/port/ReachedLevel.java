@@ -15,6 +15,20 @@ import java.util.zip.CRC32C;
  *
  * <p>Format, big-endian: u8 level, u8 number of peers, and the u32 CRC32C of each peer's id. The
  * ids themselves could exceed the hard state's limit of 1 KiB.
+ *
+ * <p>Older builds ignore these bytes and drop them with their next write. The level changes as
+ * follows:
+ *
+ * <ul>
+ *   <li>When the level rises or falls, the replica writes its hard state, even if the log is idle.
+ *   <li>After a restart, the replica assumes the stored level for the listed peers, until a message
+ *       reports another level.
+ *   <li>An added member is not listed, so the log uses no new feature until that member has
+ *       reported its level.
+ *   <li>A new log starts, for each peer, with the lowest level that the node's other logs have
+ *       recorded.
+ *   <li>A replica with a wiped disk learns the level from the leader's append requests.
+ * </ul>
  */
 public record ReachedLevel(int level, List<Integer> peerChecksums) {
   /** No peer is known to support more than the basic level. This value is not stored. */

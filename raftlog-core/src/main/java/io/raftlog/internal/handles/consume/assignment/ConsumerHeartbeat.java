@@ -20,6 +20,22 @@ import java.util.stream.LongStream;
  * The message in which a node reports its consumers to another node, and in which a leader sends
  * assignments. Each heartbeat replaces the previous one.
  *
+ * <p>A heartbeat is never stored, but different versions exchange it during a rolling update.
+ * Between members, it is the body of a message for the log {@code _raftlog.consumers}, which does
+ * not exist. Numbers are big-endian, text is written with {@code writeUTF}, and a list begins with
+ * a four-byte count. A set of slices is a one-byte length and a little-endian bit set. The encoding
+ * begins with these parts, whose sizes in bytes are in parentheses:
+ *
+ * <ol>
+ *   <li>The sender's session (8) and clock (8), and the same two fields of the echo.
+ *   <li>The list of consumers. Each has its id (8), log, group, slice count (2), lease in
+ *       nanoseconds (8), whether it wants slices (1), and the slices that it holds. Its status
+ *       follows: the name of the state, the slices that it owns, the numbers of handled records,
+ *       failures and dead letters (8 each), the blocked offset or -1 (8), and the problem's text.
+ *   <li>The list of assignments. Each has the consumer's id (8), the leader's term (8) and the
+ *       slices.
+ * </ol>
+ *
  * <p>The encoding ends with four optional sections. Trailing sections that hold only default values
  * are omitted.
  *
@@ -30,6 +46,10 @@ import java.util.stream.LongStream;
  *   <li>The {@code isLast} flag.
  *   <li>A protobuf extension, to which all new fields belong; see {@link ConsumerDetails}.
  * </ol>
+ *
+ * <p>Builds that predate the extension ignore it, and do not forward it for their clients. The
+ * beginning of a problem's text determines its kind, so the prefixes in {@code ConsumerProblem} are
+ * part of this format.
  *
  * @param session an id that changes each time the sender starts
  * @param stampNanos the sender's monotonic clock, which orders the heartbeats of a session

@@ -16,6 +16,10 @@ package io.raftlog.internal.handles.consume.delivery;
  * random bits. So few random bits suffice because only the slice's owner writes such a marker, so
  * there is no competing claim.
  *
+ * <p>The unit with the exponent <i>n</i> is 16 ms times 2<sup>n</sup>, and the due time counts such
+ * units since 1970, rounded up. A reader treats a due time that is more than 512 units ahead as
+ * past, so a wrong clock cannot stop a slice for much longer than the original wait.
+ *
  * @param attempts the attempts that the record has used, including one that is running
  * @param dueMillis for a wait, the wall-clock time of the next call; otherwise 0
  */
