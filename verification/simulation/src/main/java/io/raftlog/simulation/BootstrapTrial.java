@@ -34,7 +34,8 @@ public final class BootstrapTrial implements SeededRun {
     FIRST_ENTRY_IS_LOST,
     OLD_DISK_RETURNS,
     ONE_FOLLOWER_HAS_THE_FIRST_ENTRY,
-    RANDOM_SWAPS
+    RANDOM_SWAPS,
+    TWO_UNFINISHED_BOOTSTRAPS
   }
 
   private final long seconds;
@@ -71,6 +72,7 @@ public final class BootstrapTrial implements SeededRun {
       case OLD_DISK_RETURNS -> returnTheOldDisk();
       case ONE_FOLLOWER_HAS_THE_FIRST_ENTRY -> leaveTheFirstEntryToOneFollower();
       case RANDOM_SWAPS -> swapAtRandom();
+      case TWO_UNFINISHED_BOOTSTRAPS -> leaveTwoBootstrapsUnfinished();
     }
     scenario.heal();
     awaitStart();
@@ -97,12 +99,14 @@ public final class BootstrapTrial implements SeededRun {
     return first;
   }
 
-  /** Lets no member receive entries, and returns the first leader once it has stored its entry. */
+  /** Lets no member receive entries, and returns a leader once it has stored the first entry. */
   private SimulatedNode electWithoutEntries() {
     scenario.nodes.forEach(node -> network.links().starve(node.number()));
-    SimulatedNode first = scenario.awaitLeader();
-    scenario.await(LOG_STARTS, "the first entry", () -> durable(first).lastIndex() > 0);
-    return first;
+    scenario.await(
+        LOG_STARTS,
+        "a leader with the first entry",
+        () -> scenario.leader().filter(node -> durable(node).lastIndex() > 0).isPresent());
+    return scenario.awaitLeader();
   }
 
   /**
@@ -112,8 +116,7 @@ public final class BootstrapTrial implements SeededRun {
    */
   private void returnTheOldDisk() {
     SimulatedNode first = loseTheFirstEntry();
-    scenario.await(LOG_STARTS, "a second bootstrap", () -> scenario.leader().isPresent());
-    SimulatedNode second = scenario.awaitLeader();
+    SimulatedNode second = electWithoutEntries();
     List<SimulatedNode> empty =
         scenario.pick(scenario.minority, scenario.except(List.of(first, second)));
     network.withhold(envelope -> isAppendTo(empty, envelope));
@@ -143,6 +146,20 @@ public final class BootstrapTrial implements SeededRun {
     scenario.runUntil(() -> durable(follower).lastIndex() > 0, ELECTION_TIMEOUT);
     wipe(first);
     scenario.pass(random.between(2, 8) * ELECTION_TIMEOUT);
+  }
+
+  /**
+   * Lets the first leader's old disk return while only the second leader has its own first entry.
+   * Both then skip terms, so each needs a unanimous election, and each ignores the other.
+   */
+  private void leaveTwoBootstrapsUnfinished() {
+    SimulatedNode first = loseTheFirstEntry();
+    List<SimulatedNode> second = List.of(electWithoutEntries());
+    network.withhold(envelope -> envelope.message().kind() == Kind.VOTE_RESPONSE);
+    scenario.crash(second);
+    swapIn(first, disksOf(first).get(0));
+    scenario.start(second);
+    scenario.pass(random.between(2, 6) * ELECTION_TIMEOUT);
   }
 
   /** Swaps disks at random, while entries reach few members and other messages arrive late. */

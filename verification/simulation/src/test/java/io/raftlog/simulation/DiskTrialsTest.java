@@ -16,7 +16,9 @@ class DiskTrialsTest {
     Map<String, Long> counts =
         runEach(BootstrapTrial.Case.values(), seed -> new BootstrapTrial(seed, 0, null));
 
-    assertThat(counts).containsKeys("fault.WIPE", "fault.OLD_DISK", "disks.losingBootstraps");
+    assertThat(counts)
+        .containsKeys(
+            "fault.WIPE", "fault.OLD_DISK", "disks.losingBootstraps", "disks.blockedBootstraps");
   }
 
   @Test
