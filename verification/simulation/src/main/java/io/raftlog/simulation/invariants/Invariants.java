@@ -35,7 +35,8 @@ public final class Invariants {
             new BeginsAtCommittedTrim(committed),
             checkpoints,
             new ElectedByQuorum(),
-            new RemovedNodeIsIgnored());
+            new RemovedNodeIsIgnored(),
+            new FirstEntryIsDurable());
   }
 
   private Invariants() {
