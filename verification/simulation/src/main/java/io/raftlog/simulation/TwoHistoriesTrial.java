@@ -118,6 +118,11 @@ public final class TwoHistoriesTrial implements SeededRun {
       append(40);
       trim(endOffset() - random.between(0, 10));
     }
+    if (chosen == Case.ALL_RESTART && random.chance(0.5)) {
+      // The entries of a later term let the first history win.
+      elect();
+      append(3);
+    }
     long firstTerm = core(scenario.awaitLeader()).term();
     scenario.crash(writers);
 

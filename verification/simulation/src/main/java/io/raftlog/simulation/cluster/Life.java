@@ -308,6 +308,9 @@ public final class Life implements SimulatedProcess {
         // It sends nothing any more.
         rules(entry.getKey()).afterWork(seen);
       }
+      if (!world.hasTwoHistories) {
+        NoFalseAccusation.checkOneHistory(node.id(), replica.status());
+      }
       stopsOnlyForCause(replica);
       stopsAtFailure(replica, told);
     }

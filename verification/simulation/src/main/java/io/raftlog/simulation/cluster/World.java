@@ -19,6 +19,10 @@ public final class World {
   public final Counters counters = new Counters();
   public final Trace trace;
   public final Formats formats;
+
+  /** Whether a trial has let a second history begin; see {@link SimulatedDisk#markDiverged}. */
+  boolean hasTwoHistories;
+
   private final SeededRandom seeds;
   private @Nullable Violation violation;
   private @Nullable Milestone milestone;

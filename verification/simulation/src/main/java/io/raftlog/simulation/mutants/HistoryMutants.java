@@ -149,6 +149,12 @@ public final class HistoryMutants {
               "&& own.origin() == other.origin()",
               ""),
           Mutant.of(
+              "a candidate with the same history is accused of another",
+              "a voter ignored an intact candidate",
+              "replica/MessageIntake.java",
+              "lineage.differsFrom(envelope.lineage())",
+              "!lineage.own().equals(envelope.lineage())"),
+          Mutant.of(
               "a lineage continues across an installed checkpoint",
               "a member that had skipped a term was stopped",
               "replica/log/LogApplier.java",

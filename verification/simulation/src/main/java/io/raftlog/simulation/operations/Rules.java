@@ -12,6 +12,7 @@ import io.raftlog.simulation.checkers.HistoryCheckers;
 import io.raftlog.simulation.checkers.RecordKey;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.cluster.World;
+import io.raftlog.simulation.invariants.NoFalseAccusation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -54,6 +55,7 @@ final class Rules {
           status.role() != LogStatus.Role.FAILED,
           "NodesKeepRunning",
           () -> "has failed: " + server);
+      NoFalseAccusation.checkOneHistory(server.id, status);
       if (replica.members().committed() != null && status.formationId().isPresent()) {
         String storageId = replica.config().storageId();
         UUID formation = status.formationId().get();
