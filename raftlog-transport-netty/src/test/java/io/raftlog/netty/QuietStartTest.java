@@ -1,18 +1,25 @@
 package io.raftlog.netty;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.raftlog.ClientAccess;
+import io.raftlog.ClientRights;
 import io.raftlog.ConsumerFeed;
 import io.raftlog.LogOptions;
 import io.raftlog.Message;
 import io.raftlog.Producer;
 import io.raftlog.RaftLog;
+import io.raftlog.RaftLogClient;
 import io.raftlog.RaftLogNode;
 import io.raftlog.StartAt;
 import io.raftlog.memory.MemoryStorage;
 import io.raftlog.testkit.FreePorts;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -24,9 +31,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests what real nodes log during ordinary starts and restarts, and after a mistake. */
+/**
+ * Tests what real nodes and clients log during ordinary starts and restarts, and after a mistake.
+ */
 final class QuietStartTest {
   private static final Duration SOON = Duration.ofSeconds(40);
+  private static final String TOKEN = "0123456789abcdef";
   private static final List<String> IDS = List.of("n1", "n2", "n3");
 
   /** Calls time out while the first members wait for the last, as they do in a slower start. */
@@ -87,6 +97,67 @@ final class QuietStartTest {
 
     assertThat(log.linesWith("WARN", "whitespace")).singleElement().asString().contains("node=n2");
     await().atMost(SOON).until(() -> !log.linesWith("WARN", "node=n1", "WRONG_CLUSTER").isEmpty());
+  }
+
+  @Test
+  void shouldLogNoWarningOnAClientThatStartsBeforeItsMember() throws Exception {
+    String address = "127.0.0.1:" + FreePorts.next();
+    try (RaftLogClient client = startClient(address, TOKEN)) {
+      await().atMost(SOON).until(() -> !log.linesWith("client=pod", "refused").isEmpty());
+
+      serveClients(address);
+      client.awaitReady(SOON);
+
+      assertThat(log.linesWith("WARN", "client=pod")).isEmpty();
+    }
+  }
+
+  @Test
+  void shouldWarnImmediatelyOnAClientWithAWrongToken() {
+    String address = "127.0.0.1:" + FreePorts.next();
+    serveClients(address);
+
+    try (RaftLogClient client = startClient(address, "not-" + TOKEN)) {
+      await().atMost(SOON).until(() -> !log.linesWith("WARN", "client=pod cannot").isEmpty());
+      assertThat(client.isReady()).isFalse();
+    }
+  }
+
+  @Test
+  void shouldWarnImmediatelyOnAClientThatDialsAnotherProtocol() throws Exception {
+    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        RaftLogClient client = startClient("127.0.0.1:" + server.getLocalPort(), TOKEN);
+        Socket socket = server.accept()) {
+      socket.getOutputStream().write("HTTP/1.1 400 Bad Request".getBytes(US_ASCII));
+
+      await()
+          .atMost(SOON)
+          .until(() -> !log.linesWith("WARN", "client=pod", "does not speak").isEmpty());
+      assertThat(client.isReady()).isFalse();
+    }
+  }
+
+  private static RaftLogClient startClient(String address, String token) {
+    return RaftLogClient.builder()
+        .cluster("shop")
+        .id("pod")
+        .token(token)
+        .transport(NettyClients.dial(address))
+        .start();
+  }
+
+  private void serveClients(String address) {
+    RaftLogNode node =
+        RaftLogNode.builder("n1")
+            .cluster("shop")
+            .member("n1", "127.0.0.1:" + FreePorts.next())
+            .transport(NettyTransport.builder().build())
+            .storage(new MemoryStorage())
+            .log("orders")
+            .start();
+    nodes.put("n1", node);
+    ClientAccess access = ClientAccess.ofToken(TOKEN, ClientRights.of("shop").allowAll("*"));
+    var unused = node.serveClients(NettyClients.listen(address), access);
   }
 
   private void start(String id, String cluster) {
