@@ -3,14 +3,17 @@ import { cpSync, existsSync, readFileSync, statSync } from "node:fs";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitepress";
-import { brokenLinks } from "./links.js";
+import { brokenLinks, isPlaceholder } from "./links.js";
 
 const site = fileURLToPath(new URL("..", import.meta.url));
 const docs = path.resolve(site, "..");
 const project = path.resolve(docs, "..");
 const base = process.env.SITE_BASE || "/";
-const sourcesUrl =
+const configuredUrl =
   process.env.SOURCES_URL || /<sources\.url>(.*)</.exec(readFileSync(path.join(project, "raftlog-bom/pom.xml"), "utf8"))[1];
+
+/** The repository's address, or null while the BOM still has its placeholder. */
+const sourcesUrl = isPlaceholder(new URL(configuredUrl)) ? null : configuredUrl;
 
 /** The folder of each module that has an API. */
 const modules = {
@@ -26,13 +29,14 @@ const modules = {
   testkit: "verification/testkit",
 };
 
-/** Returns the repository's address for a link that leaves docs, or null for any other link. */
-function sourceLink(folder, href) {
-  if (/^([a-z]+:|#)/.test(href)) return null;
+/** Returns a link's target on the site. A link that leaves docs leads to the repository, or is null if there is no address for it. */
+function siteLink(folder, href) {
+  if (/^([a-z]+:|#)/.test(href)) return href;
   const [file, anchor] = href.split("#");
   const target = path.resolve(folder, file);
-  if (target.startsWith(docs + path.sep)) return null;
+  if (target.startsWith(docs + path.sep)) return href;
   if (!existsSync(target)) throw new Error(`A page in ${folder} links to ${href}, which does not exist.`);
+  if (!sourcesUrl) return null;
   const view = statSync(target).isDirectory() ? "tree" : "blob";
   const name = path.relative(project, target).replaceAll(path.sep, "/");
   return `${sourcesUrl}/${view}/main/${name}${anchor ? `#${anchor}` : ""}`;
@@ -41,23 +45,31 @@ function sourceLink(folder, href) {
 /** Turns each section of the index into a group of the sidebar. */
 function sidebar() {
   const [, ...sections] = readFileSync(path.join(docs, "README.md"), "utf8").split(/^## /m);
-  return sections.map((section, position) => ({
-    text: section.slice(0, section.indexOf("\n")),
-    collapsed: position > 1,
-    items: [...section.matchAll(/^- \[(.+?)\]\((.+?)\)/gm)].map(([, text, href]) => ({
-      text,
-      link: sourceLink(docs, href) ?? `/${href}`,
-    })),
-  }));
+  return sections
+    .map((section, position) => ({
+      text: section.slice(0, section.indexOf("\n")),
+      collapsed: position > 1,
+      items: [...section.matchAll(/^- \[(.+?)\]\((.+?)\)/gm)].flatMap(([, text, href]) => {
+        const link = siteLink(docs, href);
+        return link ? [{ text, link: link === href ? `/${href}` : link }] : [];
+      }),
+    }))
+    .filter(({ items }) => items.length > 0);
 }
 
-/** A markdown-it plugin that points links to source files at the repository. */
+/** A markdown-it plugin that points links to source files at the repository, or reduces them to their text. */
 function linkToSources(md) {
   md.core.ruler.push("link-to-sources", ({ tokens, env }) => {
-    for (const link of tokens.flatMap((token) => token.children ?? [])) {
-      if (link.type !== "link_open") continue;
-      const href = link.attrGet("href");
-      link.attrSet("href", sourceLink(path.dirname(env.path), href) ?? href);
+    for (const parent of tokens.filter((token) => token.children)) {
+      let hasTarget = true;
+      parent.children = parent.children.filter((token) => {
+        if (token.type === "link_open") {
+          const href = siteLink(path.dirname(env.path), token.attrGet("href"));
+          hasTarget = href !== null;
+          if (hasTarget) token.attrSet("href", href);
+        }
+        return hasTarget || !token.type.startsWith("link_");
+      });
     }
   });
 }
@@ -99,7 +111,7 @@ export default defineConfig({
         // With a target, the browser loads these pages instead of the site's router.
         items: Object.keys(modules).map((name) => ({ text: `raftlog-${name}`, link: `/javadoc/${name}/index.html`, target: "_self" })),
       },
-      { text: "Source", link: sourcesUrl },
+      ...(sourcesUrl ? [{ text: "Source", link: sourcesUrl }] : []),
     ],
     sidebar: sidebar(),
     outline: [2, 3],
@@ -110,6 +122,6 @@ export default defineConfig({
       cpSync(path.join(project, folder, "target/reports/apidocs"), path.join(outDir, "javadoc", name), { recursive: true });
     }
     const broken = brokenLinks(outDir, base);
-    if (broken.length > 0) throw new Error(`These links lead to a missing file or heading:\n${broken.join("\n")}`);
+    if (broken.length > 0) throw new Error(`These links lead to a placeholder, or to a missing file or heading:\n${broken.join("\n")}`);
   },
 });

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
@@ -13,17 +15,26 @@ import org.junit.jupiter.api.Test;
 class ReadmeFiguresTest {
   private static final Path PROJECT = Path.of("..", "..");
   private static final Pattern COMMIT = Pattern.compile("[Cc]ommit ([0-9a-f]{8,})");
+  private static final Pattern TABLE = Pattern.compile("(?m)(^\\|.*\\R?)+");
+
+  private record Cell(String row, String column, String figure) {
+    /** Whether this cell copies another. README may omit the start of a column's name. */
+    boolean isCopyOf(Cell source) {
+      return row.equals(source.row)
+          && figure.equals(source.figure)
+          && source.column.replace(",", "").endsWith(column);
+    }
+  }
 
   @Test
-  void shouldCopyEachTableFromOneTableOfTheBenchmarksPage() throws IOException {
-    List<List<String>> generated = tables(benchmarks());
+  void shouldCopyEachFigureFromTheSameRowAndColumnOfTheBenchmarksPage() throws IOException {
+    List<Cell> generated = cells(benchmarks());
 
-    assertThat(tables(readmeSection()))
+    assertThat(cells(readmeSection()))
         .isNotEmpty()
-        .allSatisfy(
-            table ->
-                assertThat(generated)
-                    .anySatisfy(source -> assertThat(source).containsSubsequence(table)));
+        .filteredOn(cell -> generated.stream().noneMatch(cell::isCopyOf))
+        .as("figures in README.md that the benchmarks page does not have")
+        .isEmpty();
     assertThat(readmeSection()).doesNotContain("not warm");
   }
 
@@ -33,12 +44,20 @@ class ReadmeFiguresTest {
     assertThat(benchmarks()).doesNotContain("uncommitted changes");
   }
 
-  private static List<List<String>> tables(String text) {
-    return Pattern.compile("(?m)(^\\|.*\\R?)+")
-        .matcher(text)
-        .results()
-        .map(table -> table.group().lines().toList())
-        .toList();
+  /** Returns the cells of all tables, without the names of their rows and columns. */
+  private static List<Cell> cells(String text) {
+    List<Cell> cells = new ArrayList<>();
+    for (MatchResult table : TABLE.matcher(text).results().toList()) {
+      List<String[]> rows = table.group().lines().map(line -> line.split("\\|", -1)).toList();
+      String[] header = rows.get(0);
+      for (String[] row : rows.subList(2, rows.size())) {
+        // A line begins and ends with a bar, so its first and last parts are empty.
+        for (int i = 2; i < row.length - 1; i++) {
+          cells.add(new Cell(row[1].strip(), header[i].strip(), row[i].strip()));
+        }
+      }
+    }
+    return cells;
   }
 
   private static List<String> commits(String text) {

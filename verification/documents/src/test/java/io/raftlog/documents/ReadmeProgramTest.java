@@ -8,74 +8,54 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compiles and runs the code in README.md and the first program in docs/use/install.md. */
-@Tag("slow")
+/** Compiles and runs the code in README.md, which the manual's home page repeats. */
 class ReadmeProgramTest {
-  private static final Path PROJECT = Path.of("..", "..");
+  private static final Path README = Path.of("..", "..", "README.md");
+  private static final Path HOME_PAGE = README.resolveSibling("docs/README.md");
+  private static final Pattern BLOCK = Pattern.compile("(?ms)^```(?:xml|java)$.*?^```$");
 
-  /** Runs README's lines as three instances, until their group has handled all three orders. */
-  private static final String INSTANCES =
+  private static final String PROGRAM =
       """
       import io.raftlog.*;
       import io.raftlog.netty.NettyTransport;
       import io.raftlog.rocksdb.RocksDbStorage;
       import java.nio.file.Path;
       import java.time.Duration;
-      import java.util.List;
-      import java.util.concurrent.*;
+      import java.util.*;
 
       public class Hello {
-        static final CountDownLatch HANDLED = new CountDownLatch(3);
-
-        static void bill(String order) {
-          if (order.equals("3 teas")) HANDLED.countDown();
-        }
-
-        static RaftLogNode instance(String id) throws Exception {
-          README
-          return node;
-        }
-
         public static void main(String[] args) throws Exception {
-          ExecutorService threads = Executors.newCachedThreadPool();
-          List<Future<RaftLogNode>> nodes = threads.invokeAll(List.of(
-              () -> instance("n1"), () -> instance("n2"), () -> instance("n3")));
-          threads.shutdown();
-          for (Future<RaftLogNode> node : nodes) node.get();
-          HANDLED.await();
-          ReadOptions all = ReadOptions.DEFAULT.withConsistency(Consistency.LINEARIZABLE);
-          for (LogRecord record : nodes.get(0).get().log("orders").read(0, all).join().records()) {
-            System.out.println(record.producerId());
-          }
-          for (Future<RaftLogNode> node : nodes) node.get().close();
+          README
+          nodes.forEach(RaftLogNode::close);
         }
       }
       """;
 
   @Test
-  void shouldHandleTheOrdersOfAllInstances(@TempDir Path directory) throws Exception {
+  @Tag("slow")
+  void shouldStoreTheRetriedOrderOnceEvenAfterARestart(@TempDir Path directory) throws Exception {
     // given
-    String lines = DocumentedCodeTest.blocks(PROJECT.resolve("README.md")).get(0);
-    write(directory, INSTANCES.replace("README", lines), "host1:7400", "host2:7400", "host3:7400");
-
-    // when, then
-    assertThat(runHello(directory))
-        .containsExactlyInAnyOrder("checkout-n1", "checkout-n2", "checkout-n3");
-  }
-
-  @Test
-  void shouldRunTheFirstProgramTwice(@TempDir Path directory) throws Exception {
-    // given
-    String program = DocumentedCodeTest.blocks(PROJECT.resolve("docs/use/install.md")).get(0);
+    String program = PROGRAM.replace("README", DocumentedCodeTest.blocks(README).get(0));
     write(directory, program, "127.0.0.1:7401", "127.0.0.1:7402", "127.0.0.1:7403");
 
     // when, then
-    assertThat(runHello(directory)).containsExactly("0: order 0");
-    assertThat(runHello(directory)).containsExactly("0: order 0", "1: order 1");
+    assertThat(runHello(directory)).containsExactly("0: 3 teas");
+    assertThat(runHello(directory)).containsExactly("0: 3 teas");
+  }
+
+  @Test
+  void shouldShowTheSameDependenciesAndCodeOnTheHomePage() throws Exception {
+    assertThat(xmlAndJavaBlocks(HOME_PAGE)).hasSize(2).isEqualTo(xmlAndJavaBlocks(README));
+  }
+
+  private static List<String> xmlAndJavaBlocks(Path page) throws Exception {
+    return BLOCK.matcher(Files.readString(page)).results().map(MatchResult::group).toList();
   }
 
   /** Writes Hello.java, with free ports on loopback in place of the addresses. */
