@@ -71,8 +71,19 @@ public interface ClientAccess {
    *   allow append,subscribe * shop-*
    * }</pre>
    *
-   * <p><code>${NAME}</code> is replaced with that environment variable. Values may be quoted, and
-   * commas separate several actions, logs or names.
+   * <ul>
+   *   <li>The file may be in UTF-8 or UTF-16, with any line endings. A {@code #} at the start of a
+   *       line or after a space begins a comment.
+   *   <li><code>${NAME}</code> is replaced with that environment variable. The file is rejected if
+   *       the variable is unset or empty.
+   *   <li>The file is rejected if a token is another placeholder, such as {@code $NAME} or <code>
+   *       ${NAME:default}</code>, so that the placeholder's text cannot be used as a token.
+   *   <li>Commas separate several actions, logs or names. A rule for {@code billing,mails} also
+   *       matches a group with that literal name. Spaces do not separate names, and cause a
+   *       warning.
+   *   <li>Quotes are removed from a value. Quote a name that contains a comma or a space. A token
+   *       or name is also accepted with its quotes.
+   * </ul>
    *
    * @param file the rules file; {@link ClientRights} describes its actions, patterns and quotas
    * @return an access control that follows the file
