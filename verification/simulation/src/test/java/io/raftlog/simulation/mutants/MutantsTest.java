@@ -25,7 +25,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 /**
  * The simulator kills every mutant. Every build checks that all mutants still match the sources,
  * and CI runs a sample of the mutants that need few seeds. {@code -Dmutants=true} runs all of them,
- * and writes docs/evidence/mutants.md.
+ * and writes this module's MUTANTS.md.
  */
 @Tag("mutants")
 class MutantsTest {
@@ -200,7 +200,7 @@ class MutantsTest {
 
             A mutant is a copy of raftlog with one deliberate bug, which the tests compile from the current sources. The simulator must detect
             all %d. The consensus, producer and storage mutants reproduce bugs that other systems have shipped. The mutants for state
-            machines, membership, swapped and restored disks, consumers, clients, tables, events and compression are typical mistakes. [Their source code](../../verification/simulation/src/main/java/io/raftlog/simulation/mutants)
+            machines, membership, swapped and restored disks, consumers, clients, tables, events and compression are typical mistakes. [Their source code](src/main/java/io/raftlog/simulation/mutants)
             describes each bug.
 
             `mvn verify` checks that every mutant still matches the sources, and CI runs a sample. This command runs all mutants and regenerates this page:
@@ -219,6 +219,6 @@ class MutantsTest {
     byRule.forEach(
         (rule, entries) ->
             text.append("| %s | %s |\n".formatted(rule, String.join("<br>", entries))));
-    Files.writeString(Path.of("../../docs/evidence/mutants.md"), text);
+    Files.writeString(Path.of("MUTANTS.md"), text);
   }
 }
