@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlog.AppendOutcomeUnknownException;
+import io.raftlog.AppendResult;
 import io.raftlog.BackpressureException;
 import io.raftlog.LogOptions;
 import io.raftlog.LogRecord;
@@ -22,8 +23,11 @@ import io.raftlog.spring.internal.payloads.JsonConverters;
 import io.raftlog.spring.internal.template.AppendFailures;
 import io.raftlog.spring.internal.template.LazyProducer;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -211,5 +215,62 @@ class RaftLogTemplateTest {
     assertThat(refused).isEqualTo(1);
     assertThatThrownBy(tooLarge::join).hasCauseInstanceOf(BackpressureException.class);
     assertThatThrownBy(() -> cluster.await(first)).isInstanceOf(NodeClosedException.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @RaftLogCluster(nodes = 2)
+  void shouldStoreEverySendOfALoopThatOutlastsAnOutage(boolean isRegistered, TestCluster cluster)
+      throws Exception {
+    List<String> rows = IntStream.range(0, 40_000).mapToObj(Integer::toString).toList();
+    try (RaftLogTemplate template = template(cluster.node("n1"))) {
+      int first = isRegistered ? 1 : 0;
+      if (isRegistered) {
+        cluster.await(template.send("test", rows.get(0)));
+      }
+      cluster.kill(cluster.node("n2"));
+      FutureTask<AppendResult> export =
+          sendAll(cluster, template, rows.subList(first, rows.size()));
+
+      cluster.restart(cluster.node("n2"));
+
+      assertThat(export.get(1, TimeUnit.MINUTES).offset()).isEqualTo(rows.size() - 1);
+      assertThat(texts(cluster.records())).isEqualTo(rows);
+    }
+  }
+
+  @Test
+  @RaftLogCluster(nodes = 2)
+  void shouldEndAWaitingSendOnClose(TestCluster cluster) throws Exception {
+    cluster.kill(cluster.node("n2"));
+    RaftLogTemplate template = template(cluster.node("n1"));
+    FutureTask<AppendResult> export =
+        sendAll(cluster, template, Collections.nCopies(LazyProducer.MAX_QUEUED_APPENDS + 1, "row"));
+
+    template.close();
+
+    assertThatThrownBy(() -> export.get(1, TimeUnit.MINUTES))
+        .hasRootCauseInstanceOf(NodeClosedException.class);
+  }
+
+  /**
+   * Sends rows on a new thread, and returns when that thread waits for capacity. The task's result
+   * is the outcome of the last row.
+   */
+  private static FutureTask<AppendResult> sendAll(
+      TestCluster cluster, RaftLogTemplate template, List<String> rows) {
+    FutureTask<AppendResult> export =
+        new FutureTask<>(
+            () -> {
+              CompletableFuture<AppendResult> last = null;
+              for (String row : rows) {
+                last = template.sendWithKey("test", "key", row);
+              }
+              return last.get();
+            });
+    Thread thread = new Thread(export, "test-export");
+    thread.start();
+    cluster.await(() -> thread.getState() == Thread.State.TIMED_WAITING);
+    return export;
   }
 }
