@@ -118,6 +118,7 @@ final class EntryMove implements Task {
 
   @Override
   public void durable() {
+    database.locationCache().invalidate(log, fromIndex, toIndex());
     done.complete(null);
   }
 

@@ -65,6 +65,7 @@ record LogDeletion(Database database, String logId, int number, CompletableFutur
 
   @Override
   public void durable() {
+    database.locationCache().invalidate(number, 0, Long.MAX_VALUE);
     done.complete(null);
   }
 

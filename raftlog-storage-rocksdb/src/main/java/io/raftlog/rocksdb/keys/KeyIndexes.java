@@ -153,6 +153,11 @@ public final class KeyIndexes implements AutoCloseable {
     }
   }
 
+  /** Frees the memory that the indexes keep between lookups. Never waits for an index. */
+  public void releaseIdleMemory() {
+    open.values().forEach(KeyDatabase::tryReleaseIdleMemory);
+  }
+
   long bufferedRows() {
     return open.values().stream().mapToLong(KeyDatabase::bufferedRows).sum();
   }
