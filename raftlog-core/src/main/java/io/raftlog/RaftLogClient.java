@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -109,6 +110,12 @@ public final class RaftLogClient implements RaftLogs {
   @Override
   public Events events(String logId) {
     return client.events(Names.logId(logId));
+  }
+
+  @Override
+  public <S> Decider<S> decider(
+      String logId, Supplier<S> initial, BiFunction<S, LogRecord, S> apply) {
+    return client.decider(Names.logId(logId), initial, apply, Names::logId);
   }
 
   @Override

@@ -6,6 +6,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
 
 /**
  * Gives an application access to the logs of a cluster. It is implemented by {@link RaftLogNode}, a
@@ -57,8 +59,27 @@ public interface RaftLogs extends AutoCloseable {
   Commands commands(String logId);
 
   /**
-   * Returns a log as an event store. The member that serves the calls must {@linkplain
-   * RaftLogNode.Builder#indexKeys index the log's keys}.
+   * Returns a decider, which handles requests that depend on the history of a key. The member that
+   * serves the calls must {@linkplain RaftLogNode.Builder#indexKeys index the log's keys}.
+   *
+   * @param <S> the state of one key
+   * @param logId the name of the log with the events
+   * @param initial creates the state of a key without events. If the state is mutable, each call
+   *     must return a new object
+   * @param apply returns the state after an event, and may modify the state that it receives. If it
+   *     throws, the call fails with its exception
+   * @return the decider, which holds no resources
+   * @throws IllegalArgumentException on a member, if the log does not exist
+   */
+  default <S> Decider<S> decider(
+      String logId, Supplier<S> initial, BiFunction<S, LogRecord, S> apply) {
+    throw new UnsupportedOperationException(getClass().getName() + " does not support deciders");
+  }
+
+  /**
+   * Returns the asynchronous reads and conditional appends on which a {@link #decider} is built.
+   * The member that serves the calls must {@linkplain RaftLogNode.Builder#indexKeys index the log's
+   * keys}.
    *
    * @param logId the log's name
    * @return the reads and conditional appends of its keys

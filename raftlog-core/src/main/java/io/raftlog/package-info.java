@@ -13,7 +13,7 @@
  *   <li><b>Appending:</b> {@link Producer}, {@link Message}, {@link Header}, {@link AppendResult}
  *   <li><b>Reading:</b> {@link LogRecord}, {@link ReadOptions}, {@link Consistency}, {@link
  *       ReadResult}
- *   <li><b>Event store:</b> {@link Events}, {@link KeyIndexStatus}
+ *   <li><b>Event store:</b> {@link Decider}, {@link Events}, {@link KeyIndexStatus}
  *   <li><b>Subscribing:</b> {@link Feed}, {@link StartAt}, {@link SubscribeOptions}, {@link
  *       OnTrimmed}, {@link GapListener}, {@link Subscription}
  *   <li><b>Consuming:</b> {@link ConsumeHandler}, {@link ConsumeOptions}, {@link ConsumerFeed},

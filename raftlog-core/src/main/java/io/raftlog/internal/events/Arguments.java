@@ -34,7 +34,7 @@ public final class Arguments {
   }
 
   /** Rejects unpaired surrogates, which would give different texts the same bytes. */
-  private static byte[] utf8(String text, String what) {
+  static byte[] utf8(String text, String what) {
     byte[] bytes =
         Objects.requireNonNull(text, what + " must not be null").getBytes(StandardCharsets.UTF_8);
     if (!new String(bytes, StandardCharsets.UTF_8).equals(text)) {

@@ -1,0 +1,82 @@
+package io.raftlog.internal.events;
+
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import io.raftlog.AppendOutcomeUnknownException;
+import io.raftlog.BackpressureException;
+import io.raftlog.NoLeaderException;
+import io.raftlog.RaftLogException;
+import io.raftlog.internal.support.TaskTimer;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/**
+ * The time limit of one call of a decider. The exception for an exceeded limit tells whether the
+ * call may have stored its request. Immutable.
+ */
+final class CallDeadline {
+  private final TaskTimer timer;
+  private final long startNanos;
+  private final long timeoutNanos;
+  private final String logId;
+  private final List<String> keys;
+
+  CallDeadline(TaskTimer timer, Duration timeout, String logId, List<String> keys) {
+    this.timer = timer;
+    this.startNanos = timer.nowNanos();
+    this.timeoutNanos = NANOSECONDS.convert(timeout);
+    this.logId = logId;
+    this.keys = keys;
+  }
+
+  long remainingNanos() {
+    return timeoutNanos - (timer.nowNanos() - startNanos);
+  }
+
+  <T> T awaitRead(CompletableFuture<T> read) throws InterruptedException {
+    return await(
+        read,
+        () ->
+            new NoLeaderException(
+                "log %s: keys %s were not read within %s ms; this call stored nothing. Check that a majority of the members is reachable, then retry with the same id"
+                    .formatted(logId, keys, timeoutMillis())));
+  }
+
+  <T> T awaitAppend(CompletableFuture<T> append, String id) throws InterruptedException {
+    return await(
+        append,
+        () ->
+            new AppendOutcomeUnknownException(
+                "log %s: request \"%s\" was not confirmed within %s ms, and may be stored; retry it with the same id, on any instance"
+                    .formatted(logId, id, timeoutMillis())));
+  }
+
+  /** Returns the exception for a call that ran out of time between its reads and appends. */
+  BackpressureException busy() {
+    return new BackpressureException(
+        "log %s: the request on keys %s was not decided within %s ms, because other requests kept the keys busy or the decision was slow; this call stored nothing. Retry with the same id"
+            .formatted(logId, keys, timeoutMillis()));
+  }
+
+  private long timeoutMillis() {
+    return NANOSECONDS.toMillis(timeoutNanos);
+  }
+
+  private <T> T await(CompletableFuture<T> future, Supplier<RaftLogException> late)
+      throws InterruptedException {
+    try {
+      return future.get(remainingNanos(), NANOSECONDS);
+    } catch (TimeoutException e) {
+      throw late.get();
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof RuntimeException cause
+          ? cause
+          : new CompletionException(e.getCause());
+    }
+  }
+}

@@ -1,0 +1,116 @@
+package io.raftlog.internal.events;
+
+import io.raftlog.Codec;
+import io.raftlog.Decider;
+import io.raftlog.Message;
+import io.raftlog.internal.support.NonBlockingThread;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/**
+ * Implements {@link Decider} on members and clients: checks the arguments and the calling thread,
+ * locks the keys, and runs a {@link DecisionLoop}. Immutable.
+ */
+record DeciderCalls<S>(
+    Deciders shared,
+    String logId,
+    UnaryOperator<String> checkedLogId,
+    KeyHistory.Rules<S> rules,
+    Duration timeout)
+    implements Decider<S> {
+
+  private record Decided(List<Message> events) implements Outcome {}
+
+  @Override
+  public Decider<S> withTimeout(Duration limit) {
+    if (Objects.requireNonNull(limit, "limit must not be null").isNegative() || limit.isZero()) {
+      throw new IllegalArgumentException("the timeout must be positive, but was " + limit);
+    }
+    return new DeciderCalls<>(shared, logId, checkedLogId, rules, limit);
+  }
+
+  @Override
+  public Decider<S> withSnapshots(String snapshotLogId, String format, Codec<S> codec) {
+    Objects.requireNonNull(codec, "codec must not be null");
+    var unused = Arguments.utf8(format, "format");
+    if (checkedLogId.apply(snapshotLogId).equals(logId)) {
+      throw new IllegalArgumentException(
+          "snapshots need a log of their own, but log %s has the events".formatted(logId));
+    }
+    KeySnapshots<S> snapshots = new KeySnapshots<>(shared, snapshotLogId, logId, format, codec);
+    return new DeciderCalls<>(
+        shared,
+        logId,
+        checkedLogId,
+        new KeyHistory.Rules<>(rules.initial(), rules.apply(), snapshots),
+        timeout);
+  }
+
+  @Override
+  public S state(String key) throws InterruptedException {
+    List<String> keys = checked(List.of(key));
+    return KeyHistory.readAll(shared.log(logId), rules, keys, begin(keys)).get(0).state();
+  }
+
+  @Override
+  public Outcome decide(String id, String key, String request, Function<S, List<Message>> decision)
+      throws InterruptedException {
+    Objects.requireNonNull(decision, "decision must not be null");
+    return decide(
+        id,
+        List.of(key),
+        request,
+        states ->
+            DecisionLoop.eventsOf(decision.apply(states.get(key))).stream()
+                .map(event -> event.key() == null ? event.withTextKey(key) : event)
+                .toList());
+  }
+
+  @Override
+  public Outcome decide(
+      String id,
+      List<String> keys,
+      String request,
+      Function<Map<String, S>, List<Message>> decision)
+      throws InterruptedException {
+    Objects.requireNonNull(decision, "decision must not be null");
+    var unused = Arguments.id(id);
+    List<String> ownKeys = checked(keys);
+    DecisionRequest checkedRequest = DecisionRequest.of(id, ownKeys, request);
+    CallDeadline deadline = begin(ownKeys);
+    Runnable unlock = shared.locks.lock(logId, ownKeys, deadline);
+    try {
+      return new Decided(
+          new DecisionLoop<>(shared.log(logId), rules, checkedRequest, decision, deadline).run());
+    } finally {
+      unlock.run();
+    }
+  }
+
+  private static List<String> checked(List<String> keys) {
+    List<String> copy = List.copyOf(keys);
+    for (String key : copy) {
+      var unused = Arguments.key(key);
+    }
+    if (copy.isEmpty() || Set.copyOf(copy).size() < copy.size()) {
+      throw new IllegalArgumentException(
+          "a decision needs one or more distinct keys, but they were " + copy);
+    }
+    return copy;
+  }
+
+  private CallDeadline begin(List<String> keys) {
+    NonBlockingThread.checkMayWait("Call the decider from another thread, or use Events");
+    return new CallDeadline(shared.timer, timeout, logId, keys);
+  }
+
+  @Override
+  public String toString() {
+    return "Decider[log=%s, timeout=%s]".formatted(logId, timeout);
+  }
+}

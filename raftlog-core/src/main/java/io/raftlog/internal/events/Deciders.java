@@ -1,0 +1,54 @@
+package io.raftlog.internal.events;
+
+import io.raftlog.Decider;
+import io.raftlog.LogOptions;
+import io.raftlog.LogRecord;
+import io.raftlog.NodeId;
+import io.raftlog.internal.support.RateLimit;
+import io.raftlog.internal.support.TaskTimer;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/** Creates the deciders of one member or client, and holds what they share. Thread-safe. */
+public final class Deciders {
+  final NodeId instance;
+  final TaskTimer timer;
+  final KeyLocks locks = new KeyLocks();
+  final RateLimit snapshotWarnings = RateLimit.forWarnings();
+  private final Function<String, EventLog> logs;
+
+  /** Creates the factory. {@code logs} finds a log by its name, and throws if it cannot. */
+  public Deciders(NodeId instance, TaskTimer timer, Function<String, EventLog> logs) {
+    this.instance = instance;
+    this.timer = timer;
+    this.logs = logs;
+  }
+
+  /**
+   * See {@link io.raftlog.RaftLogs#decider}.
+   *
+   * @param checkedLogId returns a log's name, and throws if the name is invalid
+   */
+  public <S> Decider<S> create(
+      String logId,
+      Supplier<S> initial,
+      BiFunction<S, LogRecord, S> apply,
+      UnaryOperator<String> checkedLogId) {
+    Objects.requireNonNull(initial, "initial must not be null");
+    Objects.requireNonNull(apply, "apply must not be null");
+    return new DeciderCalls<>(
+        this,
+        logId,
+        checkedLogId,
+        new KeyHistory.Rules<>(initial, apply, null),
+        LogOptions.DEFAULT_APPEND_TIMEOUT);
+  }
+
+  /** Finds a log. Each call looks its logs up again, because they may have been recreated. */
+  EventLog log(String logId) {
+    return logs.apply(logId);
+  }
+}

@@ -1,0 +1,172 @@
+package io.raftlog.internal.events;
+
+import io.raftlog.LogRecord;
+import io.raftlog.Message;
+import io.raftlog.RaftLogException;
+import io.raftlog.ReadOptions;
+import io.raftlog.SequenceReusedException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Runs one call of {@link io.raftlog.Decider#decide}, on the caller's thread.
+ *
+ * <ol>
+ *   <li>Build a new state for each key, because an earlier attempt may have modified its states.
+ *   <li>Run the decision. If it refuses the request, go to 4.
+ *   <li>Append the events if the keys still have their versions. After a conflict, go to 1. If the
+ *       id is stored with other events, the request's header tells a retry from a reused id.
+ *   <li>Look the id up, so that a retry is not refused because of its own events. A lookup before
+ *       step 1 could miss events that the states include.
+ *   <li>Report the refusal, unless one of several keys has changed; then go to 1. The keys were
+ *       read at different moments, so their states may never have existed together.
+ * </ol>
+ */
+record DecisionLoop<S>(
+    EventLog log,
+    KeyHistory.Rules<S> rules,
+    DecisionRequest request,
+    Function<Map<String, S>, List<Message>> decision,
+    CallDeadline deadline) {
+
+  /** The headers in which the stored events may differ from those of a successful append. */
+  private static final Set<String> TRACE_HEADERS = Set.of("traceparent", "tracestate");
+
+  /** Returns the request's stored events; empty if the decision refused it. */
+  List<Message> run() throws InterruptedException {
+    while (deadline.remainingNanos() > 0) {
+      Optional<List<Message>> result = attempt();
+      if (result.isPresent()) {
+        return result.get();
+      }
+    }
+    throw deadline.busy();
+  }
+
+  /** Returns the call's result; empty if the attempt has stored nothing and must be repeated. */
+  private Optional<List<Message>> attempt() throws InterruptedException {
+    Map<String, S> states = new LinkedHashMap<>();
+    Map<String, Long> versions = new LinkedHashMap<>();
+    for (KeyHistory<S> history : KeyHistory.readAll(log, rules, request.keys(), deadline)) {
+      states.put(history.key(), history.state());
+      versions.put(history.key(), history.version());
+    }
+    List<Message> events;
+    CompletableFuture<AppendOutcome> append = null;
+    try {
+      events = eventsOf(decision.apply(states));
+      if (!events.isEmpty()) {
+        if (deadline.remainingNanos() <= 0) {
+          return Optional.empty();
+        }
+        append =
+            log.append(new ConditionalAppend(request.id(), versions, request.withHeader(events)));
+      }
+    } catch (Exception refusal) {
+      // Invalid events count as a refusal too. Other JVM languages may throw checked exceptions.
+      Optional<List<Message>> stored = findStored();
+      if (stored.isEmpty() && existedTogether(versions)) {
+        throw refusal;
+      }
+      return stored;
+    }
+    if (append != null) {
+      return resultOf(append, events);
+    }
+    Optional<List<Message>> stored = findStored();
+    return stored.isEmpty() && existedTogether(versions) ? Optional.of(List.of()) : stored;
+  }
+
+  static List<Message> eventsOf(List<Message> decided) {
+    return List.copyOf(
+        Objects.requireNonNull(
+            decided, "the decision returned null; return an empty list to refuse the request"));
+  }
+
+  private Optional<List<Message>> resultOf(
+      CompletableFuture<AppendOutcome> append, List<Message> events) throws InterruptedException {
+    AppendOutcome outcome;
+    try {
+      outcome = deadline.awaitAppend(append, request.id());
+    } catch (SequenceReusedException e) {
+      return Optional.of(findStored().orElseThrow(() -> e));
+    }
+    if (!outcome.isAppended()) {
+      return Optional.empty();
+    }
+    if (events.stream().noneMatch(DecisionLoop::isTraced)) {
+      return Optional.of(events);
+    }
+    try {
+      return Optional.of(readStored(outcome));
+    } catch (RaftLogException e) {
+      // The request is stored, so the call must not fail. At most the trace headers differ.
+      return Optional.of(events);
+    }
+  }
+
+  private static boolean isTraced(Message event) {
+    return event.headers().stream().anyMatch(header -> TRACE_HEADERS.contains(header.name()));
+  }
+
+  private boolean existedTogether(Map<String, Long> versions) throws InterruptedException {
+    if (versions.size() == 1) {
+      return true;
+    }
+    List<CompletableFuture<EventBackend.Page>> newer = new ArrayList<>();
+    versions.forEach((key, version) -> newer.add(log.readLatest(key, version)));
+    for (CompletableFuture<EventBackend.Page> page : newer) {
+      if (!deadline.awaitRead(page).records().isEmpty()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /**
+   * Returns the events that are stored under the request's id. The member does not find the append
+   * of another principal if request ids are scoped, so its events are never returned as a success.
+   */
+  private Optional<List<Message>> findStored() throws InterruptedException {
+    List<CompletableFuture<Optional<AppendOutcome>>> lookups =
+        request.keys().stream().map(key -> log.events().find(request.id(), key)).toList();
+    for (CompletableFuture<Optional<AppendOutcome>> lookup : lookups) {
+      Optional<AppendOutcome> found = deadline.awaitRead(lookup);
+      if (found.isPresent()) {
+        return Optional.of(readStored(found.get()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Reads the events of a stored append. Throws if they belong to another request. */
+  private List<Message> readStored(AppendOutcome append) throws InterruptedException {
+    long endOffset = Collections.max(append.versions().values());
+    List<LogRecord> last = read(endOffset - 1, endOffset);
+    int count =
+        request
+            .countEvents(last.get(0))
+            .orElseThrow(() -> new SequenceReusedException(request.id(), endOffset - 1));
+    List<LogRecord> all = count == 1 ? last : read(endOffset - count, endOffset);
+    return all.stream().map(DecisionRequest::eventOf).toList();
+  }
+
+  /** Reads the records of one atomic append, whose offsets are consecutive. */
+  private List<LogRecord> read(long fromOffset, long endOffset) throws InterruptedException {
+    List<LogRecord> records = new ArrayList<>();
+    for (long next = fromOffset; next < endOffset; next = fromOffset + records.size()) {
+      ReadOptions options =
+          ReadOptions.DEFAULT.withAtLeast(endOffset).withMaxRecords((int) (endOffset - next));
+      records.addAll(deadline.awaitRead(log.records().read(next, options, null)).records());
+    }
+    return records;
+  }
+}

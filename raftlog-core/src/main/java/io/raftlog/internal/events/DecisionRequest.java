@@ -1,0 +1,63 @@
+package io.raftlog.internal.events;
+
+import io.raftlog.Header;
+import io.raftlog.LogRecord;
+import io.raftlog.Message;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalInt;
+
+/**
+ * A decider's request, and the header by which its retry is recognized. The header is a stored
+ * format. It is on the request's last event, and holds the fingerprint, a space, and the number of
+ * events.
+ *
+ * @param fingerprint the hash of the keys and the request's text. The order of the keys counts,
+ *     because a transfer in the other direction is another request
+ */
+record DecisionRequest(String id, List<String> keys, String fingerprint) {
+  private static final String HEADER = "raftlog-decision";
+
+  /** The prefix of the headers that a conditional append adds. */
+  private static final String APPEND_HEADERS = "raftlog-append-";
+
+  static DecisionRequest of(String id, List<String> keys, String text) {
+    List<ByteBuffer> parts = new ArrayList<>();
+    keys.forEach(key -> parts.add(Arguments.key(key)));
+    parts.add(ByteBuffer.wrap(Arguments.utf8(text, "request")));
+    return new DecisionRequest(id, keys, Fingerprints.of(parts));
+  }
+
+  /** Returns a decision's events as they are appended, with the header. */
+  List<Message> withHeader(List<Message> events) {
+    List<Message> marked = new ArrayList<>(events);
+    int last = events.size() - 1;
+    marked.set(last, events.get(last).withTextHeader(HEADER, fingerprint + " " + events.size()));
+    return marked;
+  }
+
+  /** Returns the number of events of a stored append; empty if it belongs to another request. */
+  OptionalInt countEvents(LogRecord lastEvent) {
+    String value = lastEvent.header(HEADER).map(Header::text).orElse("");
+    return value.matches(fingerprint + " [1-9][0-9]{0,8}")
+        ? OptionalInt.of(Integer.parseInt(value.substring(fingerprint.length() + 1)))
+        : OptionalInt.empty();
+  }
+
+  /** Returns a stored event as its decision returned it. */
+  static Message eventOf(LogRecord stored) {
+    Message event =
+        Message.of(stored.payloadBytes()).withKey(Objects.requireNonNull(stored.keyBytes()));
+    for (Header header : stored.headers()) {
+      if (!header.name().equals(HEADER) && !header.name().startsWith(APPEND_HEADERS)) {
+        ByteBuffer value = header.value();
+        byte[] bytes = new byte[value.remaining()];
+        value.get(value.position(), bytes);
+        event = event.withHeader(header.name(), bytes);
+      }
+    }
+    return event;
+  }
+}

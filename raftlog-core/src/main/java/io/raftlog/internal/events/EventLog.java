@@ -1,0 +1,22 @@
+package io.raftlog.internal.events;
+
+import io.raftlog.internal.handles.port.LogPort;
+import io.raftlog.internal.support.AppendGate;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * One log as a decider uses it. Its futures may complete on any thread. Thread-safe.
+ *
+ * @param events reads by key
+ * @param records reads by offset
+ */
+public record EventLog(EventBackend events, LogPort records, AppendGate gate) {
+  CompletableFuture<EventBackend.Page> readLatest(String key, long afterVersion) {
+    return events.read(key, afterVersion, EventBackend.LATEST);
+  }
+
+  CompletableFuture<AppendOutcome> append(ConditionalAppend append) {
+    return events.track(
+        append.events().size(), () -> gate.pass(append.bytes(), () -> events.append(append)));
+  }
+}

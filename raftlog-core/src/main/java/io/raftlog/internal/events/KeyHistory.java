@@ -1,0 +1,136 @@
+package io.raftlog.internal.events;
+
+import io.raftlog.LogRecord;
+import io.raftlog.ReadResult;
+import io.raftlog.internal.events.EventBackend.Page;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A key's state at one of its versions, built from its snapshot and its events. It belongs to the
+ * thread that calls the decider, which runs all application code. A page that arrives after a
+ * timeout therefore cannot change a state.
+ */
+record KeyHistory<S>(String key, S state, long version) {
+  /** A state is saved as a snapshot if building it applied more events than this. */
+  private static final int MAX_EVENTS_WITHOUT_SNAPSHOT = 100;
+
+  /** How the application builds its states. */
+  record Rules<S>(
+      Supplier<S> initial,
+      BiFunction<S, LogRecord, S> apply,
+      @Nullable KeySnapshots<S> snapshots) {}
+
+  /** Reads keys concurrently, each linearizably, and returns their histories in the same order. */
+  static <S> List<KeyHistory<S>> readAll(
+      EventLog log, Rules<S> rules, List<String> keys, CallDeadline deadline)
+      throws InterruptedException {
+    KeySnapshots<S> snapshots = rules.snapshots();
+    List<KeySnapshots.Newest<S>> newest =
+        snapshots == null
+            ? keys.stream().map(key -> KeySnapshots.Newest.<S>unknown()).toList()
+            : snapshots.find(keys, deadline);
+    List<Reader<S>> readers = new ArrayList<>();
+    for (int i = 0; i < keys.size(); i++) {
+      readers.add(new Reader<>(log, rules, keys.get(i), newest.get(i), deadline));
+    }
+    List<KeyHistory<S>> histories = new ArrayList<>();
+    for (Reader<S> reader : readers) {
+      histories.add(reader.finish());
+    }
+    return histories;
+  }
+
+  /** One key's read, which starts when the reader is created. */
+  private static final class Reader<S> {
+    private final EventLog log;
+    private final Rules<S> rules;
+    private final String key;
+    private final KeySnapshots.Newest<S> newest;
+    private final CallDeadline deadline;
+    private final CompletableFuture<Page> firstPage;
+
+    /** The log's start and end; null unless there is a snapshot. */
+    private final @Nullable CompletableFuture<ReadResult> bounds;
+
+    Reader(
+        EventLog log,
+        Rules<S> rules,
+        String key,
+        KeySnapshots.Newest<S> newest,
+        CallDeadline deadline) {
+      this.log = log;
+      this.rules = rules;
+      this.key = key;
+      this.newest = newest;
+      this.deadline = deadline;
+      KeySnapshot<S> snapshot = newest.snapshot();
+      this.firstPage = log.readLatest(key, snapshot == null ? 0 : snapshot.versionBeforeLast());
+      this.bounds = snapshot == null ? null : log.records().readEnd(MemberEvents.LINEARIZABLE);
+    }
+
+    KeyHistory<S> finish() throws InterruptedException {
+      KeySnapshot<S> snapshot = newest.snapshot();
+      if (snapshot != null && isValid(snapshot)) {
+        Page page = deadline.awaitRead(firstPage);
+        List<LogRecord> events = page.records();
+        return applyEvents(
+            snapshot.state(),
+            events.get(0).offset() + 1,
+            new Page(events.subList(1, events.size()), page.version()));
+      }
+      S initial = rules.initial().get();
+      return applyEvents(
+          initial, 0, deadline.awaitRead(snapshot == null ? firstPage : log.readLatest(key, 0)));
+    }
+
+    /**
+     * Returns whether the snapshot's last event is still in the log; a restore may have given its
+     * offset to another event. A snapshot must not hide a trim either, which forgets request ids.
+     */
+    private boolean isValid(KeySnapshot<S> snapshot) throws InterruptedException {
+      if (bounds == null || deadline.awaitRead(bounds).startOffset() > 0) {
+        return false;
+      }
+      try {
+        List<LogRecord> events = deadline.awaitRead(firstPage).records();
+        return !events.isEmpty() && snapshot.endsWith(events.get(0));
+      } catch (IllegalArgumentException neverAVersion) {
+        return false;
+      }
+    }
+
+    /** Applies a page and the following pages, up to the version that the first page reports. */
+    private KeyHistory<S> applyEvents(S start, long startVersion, Page first)
+        throws InterruptedException {
+      S state = start;
+      long version = startVersion;
+      long versionBeforeLast = startVersion;
+      LogRecord last = null;
+      long count = 0;
+      List<LogRecord> events = first.records();
+      while (true) {
+        for (LogRecord event : events) {
+          state = rules.apply().apply(state, event);
+          last = event;
+          versionBeforeLast = version;
+          version = event.offset() + 1;
+          count++;
+        }
+        if (version >= first.version()) {
+          break;
+        }
+        events = deadline.awaitRead(log.events().read(key, version, first.version())).records();
+      }
+      KeySnapshots<S> snapshots = rules.snapshots();
+      if (snapshots != null && last != null && count > MAX_EVENTS_WITHOUT_SNAPSHOT) {
+        snapshots.save(key, newest, KeySnapshot.of(state, versionBeforeLast, last));
+      }
+      return new KeyHistory<>(key, state, version);
+    }
+  }
+}

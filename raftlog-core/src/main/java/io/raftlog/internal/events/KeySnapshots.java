@@ -1,0 +1,135 @@
+package io.raftlog.internal.events;
+
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import io.raftlog.Codec;
+import io.raftlog.LogRecord;
+import io.raftlog.OffsetTrimmedException;
+import io.raftlog.SequenceReusedException;
+import io.raftlog.internal.support.Futures;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds and saves a decider's snapshots. They are only a cache, so a failure is logged and never
+ * thrown. The codec runs on the calling thread. Thread-safe.
+ *
+ * @param logId the log with the snapshots
+ */
+record KeySnapshots<S>(
+    Deciders shared, String logId, String eventLogId, String format, Codec<S> codec) {
+  private static final Logger LOG = LoggerFactory.getLogger(KeySnapshots.class);
+
+  /** The longest wait for snapshots, so that an unavailable snapshot log only delays a call. */
+  private static final long MAX_WAIT_NANOS = SECONDS.toNanos(1);
+
+  private static final long UNKNOWN_VERSION = -1;
+
+  /**
+   * The result of looking for a key's newest snapshot.
+   *
+   * @param snapshot null if there is no readable snapshot
+   * @param version the version in the snapshot log at which to append the next snapshot
+   */
+  record Newest<S>(@Nullable KeySnapshot<S> snapshot, long version) {
+    static <S> Newest<S> unknown() {
+      return new Newest<>(null, UNKNOWN_VERSION);
+    }
+  }
+
+  /** Returns the newest snapshot of each key. Leaves three quarters of the call's time unused. */
+  List<Newest<S>> find(List<String> keys, CallDeadline deadline) throws InterruptedException {
+    long untilNanos =
+        shared.timer.nowNanos() + Math.min(MAX_WAIT_NANOS, deadline.remainingNanos() / 4);
+    List<Newest<S>> found = new ArrayList<>();
+    for (CompletableFuture<Optional<LogRecord>> lookup : keys.stream().map(this::last).toList()) {
+      found.add(await(lookup, untilNanos - shared.timer.nowNanos()));
+    }
+    return found;
+  }
+
+  private CompletableFuture<Optional<LogRecord>> last(String key) {
+    try {
+      return shared.log(logId).events().last(KeySnapshot.storedKey(eventLogId, format, key));
+    } catch (RuntimeException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  private Newest<S> await(CompletableFuture<Optional<LogRecord>> lookup, long nanos)
+      throws InterruptedException {
+    try {
+      return lookup.get(nanos, NANOSECONDS).map(this::decode).orElse(new Newest<>(null, 0));
+    } catch (TimeoutException e) {
+      warn("read", "the snapshot log did not respond in time");
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof OffsetTrimmedException trimmed) {
+        return new Newest<>(null, trimmed.startOffset());
+      }
+      warn("read", Objects.requireNonNullElse(e.getCause(), e).toString());
+    }
+    return Newest.unknown();
+  }
+
+  private Newest<S> decode(LogRecord stored) {
+    try {
+      return new Newest<>(KeySnapshot.decode(stored, codec), stored.offset() + 1);
+    } catch (IllegalArgumentException e) {
+      warn("decode", String.valueOf(e.getMessage()));
+      return new Newest<>(null, stored.offset() + 1);
+    }
+  }
+
+  /**
+   * Encodes a state before a decision can modify it, and starts its append without waiting. A
+   * conflict or a reused id only means that another call has saved a snapshot.
+   */
+  void save(String key, Newest<S> replaced, KeySnapshot<S> snapshot) {
+    if (replaced.version() == UNKNOWN_VERSION) {
+      return;
+    }
+    try {
+      String storedKey = KeySnapshot.storedKey(eventLogId, format, key);
+      ConditionalAppend append =
+          new ConditionalAppend(
+              replaced.version() + " " + snapshot.anchor(),
+              Map.of(storedKey, replaced.version()),
+              List.of(snapshot.encode(storedKey, codec)));
+      var unused =
+          shared
+              .log(logId)
+              .append(append)
+              .whenComplete(
+                  (outcome, thrown) -> {
+                    if (thrown != null
+                        && !(Futures.cause(thrown) instanceof SequenceReusedException)) {
+                      warn("save", Futures.cause(thrown).toString());
+                    }
+                  });
+    } catch (RuntimeException e) {
+      warn("save", e.toString());
+    }
+  }
+
+  private void warn(String action, String cause) {
+    if (shared.snapshotWarnings.isDue(shared.timer.nowNanos())) {
+      LOG.warn(
+          "node={} log={} cannot {} a snapshot in log {}; decisions stay correct, but read more events: {}",
+          shared.instance,
+          eventLogId,
+          action,
+          logId,
+          cause);
+    }
+  }
+}
