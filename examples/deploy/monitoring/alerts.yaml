@@ -32,7 +32,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The disk of {{ $labels.member }} is full
-          description: Trim a log or enlarge the disk. No restart is needed.
+          description: Trim a log that is not an event store, or enlarge the disk. No restart is needed.
       - alert: RaftLogDiskStuck
         expr: max by (job, member) (raftlog_storage_delay_seconds) > 5
         for: 1m

@@ -5,6 +5,7 @@ import static io.raftlog.ServedCluster.thrownBy;
 import static io.raftlog.TestCluster.bytes;
 import static io.raftlog.TestCluster.failure;
 import static io.raftlog.TestCluster.get;
+import static io.raftlog.TrimmedCluster.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -69,6 +70,38 @@ class ClientEventsAccessTest {
     assertDenied(reader.append("a", 0, EVENT), "allow append orders raftlog-events");
     assertThat(get(reader.last("a"))).isEmpty();
     assertThat(get(clientWith(LEDGER).events(LOG).append("a", 0, EVENT)).isAppended()).isTrue();
+  }
+
+  private Events scoped(String principal) {
+    return clientWith(ClientRights.of(principal).allowAll("*").withScopedRequestIds(true))
+        .events(LOG);
+  }
+
+  private boolean hasHeardFromAll(String member) {
+    return cluster.node(member).log(LOG).status().peers().stream()
+        .allMatch(peer -> peer.behind().isPresent());
+  }
+
+  @Test
+  void shouldRefuseTheIdOfAnotherScopedPrincipal() {
+    Events music = scoped("music");
+    Events video = scoped("video");
+    Events member = cluster.node("n2").events(LOG);
+    List<Message> unkeyed = List.of(Message.ofText("event"));
+    get(member.append("shared", "b", 0, unkeyed));
+    // The leader learns each member's feature level from its first response.
+    until(() -> ServedCluster.MEMBERS.stream().anyMatch(this::hasHeardFromAll));
+    get(music.append("invoice-1", "a", 0, EVENT));
+
+    assertThat(thrownBy(video.append("invoice-1", "a", 2, EVENT)))
+        .isInstanceOf(SequenceReusedException.class);
+    assertThat(get(video.find("invoice-1", "a"))).isEmpty();
+    assertThat(get(music.append("invoice-1", "a", 2, EVENT)).version("a")).isEqualTo(2);
+    assertThat(get(member.append("invoice-1", "a", 2, EVENT)).version("a")).isEqualTo(2);
+    assertThat(get(video.append("shared", "b", 1, unkeyed)).version("b")).isEqualTo(1);
+    assertThat(get(member.last("a")).orElseThrow().headers())
+        .extracting(header -> header.name() + "=" + header.text())
+        .containsExactly("raftlog-append-id=invoice-1", "raftlog-append-scope=music");
   }
 
   @Test

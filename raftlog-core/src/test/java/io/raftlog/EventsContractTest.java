@@ -112,6 +112,28 @@ class EventsContractTest {
   }
 
   @Test
+  void shouldRecognizeARetryInAnotherTrace() {
+    Message debit = event("a", "-5");
+    get(events("n1").append("pay", "a", 0, List.of(debit.withTextHeader("traceparent", "00-1"))));
+
+    Message retry = debit.withTextHeader("traceparent", "00-2").withTextHeader("tracestate", "x=1");
+
+    assertThat(get(events("n2").append("pay", "a", 1, List.of(retry))).version("a")).isEqualTo(1);
+    assertThat(
+            failure(events("n2").append("pay", "a", 1, texts("-6")), SequenceReusedException.class))
+        .hasMessageContainingAll("an earlier request is stored", "A retry must not get a new id");
+    assertThat(endOffset()).isEqualTo(1);
+  }
+
+  @Test
+  void shouldReportThatARefusedVersionHadNoEffect() {
+    Throwable refused = thrownBy(events("n1").append("a", 7, texts("1")));
+
+    assertThat(refused).isInstanceOf(IllegalArgumentException.class);
+    assertThat(Failure.of(refused).effect()).isEqualTo(Failure.Effect.NONE);
+  }
+
+  @Test
   void shouldRejectAnIdThatWasUsedForOtherEvents() {
     Message debit = event("a", "-5");
     Message credit = event("b", "+5");

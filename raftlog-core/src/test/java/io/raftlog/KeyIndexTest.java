@@ -108,7 +108,8 @@ class KeyIndexTest {
     assertThat(node.keyIndex(LOG)).isEmpty();
     assertThat(thrownBy(unindexed.last("a")))
         .isInstanceOf(UnsupportedOperationException.class)
-        .hasMessageContainingAll("member n1", "indexKeys");
+        .hasMessageContainingAll("member n1", "indexKeys")
+        .matches(thrown -> Failure.of(thrown).effect() == Failure.Effect.NONE);
 
     assertThat(offsets(start(true), "a")).containsExactly(0L);
     drops.set(0);
@@ -186,6 +187,24 @@ class KeyIndexTest {
     fault = (method, result) -> result;
     until(() -> problem().isEmpty());
     assertThat(get(events.append("a", 0, EVENT)).isAppended()).isTrue();
+  }
+
+  @Test
+  void shouldWaitForAnIndexThatIsCatchingUp() {
+    start(false);
+    List<byte[]> list = Collections.nCopies(1_000, new byte[0]);
+    for (int i = 0; i < 100; i++) {
+      get(node.log(LOG).append("p", i * 1_000L, list));
+    }
+    CompletableFuture<Void> called = new CompletableFuture<>();
+    fault = (method, result) -> called.thenApply(done -> result).join();
+    Events events = start(true);
+    until(node::isReady);
+
+    CompletableFuture<Events.Result> append = events.append("a", 0, EVENT);
+    called.complete(null);
+
+    assertThat(get(append).version("a")).isEqualTo(100_001);
   }
 
   @Test

@@ -12,11 +12,13 @@ import io.raftlog.internal.format.wire.Addressed;
 import io.raftlog.internal.format.wire.WireCodec;
 import io.raftlog.internal.replica.log.StoredLevels;
 import io.raftlog.internal.replica.port.FeatureLevels;
+import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.spi.Frame;
 import io.raftlog.spi.Transport;
 import io.raftlog.spi.TransportContext;
 import io.raftlog.spi.TransportListener;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -32,6 +34,37 @@ class OlderMemberTest {
   void shouldReportThatAMemberDoesNotSupportCompressedEntries() {
     assertProblem(
         log -> get(log.append("p", 0, new byte[10_000])), "compressed entries (feature level 8)");
+  }
+
+  @Test
+  void shouldStoreThePrincipalOfAnEventOnlyOnceAllMembersAreUpdated() {
+    MemoryNetwork clients = new MemoryNetwork();
+    List<Message> event = List.of(Message.ofText("event"));
+    try (TestCluster cluster = TestCluster.of(3, TestCluster.CALM)) {
+      for (String id : cluster.members()) {
+        cluster.put(id, builder(cluster, id).indexKeys(LOG).start());
+      }
+      String leader = cluster.awaitLeader();
+      ClientRights rights = ClientRights.of("shop").withScopedRequestIds(true).allowAll("*");
+      cluster.node(leader).serveClients(clients.listen(), token -> Optional.of(rights));
+      older = cluster.other(leader);
+      awaitStoredLevel(cluster, List.of(leader), FeatureLevels.MEMBERS);
+      try (RaftLogClient client =
+          RaftLogClient.builder()
+              .cluster("test")
+              .token("shop")
+              .transport(clients.dial(leader))
+              .start()) {
+        Events events = client.events(LOG);
+        get(events.append("a", 0, event));
+        older = "";
+        awaitStoredLevel(cluster, cluster.members(), FeatureLevels.OWN);
+        get(events.append("b", 0, event));
+
+        assertThat(get(events.last("a")).orElseThrow().header("raftlog-append-scope")).isEmpty();
+        assertThat(get(events.last("b")).orElseThrow().header("raftlog-append-scope")).isPresent();
+      }
+    }
   }
 
   @Test
@@ -154,8 +187,12 @@ class OlderMemberTest {
   }
 
   private void start(TestCluster cluster, String id) {
+    cluster.put(id, builder(cluster, id).start());
+  }
+
+  private RaftLogNode.Builder builder(TestCluster cluster, String id) {
     Transport transport = new Versioned(id, cluster.network.transport());
-    cluster.put(id, cluster.builder(id).transport(transport).log(LOG, TestCluster.CALM).start());
+    return cluster.builder(id).transport(transport).log(LOG, TestCluster.CALM);
   }
 
   /** Simulates an older member: lowers the level in its messages, and drops entries sent to it. */

@@ -82,13 +82,22 @@ final class RetentionCommand extends Action {
     terminal.table(titles, List.of(row("now", plan.before()), row("new", plan.after())));
     announce(
         yes,
-        "this stores the new retention in log %s, where it overrides the service's options from now on. Every node deletes the records outside the new retention"
-            .formatted(log),
+        "this stores the new retention in log %s, where it overrides the service's options from now on. Every node deletes the records outside the new retention%s"
+            .formatted(log, effectOnEvents(cluster, plan.after())),
         terminal);
     terminal.data(
         cluster.any(true, node -> node.post(query, NodeView.RetentionChange.class)).after());
     terminal.text("The retention of %s is changed.".formatted(log));
     return Exit.OK;
+  }
+
+  private String effectOnEvents(Cluster cluster, NodeView.Limits limits) throws IOException {
+    if (limits.keepMillis() == null && limits.maxBytes() == null) {
+      return "";
+    }
+    Endpoint.Query status = Endpoint.Query.of("status").with("log", log);
+    return TrimCommand.effectOnEvents(
+        cluster.any(node -> node.get(status, NodeView.class)).logs().get(0));
   }
 
   private static long millis(String age) {

@@ -32,6 +32,16 @@ class IndexedTraceTest extends OrdersNodeTest {
   }
 
   @Test
+  void shouldSayInThePreviewsThatATrimStopsTheEventStore() {
+    shell.ok("append orders --key k tea");
+
+    assertThat(shell.fails(Exit.USAGE, "trim orders --before 1")).contains("event store");
+    assertThat(shell.fails(Exit.USAGE, "retention orders --keep-for 7d")).contains("event store");
+    assertThat(shell.fails(Exit.USAGE, "retention orders --keep-for forever"))
+        .doesNotContain("event store");
+  }
+
+  @Test
   void shouldFindAKeyBeyondTheRangeOfOneScan() {
     shell.ok("append orders --key k tea");
     for (int i = 0; i < 11; i++) {

@@ -6,6 +6,7 @@ import io.raftlog.RaftLogException;
 import io.raftlog.SequenceReusedException;
 import io.raftlog.internal.handles.ReplicaBackend;
 import io.raftlog.internal.replica.append.PendingAppend.AttemptEnd;
+import io.raftlog.internal.replica.port.FeatureLevels;
 import io.raftlog.internal.replica.port.Probe;
 import io.raftlog.internal.support.Futures;
 import java.time.Duration;
@@ -96,9 +97,17 @@ final class AppendLoop {
     } else if (log.status().leader().isEmpty()) {
       // Wait for a leader first, so that a timeout can still report that nothing was appended.
       catchUpAndLook();
+    } else if (mustOmitScope() && !hasCaughtUp) {
+      // An idle log exchanges no messages, so the members' known feature levels may be outdated.
+      catchUpAndLook();
     } else if (call.tryBeginAttempt()) {
       attempt(range.endOffset());
     }
+  }
+
+  private boolean mustOmitScope() {
+    return append.hasScope()
+        && !log.replica().members().peersBelow(FeatureLevels.SCOPED_APPENDS).isEmpty();
   }
 
   private void catchUpAndLook() {
@@ -113,7 +122,10 @@ final class AppendLoop {
 
   private void attempt(long checkedOffset) {
     CompletableFuture<AttemptEnd> attempt =
-        log.replica().appends().attempt(checkedOffset, append.records());
+        log.replica()
+            .appends()
+            .attempt(
+                checkedOffset, mustOmitScope() ? append.recordsWithoutScope() : append.records());
     call.after(
         attempt.whenComplete(
             (end, thrown) ->

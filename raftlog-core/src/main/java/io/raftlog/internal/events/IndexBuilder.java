@@ -18,10 +18,9 @@ import org.jspecify.annotations.Nullable;
  * IndexFailure} if the index must be dropped.
  */
 final class IndexBuilder {
-  private static final ReadOptions PAGE = ReadOptions.DEFAULT.withMaxRecords(4_096);
-
   private final ReplicaBackend log;
   private final KeyIndex index;
+  private final ReadOptions pageOptions;
   private final Runnable wakeUp;
   private final Labels labels = new Labels();
   private long startOffset;
@@ -35,7 +34,8 @@ final class IndexBuilder {
   private @Nullable CompletableFuture<ReadResult> page;
 
   /** Creates a builder, which runs {@code wakeUp} whenever {@link #step} can make progress. */
-  IndexBuilder(ReplicaBackend log, KeyIndex index, Runnable wakeUp) {
+  IndexBuilder(ReplicaBackend log, KeyIndex index, int pageRecords, Runnable wakeUp) {
+    this.pageOptions = ReadOptions.DEFAULT.withMaxRecords(pageRecords);
     this.log = log;
     this.index = index;
     this.wakeUp = wakeUp;
@@ -70,7 +70,7 @@ final class IndexBuilder {
     long logEnd = log.endOffset();
     sweep(log.startOffset(), logEnd);
     if (page == null && endOffset < logEnd) {
-      page = awaited(log.read(endOffset, PAGE, null, null));
+      page = awaited(log.read(endOffset, pageOptions, null, null));
     }
     CompletableFuture<ReadResult> read = page;
     if (read == null || !read.isDone()) {
@@ -165,7 +165,7 @@ final class IndexBuilder {
       return CompletableFuture.completedFuture(false);
     }
     return log.reader()
-        .pick(new long[] {offset})
+        .pick(new long[] {offset}, null)
         .thenApply(records -> Labels.checksum(records.get(0)) == checksum);
   }
 

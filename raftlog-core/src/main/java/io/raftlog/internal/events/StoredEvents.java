@@ -2,22 +2,25 @@ package io.raftlog.internal.events;
 
 import io.raftlog.BackpressureException;
 import io.raftlog.LogRecord;
+import io.raftlog.internal.replica.memory.ReadLease;
 import io.raftlog.internal.replica.read.LogReader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the records that the key index has named, and checks that they have the expected key.
  * Thread-safe.
  */
 record StoredEvents(LogReader reader, Indexer indexer, String label) {
-  /** Reads the first of the records at some offsets; fewer than all if their entries are large. */
-  CompletableFuture<List<LogRecord>> firstAt(long[] offsets, ByteBuffer key) {
+  /** Reads the first of the records at some offsets; see {@link LogReader#pick}. */
+  CompletableFuture<List<LogRecord>> firstAt(
+      long[] offsets, ByteBuffer key, @Nullable ReadLease lease) {
     return reader
-        .pick(offsets)
+        .pick(offsets, lease)
         .thenApply(
             records -> {
               records.forEach(record -> checkKey(record, key));
@@ -27,7 +30,7 @@ record StoredEvents(LogReader reader, Indexer indexer, String label) {
 
   /** Reads all the records at some offsets. */
   CompletableFuture<List<LogRecord>> allAt(long[] offsets, ByteBuffer key) {
-    return firstAt(offsets, key)
+    return firstAt(offsets, key, null)
         .thenCompose(
             first ->
                 first.size() == offsets.length

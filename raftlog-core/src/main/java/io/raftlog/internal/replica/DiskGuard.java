@@ -173,7 +173,7 @@ final class DiskGuard {
   /** Describes a member's full disk, even if the other members still accept records. */
   Optional<String> problem(NodeId member) {
     return knownFull != 0 && members.contains(member) && isInMask(knownFull, member)
-        ? Optional.of("has a full disk; trim a log or enlarge the disk")
+        ? Optional.of("has a full disk; trim a log that is not an event store, or enlarge the disk")
         : Optional.empty();
   }
 

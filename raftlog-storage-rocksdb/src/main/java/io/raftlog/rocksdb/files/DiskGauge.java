@@ -105,7 +105,7 @@ public final class DiskGauge {
       return;
     }
     LOG.warn(
-        "node={} is short of disk space: level={} freeBytes={} totalBytes={} reserveBytes={} path={}. New appends cannot use the reserve. Use `raftlog trim` or `raftlog retention`, delete other files, or enlarge the disk",
+        "node={} is short of disk space: level={} freeBytes={} totalBytes={} reserveBytes={} path={}. New appends cannot use the reserve. Use `raftlog trim` or `raftlog retention` on a log that is not an event store, delete other files, or enlarge the disk",
         node,
         level,
         free,

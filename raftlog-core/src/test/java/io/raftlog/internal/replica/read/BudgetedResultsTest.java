@@ -5,6 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlog.Header;
 import io.raftlog.LogRecord;
 import io.raftlog.ReadResult;
+import io.raftlog.internal.format.entry.EntryDraft;
+import io.raftlog.internal.format.entry.EntryHeader;
+import io.raftlog.internal.format.entry.EntryKind;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.format.entry.RecordBodies;
+import io.raftlog.internal.replica.log.LogEntry;
 import io.raftlog.internal.replica.memory.ReadBudget;
 import io.raftlog.internal.replica.memory.ReadLease;
 import java.nio.ByteBuffer;
@@ -29,6 +35,30 @@ class BudgetedResultsTest {
 
     blocked.release();
     assertThat(BudgetedResults.maxRecords(record, budget, reader)).isGreaterThan(7_000);
+  }
+
+  @Test
+  void shouldPickCopiesUpToTheBudget() {
+    ByteBuffer bytes = oneRecordOf(100 << 10);
+    LogEntry entry =
+        LogEntry.seal(new EntryHeader(EntryKind.RECORDS, bytes.limit(), 1, 1, 1, 0, 0, 0), bytes);
+    ReadLease lease = new ReadLease(ReadLease.Kind.CALLER);
+
+    List<LogRecord> picked = BudgetedResults.pick(new long[9], offset -> entry, budget, lease);
+    bytes.put(bytes.limit() - 1, (byte) 1);
+
+    assertThat(picked)
+        .hasSize(2)
+        .allMatch(copy -> copy.payload().equals(ByteBuffer.allocate(100 << 10)));
+    assertThat(entry.record(0).payload()).isNotEqualTo(picked.get(0).payload());
+    assertThat(BudgetedResults.tryHoldCopies(picked, budget, lease)).isTrue();
+    assertThat(budget.heldBytes()).isGreaterThan(200 << 10);
+  }
+
+  private static ByteBuffer oneRecordOf(int payloadBytes) {
+    EntryDraft draft = new EntryDraft(0);
+    draft.append(ProducerId.of("p"), 0, 0, RecordBodies.of(List.of(new byte[payloadBytes])));
+    return draft.finish();
   }
 
   @Test

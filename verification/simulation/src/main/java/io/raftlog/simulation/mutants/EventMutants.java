@@ -107,6 +107,12 @@ public final class EventMutants {
                   "if (lookup.endOffset() > current.endOffset()) {",
                   "if (false) {"),
               Mutant.of(
+                  "a read ends where the index ends",
+                  "a read returns half of an atomic append",
+                  "events/Indexer.java",
+                  "range.upTo(lookup.endOffset())",
+                  "range"),
+              Mutant.of(
                   "the index's start offset is ignored",
                   "after a crash, a key whose rows were swept looks unchanged",
                   BUILDER,

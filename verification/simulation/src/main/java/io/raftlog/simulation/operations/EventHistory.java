@@ -263,6 +263,10 @@ final class EventHistory {
 
   private void checkCurrent(String what, String key, long version, During during) {
     Violation.unless(
+        !log.splitsAppend(key, version),
+        "AppendsAreReadWhole",
+        () -> what + " ended inside an append, at version " + version + log.describe(key));
+    Violation.unless(
         log.offsets(key, version, during.floor).isEmpty(),
         "KeyReadsAreLinearizable",
         () -> what + " ended at version " + version + " " + during + log.describe(key));

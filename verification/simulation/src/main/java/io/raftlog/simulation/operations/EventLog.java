@@ -138,6 +138,17 @@ final class EventLog {
         || (trimLimit > 0 && offsets(key, trimLimit, version).isEmpty());
   }
 
+  /** Whether a version is between two events that one atomic append has stored for a key. */
+  boolean splitsAppend(String key, long version) {
+    return !offsets(key, version - 1, version).isEmpty()
+        && storedById.values().stream()
+            .flatMap(List::stream)
+            .anyMatch(
+                stored ->
+                    stored.offset < version
+                        && !offsets(key, version, stored.offset + stored.events.size()).isEmpty());
+  }
+
   /** Whether each key had the given version when some events were stored. */
   boolean follows(Stored stored, Map<String, Long> versions) {
     return versions.entrySet().stream()

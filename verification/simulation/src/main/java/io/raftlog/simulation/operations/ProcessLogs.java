@@ -199,8 +199,15 @@ final class ProcessLogs implements LogHost {
     }
     site.indexedReplicas.add(log.replica());
     long latencyNanos = random.logUniform(Site.MILLI / 10, 20 * Site.MILLI);
+    // Small pages end inside atomic appends.
+    int pageRecords =
+        random.nextBoolean() ? (int) random.between(2, 8) : MemberEvents.INDEX_PAGE_RECORDS;
     return MemberEvents.indexed(
-        log, process.storage, task -> timer.execute(task, random.nextLong(latencyNanos)), timer);
+        log,
+        process.storage,
+        task -> timer.execute(task, random.nextLong(latencyNanos)),
+        timer,
+        pageRecords);
   }
 
   MemberEvents events(Replica replica) {
