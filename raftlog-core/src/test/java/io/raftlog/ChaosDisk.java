@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * An in-memory disk with fault injection. It can hang, fail, corrupt data and lose unsynced writes
@@ -22,6 +24,10 @@ final class ChaosDisk {
   private UUID incarnation;
   private String owner;
   private Handle open;
+
+  /** Supplies the outcome of each erasure. */
+  volatile Supplier<CompletableFuture<Void>> erasure =
+      () -> CompletableFuture.completedFuture(null);
 
   /** The storage for the node's next start. */
   NodeStorage storage() {
@@ -66,6 +72,11 @@ final class ChaosDisk {
     @Override
     public Optional<KeyIndex> openKeyIndex(String logId, UUID formation) {
       return keyIndexes.openKeyIndex(logId, formation);
+    }
+
+    @Override
+    public CompletableFuture<Void> eraseRemoved() {
+      return erasure.get();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.raftlog.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftlog.NodeStartException;
@@ -10,12 +11,21 @@ import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.StorageException;
 import io.raftlog.testkit.internal.SeededBytes;
 import io.raftlog.testkit.internal.TestThreads;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -72,6 +82,55 @@ public abstract class StorageContract extends StorageKeyIndexes {
       fresh.check();
       again.deleteLog(name);
     }
+  }
+
+  @Test
+  void shouldEraseRemovedEntriesAndKeepTheOthers() throws Exception {
+    // given
+    Path place = newPlace();
+    NodeStorage storage = opened(place);
+    Throwable unsupported = outcomeOf(storage.eraseRemoved());
+    assumeFalse(unsupported instanceof UnsupportedOperationException, "the storage cannot erase");
+    byte[] trimmed = SeededBytes.array(1, 64);
+    byte[] truncated = SeededBytes.array(2, 64);
+    TestLog log = open(storage, LOG);
+    log.append(1, trimmed, SeededBytes.array(3, 100_000), truncated);
+    log.awaitDurable();
+
+    // when: the writes may still be in progress
+    log.truncateAndAppend(3, 2, 1);
+    log.write(SeededBytes.buffer(1, 20), 0, List.of(), SeededBytes.buffer(2, 20), 2);
+    assertThat(outcomeOf(storage.eraseRemoved())).isNull();
+
+    // then
+    log.awaitDurable();
+    log.check();
+    close(storage, log);
+    assertThat(filesWith(trimmed, place)).as("files with the trimmed entry").isEmpty();
+    assertThat(filesWith(truncated, place)).as("files with the truncated entry").isEmpty();
+    open(opened(place), LOG, log.model()).check();
+  }
+
+  private @Nullable Throwable outcomeOf(CompletableFuture<Void> erasure) throws Exception {
+    return erasure
+        .handle(
+            (done, thrown) -> thrown instanceof CompletionException ? thrown.getCause() : thrown)
+        .get(patience().toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  private static List<Path> filesWith(byte[] bytes, Path place) throws IOException {
+    List<Path> found = new ArrayList<>();
+    if (Files.exists(place)) {
+      String sought = new String(bytes, StandardCharsets.ISO_8859_1);
+      try (Stream<Path> paths = Files.walk(place)) {
+        for (Path file : paths.filter(Files::isRegularFile).toList()) {
+          if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(sought)) {
+            found.add(file);
+          }
+        }
+      }
+    }
+    return found;
   }
 
   @Test

@@ -12,8 +12,10 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -69,6 +71,20 @@ public final class FaultyStorage implements NodeStorage {
   @Override
   public boolean deleteLog(String logId) {
     return storage.deleteLog(logId);
+  }
+
+  @Override
+  public CompletableFuture<Void> eraseRemoved() {
+    // The storage must first receive the delayed writes, which may remove entries.
+    return delayNanos < 0
+        ? storage.eraseRemoved()
+        : CompletableFuture.runAsync(() -> {}, delayed)
+            .thenCompose(passed -> storage.eraseRemoved());
+  }
+
+  @Override
+  public OptionalLong remainingErasureBytes() {
+    return storage.remainingErasureBytes();
   }
 
   @Override
