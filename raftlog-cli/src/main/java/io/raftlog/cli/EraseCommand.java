@@ -1,0 +1,146 @@
+package io.raftlog.cli;
+
+import io.raftlog.admin.internal.ErasureView;
+import io.raftlog.admin.internal.MembersView;
+import io.raftlog.admin.internal.Words;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * Erases deleted records on one member after another. The members that must confirm are those in
+ * any node's member list, before or after the erasures, and not just those with a given endpoint.
+ */
+@Command(
+    name = "erase",
+    description =
+        "Erase trimmed records, or deleted logs, from the files of all members. Needs the admin endpoint of every member.")
+final class EraseCommand extends Action {
+  @Mixin final Connection connection = new Connection();
+
+  @Parameters(arity = "0..1", paramLabel = "LOG", description = "The name of the trimmed log.")
+  @Nullable String log;
+
+  @Option(
+      names = "--before",
+      paramLabel = "OFFSET",
+      description = "The offset after the last record to erase. Trim the log first.")
+  @Nullable Long before;
+
+  @Option(names = "--deleted-logs", description = "Erase the records of all deleted logs.")
+  boolean deletedLogs;
+
+  /** One member's line of the output. */
+  private record Result(String node, boolean confirmed, @Nullable String problem) {}
+
+  @Override
+  Exit run(Terminal terminal) throws IOException {
+    Endpoint.Query start = query();
+    Cluster.Survey survey = connection.open(terminal).survey(null);
+    survey.failures().values().forEach(failure -> terminal.note(Failure.describe(failure)));
+    Map<String, Endpoint> endpoints = new LinkedHashMap<>();
+    survey.nodes().forEach((endpoint, view) -> endpoints.putIfAbsent(view.node(), endpoint));
+
+    Map<String, Exit> outcomes = new LinkedHashMap<>();
+    // Read the member lists again afterwards. A member that has joined in the meantime may have
+    // received the records.
+    for (int round = 0; round < 2; round++) {
+      for (String member : members(endpoints)) {
+        if (!outcomes.containsKey(member)) {
+          outcomes.put(member, eraseAndReport(member, endpoints.get(member), start, terminal));
+        }
+      }
+    }
+    List<String> missing = new ArrayList<>(outcomes.keySet());
+    missing.removeIf(member -> outcomes.get(member) == Exit.OK);
+    if (!missing.isEmpty()) {
+      throw new Failure(
+          outcomes.containsValue(Exit.DENIED) ? Exit.DENIED : Exit.FAILED,
+          "the records may still be stored on %s; remove the obstacles, and run the command again"
+              .formatted(String.join(", ", missing)));
+    }
+    return Exit.OK;
+  }
+
+  private Endpoint.Query query() {
+    if (deletedLogs && log == null && before == null) {
+      return Endpoint.Query.of("erase/deleted-logs");
+    }
+    if (!deletedLogs && log != null && before != null) {
+      return Endpoint.Query.of("erase").with("log", log).with("before", before);
+    }
+    throw new Failure(Exit.USAGE, "specify either LOG and --before, or --deleted-logs");
+  }
+
+  /**
+   * Returns the nodes that have responded, and all members that any of them knows, because one
+   * node's list could be outdated.
+   */
+  private static SortedSet<String> members(Map<String, Endpoint> endpoints) {
+    SortedSet<String> members = new TreeSet<>(endpoints.keySet());
+    Failure failure = null;
+    boolean isKnown = false;
+    for (Endpoint endpoint : endpoints.values()) {
+      try {
+        MembersView view = endpoint.get(Endpoint.Query.of("members"), MembersView.class);
+        view.members().forEach(member -> members.add(member.node()));
+        isKnown = true;
+      } catch (Failure e) {
+        failure = e;
+      }
+    }
+    if (!isKnown && failure != null) {
+      throw new Failure(failure.exit, "cannot list the members: " + Failure.describe(failure));
+    }
+    return members;
+  }
+
+  private static Exit eraseAndReport(
+      String member, @Nullable Endpoint endpoint, Endpoint.Query start, Terminal terminal) {
+    Failure failure = null;
+    try {
+      erase(member, endpoint, start, terminal);
+    } catch (Failure e) {
+      failure = e;
+    }
+    String problem = failure == null ? null : Failure.describe(failure);
+    terminal.data(new Result(member, problem == null, problem));
+    terminal.text(member + (problem == null ? ": erased" : ": NOT CONFIRMED: " + problem));
+    terminal.flush();
+    return failure == null ? Exit.OK : failure.exit;
+  }
+
+  private static void erase(
+      String member, @Nullable Endpoint endpoint, Endpoint.Query start, Terminal terminal) {
+    if (endpoint == null) {
+      throw new Failure(
+          Exit.UNAVAILABLE,
+          "it did not respond at any given endpoint; start it, or add its endpoint to --node");
+    }
+    ErasureView progress = endpoint.post(start, ErasureView.class);
+    if (!member.equals(progress.node())) {
+      throw new Failure(
+          Exit.FAILED,
+          "node %s responded at %s instead; give each member's own endpoint, not a load balancer"
+              .formatted(progress.node(), endpoint));
+    }
+    Endpoint.Query poll = Endpoint.Query.of("erase").with("ticket", progress.ticket());
+    while (!progress.done()) {
+      Long bytes = progress.remainingBytes();
+      terminal.progress(
+          bytes == null
+              ? "%s is preparing to erase".formatted(member)
+              : "%s is erasing: about %s left".formatted(member, Words.size(bytes)));
+      progress = endpoint.get(poll, ErasureView.class); // The node waits before it responds.
+    }
+  }
+}
