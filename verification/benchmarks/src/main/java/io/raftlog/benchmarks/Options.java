@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * @param sustained {@code --minutes}: minutes of each of the two sustained loads; default: 10
  * @param perSecond {@code --rate}: appends per second of the load with a fixed rate; default: 20000
  * @param rows {@code --rows}: the rows of {@code comparison}; default: all
- * @param budget {@code --budget}: the minutes that {@code comparison} may take; default: 52
+ * @param budget {@code --budget}: the minutes that {@code comparison} may take; default: 56
  * @param backlog {@code --backlog}: records in the backlog of {@code comparison}; default: 600000
  * @param text {@code --text}: a file whose lines supply the text records; default: generated lines
  * @param limits {@code --limits}: whether to measure the machine's limits, {@code yes} or {@code
@@ -194,7 +194,7 @@ record Options(
             Duration.ofMinutes(given.number("--minutes", 10)),
             given.number("--rate", 20_000),
             given.list("--rows", List.of(Row.values()), (o, v) -> constant(o, Row.values(), v)),
-            Duration.ofMinutes(given.number("--budget", 52)),
+            Duration.ofMinutes(given.number("--budget", 56)),
             given.number("--backlog", 600_000),
             text == null ? null : sources.resolve(text),
             given.take("--limits", !compares, Options::yesOrNo),

@@ -20,12 +20,12 @@ class ComparisonTest {
   @TempDir private Path directory;
 
   @Test
-  void shouldSaveTheEventStoreRowForRaftlogAndPostgres() throws Exception {
+  void shouldSaveTheEventStoreRowsForRaftlogAndPostgres() throws Exception {
     assumeTrue(PostgresServer.isAvailable(), "PostgreSQL is not installed");
     assumeTrue(Files.exists(Path.of("/proc/self/schedstat")), "the kernel has no schedstat");
     Options options =
         Options.parse(
-            List.of("--rows", "events", "--records", "1000", "--seconds", "1"),
+            List.of("--rows", "events,decide", "--records", "1000", "--seconds", "1"),
             directory,
             directory);
     Path results = directory.resolve("results.jsonl");
@@ -33,11 +33,16 @@ class ComparisonTest {
     Comparison.measure(options, options.sessions().get(0), Duration.ZERO, directory, results);
 
     List<Series> saved = Results.read(results).series();
-    assertThat(saved).map(Series::contender).containsExactly("raftlog", "postgresql");
+    assertThat(saved)
+        .map(Series::contender)
+        .containsExactly("raftlog", "postgresql", "raftlog", "postgresql");
+    assertThat(saved)
+        .map(Series::row)
+        .containsExactly(Row.EVENTS, Row.EVENTS, Row.DECIDE, Row.DECIDE);
     assertThat(saved)
         .allMatch(series -> series.failure() == null)
         .flatMap(Series::periods)
-        .hasSize(6)
+        .hasSize(12)
         .allMatch(period -> period.figures().get(Row.RATE) > 0);
   }
 }

@@ -24,7 +24,9 @@ public enum Row {
   /** Eight consumers read a backlog repeatedly. */
   BACKLOG_8(Setup.CLIENTS, "eight consumers drain a backlog", 100, 40),
   /** Writers that read the history of a key, and then append to it. */
-  EVENTS(Setup.EVENTS, "64 writers read a key's events and append one", 150, 70);
+  EVENTS(Setup.EVENTS, "64 writers read a key's events and append one", 150, 70),
+  /** The work of {@link #EVENTS}, through blocking calls of {@code Decider.decide}. */
+  DECIDE(Setup.EVENTS, "64 threads do the same through decide", 120, 70);
 
   /** The name of the figure for throughput. For all other figures, lower is better. */
   public static final String RATE = "records/s";
@@ -75,7 +77,7 @@ public enum Row {
     return switch (this) {
       case SINGLE -> List.of(P50, P99);
       case EMBEDDED_PACED, PACED -> List.of(P50, P99, CORES);
-      case BULK_TEXT, BULK_RANDOM, EMBEDDED_LIVE, LIVE, BACKLOG_1, BACKLOG_8, EVENTS ->
+      case BULK_TEXT, BULK_RANDOM, EMBEDDED_LIVE, LIVE, BACKLOG_1, BACKLOG_8, EVENTS, DECIDE ->
           List.of(RATE);
     };
   }
