@@ -5,6 +5,7 @@ import static io.raftlog.rocksdb.TestLog.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.rocksdb.CrashImage;
+import io.raftlog.rocksdb.OpenFiles;
 import io.raftlog.rocksdb.RocksDbStorage;
 import io.raftlog.rocksdb.TestLog;
 import io.raftlog.rocksdb.TestProcess;
@@ -24,6 +25,8 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the storage survives a temporary shortage of file descriptors. */
@@ -58,8 +61,12 @@ class FileDescriptorsTest {
         node.open("c", CrashImage.NODE);
         TestLog log = new TestLog(node, "orders");
         log.appendAndWait(List.of(entry(1, 1, LARGE)));
+        Path wal = directory.resolve("a/wal");
+        int writerFiles = OpenFiles.below(wal).size();
         log.read(1);
+        awaitIdleFilesClosed(wal, writerFiles);
         hoarder.readOne(directory, log);
+        awaitIdleFilesClosed(wal, writerFiles);
         hoarder.writeFiles(directory, log);
       }
       try (RocksDbStorage node = RocksDbStorage.at(directory.resolve("b"))) {
@@ -83,6 +90,11 @@ class FileDescriptorsTest {
           }
         }
       }
+    }
+
+    /** A read leaves its file open for a while, and the next read would need no descriptor. */
+    private static void awaitIdleFilesClosed(Path wal, int writerFiles) {
+      Awaitility.await().until(() -> OpenFiles.below(wal).size() <= writerFiles);
     }
 
     private void hoard(Path directory) throws IOException {
@@ -169,6 +181,7 @@ class FileDescriptorsTest {
 
   @Test
   @Tag("long")
+  @EnabledOnOs(OS.LINUX)
   void shouldWaitForADescriptorAndContinue() throws IOException {
     try (TestProcess process = new TestProcess(FEW_FILES, Hoarder.class, temp)) {
       assertThat(process.out.readLine()).isEqualTo("passed");
