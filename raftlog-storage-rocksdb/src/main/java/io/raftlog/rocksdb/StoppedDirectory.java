@@ -181,7 +181,8 @@ public final class StoppedDirectory implements Closeable {
             new NoWrites(),
             recovered,
             new LogWriter(number, database, trim -> {}, from -> {}),
-            gauge));
+            gauge,
+            new RunningRepairs()));
   }
 
   /** Deletes the copy of the index, and releases the lock. May be called more than once. */

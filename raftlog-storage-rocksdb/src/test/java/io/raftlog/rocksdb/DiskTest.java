@@ -194,6 +194,34 @@ public class DiskTest {
   }
 
   @Test
+  void shouldFailAnErasureInsteadOfUsingTheReserve() throws Exception {
+    assumeThat(mount(temp, "64m")).as("a small tmpfs can be mounted (root only)").isTrue();
+    try (RocksDbStorage node = open(temp.resolve("n1"))) {
+      TestLog log = new TestLog(node, "orders");
+      append(log, 1, 50);
+      log.trimAndWait(2);
+      List<byte[]> trimmed = List.of(Markers.of(ByteBuffer.wrap(randomBytes(1))));
+      long reserve = 16 << 20;
+      long excess = temp.toFile().getUsableSpace() - reserve - (3 << 20);
+      final Path filler = Files.write(temp.resolve("filler"), new byte[(int) excess]);
+
+      assertThat(node.eraseRemoved())
+          .failsWithin(Duration.ofSeconds(60))
+          .withThrowableThat()
+          .withMessageContaining("free disk space");
+      assertThat(Markers.countFound(temp.resolve("n1"), trimmed)).isOne();
+      append(log, 51, 51);
+
+      Files.delete(filler);
+      node.eraseRemoved().join();
+      assertThat(Markers.countFound(temp.resolve("n1"), trimmed)).isZero();
+      assertThat(log.read(2)).hasSize(50);
+    } finally {
+      run("umount", temp.toString());
+    }
+  }
+
+  @Test
   void shouldReportAFullDiskAtStartup() throws Exception {
     assumeThat(mount(temp, "64k")).as("a small tmpfs can be mounted (root only)").isTrue();
     try {

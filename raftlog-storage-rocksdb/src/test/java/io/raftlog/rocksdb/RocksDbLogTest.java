@@ -61,7 +61,8 @@ class RocksDbLogTest {
               new RecordingListener(),
               RecoveredLog.of(database, 1, files),
               new LogWriter(1, database, trim -> {}, index -> {}),
-              new DiskGauge("n1", settings, settings.directory().toFile()));
+              new DiskGauge("n1", settings, settings.directory().toFile()),
+              new RunningRepairs());
 
       // when, then
       assertThatThrownBy(() -> log.read(1, 1000))

@@ -43,6 +43,18 @@ public final class DiskGauge {
     return space.map(DiskSpace::freeBytes).orElse(Long.MAX_VALUE);
   }
 
+  /** The free bytes that can be used before the disk is full; negative if the reserve is in use. */
+  public long bytesAboveReserve() {
+    return space
+        .map(last -> last.freeBytes() - settings.reserveBytes(last.totalBytes()))
+        .orElse(Long.MAX_VALUE);
+  }
+
+  /** Whether the last measurement was {@link Level#FULL} or worse. */
+  public boolean isFull() {
+    return space.filter(last -> last.level().isFull()).isPresent();
+  }
+
   /** Whether the last measurement was {@link Level#LOW} or worse. */
   public boolean isShort() {
     return space.filter(last -> last.level() != Level.OK).isPresent();

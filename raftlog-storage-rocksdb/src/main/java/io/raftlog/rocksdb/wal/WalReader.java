@@ -5,8 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Reads the records of one file of the write-ahead log. Owned by the thread that opens the storage,
- * or by the writer thread.
+ * Reads the records of one file of the write-ahead log. Used by one thread.
  *
  * <p>Records are read into heap memory, because one may be larger than all direct memory of the
  * process.

@@ -157,6 +157,17 @@ public final class WalRecord {
     void deleteRange(byte family, ByteBuffer from, ByteBuffer to) throws RocksDBException;
   }
 
+  /** Returns the number of entries in an intact payload. */
+  static int countEntries(ByteBuffer payload) {
+    int entries = 0;
+    for (int at = payload.position(); at < payload.limit(); ) {
+      entries += payload.get(at) == ENTRY ? 1 : 0;
+      at +=
+          OPERATION_BYTES + Short.toUnsignedInt(payload.getShort(at + 2)) + payload.getInt(at + 4);
+    }
+    return entries;
+  }
+
   /**
    * Decodes an intact payload, and calls {@code operations} for each of its operations, in order.
    */
