@@ -20,9 +20,6 @@ import java.util.OptionalInt;
 record DecisionRequest(String id, List<String> keys, String fingerprint) {
   private static final String HEADER = "raftlog-decision";
 
-  /** The prefix of the headers that a conditional append adds. */
-  private static final String APPEND_HEADERS = "raftlog-append-";
-
   static DecisionRequest of(String id, List<String> keys, String text) {
     List<ByteBuffer> parts = new ArrayList<>();
     keys.forEach(key -> parts.add(Arguments.key(key)));
@@ -51,7 +48,7 @@ record DecisionRequest(String id, List<String> keys, String fingerprint) {
     Message event =
         Message.of(stored.payloadBytes()).withKey(Objects.requireNonNull(stored.keyBytes()));
     for (Header header : stored.headers()) {
-      if (!header.name().equals(HEADER) && !header.name().startsWith(APPEND_HEADERS)) {
+      if (!header.name().equals(HEADER) && !ConditionalAppend.RESERVED.contains(header.name())) {
         ByteBuffer value = header.value();
         byte[] bytes = new byte[value.remaining()];
         value.get(value.position(), bytes);

@@ -1,0 +1,227 @@
+package io.raftlog;
+
+import static io.raftlog.Bank.deposit;
+import static io.raftlog.Bank.describe;
+import static io.raftlog.Bank.withdraw;
+import static io.raftlog.TestCluster.CALM;
+import static io.raftlog.TestCluster.LOG;
+import static io.raftlog.TestCluster.SOON;
+import static io.raftlog.TestCluster.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** Tests that the snapshots of a {@link Decider} save work, and never change a result. */
+@Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
+class DeciderSnapshotContractTest {
+  private static final String SNAPSHOTS = "snapshots";
+  private static final String RECREATED = "recreated";
+  private static final Codec<Long> CENTS = Codec.TEXT.map(Long::valueOf, Object::toString);
+
+  /** More than two pages of events. */
+  private static final int EVENTS = 600;
+
+  private final TestCluster cluster = TestCluster.of(2, CALM);
+  private final AtomicInteger applied = new AtomicInteger();
+
+  @BeforeEach
+  void start() {
+    for (String id : cluster.members()) {
+      RaftLogNode.Builder builder = cluster.builder(id).log(LOG, CALM).log(SNAPSHOTS, CALM);
+      List.of(LOG, SNAPSHOTS, RECREATED).forEach(builder::indexKeys);
+      cluster.put(id, builder.log("unindexed", CALM).start());
+    }
+    await().atMost(SOON).until(() -> cluster.node("n1").isReady() && instance().isReady());
+  }
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  private RaftLogs instance() {
+    return cluster.instance("n2");
+  }
+
+  private Decider<Long> plain(String logId) {
+    return instance()
+        .decider(
+            logId,
+            () -> 0L,
+            (balance, event) -> {
+              applied.incrementAndGet();
+              return Bank.apply(balance, event);
+            });
+  }
+
+  private Decider<Long> bank(String logId) {
+    return plain(logId).withSnapshots(SNAPSHOTS, "v1", CENTS);
+  }
+
+  /** Checks the balance of the key "a", and returns how many events that applied. */
+  private int eventsAppliedFor(Decider<Long> bank, long balance) throws InterruptedException {
+    applied.set(0);
+    assertThat(bank.state("a")).isEqualTo(balance);
+    return applied.get();
+  }
+
+  private void awaitSnapshot(Decider<Long> bank, long balance) {
+    await().atMost(SOON).until(() -> eventsAppliedFor(bank, balance) == 0);
+  }
+
+  @Test
+  void shouldApplyOnlyTheEventsAfterASnapshotOfTheSameFormat() throws Exception {
+    deposit(bank(LOG), "a", EVENTS, 1);
+    assertThat(eventsAppliedFor(bank(LOG), EVENTS)).isEqualTo(EVENTS);
+    awaitSnapshot(bank(LOG), EVENTS);
+
+    deposit(bank(LOG), "a", 3, 1);
+
+    await().atMost(SOON).until(() -> eventsAppliedFor(bank(LOG), EVENTS + 3) == 3);
+    assertThat(eventsAppliedFor(plain(LOG).withSnapshots(SNAPSHOTS, "v2", CENTS), EVENTS + 3))
+        .isEqualTo(EVENTS + 3);
+  }
+
+  @Test
+  void shouldRememberARequestFromBeforeTheSnapshot() throws Exception {
+    deposit(bank(LOG), "a", 1, 1000);
+    List<String> stored = describe(withdraw(bank(LOG), "old", "a", 1000));
+    deposit(bank(LOG), "a", EVENTS, 1);
+    awaitSnapshot(bank(LOG), EVENTS);
+
+    assertThat(describe(withdraw(bank(LOG), "old", "a", 1000))).hasSize(1).isEqualTo(stored);
+    assertThatThrownBy(() -> withdraw(bank(LOG), "old", "a", 99_999))
+        .isInstanceOf(SequenceReusedException.class);
+  }
+
+  @Test
+  void shouldReplaceATrimmedSnapshot() throws Exception {
+    deposit(bank(LOG), "a", EVENTS, 1);
+    awaitSnapshot(bank(LOG), EVENTS);
+    RaftLog snapshots = cluster.node("n2").log(SNAPSHOTS);
+
+    get(snapshots.trimBefore(get(snapshots.endOffset(Consistency.LINEARIZABLE))));
+
+    assertThat(eventsAppliedFor(bank(LOG), EVENTS)).isEqualTo(EVENTS);
+    awaitSnapshot(bank(LOG), EVENTS);
+  }
+
+  @Test
+  void shouldReplaceAnUnreadableSnapshot() throws Exception {
+    deposit(bank(LOG), "a", EVENTS, 1);
+    awaitSnapshot(bank(LOG), EVENTS);
+    Codec<Long> prefixed =
+        Codec.TEXT.map(text -> Long.valueOf(text.split("=", 2)[1]), n -> "=" + n);
+    Decider<Long> changed = plain(LOG).withSnapshots(SNAPSHOTS, "v1", prefixed);
+
+    assertThat(eventsAppliedFor(changed, EVENTS)).isEqualTo(EVENTS);
+    awaitSnapshot(changed, EVENTS);
+  }
+
+  @Test
+  void shouldDecideWhenSnapshotsCannotBeSaved() throws Exception {
+    deposit(bank(LOG), "a", EVENTS, 1);
+    Codec<Long> failing =
+        Codec.of(
+            state -> {
+              throw new IOException("cannot encode");
+            },
+            CENTS::decode);
+    Codec<Long> tooLarge =
+        Codec.of(state -> new byte[LogOptions.DEFAULT_MAX_PAYLOAD_BYTES + 1], CENTS::decode);
+    List<Decider<Long>> banks =
+        List.of(
+            plain(LOG).withSnapshots(SNAPSHOTS, "v1", failing),
+            plain(LOG).withSnapshots(SNAPSHOTS, "v1", tooLarge),
+            plain(LOG).withSnapshots("missing", "v1", CENTS),
+            plain(LOG).withSnapshots("unindexed", "v1", CENTS));
+
+    for (int i = 0; i < banks.size(); i++) {
+      assertThat(withdraw(banks.get(i), "w" + i, "a", 1).isAppended()).isTrue();
+      assertThat(eventsAppliedFor(banks.get(i), EVENTS - i - 1)).isEqualTo(EVENTS + i + 1);
+    }
+  }
+
+  @Test
+  void shouldSaveAStateBeforeTheDecisionModifiesIt() throws Exception {
+    deposit(bank(LOG), "a", EVENTS, 1);
+    Decider<long[]> mutable =
+        instance()
+            .decider(LOG, () -> new long[1], (state, event) -> new long[] {state[0] + 1})
+            .withSnapshots(SNAPSHOTS, "v1", CENTS.map(n -> new long[] {n}, state -> state[0]));
+    Events snapshots = instance().events(SNAPSHOTS);
+
+    await()
+        .atMost(SOON)
+        .until(
+            () -> {
+              mutable.decide(
+                  "id",
+                  "a",
+                  "",
+                  state -> {
+                    state[0] = -1;
+                    return List.of();
+                  });
+              return get(snapshots.last(LOG + "/v1/a")).isPresent();
+            });
+
+    assertThat(mutable.state("a")).containsExactly(EVENTS);
+  }
+
+  /** As after a restore, the snapshot is ahead of its log, and then its offset is reused. */
+  @Test
+  void shouldIgnoreTheSnapshotOfOtherEvents() throws Exception {
+    for (long cents : List.of(1L, 2L)) {
+      get(cluster.node("n2").createLog(RECREATED, CALM));
+      await()
+          .atMost(SOON)
+          .ignoreException(AssertionError.class)
+          .until(() -> get(instance().events(RECREATED).last("a")).isEmpty());
+      Decider<Long> bank = bank(RECREATED);
+
+      assertThat(bank.state("a")).isZero();
+      deposit(bank, "a", 150, cents);
+      assertThat(eventsAppliedFor(bank, 150 * cents)).isEqualTo(150);
+
+      awaitSnapshot(bank, 150 * cents);
+      get(cluster.node("n2").deleteLog(RECREATED));
+    }
+  }
+
+  @Test
+  void shouldFailEveryCallOnATrimmedEventLog() throws Exception {
+    deposit(bank(LOG), "a", EVENTS, 1);
+    awaitSnapshot(bank(LOG), EVENTS);
+
+    get(cluster.node("n1").log(LOG).trimBefore(1));
+
+    for (Decider<Long> bank : List.of(bank(LOG), plain(LOG))) {
+      for (String key : List.of("a", "new")) {
+        assertThatThrownBy(() -> withdraw(bank, "id", key, 0))
+            .isInstanceOf(OffsetTrimmedException.class);
+        assertThatThrownBy(() -> bank.state(key)).isInstanceOf(OffsetTrimmedException.class);
+      }
+    }
+  }
+
+  @Test
+  void shouldRejectTheEventLogOrAnInvalidNameAsTheSnapshotLog() {
+    for (String name : List.of(LOG, "not a name")) {
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> plain(LOG).withSnapshots(name, "v1", CENTS));
+    }
+  }
+}
