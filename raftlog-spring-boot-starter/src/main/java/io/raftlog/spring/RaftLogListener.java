@@ -155,8 +155,9 @@ public @interface RaftLogListener {
      * listener's payload parameter. If its class has {@link RaftLogType}, the record is ignored. If
      * it is a sealed type, or the listener has a method for each type, the record is handled as
      * with {@link #FAIL}. With any other class, the listener receives the record if the JSON has
-     * more than half of the class's fields. Otherwise the record goes to the dead-letter log, or is
-     * skipped with a warning if there is no such log.
+     * more than half of the class's fields, unless the record is another subclass of the same
+     * sealed type. Otherwise the record goes to the dead-letter log, or is skipped with a warning
+     * if there is no such log.
      */
     DEFAULT,
     /**
