@@ -3,12 +3,12 @@ package io.raftlog.examples.ledger;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftlog.DeadLetter;
-import io.raftlog.Events;
 import io.raftlog.Failure;
 import io.raftlog.Feed;
 import io.raftlog.LogRecord;
 import io.raftlog.RaftLogNode;
 import io.raftlog.StartAt;
+import io.raftlog.examples.ledger.Accounts.Account;
 import io.raftlog.netty.NettyTransport;
 import io.raftlog.rocksdb.RocksDbStorage;
 import java.io.BufferedReader;
@@ -17,9 +17,7 @@ import java.io.InputStreamReader;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * One instance of the ledger service, with a raftlog node inside. Where a real service has HTTP, it
@@ -31,7 +29,6 @@ final class Teller {
 
   private static final String LOG = "accounts";
 
-  private final Events events;
   private final Accounts accounts;
 
   /** A projection: all balances, built from the whole log. */
@@ -40,15 +37,15 @@ final class Teller {
   private final Feed projection;
 
   private Teller(RaftLogNode node) {
-    events = node.events(LOG);
-    accounts = new Accounts(events);
+    accounts =
+        new Accounts(node.decider(LOG, () -> new Account(0, Long.MAX_VALUE), Account::apply));
     projection = node.log(LOG).subscribe(StartAt.earliest(), this::project);
   }
 
   /**
    * Serves requests until the input ends. The arguments are the id, the members and a directory.
    */
-  public static void main(String[] arguments) throws IOException {
+  public static void main(String[] arguments) throws IOException, InterruptedException {
     try (RaftLogNode node =
         RaftLogNode.builder(arguments[0])
             .cluster("ledger")
@@ -73,7 +70,7 @@ final class Teller {
     }
   }
 
-  private String respond(String[] words) {
+  private String respond(String[] words) throws InterruptedException {
     try {
       return switch (words[0]) {
         case "open" -> {
@@ -87,7 +84,7 @@ final class Teller {
         case "audit" -> audit(words[1]);
         default -> throw new IllegalArgumentException("unknown request " + words[0]);
       };
-    } catch (CompletionException e) {
+    } catch (RuntimeException e) {
       if (Failure.of(e).retry() != Failure.Retry.LATER) {
         throw e;
       }
@@ -96,17 +93,9 @@ final class Teller {
   }
 
   /** Returns the balance from the history, the lowest balance ever, and the projected balance. */
-  private String audit(String name) {
-    AtomicLong cents = new AtomicLong();
-    AtomicLong lowest = new AtomicLong(Long.MAX_VALUE);
-    events
-        .read(
-            name,
-            0,
-            event ->
-                lowest.accumulateAndGet(cents.addAndGet(Long.parseLong(event.text())), Math::min))
-        .join();
+  private String audit(String name) throws InterruptedException {
+    Account account = accounts.decider().state(name);
     projection.caughtUp().join();
-    return cents + " " + lowest + " " + balances.getOrDefault(name, 0L);
+    return account.cents() + " " + account.lowestCents() + " " + balances.getOrDefault(name, 0L);
   }
 }

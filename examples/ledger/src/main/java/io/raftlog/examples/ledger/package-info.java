@@ -1,5 +1,5 @@
 /**
- * A ledger on {@link io.raftlog.Events}. {@link io.raftlog.examples.ledger.Accounts} is the code
+ * A ledger on {@link io.raftlog.Decider}. {@link io.raftlog.examples.ledger.Accounts} is the code
  * that a service would contain, and {@link io.raftlog.examples.ledger.Ledger} runs it.
  */
 @NullMarked
