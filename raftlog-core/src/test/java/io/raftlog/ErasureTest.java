@@ -178,6 +178,27 @@ class ErasureTest {
   }
 
   @Test
+  void shouldRepairTheEntryAtTheStartOffsetBeforeItNamesTheNextBoundary() {
+    try (TestCluster cluster = TestCluster.started(3, TestCluster.CALM)) {
+      String leader = cluster.awaitLeader();
+      RaftLogNode node = cluster.node(leader);
+      List<Message> batch = List.of(Message.of(bytes("a")), Message.of(bytes("b")));
+      get(node.log(LOG).appendMessages("batch", 0, batch));
+      ChaosLog stored = cluster.stored(leader);
+      soon(() -> stored.entries().stream().mapToLong(StoredEntry::recordCount).sum() == 2);
+      stored.allowRepairs();
+      stored.flip(stored.lastIndex(), 100);
+      get(node.log(LOG).trimBefore(1));
+
+      assertThat(thrown(node.eraseTrimmed(LOG, 1)))
+          .isInstanceOf(StorageException.class)
+          .hasMessageContaining("the entry at offset 1 is unreadable");
+
+      soon(() -> thrown(node.eraseTrimmed(LOG, 1)).getMessage().contains("trim before offset 2"));
+    }
+  }
+
+  @Test
   void shouldDropALogThatWasDeletedWhileTheMemberWasDown() {
     try (ElasticCluster cluster = new ElasticCluster()) {
       cluster.form("n1", "n2", "n3");

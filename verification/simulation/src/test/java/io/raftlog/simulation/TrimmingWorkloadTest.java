@@ -25,6 +25,7 @@ class TrimmingWorkloadTest {
         "log.trims.byHand",
         "log.retentionChanges",
         "disk.deletedEntries",
+        "client.deletions.done",
         "client.reads.trimmed",
         "client.subscriptions.gaps",
         "snapshot.installed",

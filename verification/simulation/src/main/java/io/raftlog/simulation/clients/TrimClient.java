@@ -5,15 +5,17 @@ import io.raftlog.Retention;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.cluster.Life;
+import io.raftlog.simulation.cluster.LogImage;
 import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.TrimSettings;
 import io.raftlog.simulation.cluster.World;
+import io.raftlog.spi.StorageException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 
-/** Trims a log manually and changes its retention, through any node. */
+/** Trims a log manually, changes its retention and awaits deletions, through any node. */
 final class TrimClient {
   private static final String RULE = "AcknowledgedTrimIsThere";
 
@@ -75,13 +77,58 @@ final class TrimClient {
     await(
         life,
         replica.trims().trimBefore(offset, life.nowNanos()),
-        start ->
-            Violation.unless(
-                start >= offset
-                    && replica.reader().startOffset() >= start
-                    && log.committed().hasBegunAt(start),
-                RULE,
-                () -> "a trim before " + offset + " returned " + start));
+        start -> {
+          Violation.unless(
+              start >= offset
+                  && replica.reader().startOffset() >= start
+                  && log.committed().hasBegunAt(start),
+              RULE,
+              () -> "a trim before " + offset + " returned " + start);
+          // Only sometimes, because a waiting erasure hastens the checkpoint.
+          if (offset % 4 == 0) {
+            awaitDeletion(life, offset);
+          }
+        });
+  }
+
+  /** Waits as an erasure does before it lets the storage rewrite its files. */
+  private void awaitDeletion(Life life, long offset) {
+    waiting.add(life);
+    var unused =
+        life.replica(log.logId())
+            .trims()
+            .deletions()
+            .await(offset, life.nowNanos())
+            .whenComplete(
+                (first, failure) -> {
+                  waiting.remove(life);
+                  world.counters.add(
+                      first == null ? "client.deletions.failed" : "client.deletions.done");
+                  if (first != null) {
+                    world.watch(() -> checkDeleted(life, offset));
+                  } else if (!isObstacle(failure)) {
+                    world.report(new Violation("Unexpected", "a deletion failed with " + failure));
+                  }
+                });
+  }
+
+  private static boolean isObstacle(Throwable failure) {
+    return failure instanceof RaftLogException
+        || failure instanceof StorageException
+        || String.valueOf(failure.getMessage()).contains("share an entry");
+  }
+
+  private void checkDeleted(Life life, long offset) {
+    LogImage disk = life.durable(log.logId());
+    long firstStored = 1;
+    while (firstStored <= disk.lastIndex() && disk.storedBytesAt(firstStored) == null) {
+      firstStored++;
+    }
+    long firstOffset = log.committed().endOffsetAt(firstStored - 1);
+    Violation.unless(
+        firstOffset >= offset,
+        "ConfirmedDeletionIsDurable",
+        () -> life.session() + " confirmed offset " + offset + ", but stores " + firstOffset);
   }
 
   private void changeRetention(Life life) {

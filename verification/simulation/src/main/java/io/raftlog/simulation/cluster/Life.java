@@ -76,6 +76,11 @@ public final class Life implements SimulatedProcess {
             s.maxInFlightBytes());
   }
 
+  /** The durable content of a log on this process's disk. */
+  public LogImage durable(String logId) {
+    return disk.durable(logId);
+  }
+
   SimulatedNode node() {
     return node;
   }
