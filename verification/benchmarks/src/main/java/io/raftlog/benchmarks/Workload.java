@@ -6,6 +6,7 @@ import io.raftlog.benchmarks.scenario.CatchUpScenario;
 import io.raftlog.benchmarks.scenario.ClientsScenario;
 import io.raftlog.benchmarks.scenario.CompressionScenario;
 import io.raftlog.benchmarks.scenario.ConsumeScenario;
+import io.raftlog.benchmarks.scenario.ErasureScenario;
 import io.raftlog.benchmarks.scenario.EventsScenario;
 import io.raftlog.benchmarks.scenario.IdleScenario;
 import io.raftlog.benchmarks.scenario.JdbcScenario;
@@ -65,6 +66,9 @@ enum Workload {
    */
   RETENTION,
 
+  /** The cost of erasing a small log beside 4 GB of retained records. */
+  ERASURE,
+
   /**
    * State machine commands compared with plain appends, and the time for a snapshot and a restart.
    */
@@ -109,6 +113,7 @@ enum Workload {
       case JDBC -> Optional.of(new JdbcScenario());
       case CLIENTS -> Optional.of(new ClientsScenario());
       case RETENTION -> Optional.of(new RetentionScenario());
+      case ERASURE -> Optional.of(new ErasureScenario());
       case METRICS -> Optional.of(new MetricsScenario());
       case COMPRESSION -> Optional.of(new CompressionScenario());
       case KERNELS -> Optional.of(new KernelScenario());

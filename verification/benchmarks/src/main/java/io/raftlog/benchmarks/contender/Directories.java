@@ -1,13 +1,15 @@
 package io.raftlog.benchmarks.contender;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Arrays;
 
-/** Deletes the data of replicas, so that the next run starts with an empty directory. */
+/** Measures the data of replicas, and deletes it so that the next run starts without data. */
 public final class Directories {
   private Directories() {}
 
@@ -38,5 +40,16 @@ public final class Directories {
             return FileVisitResult.CONTINUE;
           }
         });
+  }
+
+  /**
+   * Returns the total size of a file or directory. Files that are deleted concurrently count as
+   * empty.
+   */
+  public static long size(File file) {
+    File[] children = file.listFiles();
+    return children == null
+        ? file.length()
+        : Arrays.stream(children).mapToLong(Directories::size).sum();
   }
 }

@@ -102,6 +102,16 @@ public record ProcessCounters(
     return processIo("read_bytes: ");
   }
 
+  /** The bytes that this process's read calls have returned so far, even from the page cache. */
+  public static OptionalLong bytesReturnedByReads() {
+    return processIo("rchar: ");
+  }
+
+  /** The bytes that this process has passed to write calls so far, including those on sockets. */
+  public static OptionalLong bytesPassedToWrites() {
+    return processIo("wchar: ");
+  }
+
   /** The physical memory that this process uses now, in bytes. */
   public static OptionalLong residentBytes() {
     for (String line : lines(PROCESS_STATUS)) {

@@ -34,6 +34,7 @@ final class ScenarioSection {
     titles.put("catch-up", "A follower that was down");
     titles.put("add-node", "Adding a node under load");
     titles.put("retention", "A log with a retention");
+    titles.put("erasure", "Erasing a small log beside two ledgers");
     titles.put("state", "A state machine");
     titles.put("table", "A table and its elections");
     titles.put("events", "Conditional appends");

@@ -8,11 +8,9 @@ import io.raftlog.benchmarks.contender.Directories;
 import io.raftlog.benchmarks.contender.Payloads;
 import io.raftlog.benchmarks.load.AppendRun;
 import io.raftlog.benchmarks.load.MemoryUse;
-import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.HdrHistogram.Histogram;
@@ -70,20 +68,11 @@ public final class RetentionScenario implements Scenario {
       long end = System.nanoTime() + duration.toNanos();
       for (int poll = 0; System.nanoTime() - end < 0; poll++) {
         largestDirectory =
-            Math.max(largestDirectory, size(cluster.directory(poll % Contender.REPLICAS).toFile()));
+            Math.max(
+                largestDirectory,
+                Directories.size(cluster.directory(poll % Contender.REPLICAS).toFile()));
         Thread.sleep(POLL_MILLIS);
       }
-    }
-
-    /**
-     * Returns the total size of a file or directory. Files that are deleted concurrently count as
-     * empty.
-     */
-    private static long size(File file) {
-      File[] children = file.listFiles();
-      return children == null
-          ? file.length()
-          : Arrays.stream(children).mapToLong(Turns::size).sum();
     }
 
     FigureMap figures() {

@@ -49,6 +49,14 @@ class ScenariosTest {
   }
 
   @Test
+  void shouldMeasureThreeErasuresWithoutAFailedAppend() throws Exception {
+    List<Observation> observations = new ErasureScenario(1_000).run(setting("erasure"));
+
+    assertThat(observations).hasSize(3).allMatch(o -> o.figures().get("failed appends") == 0);
+    assertThat(observations.get(0).figures().get("appended MB")).isGreaterThanOrEqualTo(10);
+  }
+
+  @Test
   void shouldRestoreTheWholeMapAfterARestart() throws Exception {
     List<Observation> observations = new StateScenario().run(setting("state"));
 
