@@ -33,6 +33,10 @@
       <artifactId>raftlog-storage-rocksdb</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.raftlog</groupId>
+      <artifactId>raftlog-table</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>

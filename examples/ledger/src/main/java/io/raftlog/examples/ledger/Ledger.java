@@ -18,8 +18,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Lets three processes transfer money between the same few accounts, and kills each process once.
- * Then checks on every process that no balance was ever negative, that the total is unchanged, and
- * that the histories, a projection and the acknowledged transfers all give the same balances.
+ * Then forgets one account holder, and checks on every process that no balance was ever negative,
+ * that the total is unchanged, and that the histories, a projection and the acknowledged transfers
+ * all give the same balances.
  */
 public final class Ledger {
   private static final List<String> ACCOUNTS = List.of("ada", "bob", "cho", "dev", "eve", "fay");
@@ -58,7 +59,7 @@ public final class Ledger {
       }
       System.out.println("started n1, n2 and n3, with their data and logs in " + directory);
       return threads
-          .submit(() -> ledger.transferAndAudit(threads))
+          .submit(() -> ledger.transferAndAudit(threads, directory))
           .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } finally {
       ledger.tellers.forEach(TellerProcess::close);
@@ -66,7 +67,7 @@ public final class Ledger {
     }
   }
 
-  private List<String> transferAndAudit(ExecutorService threads) throws Exception {
+  private List<String> transferAndAudit(ExecutorService threads, Path directory) throws Exception {
     for (String account : ACCOUNTS) {
       tellers.get(0).request("open " + account + " " + OPENING_CENTS);
       expected.put(account, (long) OPENING_CENTS);
@@ -89,7 +90,7 @@ public final class Ledger {
     System.out.println(
         "%s requests: %s transfers made, %s refused for lack of money"
             .formatted(requests, done, refused));
-    List<String> violations = new ArrayList<>();
+    List<String> violations = new Forgetting(tellers, directory).run("ada", "bob");
     for (TellerProcess teller : tellers) {
       audit(teller, violations);
     }

@@ -5,8 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.raftlog.DeadLetter;
 import io.raftlog.Failure;
 import io.raftlog.Feed;
+import io.raftlog.LogOptions;
 import io.raftlog.LogRecord;
 import io.raftlog.RaftLogNode;
+import io.raftlog.Retention;
 import io.raftlog.StartAt;
 import io.raftlog.examples.ledger.Accounts.Account;
 import io.raftlog.netty.NettyTransport;
@@ -30,6 +32,7 @@ final class Teller {
   private static final String LOG = "accounts";
 
   private final Accounts accounts;
+  private final PrivacyDesk privacy;
 
   /** A projection: all balances, built from the whole log. */
   private final Map<String, Long> balances = new ConcurrentHashMap<>();
@@ -39,6 +42,7 @@ final class Teller {
   private Teller(RaftLogNode node) {
     accounts =
         new Accounts(node.decider(LOG, () -> new Account(0, Long.MAX_VALUE), Account::apply));
+    privacy = new PrivacyDesk(node, LOG);
     projection = node.log(LOG).subscribe(StartAt.earliest(), this::project);
   }
 
@@ -54,6 +58,7 @@ final class Teller {
             .storage(RocksDbStorage.at(Path.of(arguments[2], arguments[0])))
             .log(LOG)
             .indexKeys(LOG)
+            .log(PrivacyDesk.KEYS_LOG, LogOptions.builder().retention(Retention.NEEDED).build())
             .start()) {
       Teller teller = new Teller(node);
       BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
@@ -82,7 +87,7 @@ final class Teller {
                 ? "done"
                 : "refused";
         case "audit" -> audit(words[1]);
-        default -> throw new IllegalArgumentException("unknown request " + words[0]);
+        default -> privacy.respond(words);
       };
     } catch (RuntimeException e) {
       if (Failure.of(e).retry() != Failure.Retry.LATER) {
