@@ -2,14 +2,19 @@ package io.raftlog.cli;
 
 import io.raftlog.admin.internal.ErasureView;
 import io.raftlog.admin.internal.MembersView;
+import io.raftlog.admin.internal.NodeView;
 import io.raftlog.admin.internal.Words;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -45,8 +50,13 @@ final class EraseCommand extends Action {
   @Override
   Exit run(Terminal terminal) throws IOException {
     Endpoint.Query start = query();
-    Cluster.Survey survey = connection.open(terminal).survey(null);
+    Cluster cluster = connection.open(terminal);
+    Cluster.Survey survey = cluster.survey(null);
     survey.failures().values().forEach(failure -> terminal.note(Failure.describe(failure)));
+    // A member that is still catching up may have no logs yet, so it is checked only at the end.
+    Map<Endpoint, Set<String>> known = logIdentities(survey);
+    known.values().removeIf(Set::isEmpty);
+    requireOneCluster(known);
     Map<String, Endpoint> endpoints = new LinkedHashMap<>();
     survey.nodes().forEach((endpoint, view) -> endpoints.putIfAbsent(view.node(), endpoint));
 
@@ -68,7 +78,46 @@ final class EraseCommand extends Action {
           "the records may still be stored on %s; remove the obstacles, and run the command again"
               .formatted(String.join(", ", missing)));
     }
+    Map<Endpoint, Set<String>> confirmed = logIdentities(survey);
+    confirmed.putAll(logIdentities(cluster.survey(null)));
+    confirmed.keySet().retainAll(endpoints.values());
+    requireOneCluster(confirmed);
     return Exit.OK;
+  }
+
+  /** Returns for each node the random ids that its logs received when they were bootstrapped. */
+  private static Map<Endpoint, Set<String>> logIdentities(Cluster.Survey survey) {
+    Map<Endpoint, Set<String>> identities = new LinkedHashMap<>();
+    survey
+        .nodes()
+        .forEach(
+            (endpoint, view) ->
+                identities.put(
+                    endpoint,
+                    view.logs().stream()
+                        .map(NodeView.Log::formationId)
+                        .filter(Objects::nonNull)
+                        .collect(Collectors.toSet())));
+    return identities;
+  }
+
+  /**
+   * Fails if two nodes have no log in common, unless neither has any log. Names are no evidence,
+   * because another cluster, such as a staging cluster, may use the same names for everything. Its
+   * node would then confirm in place of a member that still stores the records.
+   */
+  private static void requireOneCluster(Map<Endpoint, Set<String>> identities) {
+    for (var one : identities.entrySet()) {
+      for (var other : identities.entrySet()) {
+        if (!one.getValue().equals(other.getValue())
+            && Collections.disjoint(one.getValue(), other.getValue())) {
+          throw new Failure(
+              Exit.FAILED,
+              "the erasure is not confirmed: the nodes at %s and %s have no log in common, so they seem to belong to different clusters; correct --node, or retry when both nodes have caught up"
+                  .formatted(one.getKey(), other.getKey()));
+        }
+      }
+    }
   }
 
   private Endpoint.Query query() {

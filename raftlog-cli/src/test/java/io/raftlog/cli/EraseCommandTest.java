@@ -133,6 +133,42 @@ class EraseCommandTest {
   }
 
   @Test
+  void shouldNotAcceptAnotherClustersNodeInPlaceOfAMember() {
+    String other = startOtherCluster("orders");
+
+    for (String command :
+        List.of("erase orders --before 0 --node", "erase --deleted-logs --node")) {
+      assertThat(shell.fails(Exit.FAILED, command, addresses.get(0) + "," + other))
+          .contains("different clusters", other);
+    }
+    assertThat(erased).isEmpty();
+  }
+
+  @Test
+  void shouldNotAcceptTheConfirmationOfAnotherClusterWithoutLogs() {
+    String other = startOtherCluster();
+
+    assertThat(
+            shell.fails(Exit.FAILED, "erase --deleted-logs --node", addresses.get(0) + "," + other))
+        .contains("different clusters", other);
+  }
+
+  /** Starts a cluster with the same name whose only member is n2, and returns its endpoint. */
+  private String startOtherCluster(String... logs) {
+    RaftLogNode.Builder builder = RaftLogNode.builder("n2").cluster("test").member("n2", "n2");
+    Stream.of(logs).forEach(builder::log);
+    RaftLogNode node =
+        builder.transport(new MemoryNetwork().transport()).storage(storage("other")).start();
+    nodes.add(node);
+    AdminServer server =
+        AdminServer.builder(node).address("127.0.0.1:0").token(Shell.TOKEN).start();
+    servers.add(server);
+    String address = "127.0.0.1:" + server.address().getPort();
+    shell.ok("status --wait 30s --node", address);
+    return address;
+  }
+
+  @Test
   void shouldStartNothingWithWrongArgumentsOrTheReadOnlyToken() {
     shell.fails(Exit.USAGE, "erase");
     shell.fails(Exit.USAGE, "erase orders");
