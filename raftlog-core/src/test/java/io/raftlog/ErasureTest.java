@@ -12,6 +12,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.raftlog.ChaosNetwork.Fate;
 import io.raftlog.spi.StorageException;
 import io.raftlog.spi.StoredEntry;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -154,6 +156,58 @@ class ErasureTest {
       get(export);
       get(node.eraseTrimmed(LOG, 3));
     }
+  }
+
+  @Test
+  void shouldNameTheStateMachineThatNeedsTheEntries() {
+    try (TestCluster cluster = TestCluster.started(3, IMPATIENT)) {
+      String leader = cluster.awaitLeader();
+      String slow = cluster.other(leader);
+      CompletableFuture<Void> gate = new CompletableFuture<>();
+      CompletableFuture<Void> applying = new CompletableFuture<>();
+      Runnable block =
+          () -> {
+            applying.complete(null);
+            gate.join();
+          };
+      for (String id : cluster.members()) {
+        var unused =
+            cluster
+                .node(id)
+                .replicated(LOG, () -> new Stateless(id.equals(slow) ? block : () -> {}));
+      }
+      Replicated<?> stateMachine = cluster.node(leader).findReplicated(LOG).orElseThrow();
+      long offset;
+      try {
+        get(stateMachine.submitUntilAnswered(bytes("first")));
+        get(applying);
+        get(stateMachine.submitUntilAnswered(bytes("second")));
+        offset = repeated(stateMachine::snapshot);
+        long next = repeated(stateMachine::snapshot);
+        repeated(() -> cluster.log(leader).trimBefore(next));
+
+        assertThat(thrown(cluster.node(slow).eraseTrimmed(LOG, offset)))
+            .isInstanceOf(BackpressureException.class)
+            .hasMessageContaining("the state machine still needs them");
+      } finally {
+        gate.complete(null);
+      }
+      soon(() -> thrown(cluster.node(slow).eraseTrimmed(LOG, offset)) == null);
+    }
+  }
+
+  private record Stateless(Runnable onCommand) implements StateMachine {
+    @Override
+    public byte[] apply(LogRecord command) {
+      onCommand.run();
+      return new byte[0];
+    }
+
+    @Override
+    public void save(DataOutputStream out) {}
+
+    @Override
+    public void load(DataInputStream in) {}
   }
 
   @Test
