@@ -14,6 +14,7 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -118,6 +119,23 @@ class TypedEventsTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> bank("other").decide("id", "a", "", cents -> frozen))
         .withMessageContaining("its type Frozen is not one of");
+  }
+
+  @Test
+  void shouldNotStoreAnEventThatTheDeciderCouldNotReadBack() throws Exception {
+    Decider<Long> bank = bank("other").withTimeout(Duration.ofMinutes(1));
+    for (Message unreadable :
+        List.of(template.message(new Deposited(1)), template.typedMessage(new Frozen(1)))) {
+      List<Message> events = List.of(unreadable.withTextKey("b"));
+
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> bank.decide("id", "b", "", cents -> events))
+          .withMessageContaining("typedMessage");
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> bank.decide("id", List.of("b"), "", balances -> events));
+    }
+
+    assertThat(bank.state("b")).isZero();
   }
 
   @Test

@@ -1,11 +1,13 @@
 package io.raftlog.spring.internal.payloads;
 
 import io.raftlog.LogRecord;
+import io.raftlog.Message;
 import io.raftlog.spring.PayloadConverter;
 import io.raftlog.spring.RaftLogListener.UnknownTypes;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /**
  * Converts records back to objects outside a listener. A record of another type is never skipped or
@@ -24,22 +26,45 @@ public final class RecordValues {
     var unused = readerOf(type);
   }
 
+  /** Throws {@link IllegalArgumentException} if a new event could not be converted once stored. */
+  public void checkReadable(Message event, Class<?> type) {
+    LogRecord record =
+        new LogRecord(
+            0, 0, "", LogRecord.NO_SEQUENCE, event.key(), event.headers(), event.payload());
+    var unused =
+        read(
+            record,
+            type,
+            () ->
+                "nothing was stored; create each event with typedMessage. The decision returned an event that cannot be converted to %s: "
+                    .formatted(type.getName()));
+  }
+
   /** See {@link io.raftlog.spring.RaftLogTemplate#value}. */
-  @SuppressWarnings("unchecked") // Class.cast would reject the wrapper of a primitive type.
   public <T> T read(LogRecord record, Class<T> type) {
+    return read(
+        record,
+        type,
+        () ->
+            "cannot convert the record at offset %s to %s: "
+                .formatted(record.offset(), type.getName()));
+  }
+
+  @SuppressWarnings("unchecked") // Class.cast would reject the wrapper of a primitive type.
+  private <T> T read(LogRecord record, Class<T> type, Supplier<String> failure) {
     PayloadReader reader = readerOf(type);
     Object value;
     try {
       value = reader.read(record);
     } catch (IOException | RuntimeException e) {
-      throw new IllegalArgumentException(cannotConvert(record, type) + e.getMessage(), e);
+      throw new IllegalArgumentException(failure.get() + e.getMessage(), e);
     }
     if (value == null) {
-      throw new IllegalArgumentException(cannotConvert(record, type) + "its value is null");
+      throw new IllegalArgumentException(failure.get() + "its value is null");
     }
     if (value == PayloadReader.OTHER_TYPE || value instanceof PayloadReader.Skipped) {
       throw new IllegalArgumentException(
-          cannotConvert(record, type)
+          failure.get()
               + "its type %s is not one of %s; add a class or a @RaftLogType alias for that type"
                   .formatted(
                       PayloadReader.cut(String.valueOf(TypeNames.in(record))), reader.typeNames()));
@@ -57,10 +82,5 @@ public final class RecordValues {
                 converter,
                 false,
                 new TypeRules(UnknownTypes.SKIP, false, new ConcurrentHashMap<>())));
-  }
-
-  private static String cannotConvert(LogRecord record, Class<?> type) {
-    return "cannot convert the record at offset %s to %s: "
-        .formatted(record.offset(), type.getName());
   }
 }
