@@ -66,16 +66,18 @@ public interface Decider<S> {
 
   /**
    * Returns a decider that saves a key's state whenever it had to read more than 100 events, and
-   * later reads only the events after that snapshot.
+   * later reads only the events after that snapshot. A call that times out in a long history saves
+   * its progress for the retry.
    *
    * <p>Snapshots are only a cache. If a snapshot is trimmed, cannot be read or saved, or no longer
    * matches the events after a restore, the call reads the whole history and has the same result.
    *
    * @param logId the log for the snapshots, whose keys the members must {@linkplain
    *     RaftLogNode.Builder#indexKeys index}. Several deciders may share this log
-   * @param format names the version of the state, such as "v1". Change it whenever the state's
-   *     class, its initial value or the function that applies events changes, because only
-   *     snapshots with the same format are used
+   * @param format names the state and its version, such as "balance-v1". Deciders with the same
+   *     event log and format use each other's snapshots, so each kind of state needs its own
+   *     format. Change it whenever the state's class, its initial value or the function that
+   *     applies events changes
    * @param codec converts a state to bytes and back
    * @return the new decider
    * @throws IllegalArgumentException if {@code logId} is invalid, or is the log with the events

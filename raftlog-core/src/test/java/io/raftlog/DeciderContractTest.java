@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -202,6 +203,56 @@ class DeciderContractTest {
 
     assertThat(describe(throwing.run(0))).isEqualTo(stored);
     assertThatThrownBy(() -> throwing.run(1)).isSameAs(refusal);
+  }
+
+  @Test
+  void shouldReturnTheStoredEventsToARetryWhoseDecisionThrowsAnError() throws Exception {
+    deposit(bank(0), "a", 1, 400);
+    List<String> stored = describe(withdraw(bank(0), "stored", "a", 400));
+
+    Decider.Outcome retried =
+        bank(1)
+            .decide(
+                "stored",
+                "a",
+                "withdraw 400",
+                balance -> {
+                  throw new AssertionError("no money");
+                });
+
+    assertThat(describe(retried)).isEqualTo(stored);
+  }
+
+  @Test
+  void shouldNotHoldTheEventsOfAllKeysInMemoryTogether() throws Exception {
+    List<String> keys = IntStream.range(0, 50).mapToObj(number -> "k" + number).toList();
+    deposit(bank(0), "k0", 1, 1);
+    Events events = cluster.instance("n1").events(LOG);
+    List<Long> seenInLastKey = new ArrayList<>();
+    Decider<Long> bank =
+        cluster
+            .instance("n1")
+            .decider(
+                LOG,
+                () -> 0L,
+                (balance, event) -> {
+                  if (event.offset() == 0) {
+                    // The call sees this event only if it has not read the last key yet.
+                    get(events.append("late", "k49", 0, List.of(Message.ofText("7 late"))));
+                  }
+                  return Bank.apply(balance, event);
+                });
+
+    bank.decide(
+        "id",
+        keys,
+        "look",
+        balances -> {
+          seenInLastKey.add(balances.get("k49"));
+          return List.of();
+        });
+
+    assertThat(seenInLastKey).containsExactly(7L);
   }
 
   @Test

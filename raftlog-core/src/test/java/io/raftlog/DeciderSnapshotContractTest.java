@@ -10,9 +10,12 @@ import static io.raftlog.TestCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -128,6 +131,69 @@ class DeciderSnapshotContractTest {
 
     assertThat(eventsAppliedFor(changed, EVENTS)).isEqualTo(EVENTS);
     awaitSnapshot(changed, EVENTS);
+  }
+
+  @Test
+  void shouldIgnoreASnapshotWhoseCodecThrowsAnUndeclaredException() throws Exception {
+    deposit(bank(LOG), "a", EVENTS, 1);
+    awaitSnapshot(bank(LOG), EVENTS);
+    Codec<Long> failing = Codec.of(CENTS::encode, bytes -> throwUndeclared(new Exception()));
+
+    assertThat(plain(LOG).withSnapshots(SNAPSHOTS, "v1", failing).state("a")).isEqualTo(EVENTS);
+  }
+
+  /** Throws a checked exception as Kotlin or Lombok would. */
+  @SuppressWarnings("unchecked")
+  private static <E extends Exception> Long throwUndeclared(Exception thrown) throws E {
+    throw (E) thrown;
+  }
+
+  @Test
+  void shouldReadTheWholeHistoryIfNoEventCanBeAppliedToADecodedState() throws Exception {
+    Codec<List<String>> immutable =
+        Codec.TEXT.map(text -> List.of(text.split(",", -1)), texts -> String.join(",", texts));
+    Decider<List<String>> lists =
+        instance()
+            .<List<String>>decider(
+                LOG,
+                ArrayList::new,
+                (texts, event) -> {
+                  texts.add(event.text());
+                  return texts;
+                })
+            .withSnapshots(SNAPSHOTS, "texts-v1", immutable);
+    deposit(bank(LOG), "a", EVENTS, 1);
+    await().atMost(SOON).until(() -> !(lists.state("a") instanceof ArrayList));
+
+    deposit(plain(LOG), "a", 1, 1);
+
+    assertThat(lists.state("a")).hasSize(EVENTS + 1);
+  }
+
+  @Test
+  void shouldSaveTheProgressOfACallThatTimesOutInALongHistory() throws Exception {
+    int events = 5_000;
+    for (int stored = 0; stored < events; stored += 500) {
+      deposit(plain(LOG), "a", 500, 1);
+    }
+    Duration timeout = Duration.ofSeconds(1);
+    Decider<Long> slow =
+        instance()
+            .<Long>decider(
+                LOG,
+                () -> 0L,
+                (balance, event) -> {
+                  if (balance == 0) {
+                    await().pollDelay(timeout).until(() -> true);
+                  }
+                  return Bank.apply(balance, event);
+                })
+            .withSnapshots(SNAPSHOTS, "v1", CENTS)
+            .withTimeout(timeout);
+
+    await().atMost(SOON).until(() -> catchThrowable(() -> slow.state("a")) == null);
+
+    assertThat(bank(LOG).state("a")).isEqualTo(events);
   }
 
   @Test

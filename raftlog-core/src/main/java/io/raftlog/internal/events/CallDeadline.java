@@ -43,7 +43,7 @@ final class CallDeadline {
         read,
         () ->
             new NoLeaderException(
-                "log %s: keys %s were not read within %s ms; this call stored nothing. Check that a majority of the members is reachable, then retry with the same id"
+                "log %s: keys %s were not read within %s ms; this call stored nothing. Retry with the same id. Check that a majority of the members is reachable; if a history is long, use snapshots or a longer timeout"
                     .formatted(logId, keys, timeoutMillis())));
   }
 

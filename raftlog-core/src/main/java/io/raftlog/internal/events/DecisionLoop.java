@@ -70,8 +70,8 @@ record DecisionLoop<S>(
         append =
             log.append(new ConditionalAppend(request.id(), versions, request.withHeader(events)));
       }
-    } catch (Exception refusal) {
-      // Invalid events count as a refusal too. Other JVM languages may throw checked exceptions.
+    } catch (Throwable refusal) {
+      // Invalid events count as a refusal too. So do errors and undeclared exceptions.
       Optional<List<Message>> stored = findStored();
       if (stored.isEmpty() && existedTogether(versions)) {
         throw refusal;

@@ -1,10 +1,14 @@
 package io.raftlog.internal.events;
 
 import io.raftlog.LogRecord;
+import io.raftlog.RaftLogException;
 import io.raftlog.ReadResult;
 import io.raftlog.internal.events.EventBackend.Page;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -18,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 record KeyHistory<S>(String key, S state, long version) {
   /** A state is saved as a snapshot if building it applied more events than this. */
   private static final int MAX_EVENTS_WITHOUT_SNAPSHOT = 100;
+
+  /** Limits a call's memory, because each key's read holds a page of events. */
+  private static final int MAX_CONCURRENT_READS = 8;
 
   /** How the application builds its states. */
   record Rules<S>(
@@ -34,13 +41,16 @@ record KeyHistory<S>(String key, S state, long version) {
         snapshots == null
             ? keys.stream().map(key -> KeySnapshots.Newest.<S>unknown()).toList()
             : snapshots.find(keys, deadline);
-    List<Reader<S>> readers = new ArrayList<>();
+    List<KeyHistory<S>> histories = new ArrayList<>();
+    Queue<Reader<S>> readers = new ArrayDeque<>();
     for (int i = 0; i < keys.size(); i++) {
+      if (readers.size() == MAX_CONCURRENT_READS) {
+        histories.add(readers.remove().finish());
+      }
       readers.add(new Reader<>(log, rules, keys.get(i), newest.get(i), deadline));
     }
-    List<KeyHistory<S>> histories = new ArrayList<>();
-    for (Reader<S> reader : readers) {
-      histories.add(reader.finish());
+    while (!readers.isEmpty()) {
+      histories.add(readers.remove().finish());
     }
     return histories;
   }
@@ -78,14 +88,26 @@ record KeyHistory<S>(String key, S state, long version) {
       if (snapshot != null && isValid(snapshot)) {
         Page page = deadline.awaitRead(firstPage);
         List<LogRecord> events = page.records();
-        return applyEvents(
-            snapshot.state(),
-            events.get(0).offset() + 1,
-            new Page(events.subList(1, events.size()), page.version()));
+        try {
+          return applyEvents(
+              snapshot.state(),
+              events.get(0).offset() + 1,
+              new Page(events.subList(1, events.size()), page.version()));
+        } catch (RaftLogException e) {
+          throw e;
+        } catch (RuntimeException e) {
+          // The decoded state may be at fault. If an event is, the whole history fails too.
+          KeyHistory<S> history = applyAllEvents(log.readLatest(key, 0));
+          Objects.requireNonNull(rules.snapshots()).warnOfUnusableState(e);
+          return history;
+        }
       }
-      S initial = rules.initial().get();
-      return applyEvents(
-          initial, 0, deadline.awaitRead(snapshot == null ? firstPage : log.readLatest(key, 0)));
+      return applyAllEvents(snapshot == null ? firstPage : log.readLatest(key, 0));
+    }
+
+    private KeyHistory<S> applyAllEvents(CompletableFuture<Page> first)
+        throws InterruptedException {
+      return applyEvents(rules.initial().get(), 0, deadline.awaitRead(first));
     }
 
     /**
@@ -124,13 +146,25 @@ record KeyHistory<S>(String key, S state, long version) {
         if (version >= first.version()) {
           break;
         }
-        events = deadline.awaitRead(log.events().read(key, version, first.version())).records();
+        try {
+          events = deadline.awaitRead(log.events().read(key, version, first.version())).records();
+        } catch (RaftLogException e) {
+          // Without this snapshot, a history that takes longer than the timeout is never read.
+          maybeSave(state, versionBeforeLast, last);
+          throw e;
+        }
       }
-      KeySnapshots<S> snapshots = rules.snapshots();
-      if (snapshots != null && last != null && count > MAX_EVENTS_WITHOUT_SNAPSHOT) {
-        snapshots.save(key, newest, KeySnapshot.of(state, versionBeforeLast, last));
+      if (count > MAX_EVENTS_WITHOUT_SNAPSHOT) {
+        maybeSave(state, versionBeforeLast, last);
       }
       return new KeyHistory<>(key, state, version);
+    }
+
+    private void maybeSave(S state, long versionBeforeLast, @Nullable LogRecord last) {
+      KeySnapshots<S> snapshots = rules.snapshots();
+      if (snapshots != null && last != null) {
+        snapshots.save(key, newest, KeySnapshot.of(state, versionBeforeLast, last));
+      }
     }
   }
 }

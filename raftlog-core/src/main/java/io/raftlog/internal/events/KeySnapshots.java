@@ -121,6 +121,11 @@ record KeySnapshots<S>(
     }
   }
 
+  /** Logs only the exception's class, because its message may quote the state. */
+  void warnOfUnusableState(RuntimeException thrown) {
+    warn("use", "applying an event to the decoded state threw " + thrown.getClass().getName());
+  }
+
   private void warn(String action, String cause) {
     if (shared.snapshotWarnings.isDue(shared.timer.nowNanos())) {
       LOG.warn(

@@ -1,7 +1,6 @@
 package io.raftlog.internal.support;
 
 import io.raftlog.Codec;
-import java.io.IOException;
 import java.util.Objects;
 import java.util.function.Function;
 
@@ -23,18 +22,14 @@ public final class CodecCalls {
 
   /**
    * Calls a codec. A stack overflow is also converted, since it means that the input is cyclic or
-   * nested too deeply.
+   * nested too deeply. Other JVM languages may throw any checked exception.
    */
   private static <F, T> T call(
       Codec.Conversion<F, T> conversion, F from, Function<Throwable, RuntimeException> failure) {
     try {
       Objects.requireNonNull(from, "it is null");
       return Objects.requireNonNull(conversion.apply(from), "the codec returned null");
-    } catch (IOException
-        | RuntimeException
-        | StackOverflowError
-        | AssertionError
-        | LinkageError e) {
+    } catch (Exception | StackOverflowError | AssertionError | LinkageError e) {
       throw failure.apply(e);
     }
   }
