@@ -10,10 +10,10 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 
 /**
- * Benchmarks raftlog and comparable systems (the contenders), measures the host's limits, and
- * writes a report with plots. Progress is printed to standard error. Results are written as lines
- * of JSON to standard output and to a file. The exit code is 0 if everything was measured and no
- * record was lost, 1 if not, and 2 if the arguments are invalid.
+ * Benchmarks raftlog and comparable systems (the contenders), and writes a report with plots.
+ * Progress is printed to standard error. Results are written as lines of JSON to standard output
+ * and to a file. The exit code is 0 if everything was measured and no record was lost, 1 if not,
+ * and 2 if the arguments are invalid.
  */
 public final class BenchMain {
   private static final String RESULTS = "benchmarks.jsonl";

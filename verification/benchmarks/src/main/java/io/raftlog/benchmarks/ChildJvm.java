@@ -28,7 +28,7 @@ record ChildJvm(Path module) {
   private static final List<String> SMALL_MEMORY =
       List.of("-Xms512m", "-Xmx512m", "-XX:+AlwaysPreTouch");
 
-  /** Access to native code and to the JDK's internals, which RocksDB, Netty and Agrona use. */
+  /** Access to native code and to the JDK's internals, which RocksDB, Netty and the peers use. */
   private static final JavaProcess JVM =
       JavaProcess.PLAIN
           .withNativeAccess()

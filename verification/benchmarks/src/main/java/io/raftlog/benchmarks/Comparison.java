@@ -126,7 +126,9 @@ record Comparison(Options options, ChildJvm jvm, Path folder, Path results, Cons
             series -> Results.append(results, List.of(Results.line(series))));
     Payloads text = AccessLog.payloads(options.text());
     switch (session.setup()) {
-      case APPENDS -> AppendRows.measure(session.kinds().get(0), text, data, meter);
+      case APPENDS ->
+          AppendRows.measure(
+              session.kinds().get(0), text, new Payloads(options.payloadBytes()), data, meter);
       case EMBEDDED -> Pipeline.measureEmbedded(text, data, meter);
       case CLIENTS -> Pipeline.measureClients(text, options.backlog(), data, meter);
       case EVENTS -> EventStoreRow.measure(options.records().get(0), data, meter);

@@ -4,8 +4,6 @@ import io.raftlog.benchmarks.comparison.Row;
 import io.raftlog.benchmarks.comparison.Session;
 import io.raftlog.benchmarks.comparison.Setup;
 import io.raftlog.benchmarks.contender.ContenderKind;
-import io.raftlog.benchmarks.load.Flags;
-import io.raftlog.benchmarks.load.Load;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,10 +23,8 @@ import org.jspecify.annotations.Nullable;
  *     all other workloads if an option is given that {@code comparison} does not support
  * @param contenders {@code --contenders}: the contenders, in the order in which they run; default:
  *     all, but {@code comparison} then runs only the contenders that are published
- * @param payloadBytes {@code --payload}: payload sizes in bytes; default: 100, 1024, 16384
- * @param inFlight {@code --inflight}: numbers of appends in flight; default: 1, 64, 1024, 4096
- * @param loads {@code --loads}: how appends are kept in flight; default: all
- * @param flags {@code --flags}: the flags of the JVMs that append; default: both
+ * @param payloadBytes {@code --payload}: the size of the random records in the append rows of
+ *     {@code comparison}, in bytes; default: 1024
  * @param rounds {@code --rounds}: how many times everything is run; default: 3
  * @param warmUp {@code --warmup}: seconds of load before each measurement; default: 40, which two
  *     slow cores need to compile the hot code, or at most 600 for {@code comparison}
@@ -42,8 +38,6 @@ import org.jspecify.annotations.Nullable;
  * @param budget {@code --budget}: the minutes that {@code comparison} may take; default: 56
  * @param backlog {@code --backlog}: records in the backlog of {@code comparison}; default: 600000
  * @param text {@code --text}: a file whose lines supply the text records; default: generated lines
- * @param limits {@code --limits}: whether to measure the machine's limits, {@code yes} or {@code
- *     no}; default: yes, or no for {@code comparison}
  * @param data {@code --data}: the directory for the replicas' data, which must be on a real disk;
  *     default: {@code target/benchmarks/data}
  * @param report {@code --report}: the folder for the results, the pages and their plots; default:
@@ -56,10 +50,7 @@ import org.jspecify.annotations.Nullable;
 record Options(
     List<Workload> workloads,
     List<ContenderKind> contenders,
-    List<Integer> payloadBytes,
-    List<Integer> inFlight,
-    List<Load> loads,
-    List<Flags> flags,
+    int payloadBytes,
     int rounds,
     Duration warmUp,
     Duration duration,
@@ -71,7 +62,6 @@ record Options(
     Duration budget,
     int backlog,
     @Nullable Path text,
-    boolean limits,
     Path data,
     Path report,
     @Nullable Path from,
@@ -79,8 +69,7 @@ record Options(
     List<String> arguments) {
 
   /** The options that the workload {@code comparison} does not support. */
-  private static final List<String> OF_OTHER_WORKLOADS =
-      List.of("--payload", "--inflight", "--loads", "--flags", "--kills", "--minutes", "--rate");
+  private static final List<String> OF_OTHER_WORKLOADS = List.of("--kills", "--minutes", "--rate");
 
   /**
    * Each started process needs its own range of record numbers, and the number of ranges is
@@ -88,12 +77,15 @@ record Options(
    */
   private static final int MAX_KILLS = 200;
 
+  private static final int MAX_PAYLOAD_BYTES = 1 << 20;
+
   /** Checks the values. */
   Options {
     workloads = List.copyOf(workloads);
     contenders = List.copyOf(contenders);
-    payloadBytes = List.copyOf(payloadBytes);
-    inFlight = List.copyOf(inFlight);
+    require(
+        payloadBytes >= Long.BYTES && payloadBytes <= MAX_PAYLOAD_BYTES,
+        "--payload must be from 8 to " + MAX_PAYLOAD_BYTES + ", but was " + payloadBytes);
     require(rounds >= 1, "--rounds must be at least 1, is " + rounds);
     records = List.copyOf(records);
     require(records.stream().allMatch(r -> r >= 1), "--records must be at least 1, is " + records);
@@ -174,6 +166,8 @@ record Options(
     Path report = arguments.isEmpty() ? sources.resolve("docs/evidence") : target;
     String from = given.values().remove("--from");
     String text = given.values().remove("--text");
+    // The commands in published reports contain "--limits no".
+    given.values().remove("--limits", "no");
     List<Workload> workloads = workloads(given);
     boolean compares = workloads.contains(Workload.COMPARISON);
     Options options =
@@ -181,11 +175,7 @@ record Options(
             workloads,
             given.list(
                 "--contenders", List.of(ContenderKind.values()), (o, v) -> ContenderKind.of(v)),
-            given.list("--payload", List.of(100, 1024, 16_384), Options::number),
-            given.list("--inflight", List.of(1, 64, 1024, 4096), Options::number),
-            given.list("--loads", List.of(Load.values()), (o, v) -> constant(o, Load.values(), v)),
-            given.list(
-                "--flags", List.of(Flags.values()), (o, v) -> constant(o, Flags.values(), v)),
+            given.number("--payload", 1024),
             given.number("--rounds", 3),
             Duration.ofSeconds(given.number("--warmup", compares ? 600 : 40)),
             Duration.ofSeconds(given.number("--seconds", 10)),
@@ -197,7 +187,6 @@ record Options(
             Duration.ofMinutes(given.number("--budget", 56)),
             given.number("--backlog", 600_000),
             text == null ? null : sources.resolve(text),
-            given.take("--limits", !compares, Options::yesOrNo),
             given.take("--data", target.resolve("data"), (o, v) -> Path.of(v)),
             given.take("--report", report, (o, v) -> Path.of(v)),
             from == null ? null : Path.of(from),

@@ -8,7 +8,6 @@ import io.raftlog.benchmarks.failover.ReplicaMain;
 import io.raftlog.benchmarks.footprint.Footprint;
 import io.raftlog.benchmarks.footprint.FootprintMain;
 import io.raftlog.benchmarks.load.Flags;
-import io.raftlog.benchmarks.load.Measurement;
 import io.raftlog.benchmarks.report.Results;
 import io.raftlog.benchmarks.scenario.Observation;
 import java.io.IOException;
@@ -24,10 +23,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 
 /**
- * Runs all requested measurements, round by round. Each round measures the machine's limits first,
- * and then every combination of settings with one contender after another. Drift in the machine's
- * speed therefore affects all contenders alike. The workload {@code comparison} runs only once,
- * before the rounds. Used by one thread.
+ * Runs all requested measurements, round by round. Each round measures every combination of
+ * settings with one contender after another. Drift in the machine's speed therefore affects all
+ * contenders alike. The workload {@code comparison} runs only once, before the rounds. Used by one
+ * thread.
  */
 final class Rounds {
   /** Time limit for everything except the load: starting, filling, closing and reading back. */
@@ -57,25 +56,13 @@ final class Rounds {
       new Comparison(options, jvm, folder, results, this::say).run();
     }
     for (int round = firstRound; round < firstRound + options.rounds(); round++) {
-      if (options.limits()) {
-        runLimits(round);
-      }
       for (Workload workload : options.workloads()) {
         switch (workload) {
           case COMPARISON -> {}
-          case APPEND -> runAppends(round);
           case FAILOVER -> runFailovers(round);
           case FOOTPRINT -> runFootprints(round);
           default -> runScenario(workload, round);
         }
-      }
-    }
-  }
-
-  private void runAppends(int round) throws IOException, InterruptedException {
-    for (Flags flags : options.flags()) {
-      for (ContenderKind kind : options.contenders()) {
-        runContender(Workload.APPEND, kind, round, flags);
       }
     }
   }
@@ -157,8 +144,7 @@ final class Rounds {
     }
     int before = Results.read(results).observations().size();
     String name = workload.label() + "-" + round;
-    Optional<String> failure =
-        runWorker(Optional.empty(), Flags.TUNED, WorkerMain.SCENARIO, name, round, arguments);
+    Optional<String> failure = runWorker(name, round, arguments);
     if (failure.isPresent()) {
       fail(new Results.Failure(workload.label(), "raftlog", round, "", failure.get()));
     }
@@ -171,69 +157,17 @@ final class Rounds {
     Results.append(results, List.of(Results.line(failure)));
   }
 
-  private void runLimits(int round) throws IOException, InterruptedException {
-    say("round %d: limits of the machine".formatted(round));
-    List<String> none = List.of();
-    Optional<String> failure =
-        runWorker(Optional.empty(), Flags.TUNED, WorkerMain.LIMITS, "limits-" + round, round, none);
-    if (failure.isPresent()) {
-      throw new IOException("the limits could not be measured: " + failure.get());
-    }
-  }
-
-  private void runContender(Workload workload, ContenderKind kind, int round, Flags flags)
-      throws IOException, InterruptedException {
-    String cell = flags.title();
-    say("round %d: %s, %s, %s".formatted(round, workload.label(), kind.label(), cell));
-    List<String> arguments = new ArrayList<>(List.of(kind.label(), flags.name()));
-    arguments.addAll(options.workerArguments());
-    int before = Results.read(results).measurements().size();
-    String name =
-        String.join(
-            "-", workload.label(), kind.label(), flags.name().toLowerCase(Locale.ROOT), "" + round);
-    Optional<String> failure =
-        runWorker(Optional.of(kind), flags, workload.label(), name, round, arguments);
-    if (failure.isPresent()) {
-      fail(new Results.Failure(workload.label(), kind.label(), round, cell, failure.get()));
-      return;
-    }
-    List<Measurement> all = Results.read(results).measurements();
-    all.subList(before, all.size()).forEach(m -> say(summary(m)));
-  }
-
-  private static String summary(Measurement m) {
-    return String.format(
-        Locale.ROOT,
-        "  %d B x %d, %s: %,.0f/s, %.1f MB/s, p50 %.2f ms, p99 %.2f ms, %.1f us CPU, %,.0f B allocated, lost %d,"
-            + " failed %d",
-        m.payloadBytes(),
-        m.inFlight(),
-        m.client().load().title(),
-        m.appendsPerSecond(),
-        m.megabytesPerSecond(),
-        m.p50Micros() / 1e3,
-        m.p99Micros() / 1e3,
-        m.cpuMicrosPerAppend(),
-        m.allocatedBytesPerAppend(),
-        m.unsound(),
-        m.failed());
-  }
-
-  private Optional<String> runWorker(
-      Optional<ContenderKind> kind,
-      Flags flags,
-      String what,
-      String name,
-      int round,
-      List<String> arguments)
+  private Optional<String> runWorker(String name, int round, List<String> arguments)
       throws IOException, InterruptedException {
     Path data = fresh(name);
     List<String> all = new ArrayList<>();
-    all.addAll(List.of(what, results.toString(), data.toString(), String.valueOf(round)));
+    all.addAll(
+        List.of(WorkerMain.SCENARIO, results.toString(), data.toString(), String.valueOf(round)));
     all.addAll(arguments);
     Path output = folder.resolve(name + ".log");
     try {
-      return jvm.run(kind, flags, all, output, limit(options), text -> say("  " + text));
+      return jvm.run(
+          Optional.empty(), Flags.TUNED, all, output, limit(options), text -> say("  " + text));
     } finally {
       Directories.delete(data);
     }
@@ -246,10 +180,7 @@ final class Rounds {
     return options
         .warmUp()
         .plus(options.duration())
-        .multipliedBy(
-            MAX_MEASUREMENTS
-                + (long) (options.inFlight().size() + options.loads().size())
-                    * options.payloadBytes().size())
+        .multipliedBy(MAX_MEASUREMENTS)
         .plus(options.sustained().multipliedBy(SUSTAINED_LOADS))
         .plus(OVERHEAD_LIMIT);
   }

@@ -30,8 +30,6 @@ import java.util.stream.Collectors;
 enum Workload {
   /** The published comparison of raftlog with similar systems, which has only warm figures. */
   COMPARISON,
-  /** Appends in a closed loop, with all contenders, sizes, loads and flags. */
-  APPEND,
   /**
    * The failover time after the leader's process is killed, for contenders whose replicas can run
    * in separate processes.
@@ -96,7 +94,7 @@ enum Workload {
   /** The scenario to run, if the workload is for raftlog only. */
   Optional<Scenario> scenario() {
     return switch (this) {
-      case COMPARISON, APPEND, FAILOVER, FOOTPRINT -> Optional.empty();
+      case COMPARISON, FAILOVER, FOOTPRINT -> Optional.empty();
       case READ -> Optional.of(new ReadScenario());
       case RESTART -> Optional.of(new RestartScenario());
       case IDLE -> Optional.of(new IdleScenario());

@@ -20,6 +20,29 @@ class ComparisonTest {
   @TempDir private Path directory;
 
   @Test
+  void shouldSaveTheAppendRowsAndFindNothingLost() throws Exception {
+    assumeTrue(Files.exists(Path.of("/proc/self/schedstat")), "the kernel has no schedstat");
+    Options options =
+        Options.parse(
+            List.of("--contenders", "raftlog", "--payload", "100", "--seconds", "1"),
+            directory,
+            directory);
+    Path results = directory.resolve("results.jsonl");
+
+    Comparison.measure(options, options.sessions().get(0), Duration.ZERO, directory, results);
+
+    // A failed audit of the log would save each row a second time, with the failure.
+    List<Series> saved = Results.read(results).series();
+    assertThat(saved).map(Series::row).containsExactly(Row.BULK_TEXT, Row.BULK_RANDOM, Row.SINGLE);
+    assertThat(saved)
+        .allMatch(series -> series.failure() == null)
+        .flatMap(Series::periods)
+        .hasSize(9)
+        .allMatch(period -> period.figures().get(Row.RATE) > 0)
+        .allMatch(period -> period.figures().get(Row.P50) <= period.figures().get(Row.P99));
+  }
+
+  @Test
   void shouldSaveTheEventStoreRowsForRaftlogAndPostgres() throws Exception {
     assumeTrue(PostgresServer.isAvailable(), "PostgreSQL is not installed");
     assumeTrue(Files.exists(Path.of("/proc/self/schedstat")), "the kernel has no schedstat");

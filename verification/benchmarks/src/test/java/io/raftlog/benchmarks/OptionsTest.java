@@ -32,18 +32,17 @@ class OptionsTest {
             "clients-raftlog",
             "clients-kafka-kafka-flush",
             "events-raftlog-postgresql");
-    assertThat(options.limits()).isFalse();
     assertThat(options.report()).isEqualTo(SOURCES.resolve("docs/evidence"));
   }
 
   @Test
   void shouldRunOnlyTheChosenRowsThatAContenderSupports() {
     Options options =
-        parse("--rows", "backlog-8,single,events", "--contenders", "ratis,kafka-flush");
+        parse("--rows", "backlog-8,single,events", "--contenders", "jgroups,kafka-flush");
 
     assertThat(options.sessions())
         .containsExactly(
-            new Session(Setup.APPENDS, List.of(ContenderKind.RATIS), List.of(Row.SINGLE)),
+            new Session(Setup.APPENDS, List.of(ContenderKind.JGROUPS), List.of(Row.SINGLE)),
             new Session(Setup.APPENDS, List.of(ContenderKind.KAFKA_FLUSH), List.of(Row.SINGLE)),
             new Session(Setup.CLIENTS, List.of(ContenderKind.KAFKA_FLUSH), List.of(Row.BACKLOG_8)));
   }
@@ -63,13 +62,11 @@ class OptionsTest {
     assertThat(options.workloads())
         .hasSize(Workload.values().length - 1)
         .doesNotContain(Workload.COMPARISON)
-        .isEqualTo(parse("--payload", "100").workloads());
+        .isEqualTo(parse("--kills", "20").workloads());
     assertThat(options.warmUp()).isEqualTo(Duration.ofSeconds(40));
     assertThat(options.kills()).isEqualTo(20);
     assertThat(options.records()).containsExactly(1_000_000, 10_000_000);
     assertThat(options.contenders()).containsExactly(ContenderKind.values());
-    assertThat(options.payloadBytes()).containsExactly(100, 1024, 16_384);
-    assertThat(options.inFlight()).containsExactly(1, 64, 1024, 4096);
     assertThat(options.sustained()).isEqualTo(Duration.ofMinutes(10));
     assertThat(options.perSecond()).isEqualTo(20_000);
   }
@@ -81,9 +78,7 @@ class OptionsTest {
             "--contenders",
             "raftlog",
             "--payload",
-            "1024",
-            "--inflight",
-            "64,1024",
+            "100",
             "--seconds",
             "5",
             "--warmup",
@@ -94,19 +89,18 @@ class OptionsTest {
             "no");
 
     assertThat(options.contenders()).containsExactly(ContenderKind.RAFTLOG);
-    assertThat(options.payloadBytes()).containsExactly(1024);
-    assertThat(options.inFlight()).containsExactly(64, 1024);
+    assertThat(options.workloads()).containsExactly(Workload.COMPARISON);
+    assertThat(options.payloadBytes()).isEqualTo(100);
     assertThat(options.duration()).isEqualTo(Duration.ofSeconds(5));
     assertThat(options.warmUp()).isZero();
     assertThat(options.rounds()).isEqualTo(2);
-    assertThat(options.limits()).isFalse();
     assertThat(options.report()).isEqualTo(TARGET);
   }
 
   @Test
   void shouldKeepWorkloadsInTheGivenOrder() {
-    assertThat(parse("--workloads", "catch-up,append", "--records", "5,7").workloads())
-        .containsExactly(Workload.CATCH_UP, Workload.APPEND);
+    assertThat(parse("--workloads", "catch-up,failover", "--records", "5,7").workloads())
+        .containsExactly(Workload.CATCH_UP, Workload.FAILOVER);
     assertThat(parse("--records", "5,7").records()).containsExactly(5, 7);
   }
 
@@ -129,6 +123,12 @@ class OptionsTest {
 
   @Test
   void shouldExplainInvalidArguments() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> parse("--payload", "7"))
+        .withMessageContaining("--payload must be from 8");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> parse("--limits", "yes"))
+        .withMessageContaining("--limits");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> parse("--speed", "9"))
         .withMessageContaining("--speed");

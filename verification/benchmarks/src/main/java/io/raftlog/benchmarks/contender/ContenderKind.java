@@ -15,14 +15,6 @@ public enum ContenderKind {
   RAFTLOG_CLIENT_FOLLOWER,
   /** jgroups-raft. */
   JGROUPS,
-  /** SOFAJRaft. */
-  JRAFT,
-  /** Apache Ratis. */
-  RATIS,
-  /** Aeron Cluster. */
-  AERON,
-  /** DLedger, which acknowledges before it syncs. */
-  DLEDGER,
   /** Kafka with its default flush and batch settings. It acknowledges before it syncs. */
   KAFKA,
   /** Kafka with a flush for each write. */
@@ -39,10 +31,6 @@ public enum ContenderKind {
       case RAFTLOG_CLIENT, RAFTLOG_CLIENT_FOLLOWER ->
           new RaftLogClientContender(this == RAFTLOG_CLIENT);
       case JGROUPS -> new JGroupsContender();
-      case JRAFT -> new JRaftContender();
-      case RATIS -> new RatisContender();
-      case AERON -> new AeronContender();
-      case DLEDGER -> new DLedgerContender();
       case KAFKA, KAFKA_FLUSH, KAFKA_TUNED, KAFKA_TUNED_FLUSH ->
           new KafkaContender(
               this == KAFKA_TUNED || this == KAFKA_TUNED_FLUSH,
@@ -58,12 +46,8 @@ public enum ContenderKind {
     return switch (this) {
       case RAFTLOG -> Optional.of((seat, applied) -> RaftLogReplica.start(seat));
       case JGROUPS -> Optional.of(JGroupsReplica::start);
-      case JRAFT -> Optional.of(JRaftReplica::start);
       case RAFTLOG_CLIENT,
           RAFTLOG_CLIENT_FOLLOWER,
-          RATIS,
-          AERON,
-          DLEDGER,
           KAFKA,
           KAFKA_FLUSH,
           KAFKA_TUNED,
@@ -78,10 +62,7 @@ public enum ContenderKind {
    */
   public Optional<String> classPathFolder() {
     return switch (this) {
-      case RAFTLOG, RAFTLOG_CLIENT, RAFTLOG_CLIENT_FOLLOWER, JGROUPS, RATIS, AERON ->
-          Optional.empty();
-      case JRAFT -> Optional.of("jraft");
-      case DLEDGER -> Optional.of("dledger");
+      case RAFTLOG, RAFTLOG_CLIENT, RAFTLOG_CLIENT_FOLLOWER, JGROUPS -> Optional.empty();
       case KAFKA, KAFKA_FLUSH, KAFKA_TUNED, KAFKA_TUNED_FLUSH -> Optional.of("kafka");
     };
   }

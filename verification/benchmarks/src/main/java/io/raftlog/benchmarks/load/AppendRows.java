@@ -16,7 +16,6 @@ import java.util.Set;
 /** Measures the append rows of the comparison for one contender, on one cluster. */
 public final class AppendRows {
   private static final int BULK_IN_FLIGHT = 1_024;
-  private static final int RANDOM_BYTES = 1_024;
 
   private AppendRows() {}
 
@@ -24,9 +23,9 @@ public final class AppendRows {
    * Measures the rows, and then checks the records on the replicas. A failed append or a failed
    * check invalidates all rows of the contender.
    */
-  public static void measure(ContenderKind kind, Payloads text, Path directory, Meter meter)
+  public static void measure(
+      ContenderKind kind, Payloads text, Payloads random, Path directory, Meter meter)
       throws Exception {
-    Payloads random = new Payloads(RANDOM_BYTES);
     List<Series> saved = new ArrayList<>();
     try (Contender contender = kind.create()) {
       contender.start(directory);

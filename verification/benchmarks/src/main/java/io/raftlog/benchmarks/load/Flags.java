@@ -12,8 +12,4 @@ public enum Flags {
         ? List.of()
         : List.of("-Xms2g", "-Xmx2g", "-XX:+AlwaysPreTouch", "-XX:MaxDirectMemorySize=2g");
   }
-
-  public String title() {
-    return this == DEFAULT ? "no JVM flags" : "tuned JVM flags";
-  }
 }

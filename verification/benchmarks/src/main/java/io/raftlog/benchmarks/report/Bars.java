@@ -32,7 +32,12 @@ final class Bars {
   private static final int SYNCS = 0x6699cc;
   private static final int NO_SYNC = 0xcccccc;
 
-  record Bar(String label, boolean syncs, Spread spread) {}
+  record Bar(String label, boolean syncs, Spread spread) {
+    /** Whether the bar shows raftlog, on a member or through a client. */
+    boolean isOurs() {
+      return label.startsWith("raftlog");
+    }
+  }
 
   record Panel(String title, List<Bar> bars) {}
 
@@ -70,7 +75,7 @@ final class Bars {
   private static void draw(Graphics2D canvas, Bar bar, double scale) {
     Spread spread = bar.spread();
     int top = 2 - THICKNESS;
-    canvas.setColor(new Color(Cell.isOurs(bar.label()) ? OURS : bar.syncs() ? SYNCS : NO_SYNC));
+    canvas.setColor(new Color(bar.isOurs() ? OURS : bar.syncs() ? SYNCS : NO_SYNC));
     canvas.fillRect(ZERO_X, top, (int) Math.ceil(spread.median() * scale), THICKNESS);
     canvas.setColor(Color.BLACK);
     int from = ZERO_X + (int) (spread.min() * scale);

@@ -28,17 +28,4 @@ final class Figures {
   static String count(double value) {
     return String.format(Locale.ROOT, "%,.0f", value);
   }
-
-  /** Formats microseconds as milliseconds. */
-  static String millis(double micros) {
-    return number(micros / 1e3);
-  }
-
-  /** Formats a size in bytes. */
-  static String bytes(int bytes) {
-    if (bytes >= 1 << 20 && bytes % (1 << 20) == 0) {
-      return (bytes >> 20) + " MiB";
-    }
-    return bytes >= 1 << 10 && bytes % (1 << 10) == 0 ? (bytes >> 10) + " KiB" : bytes + " B";
-  }
 }

@@ -2,20 +2,14 @@ package io.raftlog.benchmarks.report;
 
 import io.raftlog.benchmarks.comparison.Series;
 import io.raftlog.benchmarks.contender.Contender.Description;
-import io.raftlog.benchmarks.limits.Limit;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.DoubleFunction;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +22,6 @@ import org.jspecify.annotations.Nullable;
 public final class Report {
   /** The workloads that share the page of the comparison, if there is one. */
   private static final Set<String> OF_PROCESSES = Set.of("footprint", "failover");
-
-  private static final int SMALL_BYTES = 1_024;
 
   private final Results results;
   private final List<String> lines = new ArrayList<>();
@@ -73,15 +65,11 @@ public final class Report {
       contenders(series.stream().map(one -> new Entrant(one.contender(), one.description())));
       pages.add(end(folder.resolve("benchmarks.md"), ofProcesses));
     }
-    others.add(new AppendSection(results.measurements(), folder).write());
     others.add(scenarios.lines());
     if (!others.stream().allMatch(List::isEmpty) || !failures.isEmpty()) {
       begin("# Workloads", "workloads");
       others.forEach(this::section);
       runs();
-      limits();
-      contenders(
-          results.measurements().stream().map(m -> new Entrant(m.contender(), m.description())));
       pages.add(end(folder.resolve("workloads.md"), failures));
     }
     return pages;
@@ -132,42 +120,6 @@ public final class Report {
       rows.forEach(table::row);
       lines.addAll(table.lines());
     }
-  }
-
-  private void limits() {
-    if (results.limits().isEmpty()) {
-      return;
-    }
-    section(Method.heading("## Limits of the machine", "limits"));
-    Table table = new Table("", "batch", "writers", "MB/s", "p50 ms");
-    int largest = results.limits().stream().mapToInt(Limit::batchBytes).max().orElseThrow();
-    Map<String, List<Limit>> groups = new LinkedHashMap<>();
-    for (Limit limit : results.limits()) {
-      String key = limit.name() + "/" + limit.writers() + "/" + limit.batchBytes();
-      // Show only the extremes: one writer with small batches has the lowest latency, and several
-      // writers with large batches have the highest throughput.
-      if (limit.writers() == 1
-          ? limit.batchBytes() <= SMALL_BYTES
-          : limit.batchBytes() == largest) {
-        groups.computeIfAbsent(key, unused -> new ArrayList<>()).add(limit);
-      }
-    }
-    for (List<Limit> rounds : groups.values()) {
-      Limit first = rounds.get(0);
-      table.row(
-          List.of(
-              first.name().name().toLowerCase(Locale.ROOT).replace('_', ' '),
-              Figures.bytes(first.batchBytes()),
-              String.valueOf(first.writers()),
-              of(rounds, Limit::megabytesPerSecond, Figures::number),
-              of(rounds, Limit::p50Micros, Figures::millis)));
-    }
-    lines.addAll(table.lines());
-  }
-
-  private static String of(
-      List<Limit> rounds, Function<Limit, Double> figure, DoubleFunction<String> format) {
-    return Spread.text(Spread.of(rounds.stream().map(figure).toList()), format);
   }
 
   private void listFailures(List<Results.Failure> failures) {

@@ -6,8 +6,6 @@ import com.google.gson.JsonParser;
 import io.raftlog.benchmarks.comparison.Row;
 import io.raftlog.benchmarks.comparison.Series;
 import io.raftlog.benchmarks.failover.FailoverRun;
-import io.raftlog.benchmarks.limits.Limit;
-import io.raftlog.benchmarks.load.Measurement;
 import io.raftlog.benchmarks.scenario.Observation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -23,8 +21,6 @@ import java.util.Optional;
  *
  * @param runs the commands that produced the results
  * @param series the series of the comparison, including those that were measured again later
- * @param limits the limits of the machine
- * @param measurements the runs of the append workload
  * @param failovers the runs in which leaders were killed
  * @param observations the named figures of all other workloads
  * @param failures the runs without a result
@@ -32,8 +28,6 @@ import java.util.Optional;
 public record Results(
     List<Run> runs,
     List<Series> series,
-    List<Limit> limits,
-    List<Measurement> measurements,
     List<FailoverRun> failovers,
     List<Observation> observations,
     List<Failure> failures) {
@@ -43,8 +37,6 @@ public record Results(
   public Results {
     runs = List.copyOf(runs);
     series = List.copyOf(series);
-    limits = List.copyOf(limits);
-    measurements = List.copyOf(measurements);
     failovers = List.copyOf(failovers);
     observations = List.copyOf(observations);
     failures = List.copyOf(failures);
@@ -69,16 +61,6 @@ public record Results(
   /** Serializes a series as one line of JSON. */
   public static String line(Series series) {
     return line("series", series);
-  }
-
-  /** Serializes a limit as one line of JSON. */
-  public static String line(Limit limit) {
-    return line("limit", limit);
-  }
-
-  /** Serializes an append measurement as one line of JSON. */
-  public static String line(Measurement measurement) {
-    return line("append", measurement);
   }
 
   /** Serializes a failover run as one line of JSON. */
@@ -140,8 +122,7 @@ public record Results(
 
   /** Returns the total number of lost, duplicated and incorrect records in all runs. */
   public long unsound() {
-    return measurements.stream().mapToLong(Measurement::unsound).sum()
-        + failovers.stream().mapToLong(FailoverRun::unsound).sum()
+    return failovers.stream().mapToLong(FailoverRun::unsound).sum()
         + observations.stream().mapToLong(Observation::wrong).sum();
   }
 
@@ -155,8 +136,6 @@ public record Results(
   public static Results read(Path file) throws IOException {
     List<Run> runs = new ArrayList<>();
     List<Series> series = new ArrayList<>();
-    List<Limit> limits = new ArrayList<>();
-    List<Measurement> measurements = new ArrayList<>();
     List<FailoverRun> failovers = new ArrayList<>();
     List<Observation> observations = new ArrayList<>();
     List<Failure> failures = new ArrayList<>();
@@ -166,14 +145,12 @@ public record Results(
       switch (kind) {
         case "run" -> runs.add(GSON.fromJson(json, Run.class));
         case "series" -> series.add(GSON.fromJson(json, Series.class));
-        case "limit" -> limits.add(GSON.fromJson(json, Limit.class));
-        case "append" -> measurements.add(GSON.fromJson(json, Measurement.class));
         case "failover" -> failovers.add(GSON.fromJson(json, FailoverRun.class));
         case "observation" -> observations.add(GSON.fromJson(json, Observation.class));
         case "failure" -> failures.add(GSON.fromJson(json, Failure.class));
         default -> throw new IOException(file + " has a line of unknown kind: " + line);
       }
     }
-    return new Results(runs, series, limits, measurements, failovers, observations, failures);
+    return new Results(runs, series, failovers, observations, failures);
   }
 }
