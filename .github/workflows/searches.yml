@@ -1,4 +1,4 @@
-# Runs the searches that are too long for a pull request, with new seeds each time.
+# Runs the searches and tests that are too long for a pull request. The searches use new seeds each time.
 # A failed job lists its failing seeds in its summary, and keeps its output as an artifact.
 name: searches
 
@@ -34,6 +34,13 @@ jobs:
           - {name: threads, command: verification/threads/run search 30}
           - {name: planted-races, command: verification/threads/run planted}
           - {name: model, command: verification/model/run long}
+          - name: mutants
+            command: >-
+              mvn -B verify -pl verification/simulation -am -Deffort=full -Dmutants=true -Dtest.seconds=0 -Dtest.reruns=0
+              '-Dtest=MutantsTest#shouldKillEveryMutant' -Dsurefire.failIfNoSpecifiedTests=false -DskipITs
+              -Dmaven.test.redirectTestOutputToFile=false
+          - {name: broker, command: mvn -B -q -Pbroker}
+          - {name: updates, command: .ci/run updates}
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     defaults:
@@ -43,6 +50,8 @@ jobs:
     steps:
       - uses: actions/checkout@v6
         with:
+          # The job "updates" builds earlier commits.
+          fetch-depth: 0
           persist-credentials: false
       # The last version becomes the default JDK.
       - uses: actions/setup-java@v5
@@ -70,6 +79,7 @@ jobs:
           path: |
             search.log
             verification/threads/target/failures
+            verification/trials/target/failsafe-reports
             verification/model/target/NONE-*/bootstrap.pml*
           if-no-files-found: ignore
           retention-days: 90
