@@ -1,0 +1,143 @@
+package io.raftlog.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Runs this command line against the endpoint of an earlier build, and the reverse. Both must print
+ * what the earlier command line prints with its own endpoint.
+ */
+@Tag("slow")
+@EnabledIfSystemProperty(
+    named = "earlier",
+    matches = ".+",
+    disabledReason = "-Dearlier names no jars of an earlier build; .ci/earlier makes them")
+class EarlierBuildTest {
+  private static final List<String> MODULES =
+      List.of("raftlog-core", "raftlog-storage-rocksdb", "raftlog-admin", "raftlog-cli");
+
+  private static final List<String> COMMANDS =
+      List.of(
+          "status",
+          "subscriptions --slices",
+          "subscriptions dead-letters",
+          "trace orders --key k",
+          "subscriptions replay orders mails failed",
+          "subscriptions replay orders mails failed --offset 1 --yes",
+          "subscriptions discard orders mails failed --offset 3",
+          "subscriptions discard orders mails failed --offset 3 --yes",
+          "subscriptions discard orders mails failed --offset 3 --yes",
+          "subscriptions discard orders mails failed --before 1 --yes",
+          "trace orders --offset 2",
+          "subscriptions replay orders mails failed --yes",
+          "trace orders --key k",
+          "subscriptions --json",
+          "status");
+
+  /** One build of raftlog. The class loaders of all builds share this interface. */
+  public interface Build {
+    /** Runs a command, and returns its output and exit code. */
+    String run(String address, String command);
+
+    Service startService();
+  }
+
+  /** A node whose consumer group has failed on "bad0" to "bad4", and would now handle them. */
+  public interface Service extends AutoCloseable {
+    String address();
+
+    /** Waits until the consumer group has committed all records. */
+    void awaitIdle();
+
+    List<String> handled();
+
+    @Override
+    void close();
+  }
+
+  static List<Path> buildsWithACommandLine() {
+    List<Path> builds =
+        Stream.of(System.getProperty("earlier").split(",", -1))
+            .map(Path::of)
+            .filter(directory -> Files.exists(directory.resolve("raftlog-cli.jar")))
+            .toList();
+    assertThat(builds)
+        .as("the builds in -Dearlier that have raftlog-cli.jar; list all that .ci/earlier builds")
+        .isNotEmpty();
+    return builds;
+  }
+
+  @ParameterizedTest
+  @MethodSource("buildsWithACommandLine")
+  void shouldPrintTheSameResultsInBothDirections(Path directory) throws Exception {
+    try (URLClassLoader loader = classLoader(directory)) {
+      Class<?> type = loader.loadClass(LoadedBuild.class.getName());
+      Build earlier = (Build) type.getConstructor().newInstance();
+      Build current = new LoadedBuild();
+      assertThat(loader.loadClass(Main.class.getName())).isNotSameAs(Main.class);
+
+      String expected = transcript(earlier, earlier);
+
+      assertThat(transcript(current, earlier)).as("with the earlier endpoint").isEqualTo(expected);
+      assertThat(transcript(earlier, current))
+          .as("with the earlier command line")
+          .isEqualTo(expected);
+    }
+  }
+
+  private static String transcript(Build commandLine, Build endpoint) {
+    StringBuilder text = new StringBuilder();
+    try (Service service = endpoint.startService()) {
+      for (String command : COMMANDS) {
+        text.append("$ %s\n%s\n".formatted(command, commandLine.run(service.address(), command)));
+        service.awaitIdle();
+      }
+      assertThat(service.handled()).as("%s", text).containsExactly("tea", "bad1", "bad2", "bad4");
+    }
+    return withoutVariableParts(text.toString());
+  }
+
+  /** Masks the times, and each replica's term and feature level. Removes the tables' padding. */
+  private static String withoutVariableParts(String transcript) {
+    return transcript
+        .replaceAll(" +", " ")
+        .replaceAll("\\d{4}-\\d\\d-\\d\\dT[\\d:.]+Z", "TIME")
+        .replaceAll("(?m)^(\\w+ n1 leader) \\d+ (.*) \\d+ ?$", "$1 TERM $2 LEVEL");
+  }
+
+  /**
+   * Returns a class loader that loads raftlog from the earlier jars, and its own copy of {@link
+   * LoadedBuild}. It shares this test's interfaces and all third-party libraries.
+   */
+  private static URLClassLoader classLoader(Path directory) throws IOException {
+    List<URL> urls = new ArrayList<>();
+    for (String module : MODULES) {
+      urls.add(directory.resolve(module + ".jar").toUri().toURL());
+    }
+    urls.add(LoadedBuild.class.getProtectionDomain().getCodeSource().getLocation());
+    ClassLoader shared =
+        new ClassLoader(null) {
+          @Override
+          protected Class<?> findClass(String name) throws ClassNotFoundException {
+            if (name.startsWith("io.raftlog.")
+                && !name.startsWith(EarlierBuildTest.class.getName())) {
+              throw new ClassNotFoundException(name);
+            }
+            return EarlierBuildTest.class.getClassLoader().loadClass(name);
+          }
+        };
+    return new URLClassLoader(urls.toArray(URL[]::new), shared);
+  }
+}
