@@ -37,7 +37,7 @@ final class Appender {
     sharedId = "raftlog-admin-" + node;
   }
 
-  Appends.Outcome append(RaftLog log, Appends appends, AdminRequest request) throws IOException {
+  Appends.Outcome append(RaftLog log, Appends appends, AdminCall request) throws IOException {
     // Do a linearizable read first. If the log has no quorum, the request then fails here, where it
     // is certain that nothing was appended.
     request.await(log.endOffset(Consistency.LINEARIZABLE));
@@ -54,7 +54,7 @@ final class Appender {
     }
   }
 
-  private void lock(AdminRequest request) throws InterruptedIOException {
+  private void lock(AdminCall request) throws InterruptedIOException {
     try {
       if (!sharedIdLock.tryLock(request.remaining().toNanos(), TimeUnit.NANOSECONDS)) {
         throw new ProblemException(
@@ -62,12 +62,12 @@ final class Appender {
             "timed out behind another append without a producer id; retry, or specify a producer id");
       }
     } catch (InterruptedException e) {
-      throw AdminRequest.interrupted();
+      throw AdminCall.interrupted();
     }
   }
 
   private static Appends.Outcome send(
-      Appends appends, AdminRequest request, IntFunction<CompletableFuture<AppendResult>> append)
+      Appends appends, AdminCall request, IntFunction<CompletableFuture<AppendResult>> append)
       throws IOException {
     List<Appends.Stored> stored = new ArrayList<>();
     int count = appends.payloads().size();
@@ -88,7 +88,7 @@ final class Appender {
       }
       return new Appends.Outcome(stored, null);
     } catch (RuntimeException e) {
-      return new Appends.Outcome(stored, AdminRequest.problemOf(e));
+      return new Appends.Outcome(stored, Problem.of(e));
     }
   }
 

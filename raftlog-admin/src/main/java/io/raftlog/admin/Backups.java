@@ -18,12 +18,14 @@ final class Backups {
 
   static void send(RaftLogNode node, AdminRequest request) throws IOException {
     // Wait for the leaders here, because the backup's own wait ignores the request's deadline.
-    request.await(
-        CompletableFuture.allOf(
-            node.logs().stream()
-                .flatMap(name -> node.findLog(name).stream())
-                .map(log -> log.endOffset(Consistency.LINEARIZABLE))
-                .toArray(CompletableFuture<?>[]::new)));
+    request
+        .call()
+        .await(
+            CompletableFuture.allOf(
+                node.logs().stream()
+                    .flatMap(name -> node.findLog(name).stream())
+                    .map(log -> log.endOffset(Consistency.LINEARIZABLE))
+                    .toArray(CompletableFuture<?>[]::new)));
     try {
       ClusterBackup.exportTo(node, request.stream());
     } catch (IOException e) {

@@ -33,10 +33,10 @@ final class DeadLetterQueries {
   private final RaftLogNode node;
   private final RaftLog log;
   private final RaftLog deadLetterLog;
-  private final AdminRequest request;
+  private final AdminCall request;
   private final Source source;
 
-  DeadLetterQueries(RaftLogNode node, RaftLog log, RaftLog deadLetterLog, AdminRequest request) {
+  DeadLetterQueries(RaftLogNode node, RaftLog log, RaftLog deadLetterLog, AdminCall request) {
     this.node = node;
     this.log = log;
     this.deadLetterLog = deadLetterLog;

@@ -18,7 +18,7 @@ final class DeadLetterReader {
   private static final int PAGE_RECORDS = 100;
 
   private final RaftLog deadLetterLog;
-  private final AdminRequest request;
+  private final AdminCall request;
   private final Deque<LogRecord> page = new ArrayDeque<>();
   private final long to;
   private final Predicate<StoredDeadLetter> filter;
@@ -28,7 +28,7 @@ final class DeadLetterReader {
       RaftLog deadLetterLog,
       long from,
       long to,
-      AdminRequest request,
+      AdminCall request,
       Predicate<StoredDeadLetter> filter) {
     this.deadLetterLog = deadLetterLog;
     this.request = request;

@@ -42,14 +42,14 @@ final class DeadLetterSearch {
 
   private final RaftLogNode node;
   private final RaftLog log;
-  private final AdminRequest request;
+  private final AdminCall request;
   private final boolean followsRetries;
   private final List<String> notes = new ArrayList<>();
   private final Map<Long, LogRecord> records = new HashMap<>();
   private final Map<Target, Found> found = new HashMap<>();
   private final Map<String, Redeliveries> seeks = new HashMap<>();
 
-  DeadLetterSearch(RaftLogNode node, RaftLog log, List<LogRecord> wanted, AdminRequest request) {
+  DeadLetterSearch(RaftLogNode node, RaftLog log, List<LogRecord> wanted, AdminCall request) {
     this(node, log, wanted, request, true);
   }
 
@@ -57,7 +57,7 @@ final class DeadLetterSearch {
       RaftLogNode node,
       RaftLog log,
       List<LogRecord> wanted,
-      AdminRequest request,
+      AdminCall request,
       boolean followsRetries) {
     this.followsRetries = followsRetries;
     this.node = node;
@@ -103,7 +103,7 @@ final class DeadLetterSearch {
       RaftLog deadLetterLog,
       List<StoredDeadLetter> letters,
       List<GroupStatus> readers,
-      AdminRequest request)
+      AdminCall request)
       throws IOException {
     List<LogRecord> committed =
         letters.stream()

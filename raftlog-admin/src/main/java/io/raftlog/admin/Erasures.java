@@ -33,7 +33,7 @@ final class Erasures {
   }
 
   /** Issues a ticket for an erasure that has just been started. */
-  ErasureView track(CompletableFuture<Void> outcome, AdminRequest request) throws IOException {
+  ErasureView track(CompletableFuture<Void> outcome, AdminCall request) throws IOException {
     Ticket ticket = new Ticket(UUID.randomUUID().toString(), outcome);
     tickets.add(ticket);
     if (tickets.size() > MAX_TICKETS) {
@@ -42,7 +42,7 @@ final class Erasures {
     return progress(ticket, request);
   }
 
-  ErasureView poll(AdminRequest request) throws IOException {
+  ErasureView poll(AdminCall request) throws IOException {
     String id = request.required("ticket");
     for (Ticket ticket : tickets) {
       if (ticket.id().equals(id)) {
@@ -55,7 +55,7 @@ final class Erasures {
             .formatted(node.id()));
   }
 
-  private ErasureView progress(Ticket ticket, AdminRequest request) throws IOException {
+  private ErasureView progress(Ticket ticket, AdminCall request) throws IOException {
     try {
       long waitMillis = Math.min(WAIT_MILLIS, request.remaining().toMillis());
       ticket.outcome().get(waitMillis, TimeUnit.MILLISECONDS);
@@ -70,7 +70,7 @@ final class Erasures {
       }
       request.await(ticket.outcome()); // The future has failed, so this call throws its cause.
     } catch (InterruptedException e) {
-      throw AdminRequest.interrupted();
+      throw AdminCall.interrupted();
     }
     return new ErasureView(node.id().value(), ticket.id(), true, null);
   }

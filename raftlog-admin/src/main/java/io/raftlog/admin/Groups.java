@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class Groups {
   private Groups() {}
 
-  static GroupsView view(RaftLogNode node, AdminRequest request) throws IOException {
+  static GroupsView view(RaftLogNode node, AdminCall request) throws IOException {
     GroupsView view = new GroupsView(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     for (var each : backlogs(node, request).entrySet()) {
       RaftLog log = each.getKey();
@@ -51,7 +51,7 @@ final class Groups {
    * Measures the backlogs of all logs in at most half of the request's remaining time. A log maps
    * to an empty {@code Optional} if its backlog could not be read.
    */
-  static Map<RaftLog, Optional<Backlog>> backlogs(RaftLogNode node, AdminRequest request)
+  static Map<RaftLog, Optional<Backlog>> backlogs(RaftLogNode node, AdminCall request)
       throws IOException {
     long deadlineNanos = System.nanoTime() + request.remaining().toNanos() / 2;
     Map<RaftLog, CompletableFuture<Backlog>> backlogs = new LinkedHashMap<>();
@@ -92,7 +92,7 @@ final class Groups {
     } catch (ExecutionException | TimeoutException e) {
       return Optional.empty();
     } catch (InterruptedException e) {
-      throw AdminRequest.interrupted();
+      throw AdminCall.interrupted();
     }
   }
 

@@ -30,7 +30,7 @@ final class MachineLines {
    * Queries the state machines concurrently, for at most half of the request's remaining time.
    * Omits those that are not ready, because their own status says so.
    */
-  static List<MachineLine> collect(RaftLogNode node, List<RaftLog> logs, AdminRequest request)
+  static List<MachineLine> collect(RaftLogNode node, List<RaftLog> logs, AdminCall request)
       throws IOException {
     long deadlineNanos =
         System.nanoTime() + Math.min(LOCAL.timeout().toNanos(), request.remaining().toNanos() / 2);
@@ -68,7 +68,7 @@ final class MachineLines {
               "the state machine did not describe its state (%s), so this report may be incomplete"
                   .formatted(cause.getClass().getSimpleName())));
     } catch (InterruptedException e) {
-      throw AdminRequest.interrupted();
+      throw AdminCall.interrupted();
     }
   }
 }

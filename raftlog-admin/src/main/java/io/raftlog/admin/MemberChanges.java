@@ -34,7 +34,7 @@ final class MemberChanges {
     this.members = members;
   }
 
-  MembersView.Progress start(AdminRequest request) throws IOException {
+  MembersView.Progress start(AdminCall request) throws IOException {
     CompletableFuture<Void> outcome =
         switch (request.required("action")) {
           case "add" -> members.add(request.required("id"), request.required("address"));
@@ -57,7 +57,7 @@ final class MemberChanges {
     return poll(ticket.id(), request);
   }
 
-  MembersView.Progress poll(String id, AdminRequest request) throws IOException {
+  MembersView.Progress poll(String id, AdminCall request) throws IOException {
     Ticket ticket =
         tickets.stream()
             .filter(known -> known.id().equals(id))
@@ -80,7 +80,7 @@ final class MemberChanges {
       // The future has failed, so this call throws its cause.
       request.awaitChange(ticket.outcome());
     } catch (InterruptedException e) {
-      throw AdminRequest.interrupted();
+      throw AdminCall.interrupted();
     }
     return new MembersView.Progress(id, true);
   }

@@ -28,23 +28,28 @@ final class Repairs {
 
   private Repairs() {}
 
-  static NodeView.Done trim(RaftLog log, AdminRequest request) throws IOException {
+  static NodeView.Done trim(RaftLog log, AdminCall request) throws IOException {
     return new NodeView.Done(
         log.id(), request.awaitChange(log.trimBefore(request.offset("before"))));
   }
 
-  /** Computes the changed retention. A POST stores it, and a GET only previews it. */
-  static NodeView.RetentionChange retention(RaftLogNode node, RaftLog log, AdminRequest request)
+  /** Computes the changed retention, without storing it. */
+  static NodeView.RetentionChange previewRetention(RaftLog log, AdminCall request)
+      throws IOException {
+    request.await(log.endOffset(Consistency.LINEARIZABLE));
+    NodeView.Limits before = NodeView.Limits.of(log.retention());
+    return new NodeView.RetentionChange(before, NodeView.Limits.of(changed(before, request)));
+  }
+
+  static NodeView.RetentionChange changeRetention(RaftLogNode node, RaftLog log, AdminCall request)
       throws IOException {
     request.await(log.endOffset(Consistency.LINEARIZABLE));
     NodeView.Limits before = NodeView.Limits.of(log.retention());
     Retention after = changed(before, request);
-    if (request.isChange()) {
-      if (after.age().isZero() && after.minBytes() == 0 && Groups.processing(log).isEmpty()) {
-        keepPendingDeadLetters(node, log, request);
-      }
-      request.awaitChange(log.changeRetention(after));
+    if (after.age().isZero() && after.minBytes() == 0 && Groups.processing(log).isEmpty()) {
+      keepPendingDeadLetters(node, log, request);
     }
+    request.awaitChange(log.changeRetention(after));
     return new NodeView.RetentionChange(before, NodeView.Limits.of(after));
   }
 
@@ -52,7 +57,7 @@ final class Repairs {
    * Creates the missing replay bookmarks of the groups that have pending dead letters in a log. A
    * consumer creates its bookmark only if the log already keeps nothing but uncommitted records.
    */
-  private static void keepPendingDeadLetters(RaftLogNode node, RaftLog log, AdminRequest request)
+  private static void keepPendingDeadLetters(RaftLogNode node, RaftLog log, AdminCall request)
       throws IOException {
     for (var source : request.await(node.backlog(log.id())).deadLetters().entrySet()) {
       for (var group : source.getValue().entrySet()) {
@@ -71,7 +76,7 @@ final class Repairs {
    * subscriptions ({@code heldBytes}), so it gets the default limit when a retention age is first
    * set.
    */
-  private static Retention changed(NodeView.Limits old, AdminRequest request) {
+  private static Retention changed(NodeView.Limits old, AdminCall request) {
     long millis =
         request
             .number("keepMillis", 0, UNLIMITED)
@@ -91,7 +96,7 @@ final class Repairs {
             .orElse(Objects.requireNonNullElse(old.maxBytes(), UNLIMITED)));
   }
 
-  static NodeView.Done subscription(RaftLogNode node, RaftLog log, AdminRequest request)
+  static NodeView.Done subscription(RaftLogNode node, RaftLog log, AdminCall request)
       throws IOException {
     String name = request.required("name");
     CompletableFuture<?> call =
@@ -112,7 +117,7 @@ final class Repairs {
     return done(log, call, request);
   }
 
-  static NodeView.Done pauseOrResume(RaftLog log, AdminRequest request) throws IOException {
+  static NodeView.Done pauseOrResume(RaftLog log, AdminCall request) throws IOException {
     String name = request.required("name");
     CompletableFuture<?> call =
         switch (request.required("action")) {
@@ -151,7 +156,7 @@ final class Repairs {
             .toArray(CompletableFuture<?>[]::new));
   }
 
-  static NodeView.Done machine(RaftLogNode node, RaftLog log, AdminRequest request)
+  static NodeView.Done machine(RaftLogNode node, RaftLog log, AdminCall request)
       throws IOException {
     if (request.required("action").equals("remove")) {
       return done(log, removeMachine(node, log), request);
@@ -184,13 +189,13 @@ final class Repairs {
     return node.removeStateMachine(log.id());
   }
 
-  private static Set<String> overruled(AdminRequest request) {
+  private static Set<String> overruled(AdminCall request) {
     return request.optional("overrule").stream()
         .flatMap(ids -> Stream.of(ids.split(",", -1)))
         .collect(Collectors.toSet());
   }
 
-  private static NodeView.Done done(RaftLog log, CompletableFuture<?> call, AdminRequest request)
+  private static NodeView.Done done(RaftLog log, CompletableFuture<?> call, AdminCall request)
       throws IOException {
     return new NodeView.Done(
         log.id(), request.awaitChange(call) instanceof Long offset ? offset : null);

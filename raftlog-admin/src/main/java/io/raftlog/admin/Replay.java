@@ -94,7 +94,7 @@ final class Replay {
   private final Audience audience;
   private final RaftLog deadLetterLog;
   private final RaftLog log;
-  private final AdminRequest request;
+  private final AdminCall request;
   private final Source source;
   private final String cursorName;
   private final String endName;
@@ -106,7 +106,7 @@ final class Replay {
    */
   private final long until;
 
-  Replay(RaftLog deadLetterLog, RaftLog log, Audience audience, long until, AdminRequest request) {
+  Replay(RaftLog deadLetterLog, RaftLog log, Audience audience, long until, AdminCall request) {
     if (deadLetterLog.id().equals(log.id())) {
       throw new IllegalArgumentException(
           "log %s cannot be its own dead-letter log; specify the log that holds the dead letters"

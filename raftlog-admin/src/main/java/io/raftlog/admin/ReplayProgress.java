@@ -14,7 +14,7 @@ import java.util.Set;
  * @param done the offsets that were replayed or discarded individually
  */
 record ReplayProgress(long firstOffset, Set<Long> done) {
-  static ReplayProgress of(RaftLog deadLetterLog, Source source, AdminRequest request) {
+  static ReplayProgress of(RaftLog deadLetterLog, Source source, AdminCall request) {
     // Read the markers of individually replayed records before the bookmark, which stores the
     // progress of bulk replays. A replay first moves the bookmark and then removes the markers, so
     // the other order could report a replayed record as pending.

@@ -64,7 +64,7 @@ final class RequestHandler implements HttpHandler {
             callers.apply(exchange.getRemoteAddress()));
       }
     } catch (RuntimeException e) {
-      Problem problem = AdminRequest.problemOf(e);
+      Problem problem = Problem.of(e);
       if (problem.error() == Problem.Kind.INTERNAL) {
         LOG.error("node={} admin request failed", node, e);
       }

@@ -19,7 +19,7 @@ final class ScanBudget {
   private int recordsLeft;
   private long bytesLeft = MAX_KEPT_BYTES;
 
-  ScanBudget(AdminRequest request) {
+  ScanBudget(AdminCall request) {
     deadlineNanos = System.nanoTime() + Math.min(MAX_NANOS, request.remaining().toNanos() / 4);
     recordsLeft = request.limit();
   }

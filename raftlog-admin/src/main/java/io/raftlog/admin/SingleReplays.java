@@ -49,9 +49,9 @@ final class SingleReplays {
 
   private final RaftLog deadLetterLog;
   private final String suffix;
-  private final AdminRequest request;
+  private final AdminCall request;
 
-  SingleReplays(RaftLog deadLetterLog, String log, String group, AdminRequest request) {
+  SingleReplays(RaftLog deadLetterLog, String log, String group, AdminCall request) {
     this.deadLetterLog = deadLetterLog;
     this.suffix = "/" + log + "/" + group;
     this.request = request;

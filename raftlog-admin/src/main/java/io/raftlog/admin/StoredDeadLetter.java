@@ -95,7 +95,7 @@ record StoredDeadLetter(LogRecord content, LogRecord description, Source source)
    * none, at the dead letter's source offset. This happens when a log is deleted and created again.
    * Comparing formation ids would not work, because a restore from a backup also changes the id.
    */
-  boolean isStray(RaftLog log, long logEnd, AdminRequest request) throws IOException {
+  boolean isStray(RaftLog log, long logEnd, AdminCall request) throws IOException {
     Optional<Long> offset = sourceOffset();
     if (offset.isEmpty()) {
       return false;

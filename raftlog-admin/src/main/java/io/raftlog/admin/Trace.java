@@ -32,9 +32,9 @@ import org.jspecify.annotations.Nullable;
 final class Trace {
   private final RaftLogNode node;
   private final RaftLog log;
-  private final AdminRequest request;
+  private final AdminCall request;
 
-  Trace(RaftLogNode node, RaftLog log, AdminRequest request) {
+  Trace(RaftLogNode node, RaftLog log, AdminCall request) {
     this.node = node;
     this.log = log;
     this.request = request;

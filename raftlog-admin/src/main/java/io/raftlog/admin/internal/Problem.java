@@ -1,6 +1,14 @@
 package io.raftlog.admin.internal;
 
+import io.raftlog.BackpressureException;
+import io.raftlog.CorruptedLogException;
+import io.raftlog.LogFailedException;
+import io.raftlog.NoLeaderException;
+import io.raftlog.NodeClosedException;
+import io.raftlog.RaftLogException;
+import io.raftlog.StaleReadException;
 import java.io.Serializable;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +46,31 @@ public record Problem(Kind error, String message, @Nullable String unknownOperat
 
   public Problem(Kind error, String message) {
     this(error, message, null);
+  }
+
+  /** Classifies the exception that has ended a request. */
+  public static Problem of(RuntimeException e) {
+    return e instanceof ProblemException known
+        ? known.problem()
+        : new Problem(kindOf(e), Objects.requireNonNullElse(e.getMessage(), e.toString()));
+  }
+
+  private static Kind kindOf(RuntimeException e) {
+    if (e instanceof RaftLogException failed && failed.fate() == RaftLogException.Fate.UNKNOWN) {
+      return Kind.OUTCOME_UNKNOWN;
+    }
+    if (e instanceof NoLeaderException
+        || e instanceof BackpressureException
+        || e instanceof StaleReadException
+        || e instanceof NodeClosedException
+        || e instanceof LogFailedException
+        || e instanceof CorruptedLogException) {
+      return Kind.UNAVAILABLE;
+    }
+    if (e instanceof RaftLogException || e instanceof IllegalStateException) {
+      return Kind.REFUSED;
+    }
+    return e instanceof IllegalArgumentException ? Kind.BAD_REQUEST : Kind.INTERNAL;
   }
 
   public static Problem ofUnknownOperation(String route) {
