@@ -14,6 +14,7 @@ import io.raftlog.admin.internal.Preview;
 import io.raftlog.admin.internal.ProblemException;
 import io.raftlog.admin.internal.RecordView;
 import io.raftlog.admin.internal.ReplayPlanner;
+import io.raftlog.admin.internal.Route;
 import io.raftlog.admin.internal.Words;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -179,7 +180,7 @@ final class DeadLetterQueries {
     return new Preview(
         discardText("the dead letter at offset %s (%s)".formatted(offset, letter.rootCause())),
         1,
-        List.of(new Preview.Step("dead-letters/discard", offset + 1)));
+        List.of(Preview.Step.of(Route.DISCARD_ONE, offset + 1)));
   }
 
   private Preview previewDiscardBefore(long until, ReplayProgress progress) throws IOException {
@@ -198,7 +199,7 @@ final class DeadLetterQueries {
     return new Preview(
         discardText("%s before offset %s".formatted(Words.count(count, "dead letter"), until)),
         count,
-        List.of(new Preview.Step("dead-letters/discard-before", until)));
+        List.of(Preview.Step.of(Route.DISCARD_BEFORE, until)));
   }
 
   private DeadLetterReader pending(long from, long to, ReplayProgress progress) {

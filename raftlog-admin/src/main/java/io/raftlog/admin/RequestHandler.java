@@ -6,6 +6,7 @@ import io.raftlog.NodeId;
 import io.raftlog.RaftLogNode;
 import io.raftlog.admin.internal.Problem;
 import io.raftlog.admin.internal.ProblemException;
+import io.raftlog.admin.internal.Route;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.util.concurrent.Semaphore;
@@ -94,14 +95,13 @@ final class RequestHandler implements HttpHandler {
       request.discardBody();
       throw new ProblemException(Problem.Kind.FORBIDDEN, access.whyReadOnly(node));
     }
-    boolean isExport = request.route().endsWith("/export") || request.route().endsWith("/backup");
-    if (request.isChange() || isExport) {
+    Route<?> route =
+        Route.find(request.route())
+            .orElseThrow(() -> new ProblemException(Problem.ofUnknownOperation(request.route())));
+    if (route.isLogged()) {
       LOG.info("node={} admin request {} from={}", node, request, caller);
     }
-    int permits =
-        isExport || request.route().matches(".*/(records|trace|(replay|dead-letters)(/.*)?)")
-            ? 1
-            : 0;
+    int permits = route.isLimited() ? 1 : 0;
     if (!dataRequests.tryAcquire(permits)) {
       request.discardBody();
       throw new ProblemException(
@@ -110,7 +110,7 @@ final class RequestHandler implements HttpHandler {
               .formatted(node, MAX_DATA_REQUESTS));
     }
     try {
-      operations.run(request);
+      operations.run(route, request);
     } finally {
       dataRequests.release(permits);
     }

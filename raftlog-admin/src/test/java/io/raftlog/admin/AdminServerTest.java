@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlog.LogOptions;
 import io.raftlog.RaftLogNode;
 import io.raftlog.admin.internal.Protocol;
+import io.raftlog.admin.internal.Route;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
 import java.io.IOException;
@@ -175,6 +176,18 @@ class AdminServerTest {
   }
 
   @Test
+  void shouldServeEveryRouteAndNoOther() throws IOException {
+    for (Route<?> route : Route.all()) {
+      assertThat(call(server, TOKEN, route.toString(), ""))
+          .as("%s", route)
+          .matches("(?s)HTTP/1.1 (200|400|409).*");
+    }
+    assertThat(call(server, TOKEN, "POST /v1/status", ""))
+        .startsWith("HTTP/1.1 404")
+        .contains("\"unknownOperation\":\"POST /v1/status\"");
+  }
+
+  @Test
   void shouldAppendMoreRecordsThanTheInFlightLimit() throws IOException {
     assertThat(post(payloads(50))).contains("\"offset\":49").doesNotContain("problem");
   }
@@ -207,7 +220,7 @@ class AdminServerTest {
   }
 
   @Test
-  void shouldServeStatusRequestsWhileTooManyReadsArePending() throws Exception {
+  void shouldServeStatusRequestsButNoTracesWhileTooManyReadsArePending() throws Exception {
     ExecutorService threads = Executors.newCachedThreadPool();
     try {
       var reads = new ExecutorCompletionService<String>(threads);
@@ -215,6 +228,8 @@ class AdminServerTest {
         var unused = reads.submit(() -> get("records?log=orders&wait=true&timeoutMillis=60000"));
       }
       assertThat(reads.take().get()).contains("limit of 8 concurrent");
+      assertThat(get("trace?log=orders&key=k")).contains("limit of 8 concurrent");
+      assertThat(get("trace/offset?log=orders&offset=0")).contains("limit of 8 concurrent");
       assertThat(get("status")).startsWith("HTTP/1.1 200");
     } finally {
       threads.shutdown();

@@ -8,6 +8,7 @@ import io.raftlog.admin.internal.Bytes;
 import io.raftlog.admin.internal.HeaderView;
 import io.raftlog.admin.internal.Problem;
 import io.raftlog.admin.internal.Protocol;
+import io.raftlog.admin.internal.Route;
 import io.raftlog.admin.internal.Words;
 import java.io.IOException;
 import java.io.InputStream;
@@ -203,8 +204,7 @@ final class AppendCommand extends Action {
             key == null ? null : new Bytes(key, null),
             parsed,
             List.copyOf(waiting));
-    Appends.Outcome outcome =
-        node.post(Endpoint.Query.of("records").with("log", log), appends, Appends.Outcome.class);
+    Appends.Outcome outcome = node.post(Endpoint.Query.of(Route.APPEND).with("log", log), appends);
     for (Appends.Stored record : outcome.stored()) {
       waiting.removeFirst();
       stored++;

@@ -1,6 +1,7 @@
 package io.raftlog.cli;
 
 import io.raftlog.ClusterBackup;
+import io.raftlog.admin.internal.Route;
 import io.raftlog.admin.internal.Words;
 import io.raftlog.internal.backup.BackupFile;
 import io.raftlog.internal.backup.StoppedBackup;
@@ -68,7 +69,7 @@ final class BackupCommand extends Action {
 
   private ClusterBackup download(Terminal terminal, BackupFile target) throws IOException {
     Cluster cluster = connection.open(terminal);
-    try (InputStream in = cluster.any(node -> node.download(Endpoint.Query.of("backup")))) {
+    try (InputStream in = cluster.any(node -> node.download(Endpoint.Query.of(Route.BACKUP)))) {
       new ExportCommand.Copying(in, target.stream()).transferTo(OutputStream.nullOutputStream());
     }
     return ClusterBackup.verify(target.partial());

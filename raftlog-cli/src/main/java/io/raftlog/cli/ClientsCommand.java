@@ -1,6 +1,7 @@
 package io.raftlog.cli;
 
 import io.raftlog.admin.internal.ClientsView;
+import io.raftlog.admin.internal.Route;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -36,7 +37,7 @@ final class ClientsCommand extends Action {
     List<Failure> failures = new ArrayList<>(survey.failures().values());
     for (Endpoint node : survey.nodes().keySet()) {
       try {
-        views.add(node.get(Endpoint.Query.of("clients"), ClientsView.class));
+        views.add(node.call(Endpoint.Query.of(Route.CLIENTS)));
       } catch (Failure e) {
         failures.add(e);
       }

@@ -2,6 +2,7 @@ package io.raftlog.cli;
 
 import io.raftlog.admin.internal.NodeView;
 import io.raftlog.admin.internal.Preview;
+import io.raftlog.admin.internal.Route;
 import java.util.List;
 import picocli.CommandLine.Parameters;
 
@@ -13,7 +14,7 @@ abstract class DeadLetterChange extends GroupCommand {
       description = "The group's dead-letter log.")
   String letters = "";
 
-  final Endpoint.Query request(String route) {
+  final <T> Endpoint.Query<T> request(Route<T> route) {
     return Endpoint.Query.of(route).with("log", log).with("name", name).with("letters", letters);
   }
 
@@ -24,9 +25,9 @@ abstract class DeadLetterChange extends GroupCommand {
   final NodeView.Replayed execute(Cluster cluster, List<Preview.Step> steps, Terminal terminal) {
     NodeView.Replayed sum = new NodeView.Replayed(0, 0, 0);
     for (Preview.Step step : steps) {
-      Endpoint.Query query = request(step.route()).with("until", step.until());
+      Endpoint.Query<NodeView.Replayed> query = request(Route.of(step)).with("until", step.until());
       do {
-        sum = sum.plus(cluster.any(true, node -> node.post(query, NodeView.Replayed.class)));
+        sum = sum.plus(cluster.any(true, node -> node.call(query)));
         terminal.progress(
             "%s: at offset %s of %s".formatted(commandName(), sum.nextOffset(), step.until()));
       } while (sum.nextOffset() < step.until());

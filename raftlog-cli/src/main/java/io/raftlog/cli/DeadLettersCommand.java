@@ -6,6 +6,7 @@ import io.raftlog.admin.internal.GroupsView;
 import io.raftlog.admin.internal.ProblemException;
 import io.raftlog.admin.internal.Protocol;
 import io.raftlog.admin.internal.RecordView;
+import io.raftlog.admin.internal.Route;
 import io.raftlog.admin.internal.Words;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -45,7 +46,7 @@ final class DeadLettersCommand extends Subcommand {
   @Override
   Exit run(Terminal terminal) throws IOException {
     Cluster cluster = connection.open(terminal);
-    GroupsView view = cluster.any(node -> node.get(Endpoint.Query.of("groups"), GroupsView.class));
+    GroupsView view = cluster.any(node -> node.call(Endpoint.Query.of(Route.GROUPS)));
     // Match the LOG argument against the dead-letter log too. An operator who names that log would
     // otherwise be told that there are no dead letters.
     List<GroupsView.DeadLetters> groups =
@@ -87,8 +88,8 @@ final class DeadLettersCommand extends Subcommand {
     long from = 0;
     DeadLetterView.Causes causes = null;
     while (rows.size() < limit && from < group.endOffset()) {
-      Endpoint.Query query =
-          Endpoint.Query.of("dead-letters")
+      Endpoint.Query<DeadLetterView.Page> query =
+          Endpoint.Query.of(Route.DEAD_LETTERS)
               .with("log", group.log())
               .with("name", group.name())
               .with("letters", group.deadLetterLog())
@@ -96,7 +97,7 @@ final class DeadLettersCommand extends Subcommand {
               .with("causes", from == 0 && !terminal.json)
               .with("limit", Math.min(limit - rows.size(), Protocol.MAX_RECORDS))
               .with("shorten", terminal.json ? null : RecordFormat.SUMMARY_BYTES);
-      DeadLetterView.Page page = cluster.any(node -> node.get(query, DeadLetterView.Page.class));
+      DeadLetterView.Page page = cluster.any(node -> node.call(query));
       for (DeadLetterView letter : page.letters()) {
         terminal.data(new Listed(group.log(), group.name(), group.deadLetterLog(), letter));
         rows.add(row(letter));

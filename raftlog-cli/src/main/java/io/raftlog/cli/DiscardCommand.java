@@ -2,6 +2,7 @@ package io.raftlog.cli;
 
 import io.raftlog.admin.internal.NodeView;
 import io.raftlog.admin.internal.Preview;
+import io.raftlog.admin.internal.Route;
 import io.raftlog.admin.internal.Words;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -32,12 +33,12 @@ final class DiscardCommand extends DeadLetterChange {
       throw new Failure(Exit.USAGE, "specify either --offset or --before");
     }
     Cluster cluster = connection.open(terminal);
-    Endpoint.Query query =
-        request("dead-letters/preview")
+    Endpoint.Query<Preview> query =
+        request(Route.PREVIEW_DEAD_LETTERS)
             .with("action", "discard")
             .with("offset", offset)
             .with("before", before);
-    Preview preview = cluster.any(node -> node.get(query, Preview.class));
+    Preview preview = cluster.any(node -> node.call(query));
     if (preview.steps().isEmpty()) {
       terminal.note(preview.text());
     } else {

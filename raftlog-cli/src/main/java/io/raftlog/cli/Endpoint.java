@@ -6,6 +6,7 @@ import com.google.gson.JsonParseException;
 import io.raftlog.admin.internal.NodeView;
 import io.raftlog.admin.internal.Problem;
 import io.raftlog.admin.internal.Protocol;
+import io.raftlog.admin.internal.Route;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -35,17 +36,18 @@ final class Endpoint {
   private final @Nullable SSLSocketFactory tls;
   private final int timeoutMillis;
 
-  /** The path and parameters of a request. */
-  record Query(String encoded) {
-    static Query of(String operation) {
-      return new Query("/v1/" + operation + "?");
+  /** A route, and the encoded path and parameters of a request to it. */
+  record Query<T>(Route<T> route, String encoded) {
+    static <T> Query<T> of(Route<T> route) {
+      return new Query<>(route, route.path() + "?");
     }
 
     /** Adds a parameter, unless its value is null. */
-    Query with(String name, @Nullable Object value) {
+    Query<T> with(String name, @Nullable Object value) {
       return value == null
           ? this
-          : new Query(encoded + name + "=" + URLEncoder.encode(value.toString(), UTF_8) + "&");
+          : new Query<>(
+              route, encoded + name + "=" + URLEncoder.encode(value.toString(), UTF_8) + "&");
     }
   }
 
@@ -66,30 +68,30 @@ final class Endpoint {
   }
 
   NodeView status(@Nullable String log) {
-    return get(Query.of("status").with("log", log), NodeView.class);
+    return call(Query.of(Route.STATUS).with("log", log));
   }
 
-  <T> T get(Query query, Class<T> type) {
+  /** Sends a request that needs no body, and returns its JSON response. */
+  <T> T call(Query<T> query) {
+    if (query.route().isPost()) {
+      return post(query, Map.of());
+    }
     try {
-      return parse(download(query), type);
+      return parse(responseBody(connect(query)), query.route().responseType());
     } catch (IOException e) {
       throw unreachable(e);
     }
   }
 
-  InputStream download(Query query) {
+  InputStream download(Query<InputStream> query) {
     try {
-      return responseBody(connect(query, false));
+      return responseBody(connect(query));
     } catch (IOException e) {
       throw unreachable(e);
     }
   }
 
-  <T> T post(Query query, Class<T> type) {
-    return post(query, Map.of(), type);
-  }
-
-  <T> T post(Query query, Object body, Class<T> type) {
+  <T> T post(Query<T> query, Object body) {
     byte[] bytes = Protocol.JSON.toJson(body).getBytes(UTF_8);
     if (bytes.length > Protocol.MAX_BODY_BYTES) {
       throw new Failure(
@@ -97,10 +99,10 @@ final class Endpoint {
           "the request exceeds the limit of %s bytes of JSON; send smaller records"
               .formatted(Protocol.MAX_BODY_BYTES));
     }
-    HttpURLConnection http = connect(query, true);
+    HttpURLConnection http = connect(query);
     try {
       http.getOutputStream().write(bytes);
-      return parse(responseBody(http), type);
+      return parse(responseBody(http), query.route().responseType());
     } catch (IOException e) {
       throw new Failure(
           Exit.OUTCOME_UNKNOWN,
@@ -108,7 +110,8 @@ final class Endpoint {
     }
   }
 
-  private HttpURLConnection connect(Query query, boolean isPost) {
+  private HttpURLConnection connect(Query<?> query) {
+    boolean isPost = query.route().isPost();
     try {
       URI target = URI.create(uri + query.encoded() + "timeoutMillis=" + timeoutMillis);
       HttpURLConnection http = (HttpURLConnection) target.toURL().openConnection(Proxy.NO_PROXY);

@@ -3,6 +3,7 @@ package io.raftlog.cli;
 import io.raftlog.admin.internal.ErasureView;
 import io.raftlog.admin.internal.MembersView;
 import io.raftlog.admin.internal.NodeView;
+import io.raftlog.admin.internal.Route;
 import io.raftlog.admin.internal.Words;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -49,7 +50,7 @@ final class EraseCommand extends Action {
 
   @Override
   Exit run(Terminal terminal) throws IOException {
-    Endpoint.Query start = query();
+    Endpoint.Query<ErasureView> start = query();
     Cluster cluster = connection.open(terminal);
     Cluster.Survey survey = cluster.survey(null);
     survey.failures().values().forEach(failure -> terminal.note(Failure.describe(failure)));
@@ -120,12 +121,12 @@ final class EraseCommand extends Action {
     }
   }
 
-  private Endpoint.Query query() {
+  private Endpoint.Query<ErasureView> query() {
     if (deletedLogs && log == null && before == null) {
-      return Endpoint.Query.of("erase/deleted-logs");
+      return Endpoint.Query.of(Route.ERASE_DELETED_LOGS);
     }
     if (!deletedLogs && log != null && before != null) {
-      return Endpoint.Query.of("erase").with("log", log).with("before", before);
+      return Endpoint.Query.of(Route.ERASE_TRIMMED).with("log", log).with("before", before);
     }
     throw new Failure(Exit.USAGE, "specify either LOG and --before, or --deleted-logs");
   }
@@ -140,7 +141,7 @@ final class EraseCommand extends Action {
     boolean isKnown = false;
     for (Endpoint endpoint : endpoints.values()) {
       try {
-        MembersView view = endpoint.get(Endpoint.Query.of("members"), MembersView.class);
+        MembersView view = endpoint.call(Endpoint.Query.of(Route.MEMBERS));
         view.members().forEach(member -> members.add(member.node()));
         isKnown = true;
       } catch (Failure e) {
@@ -154,7 +155,10 @@ final class EraseCommand extends Action {
   }
 
   private static Exit eraseAndReport(
-      String member, @Nullable Endpoint endpoint, Endpoint.Query start, Terminal terminal) {
+      String member,
+      @Nullable Endpoint endpoint,
+      Endpoint.Query<ErasureView> start,
+      Terminal terminal) {
     Failure failure = null;
     try {
       erase(member, endpoint, start, terminal);
@@ -169,27 +173,31 @@ final class EraseCommand extends Action {
   }
 
   private static void erase(
-      String member, @Nullable Endpoint endpoint, Endpoint.Query start, Terminal terminal) {
+      String member,
+      @Nullable Endpoint endpoint,
+      Endpoint.Query<ErasureView> start,
+      Terminal terminal) {
     if (endpoint == null) {
       throw new Failure(
           Exit.UNAVAILABLE,
           "it did not respond at any given endpoint; start it, or add its endpoint to --node");
     }
-    ErasureView progress = endpoint.post(start, ErasureView.class);
+    ErasureView progress = endpoint.call(start);
     if (!member.equals(progress.node())) {
       throw new Failure(
           Exit.FAILED,
           "node %s responded at %s instead; give each member's own endpoint, not a load balancer"
               .formatted(progress.node(), endpoint));
     }
-    Endpoint.Query poll = Endpoint.Query.of("erase").with("ticket", progress.ticket());
+    Endpoint.Query<ErasureView> poll =
+        Endpoint.Query.of(Route.POLL_ERASURE).with("ticket", progress.ticket());
     while (!progress.done()) {
       Long bytes = progress.remainingBytes();
       terminal.progress(
           bytes == null
               ? "%s is preparing to erase".formatted(member)
               : "%s is erasing: about %s left".formatted(member, Words.size(bytes)));
-      progress = endpoint.get(poll, ErasureView.class); // The node waits before it responds.
+      progress = endpoint.call(poll); // The node waits before it responds.
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.raftlog.cli;
 
 import io.raftlog.LogBackup;
+import io.raftlog.admin.internal.Route;
 import io.raftlog.admin.internal.Words;
 import io.raftlog.internal.backup.BackupTarget;
 import io.raftlog.internal.backup.LogImport;
@@ -75,7 +76,8 @@ final class ExportCommand extends Action {
 
   private LogBackup download(Terminal terminal, BackupTarget target) throws IOException {
     Cluster cluster = connection.open(terminal);
-    Endpoint.Query query = Endpoint.Query.of("export").with("log", log).with("local", local);
+    Endpoint.Query<InputStream> query =
+        Endpoint.Query.of(Route.EXPORT).with("log", log).with("local", local);
     return target.write(
         (name, out) -> {
           try (InputStream in = cluster.any(node -> node.download(query))) {

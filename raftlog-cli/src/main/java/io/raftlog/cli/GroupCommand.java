@@ -3,6 +3,7 @@ package io.raftlog.cli;
 import io.raftlog.SubscriptionStatus;
 import io.raftlog.admin.internal.NodeView;
 import io.raftlog.admin.internal.ProblemException;
+import io.raftlog.admin.internal.Route;
 import java.io.IOException;
 import picocli.CommandLine.Parameters;
 
@@ -34,14 +35,14 @@ abstract class GroupCommand extends Subcommand {
     Cluster cluster = connection.open(terminal);
     // Look up the subscription first, to reject a mistyped name.
     var unused = subscription(Place.current(cluster, log));
-    post(cluster, query("groups"), terminal);
+    post(cluster, query(Route.PAUSE_OR_RESUME), terminal);
   }
 
-  final Endpoint.Query query() {
-    return query("subscriptions");
+  final Endpoint.Query<NodeView.Done> query() {
+    return query(Route.CHANGE_SUBSCRIPTION);
   }
 
-  private Endpoint.Query query(String route) {
+  private Endpoint.Query<NodeView.Done> query(Route<NodeView.Done> route) {
     return Endpoint.Query.of(route)
         .with("action", commandName())
         .with("log", log)

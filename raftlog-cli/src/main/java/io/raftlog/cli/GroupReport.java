@@ -4,6 +4,7 @@ import io.raftlog.admin.internal.Finding;
 import io.raftlog.admin.internal.GroupWarnings;
 import io.raftlog.admin.internal.GroupsView;
 import io.raftlog.admin.internal.NodeView;
+import io.raftlog.admin.internal.Route;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +28,7 @@ final class GroupReport {
     List<String> gaps = List.of();
     for (Endpoint node : nodes) {
       try {
-        return new GroupReport(node.get(Endpoint.Query.of("groups"), GroupsView.class), List.of());
+        return new GroupReport(node.call(Endpoint.Query.of(Route.GROUPS)), List.of());
       } catch (Failure e) {
         gaps = List.of("cannot check for dead letters or paused groups: " + e.getMessage());
       }

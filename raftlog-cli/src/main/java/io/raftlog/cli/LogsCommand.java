@@ -1,6 +1,7 @@
 package io.raftlog.cli;
 
 import io.raftlog.admin.internal.NodeView;
+import io.raftlog.admin.internal.Route;
 import io.raftlog.admin.internal.Words;
 import java.io.IOException;
 import java.time.Duration;
@@ -81,7 +82,7 @@ final class LogsCommand {
       NodeView.LogChange done =
           send(
               connection,
-              Endpoint.Query.of("logs/create")
+              Endpoint.Query.of(Route.CREATE_LOG)
                   .with("log", log)
                   .with("keepMillis", age == null ? null : positive("--keep-for", age.toMillis()))
                   .with("noCompression", noCompression ? "true" : null)
@@ -121,7 +122,7 @@ final class LogsCommand {
     Exit run(Terminal terminal) throws IOException {
       confirm(yes, "this deletes all records of %s on every node".formatted(log));
       NodeView.LogChange done =
-          send(connection, Endpoint.Query.of("logs/delete").with("log", log), terminal);
+          send(connection, Endpoint.Query.of(Route.DELETE_LOG).with("log", log), terminal);
       terminal.text(
           (done.existed() ? "Log %s is deleted." : "Log %s does not exist.").formatted(log));
       return Exit.OK;
@@ -156,9 +157,9 @@ final class LogsCommand {
   }
 
   private static NodeView.LogChange send(
-      Connection connection, Endpoint.Query query, Terminal terminal) throws IOException {
-    NodeView.LogChange done =
-        connection.open(terminal).any(node -> node.post(query, NodeView.LogChange.class));
+      Connection connection, Endpoint.Query<NodeView.LogChange> query, Terminal terminal)
+      throws IOException {
+    NodeView.LogChange done = connection.open(terminal).any(node -> node.call(query));
     terminal.data(done);
     return done;
   }

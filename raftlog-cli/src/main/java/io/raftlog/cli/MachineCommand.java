@@ -3,6 +3,7 @@ package io.raftlog.cli;
 import io.raftlog.StateStatus;
 import io.raftlog.admin.internal.NodeView;
 import io.raftlog.admin.internal.Protocol;
+import io.raftlog.admin.internal.Route;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -249,8 +250,10 @@ final class MachineCommand {
       return new Cluster(terminal, nodes.stream().map(node -> node.withTimeout(timeout)).toList());
     }
 
-    final Endpoint.Query query() {
-      return Endpoint.Query.of("machine").with("action", commandName()).with("log", log);
+    final Endpoint.Query<NodeView.Done> query() {
+      return Endpoint.Query.of(Route.CHANGE_STATE_MACHINE)
+          .with("action", commandName())
+          .with("log", log);
     }
   }
 

@@ -2,6 +2,7 @@ package io.raftlog.cli;
 
 import io.raftlog.admin.internal.MembersView;
 import io.raftlog.admin.internal.NodeView;
+import io.raftlog.admin.internal.Route;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -30,7 +31,8 @@ import picocli.CommandLine.Parameters;
       MembersCommand.Cancel.class
     })
 final class MembersCommand {
-  private static final Endpoint.Query MEMBERS = Endpoint.Query.of("members");
+  private static final Endpoint.Query<MembersView.Progress> CHANGE =
+      Endpoint.Query.of(Route.CHANGE_MEMBERS);
 
   private MembersCommand() {}
 
@@ -47,7 +49,7 @@ final class MembersCommand {
     Exit run(Terminal terminal) throws IOException {
       Cluster cluster = connection.open(terminal);
       MembersView view =
-          explained(cluster.any(node -> node.get(MEMBERS, MembersView.class)), cluster);
+          explained(cluster.any(node -> node.call(Endpoint.Query.of(Route.MEMBERS))), cluster);
       terminal.data(view);
       terminal.table(
           "NODE ADDRESS VOTES CONNECTED BEHIND LEADS PROBLEM",
@@ -83,8 +85,8 @@ final class MembersCommand {
     String address = "";
 
     @Override
-    Endpoint.Query request() {
-      return MEMBERS.with("id", id).with("address", address);
+    Endpoint.Query<MembersView.Progress> request() {
+      return CHANGE.with("id", id).with("address", address);
     }
   }
 
@@ -99,9 +101,9 @@ final class MembersCommand {
     String id = "";
 
     @Override
-    Endpoint.Query request() {
+    Endpoint.Query<MembersView.Progress> request() {
       confirm(yes, "this removes %s, which can rejoin only with an empty directory".formatted(id));
-      return MEMBERS.with("id", id);
+      return CHANGE.with("id", id);
     }
   }
 
@@ -125,17 +127,17 @@ final class MembersCommand {
     String address = "";
 
     @Override
-    Endpoint.Query request() {
+    Endpoint.Query<MembersView.Progress> request() {
       confirm(yes || oldId.equals(newId), "this removes " + oldId);
-      return MEMBERS.with("old", oldId).with("id", newId).with("address", address);
+      return CHANGE.with("old", oldId).with("id", newId).with("address", address);
     }
   }
 
   @Command(name = "cancel", description = "Cancel the membership change in progress.")
   static final class Cancel extends Change {
     @Override
-    Endpoint.Query request() {
-      return MEMBERS;
+    Endpoint.Query<MembersView.Progress> request() {
+      return CHANGE;
     }
   }
 
@@ -147,15 +149,13 @@ final class MembersCommand {
         description = "Stop waiting for a change after this long. Default: no limit.")
     @Nullable Duration maxWait;
 
-    abstract Endpoint.Query request();
+    abstract Endpoint.Query<MembersView.Progress> request();
 
     @Override
     Exit run(Terminal terminal) throws IOException {
-      Endpoint.Query change = request().with("action", commandName());
+      Endpoint.Query<MembersView.Progress> change = request().with("action", commandName());
       MembersView.Progress done =
-          connection
-              .open(terminal)
-              .any(node -> follow(node, node.post(change, MembersView.Progress.class), terminal));
+          connection.open(terminal).any(node -> follow(node, node.call(change), terminal));
       terminal.data(done);
       String operands =
           Objects.requireNonNull(spec).positionalParameters().stream()
@@ -176,9 +176,7 @@ final class MembersCommand {
         terminal.progress(state(node));
         try {
           progress =
-              node.get(
-                  Endpoint.Query.of("members/change").with("ticket", first.ticket()),
-                  MembersView.Progress.class);
+              node.call(Endpoint.Query.of(Route.POLL_MEMBER_CHANGE).with("ticket", first.ticket()));
         } catch (Failure e) {
           throw e.exit == Exit.FAILED ? e : unfinished(Failure.describe(e));
         }
@@ -229,7 +227,7 @@ final class MembersCommand {
 
   private static String state(Endpoint node) {
     try {
-      MembersView.Change change = node.get(MEMBERS, MembersView.class).change();
+      MembersView.Change change = node.call(Endpoint.Query.of(Route.MEMBERS)).change();
       return change == null ? "waiting for the members to confirm" : describe(change);
     } catch (Failure e) {
       // Show the failure as the current state, and keep waiting. A node that is removing itself may

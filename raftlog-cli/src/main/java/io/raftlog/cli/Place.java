@@ -1,6 +1,7 @@
 package io.raftlog.cli;
 
 import io.raftlog.admin.internal.NodeView;
+import io.raftlog.admin.internal.Route;
 import java.time.Instant;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -43,11 +44,11 @@ record Place(NodeView.Log log, long offset) {
   }
 
   private static NodeView.Current queryLog(Cluster cluster, String log, @Nullable Instant time) {
-    Endpoint.Query query =
-        Endpoint.Query.of("log")
+    Endpoint.Query<NodeView.Current> query =
+        Endpoint.Query.of(Route.LOG)
             .with("log", log)
             .with("sinceMillis", time == null ? null : Math.max(0, time.toEpochMilli()));
-    return cluster.any(node -> node.get(query, NodeView.Current.class));
+    return cluster.any(node -> node.call(query));
   }
 
   private static Instant time(String text) {

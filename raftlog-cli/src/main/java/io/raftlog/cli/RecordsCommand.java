@@ -2,6 +2,7 @@ package io.raftlog.cli;
 
 import io.raftlog.admin.internal.Protocol;
 import io.raftlog.admin.internal.RecordView;
+import io.raftlog.admin.internal.Route;
 import java.io.IOException;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -31,15 +32,16 @@ abstract class RecordsCommand extends Action {
       description = "Read the node's own replica, which needs no leader but may lag.")
   boolean local;
 
-  final Endpoint.Query records() {
-    return Endpoint.Query.of("records").with("log", log).with("local", local);
+  final Endpoint.Query<RecordView.Page> records() {
+    return Endpoint.Query.of(Route.READ).with("log", log).with("local", local);
   }
 
   /**
    * Prints at most {@code limit} matching records whose timestamps are before {@code untilMillis}.
    * Without {@code --follow}, stops at the end offset that the first page reports.
    */
-  final Exit print(Endpoint.Query first, long limit, long untilMillis, Terminal terminal)
+  final Exit print(
+      Endpoint.Query<RecordView.Page> first, long limit, long untilMillis, Terminal terminal)
       throws IOException, InterruptedException {
     Cluster cluster = connection.open(terminal);
     RecordView.Page page = page(cluster, first, limit);
@@ -85,13 +87,13 @@ abstract class RecordsCommand extends Action {
     }
   }
 
-  private RecordView.Page page(Cluster cluster, Endpoint.Query query, long limit) {
-    Endpoint.Query limited =
+  private RecordView.Page page(Cluster cluster, Endpoint.Query<RecordView.Page> query, long limit) {
+    Endpoint.Query<RecordView.Page> limited =
         query.with(
             "limit",
             filter.isEmpty()
                 ? Math.max(1, Math.min(limit, Protocol.MAX_RECORDS))
                 : Protocol.MAX_RECORDS);
-    return cluster.any(node -> node.get(limited, RecordView.Page.class));
+    return cluster.any(node -> node.call(limited));
   }
 }

@@ -5,6 +5,7 @@ import io.raftlog.admin.internal.NodeView;
 import io.raftlog.admin.internal.Preview;
 import io.raftlog.admin.internal.ReplayPlan;
 import io.raftlog.admin.internal.ReplayPlanner;
+import io.raftlog.admin.internal.Route;
 import io.raftlog.admin.internal.Words;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -63,7 +64,7 @@ final class ReplayCommand extends DeadLetterChange {
             options,
             (from, to) -> {
               terminal.progress("counting: at offset %s of %s".formatted(from, to));
-              return page(cluster, request(options.route()).with("from", from).with("until", to));
+              return page(cluster, from, to);
             });
     Optional<Preview> preview =
         onlyOffset == null ? planner.all() : Optional.of(planner.one(onlyOffset));
@@ -75,7 +76,8 @@ final class ReplayCommand extends DeadLetterChange {
       // Run the replay even if no dead letter is pending. This advances the replay bookmark (the
       // stored progress), and finishes any interrupted replay.
       return report(
-          execute(cluster, List.of(new Preview.Step(options.route(), until)), terminal), terminal);
+          execute(cluster, List.of(Preview.Step.of(options.replayRoute(), until)), terminal),
+          terminal);
     }
     terminal.data(new NodeView.Replayed(0, 0, until));
     terminal.text("Log %s has no dead letters of %s to replay.".formatted(letters, subject()));
@@ -97,10 +99,14 @@ final class ReplayCommand extends DeadLetterChange {
    * Fetches a page of pending dead letters. With {@code --all-groups}, the node returns only their
    * counts.
    */
-  private ReplayPlan page(Cluster cluster, Endpoint.Query query) {
+  private ReplayPlan page(Cluster cluster, long from, long until) {
     return allGroups
-        ? new ReplayPlan(cluster.any(node -> node.get(query, NodeView.Replayed.class)), List.of())
-        : cluster.any(node -> node.get(query, ReplayPlan.class));
+        ? new ReplayPlan(fetch(cluster, Route.PLAN_REPLAY_TO_ALL, from, until), List.of())
+        : fetch(cluster, Route.PLAN_REPLAY_TO_GROUP, from, until);
+  }
+
+  private <T> T fetch(Cluster cluster, Route<T> route, long from, long until) {
+    return cluster.any(node -> node.call(request(route).with("from", from).with("until", until)));
   }
 
   /**

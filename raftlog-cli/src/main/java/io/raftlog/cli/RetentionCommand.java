@@ -1,6 +1,7 @@
 package io.raftlog.cli;
 
 import io.raftlog.admin.internal.NodeView;
+import io.raftlog.admin.internal.Route;
 import io.raftlog.admin.internal.Words;
 import java.io.IOException;
 import java.time.Duration;
@@ -59,20 +60,9 @@ final class RetentionCommand extends Action {
 
   @Override
   Exit run(Terminal terminal) throws IOException {
-    Endpoint.Query query =
-        Endpoint.Query.of("retention")
-            .with("log", log)
-            .with("keepMillis", age == null ? null : millis(age))
-            .with("minBytes", minSize == null ? null : Values.limit("--min-size", minSize))
-            .with("heldBytes", heldSize == null ? null : bound("--held-size", heldSize))
-            .with(
-                "maxBytes",
-                maxSize == null
-                    ? null
-                    : LogsCommand.positive("--max-size", bound("--max-size", maxSize)));
+    Endpoint.Query<NodeView.RetentionChange> preview = query(Route.PREVIEW_RETENTION);
     Cluster cluster = connection.open(terminal);
-    NodeView.RetentionChange plan =
-        cluster.any(node -> node.get(query, NodeView.RetentionChange.class));
+    NodeView.RetentionChange plan = cluster.any(node -> node.call(preview));
     String titles = "RETENTION KEEP-FOR MIN-SIZE HELD-SIZE MAX-SIZE";
     if (Stream.of(age, minSize, heldSize, maxSize).allMatch(Objects::isNull)) {
       terminal.data(plan.before());
@@ -85,19 +75,30 @@ final class RetentionCommand extends Action {
         "this stores the new retention in log %s, where it overrides the service's options from now on. Every node deletes the records outside the new retention%s"
             .formatted(log, effectOnEvents(cluster, plan.after())),
         terminal);
-    terminal.data(
-        cluster.any(true, node -> node.post(query, NodeView.RetentionChange.class)).after());
+    terminal.data(cluster.any(true, node -> node.call(query(Route.CHANGE_RETENTION))).after());
     terminal.text("The retention of %s is changed.".formatted(log));
     return Exit.OK;
+  }
+
+  private Endpoint.Query<NodeView.RetentionChange> query(Route<NodeView.RetentionChange> route) {
+    return Endpoint.Query.of(route)
+        .with("log", log)
+        .with("keepMillis", age == null ? null : millis(age))
+        .with("minBytes", minSize == null ? null : Values.limit("--min-size", minSize))
+        .with("heldBytes", heldSize == null ? null : bound("--held-size", heldSize))
+        .with(
+            "maxBytes",
+            maxSize == null
+                ? null
+                : LogsCommand.positive("--max-size", bound("--max-size", maxSize)));
   }
 
   private String effectOnEvents(Cluster cluster, NodeView.Limits limits) throws IOException {
     if (limits.keepMillis() == null && limits.maxBytes() == null) {
       return "";
     }
-    Endpoint.Query status = Endpoint.Query.of("status").with("log", log);
-    return TrimCommand.effectOnEvents(
-        cluster.any(node -> node.get(status, NodeView.class)).logs().get(0));
+
+    return TrimCommand.effectOnEvents(cluster.any(node -> node.status(log)).logs().get(0));
   }
 
   private static long millis(String age) {

@@ -2,6 +2,7 @@ package io.raftlog.cli;
 
 import io.raftlog.admin.internal.Protocol;
 import io.raftlog.admin.internal.RecordView;
+import io.raftlog.admin.internal.Route;
 import io.raftlog.admin.internal.TraceView;
 import io.raftlog.admin.internal.Words;
 import java.io.IOException;
@@ -86,8 +87,8 @@ final class TraceCommand extends Action {
           "--limit must be from 1 to %s, but was %s".formatted(Protocol.MAX_RECORDS, limit));
     }
     Cluster cluster = connection.open(terminal);
-    Endpoint.Query query =
-        Endpoint.Query.of(offset == null ? "trace" : "trace/offset")
+    Endpoint.Query<TraceView> query =
+        Endpoint.Query.of(offset == null ? Route.TRACE : Route.TRACE_OFFSET)
             .with("log", log)
             .with("key", key)
             .with("offset", offset)
@@ -119,8 +120,8 @@ final class TraceCommand extends Action {
     return Exit.OK;
   }
 
-  private TraceView page(Cluster cluster, Endpoint.Query range, long maxMatches) {
-    Endpoint.Query query = range.with("limit", maxMatches);
+  private TraceView page(Cluster cluster, Endpoint.Query<TraceView> range, long maxMatches) {
+    Endpoint.Query<TraceView> query = range.with("limit", maxMatches);
     String timeoutParameter = "timeoutMillis=" + connection.timeout.toMillis();
     if (query.encoded().length() + timeoutParameter.length() > Protocol.MAX_URI_CHARS) {
       throw new Failure(
@@ -128,7 +129,7 @@ final class TraceCommand extends Action {
           "the key is too long for a request; find its records with `raftlog read --key`, and trace each with --offset");
     }
     try {
-      return cluster.any(node -> node.get(query, TraceView.class));
+      return cluster.any(node -> node.call(query));
     } catch (Failure e) {
       if (e.exit != Exit.UNAVAILABLE || local) {
         throw e;

@@ -1,6 +1,7 @@
 package io.raftlog.cli;
 
 import io.raftlog.admin.internal.NodeView;
+import io.raftlog.admin.internal.Route;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -124,9 +125,7 @@ final class TransferCommand extends Action {
               .formatted(leader, log.log()));
     }
     return endpoint
-        .post(
-            Endpoint.Query.of("transfer").with("log", log.log()).with("to", to),
-            NodeView.Leader.class)
+        .call(Endpoint.Query.of(Route.TRANSFER).with("log", log.log()).with("to", to))
         .leader();
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 import io.raftlog.admin.internal.Protocol;
+import io.raftlog.admin.internal.Route;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -95,8 +96,7 @@ class ConnectionTest {
       Cluster cluster =
           new Cluster(new Terminal(System.in, none, none, Map.of()), List.of(endpoint, endpoint));
 
-      assertThatThrownBy(
-              () -> cluster.any(node -> node.post(Endpoint.Query.of("records"), Object.class)))
+      assertThatThrownBy(() -> cluster.any(node -> node.call(Endpoint.Query.of(Route.APPEND))))
           .isInstanceOfSatisfying(
               Failure.class, e -> assertThat(e.exit).isEqualTo(Exit.OUTCOME_UNKNOWN));
       assertThat(posts).hasValue(1);

@@ -5,6 +5,7 @@ import io.raftlog.NodeId;
 import io.raftlog.RaftLogNode;
 import io.raftlog.admin.AdminServer;
 import io.raftlog.admin.internal.Overview;
+import io.raftlog.admin.internal.Route;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
 import io.raftlog.spi.Frame;
@@ -76,7 +77,7 @@ final class FaultyMember implements AutoCloseable {
   Overview.Findings findings() {
     return new Endpoint(
             URI.create("http://" + address()), Shell.TOKEN, null, Duration.ofSeconds(30))
-        .get(Endpoint.Query.of("overview"), Overview.class)
+        .call(Endpoint.Query.of(Route.OVERVIEW))
         .findings();
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.Message;
 import io.raftlog.RaftLogNode;
+import io.raftlog.admin.internal.Route;
 import io.raftlog.admin.internal.TraceView;
 import java.util.Collections;
 import java.util.List;
@@ -17,14 +18,13 @@ class IndexedTraceTest extends OrdersNodeTest {
   }
 
   private TraceView page(String key, long from, long before, long limit) {
-    return endpoint.get(
-        Endpoint.Query.of("trace")
+    return endpoint.call(
+        Endpoint.Query.of(Route.TRACE)
             .with("log", "orders")
             .with("key", key)
             .with("from", from)
             .with("before", before)
-            .with("limit", limit),
-        TraceView.class);
+            .with("limit", limit));
   }
 
   private static List<Long> offsets(TraceView trace) {

@@ -11,6 +11,7 @@ import io.raftlog.FailingRecord;
 import io.raftlog.Message;
 import io.raftlog.StartAt;
 import io.raftlog.admin.internal.Protocol;
+import io.raftlog.admin.internal.Route;
 import io.raftlog.admin.internal.TraceView;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -234,9 +235,8 @@ class TraceCommandTest extends OrdersNodeTest {
   }
 
   private TraceView firstPage() {
-    return endpoint.get(
-        Endpoint.Query.of("trace").with("log", "orders").with("key", "k").with("shorten", 1),
-        TraceView.class);
+    return endpoint.call(
+        Endpoint.Query.of(Route.TRACE).with("log", "orders").with("key", "k").with("shorten", 1));
   }
 
   private TraceView trace(String options) {

@@ -12,5 +12,9 @@ public record Preview(String text, long letters, List<Step> steps) {
    * A POST to a route below {@code /v1/}, which the caller repeats until the response's {@code
    * nextOffset} reaches {@code until}.
    */
-  public record Step(String route, long until) {}
+  public record Step(String route, long until) {
+    public static Step of(Route<NodeView.Replayed> route, long until) {
+      return new Step(route.name(), until);
+    }
+  }
 }

@@ -19,9 +19,13 @@ public final class ReplayPlanner {
   public record Options(@Nullable Long fromOffset, boolean includeRedelivered, boolean allGroups) {
     public static final Options DEFAULT = new Options(null, false, false);
 
-    /** The route below {@code /v1/} that replays with these options. */
-    public String route() {
-      return allGroups ? "replay" : "replay/group";
+    /** The route that replays with these options. */
+    public Route<NodeView.Replayed> replayRoute() {
+      return allGroups ? Route.REPLAY_TO_ALL : Route.REPLAY_TO_GROUP;
+    }
+
+    private Route<NodeView.Replayed> skipRoute() {
+      return allGroups ? Route.SKIP_FOR_ALL : Route.SKIP_FOR_GROUP;
     }
   }
 
@@ -71,11 +75,12 @@ public final class ReplayPlanner {
         new ReplaySelection(options.includeRedelivered() ? List.of() : plan.pending());
     List<Preview.Step> steps = new ArrayList<>();
     if (first > 0) {
-      steps.add(new Preview.Step(options.route() + "/skip", first));
+      steps.add(Preview.Step.of(options.skipRoute(), first));
     }
     for (ReplaySelection.Range range : selection.ranges(until)) {
       steps.add(
-          new Preview.Step(options.route() + (range.isSkipped() ? "/skip" : ""), range.until()));
+          Preview.Step.of(
+              range.isSkipped() ? options.skipRoute() : options.replayRoute(), range.until()));
     }
     List<ReplayPlan.Pending> chosen =
         plan.pending().stream().filter(letter -> !selection.skips(letter.offset())).toList();
@@ -121,7 +126,7 @@ public final class ReplayPlanner {
     return new Preview(
         consequence(1, 0, uncertain, List.of(chosen)),
         1,
-        List.of(new Preview.Step("replay/group/one", offset + 1)));
+        List.of(Preview.Step.of(Route.REPLAY_ONE, offset + 1)));
   }
 
   private ReplayPlan plan(long first, long until) throws IOException {
