@@ -1,11 +1,7 @@
 package io.raftlog.cli;
 
-import io.raftlog.admin.internal.Finding;
-import io.raftlog.admin.internal.GroupWarnings;
 import io.raftlog.admin.internal.GroupsView;
-import io.raftlog.admin.internal.NodeView;
 import io.raftlog.admin.internal.Route;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +63,7 @@ final class GroupReport {
             .sum();
   }
 
-  List<String> warnings(Collection<NodeView> nodes) {
-    return Finding.texts(GroupWarnings.of(view, nodes));
+  GroupsView view() {
+    return view;
   }
 }

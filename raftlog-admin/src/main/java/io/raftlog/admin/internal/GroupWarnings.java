@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Derives the warnings about work that consumer groups have left undone. */
-public final class GroupWarnings {
+final class GroupWarnings {
   /**
    * The lag above which a Kafka connector gets a warning: five times Connect's default offset flush
    * interval.
@@ -28,7 +28,7 @@ public final class GroupWarnings {
   private GroupWarnings() {}
 
   /** Returns the warnings about the logs that the nodes have reported. */
-  public static List<Finding> of(GroupsView view, Collection<NodeView> nodes) {
+  static List<Finding> of(GroupsView view, Collection<NodeView> nodes) {
     Map<String, List<NodeView.Log>> logs =
         nodes.stream()
             .flatMap(node -> node.logs().stream())

@@ -11,14 +11,14 @@ import java.util.TreeMap;
  * members accept no records from clients. This is only a warning until a member has rejected an
  * append, because the log may have no clients.
  */
-public final class MissingStateMachines {
+final class MissingStateMachines {
   private MissingStateMachines() {}
 
   static List<Finding> problems(Collection<NodeView> nodes) {
     return findings(nodes, true);
   }
 
-  public static List<Finding> warnings(Collection<NodeView> nodes) {
+  static List<Finding> warnings(Collection<NodeView> nodes) {
     return findings(nodes, false);
   }
 

@@ -30,8 +30,7 @@ public final class NodeProblems {
    *
    * @param hasAllLogs whether each status lists all logs of its node
    */
-  public static List<Finding> toleratedDuringUpdate(
-      Collection<NodeView> nodes, boolean hasAllLogs) {
+  static List<Finding> toleratedDuringUpdate(Collection<NodeView> nodes, boolean hasAllLogs) {
     List<String> ofNodes = new ArrayList<>();
     nodes.forEach(node -> findProblemsForAnUpdate(node, ofNodes));
     List<Finding> problems = new ArrayList<>(ofNodes.stream().map(Finding::of).toList());
@@ -124,7 +123,7 @@ public final class NodeProblems {
    *
    * @param hasAllLogs whether each status lists all logs of its node
    */
-  public static List<String> blockingUpdate(Collection<NodeView> nodes, boolean hasAllLogs) {
+  static List<String> blockingUpdate(Collection<NodeView> nodes, boolean hasAllLogs) {
     List<String> problems = new ArrayList<>();
     Map<String, Set<String>> logsByProblem = new LinkedHashMap<>();
     Map<String, String> formations = new HashMap<>();

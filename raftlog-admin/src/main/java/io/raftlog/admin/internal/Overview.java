@@ -1,13 +1,7 @@
 package io.raftlog.admin.internal;
 
 import io.raftlog.DiskSpace;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,96 +49,4 @@ public record Overview(
       @Nullable Long lagMillis,
       List<GroupsView.Slice> slices,
       List<NodeView.Consumer> consumers) {}
-
-  public static Overview of(NodeView node, GroupsView groups, boolean isReadOnly, long timeMillis) {
-    List<NodeView> nodes = List.of(node);
-    List<Finding> problems =
-        new ArrayList<>(
-            NodeProblems.blockingUpdate(nodes, true).stream().map(Finding::of).toList());
-    problems.addAll(NodeProblems.toleratedDuringUpdate(nodes, true));
-    List<Finding> warnings = new ArrayList<>(MissingStateMachines.warnings(nodes));
-    warnings.addAll(MachineLine.warnings(nodes));
-    warnings.addAll(GroupWarnings.of(groups.withOnlyPendingDeadLetters(), nodes));
-    return new Overview(
-        node.node(),
-        timeMillis,
-        isReadOnly,
-        new Findings(problems, warnings, Blockages.waits(nodes)),
-        membersOf(node),
-        node.logs().stream()
-            .map(
-                log ->
-                    new Log(
-                        log.log(),
-                        log.leader(),
-                        NodeProblems.isReady(node, log),
-                        log.startOffset(),
-                        log.endOffset(),
-                        log.retainedBytes(),
-                        log.retention() == null ? null : log.retention().maxBytes()))
-            .toList(),
-        groupsOf(node, groups),
-        groups.deadLetters(),
-        MachineLine.infos(nodes));
-  }
-
-  /**
-   * Derives the member list from the peers of the local replicas, so that the list is available
-   * even without a majority.
-   */
-  private static List<Member> membersOf(NodeView node) {
-    Map<String, NodeView.Peer> peers = new TreeMap<>();
-    Map<String, Long> leads = new HashMap<>();
-    peers.put(node.node(), new NodeView.Peer(node.node(), true, null, null, false));
-    for (NodeView.Log log : node.logs()) {
-      log.peers().forEach(peer -> peers.merge(peer.node(), peer, Overview::lessHealthy));
-      if (log.leader() != null) {
-        leads.merge(log.leader(), 1L, Long::sum);
-      }
-    }
-    DiskSpace disk =
-        node.logs().stream()
-            .map(NodeView.Log::disk)
-            .filter(Objects::nonNull)
-            .findFirst()
-            .orElse(null);
-    return peers.values().stream()
-        .map(
-            peer ->
-                new Member(
-                    peer.node(),
-                    peer.connected(),
-                    peer.problem(),
-                    leads.getOrDefault(peer.node(), 0L),
-                    peer.node().equals(node.node()) ? disk : null))
-        .toList();
-  }
-
-  private static NodeView.Peer lessHealthy(NodeView.Peer first, NodeView.Peer second) {
-    if (!first.connected() || !second.connected()) {
-      return first.connected() ? second : first;
-    }
-    return second.problem() == null || (second.polled() && first.problem() != null)
-        ? first
-        : second;
-  }
-
-  private static List<Group> groupsOf(NodeView node, GroupsView view) {
-    Map<String, List<NodeView.Consumer>> consumers =
-        node.logs().stream().collect(Collectors.toMap(NodeView.Log::log, Blockages::consumers));
-    return view.groups().stream()
-        .filter(group -> LetterHold.parse(group.name()).isEmpty())
-        .map(
-            group ->
-                new Group(
-                    group.log(),
-                    group.name(),
-                    group.paused(),
-                    group.lagMillis(),
-                    group.slices(),
-                    consumers.getOrDefault(group.log(), List.of()).stream()
-                        .filter(consumer -> consumer.name().equals(group.name()))
-                        .toList()))
-        .toList();
-  }
 }
