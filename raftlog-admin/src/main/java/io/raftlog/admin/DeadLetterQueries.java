@@ -7,13 +7,14 @@ import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.Redeliveries;
 import io.raftlog.SubscriptionStatus;
-import io.raftlog.admin.StoredDeadLetter.Source;
 import io.raftlog.admin.internal.DeadLetterView;
 import io.raftlog.admin.internal.NodeView;
 import io.raftlog.admin.internal.Preview;
 import io.raftlog.admin.internal.ProblemException;
 import io.raftlog.admin.internal.RecordView;
 import io.raftlog.admin.internal.ReplayPlanner;
+import io.raftlog.admin.internal.ReservedNames;
+import io.raftlog.admin.internal.ReservedNames.Owner;
 import io.raftlog.admin.internal.Route;
 import io.raftlog.admin.internal.Words;
 import java.io.IOException;
@@ -35,14 +36,14 @@ final class DeadLetterQueries {
   private final RaftLog log;
   private final RaftLog deadLetterLog;
   private final AdminCall request;
-  private final Source source;
+  private final Owner source;
 
   DeadLetterQueries(RaftLogNode node, RaftLog log, RaftLog deadLetterLog, AdminCall request) {
     this.node = node;
     this.log = log;
     this.deadLetterLog = deadLetterLog;
     this.request = request;
-    source = new Source(log.id(), request.required("name"));
+    source = new Owner(log.id(), request.required("name"));
   }
 
   DeadLetterView.Page list() throws IOException {
@@ -50,7 +51,7 @@ final class DeadLetterQueries {
     long logEnd = request.endOffset(log);
     boolean all = request.flag("all");
     ReplayProgress progress = ReplayProgress.of(deadLetterLog, source, request);
-    Redeliveries seeks = Groups.redeliveries(node, log, source.subscription());
+    Redeliveries seeks = Groups.redeliveries(node, log, source.group());
     List<GroupStatus> readers = Groups.processing(deadLetterLog);
     long from =
         Math.max(
@@ -144,11 +145,11 @@ final class DeadLetterQueries {
           "log %s has more than %s records to check, which is too many for one request; use `raftlog subscriptions replay`"
               .formatted(deadLetterLog.id(), ScanBudget.MAX_OFFSETS));
     }
-    Redeliveries seeks = Groups.redeliveries(node, log, source.subscription());
+    Redeliveries seeks = Groups.redeliveries(node, log, source.group());
     ReplayPlanner planner =
         new ReplayPlanner(
             NodeView.Log.of(node, log, false),
-            source.subscription(),
+            source.group(),
             letters,
             ReplayPlanner.Options.DEFAULT,
             (from, until) ->
@@ -174,8 +175,7 @@ final class DeadLetterQueries {
             ? pending(offset, offset + 1, progress).next()
             : null;
     if (letter == null) {
-      throw ProblemException.ofNotPending(
-          log.id(), source.subscription(), deadLetterLog.id(), offset);
+      throw ProblemException.ofNotPending(log.id(), source.group(), deadLetterLog.id(), offset);
     }
     return new Preview(
         discardText("the dead letter at offset %s (%s)".formatted(offset, letter.rootCause())),
@@ -191,8 +191,8 @@ final class DeadLetterQueries {
     }
     if (count == 0 && !hasUnfinishedChange()) {
       request.await(log.endOffset(Consistency.LINEARIZABLE));
-      if (log.groups().stream().noneMatch(group -> group.name().equals(source.subscription()))) {
-        throw ProblemException.ofUnknownGroup(log.id(), source.subscription());
+      if (log.groups().stream().noneMatch(group -> group.name().equals(source.group()))) {
+        throw ProblemException.ofUnknownGroup(log.id(), source.group());
       }
       return nothingTo("discard before offset " + until);
     }
@@ -214,7 +214,7 @@ final class DeadLetterQueries {
   private String discardText(String what) {
     String text =
         "this permanently discards %s for group %s of log %s. A discarded dead letter cannot be replayed, but stays readable in %s until it is trimmed"
-            .formatted(what, source.subscription(), log.id(), deadLetterLog.id());
+            .formatted(what, source.group(), log.id(), deadLetterLog.id());
     return hasUnfinishedChange()
         ? text
             + ". Warning: another replay or discard is running or was interrupted. Copies that it has appended are still delivered"
@@ -224,16 +224,13 @@ final class DeadLetterQueries {
   private boolean hasUnfinishedChange() {
     return deadLetterLog.subscriptions().stream()
         .map(SubscriptionStatus::name)
-        .anyMatch(
-            name ->
-                name.startsWith("replay-end/")
-                    && name.endsWith("/" + log.id() + "/" + source.subscription()));
+        .anyMatch(name -> ReservedNames.isUnfinishedChange(name, source));
   }
 
   private Preview nothingTo(String action) {
     return new Preview(
         "log %s has no dead letters of group %s to %s"
-            .formatted(deadLetterLog.id(), source.subscription(), action),
+            .formatted(deadLetterLog.id(), source.group(), action),
         0,
         List.of());
   }

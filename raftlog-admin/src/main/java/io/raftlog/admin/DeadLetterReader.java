@@ -2,7 +2,7 @@ package io.raftlog.admin;
 
 import io.raftlog.LogRecord;
 import io.raftlog.RaftLog;
-import io.raftlog.admin.StoredDeadLetter.Source;
+import io.raftlog.admin.internal.ReservedNames.Owner;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -61,7 +61,7 @@ final class DeadLetterReader {
       }
       LogRecord following = peek();
       LogRecord described = following != null && describes(following, record) ? following : record;
-      Optional<Source> source = Source.of(described);
+      Optional<Owner> source = StoredDeadLetter.sourceOf(described);
       if (source.isPresent()) {
         StoredDeadLetter letter = new StoredDeadLetter(record, described, source.get());
         if (filter.test(letter)) {
@@ -101,6 +101,6 @@ final class DeadLetterReader {
     return isOnlyHeaders(following)
         && following.offset() == copy.offset() + 1
         && following.producerId().equals(copy.producerId())
-        && !Source.of(following).equals(Source.of(copy));
+        && !StoredDeadLetter.sourceOf(following).equals(StoredDeadLetter.sourceOf(copy));
   }
 }

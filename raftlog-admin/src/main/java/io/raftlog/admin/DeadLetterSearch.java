@@ -5,7 +5,7 @@ import io.raftlog.LogRecord;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.Redeliveries;
-import io.raftlog.admin.StoredDeadLetter.Source;
+import io.raftlog.admin.internal.ReservedNames.Owner;
 import io.raftlog.admin.internal.TraceView;
 import io.raftlog.admin.internal.Words;
 import java.io.IOException;
@@ -140,7 +140,7 @@ final class DeadLetterSearch {
     }
     long to = Math.min(end, from + ScanBudget.MAX_OFFSETS);
     ScanBudget budget = new ScanBudget(request);
-    Map<Source, ReplayProgress> progress = new HashMap<>();
+    Map<Owner, ReplayProgress> progress = new HashMap<>();
     List<GroupStatus> readers = Groups.processing(deadLetterLog);
     DeadLetterReader reader = new DeadLetterReader(deadLetterLog, from, to, request, any -> true);
     List<StoredDeadLetter> letters = new ArrayList<>();
@@ -165,7 +165,7 @@ final class DeadLetterSearch {
                   letter.source(), source -> ReplayProgress.of(deadLetterLog, source, request))
               .isPending(letter.offset());
       found.merge(
-          new Target(letter.source().subscription(), letter.sourceOffset().orElseThrow()),
+          new Target(letter.source().group(), letter.sourceOffset().orElseThrow()),
           new Found(
               new TraceView.Failed(deadLetterLog.id(), letter.offset(), letter.rootCause()),
               letter.content().timestamp(),
@@ -208,7 +208,7 @@ final class DeadLetterSearch {
     boolean isRedelivered =
         seeks
                 .computeIfAbsent(
-                    letter.source().subscription(), group -> Groups.redeliveries(node, log, group))
+                    letter.source().group(), group -> Groups.redeliveries(node, log, group))
                 .count(letter.description())
             > 0;
     return (groups.isEmpty() ? "" : ", committed there by " + String.join(", ", groups))

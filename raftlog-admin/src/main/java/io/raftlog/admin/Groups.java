@@ -9,6 +9,7 @@ import io.raftlog.Redeliveries;
 import io.raftlog.admin.internal.GroupsView;
 import io.raftlog.admin.internal.Problem;
 import io.raftlog.admin.internal.ProblemException;
+import io.raftlog.admin.internal.ReservedNames;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -69,11 +70,12 @@ final class Groups {
   }
 
   /**
-   * Returns the groups of a log that {@linkplain GroupsView#processesRecords process its records}.
+   * Returns the groups of a log that {@linkplain ReservedNames#processesRecords process its
+   * records}.
    */
   static List<GroupStatus> processing(RaftLog log) {
     return log.groups().stream()
-        .filter(group -> GroupsView.processesRecords(group.name()))
+        .filter(group -> ReservedNames.processesRecords(group.name()))
         .toList();
   }
 

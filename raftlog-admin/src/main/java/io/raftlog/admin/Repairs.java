@@ -7,9 +7,9 @@ import io.raftlog.Replicated;
 import io.raftlog.Retention;
 import io.raftlog.StartAt;
 import io.raftlog.SubscriptionStatus;
-import io.raftlog.admin.internal.LetterHold;
 import io.raftlog.admin.internal.NodeView;
 import io.raftlog.admin.internal.Protocol;
+import io.raftlog.admin.internal.ReservedNames;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
@@ -61,7 +61,8 @@ final class Repairs {
       throws IOException {
     for (var source : request.await(node.backlog(log.id())).deadLetters().entrySet()) {
       for (var group : source.getValue().entrySet()) {
-        String bookmark = Protocol.replayCursor(source.getKey(), group.getKey());
+        String bookmark =
+            ReservedNames.bookmark(new ReservedNames.Owner(source.getKey(), group.getKey()));
         if (group.getValue() > 0
             && log.subscriptions().stream().noneMatch(each -> each.name().equals(bookmark))) {
           request.await(log.subscription(bookmark)).close();
@@ -111,7 +112,8 @@ final class Repairs {
           case "remove" ->
               remove(log, name)
                   .thenCompose(
-                      removed -> removeHolds(node, new LetterHold(log.id(), name)::equals));
+                      removed ->
+                          removeHolds(node, new ReservedNames.Owner(log.id(), name)::equals));
           default -> throw new IllegalArgumentException("action must be skip, seek or remove");
         };
     return done(log, call, request);
@@ -138,12 +140,13 @@ final class Repairs {
   }
 
   /**
-   * Removes the {@linkplain LetterHold retention holds} that deleted logs or consumer groups have
-   * left in dead-letter logs. A leftover hold would keep its dead-letter log from being trimmed. It
-   * would also make a new group with the same name skip the record at the last dead letter's source
-   * offset.
+   * Removes the {@linkplain ReservedNames#parseHold retention holds} that deleted logs or consumer
+   * groups have left in dead-letter logs. A leftover hold would keep its dead-letter log from being
+   * trimmed. It would also make a new group with the same name skip the record at the last dead
+   * letter's source offset.
    */
-  static CompletableFuture<Void> removeHolds(RaftLogNode node, Predicate<LetterHold> isGone) {
+  static CompletableFuture<Void> removeHolds(
+      RaftLogNode node, Predicate<ReservedNames.Owner> isGone) {
     return CompletableFuture.allOf(
         node.logs().stream()
             .flatMap(name -> node.findLog(name).stream())
@@ -151,7 +154,7 @@ final class Repairs {
                 deadLetterLog ->
                     deadLetterLog.subscriptions().stream()
                         .map(SubscriptionStatus::name)
-                        .filter(name -> LetterHold.parse(name).filter(isGone).isPresent())
+                        .filter(name -> ReservedNames.parseHold(name).filter(isGone).isPresent())
                         .map(deadLetterLog::removeSubscription))
             .toArray(CompletableFuture<?>[]::new));
   }

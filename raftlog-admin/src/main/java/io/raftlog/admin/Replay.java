@@ -17,11 +17,12 @@ import io.raftlog.SubscribeOptions;
 import io.raftlog.Subscription;
 import io.raftlog.SubscriptionFencedException;
 import io.raftlog.SubscriptionStatus;
-import io.raftlog.admin.StoredDeadLetter.Source;
 import io.raftlog.admin.internal.NodeView;
 import io.raftlog.admin.internal.ProblemException;
 import io.raftlog.admin.internal.Protocol;
 import io.raftlog.admin.internal.ReplayPlan;
+import io.raftlog.admin.internal.ReservedNames;
+import io.raftlog.admin.internal.ReservedNames.Owner;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -95,7 +96,7 @@ final class Replay {
   private final RaftLog deadLetterLog;
   private final RaftLog log;
   private final AdminCall request;
-  private final Source source;
+  private final Owner source;
   private final String cursorName;
   private final String endName;
   private final SingleReplays singleReplays;
@@ -116,11 +117,11 @@ final class Replay {
     this.deadLetterLog = deadLetterLog;
     this.log = log;
     this.request = request;
-    source = new Source(log.id(), request.required("name"));
-    cursorName = Protocol.replayCursor(source.log(), source.subscription());
-    endName = "replay-end/" + source.log() + "/" + source.subscription();
+    source = new Owner(log.id(), request.required("name"));
+    cursorName = ReservedNames.bookmark(source);
+    endName = ReservedNames.windowEnd(source);
     this.until = until;
-    singleReplays = new SingleReplays(deadLetterLog, source.log(), source.subscription(), request);
+    singleReplays = new SingleReplays(deadLetterLog, source, request);
   }
 
   /** Lists one page of the pending dead letters, and changes nothing. */
@@ -175,7 +176,7 @@ final class Replay {
     boolean isOwnCopy =
         DeadLetter.header(content, DeadLetter.REPLAY_LOG).stream().allMatch(source.log()::equals)
             && DeadLetter.header(content, DeadLetter.REPLAY_SUBSCRIPTION).stream()
-                .allMatch(source.subscription()::equals);
+                .allMatch(source.group()::equals);
     return DeadLetter.header(content, DeadLetter.REPLAY_OFFSET)
         .filter(offset -> isOwnCopy)
         .or(() -> DeadLetter.header(letter.description(), DeadLetter.OFFSET));
@@ -409,7 +410,7 @@ final class Replay {
     String group =
         receivers == Audience.ALL_GROUPS
             ? ""
-            : "for-" + UUID.nameUUIDFromBytes(source.subscription().getBytes(UTF_8)) + "-";
+            : "for-" + UUID.nameUUIDFromBytes(source.group().getBytes(UTF_8)) + "-";
     return PRODUCER_PREFIX + group + UUID.nameUUIDFromBytes(window.getBytes(UTF_8));
   }
 
@@ -462,7 +463,7 @@ final class Replay {
       originalOffset(letter)
           .ifPresent(offset -> headers.add(Map.entry(DeadLetter.REPLAY_OFFSET, offset)));
       headers.add(Map.entry(DeadLetter.REPLAY_LOG, source.log()));
-      headers.add(Map.entry(DeadLetter.REPLAY_SUBSCRIPTION, source.subscription()));
+      headers.add(Map.entry(DeadLetter.REPLAY_SUBSCRIPTION, source.group()));
     }
     Message original =
         original(letter.content(), letter.description().offset() == letter.content().offset());

@@ -2,8 +2,8 @@ package io.raftlog.admin;
 
 import io.raftlog.RaftLog;
 import io.raftlog.SubscriptionStatus;
-import io.raftlog.admin.StoredDeadLetter.Source;
-import io.raftlog.admin.internal.Protocol;
+import io.raftlog.admin.internal.ReservedNames;
+import io.raftlog.admin.internal.ReservedNames.Owner;
 import java.util.Set;
 
 /**
@@ -14,13 +14,12 @@ import java.util.Set;
  * @param done the offsets that were replayed or discarded individually
  */
 record ReplayProgress(long firstOffset, Set<Long> done) {
-  static ReplayProgress of(RaftLog deadLetterLog, Source source, AdminCall request) {
+  static ReplayProgress of(RaftLog deadLetterLog, Owner source, AdminCall request) {
     // Read the markers of individually replayed records before the bookmark, which stores the
     // progress of bulk replays. A replay first moves the bookmark and then removes the markers, so
     // the other order could report a replayed record as pending.
-    Set<Long> done =
-        new SingleReplays(deadLetterLog, source.log(), source.subscription(), request).done();
-    String bookmark = Protocol.replayCursor(source.log(), source.subscription());
+    Set<Long> done = new SingleReplays(deadLetterLog, source, request).done();
+    String bookmark = ReservedNames.bookmark(source);
     long first =
         deadLetterLog.subscriptions().stream()
             .filter(each -> each.name().equals(bookmark))

@@ -4,13 +4,13 @@ import io.raftlog.RaftLog;
 import io.raftlog.StartAt;
 import io.raftlog.SubscribeOptions;
 import io.raftlog.Subscription;
+import io.raftlog.SubscriptionStatus;
+import io.raftlog.admin.internal.ReservedNames.Mark;
+import io.raftlog.admin.internal.ReservedNames.Owner;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * Tracks the dead-letter records that are replayed or discarded individually, before the group's
@@ -44,33 +44,30 @@ final class SingleReplays {
    */
   private static final int MAX_MARKS = 200;
 
-  private static final String RESERVED = "replay-end/@";
-  private static final String DONE = "replay/@";
-
   private final RaftLog deadLetterLog;
-  private final String suffix;
+  private final Owner source;
   private final AdminCall request;
 
-  SingleReplays(RaftLog deadLetterLog, String log, String group, AdminCall request) {
+  SingleReplays(RaftLog deadLetterLog, Owner source, AdminCall request) {
     this.deadLetterLog = deadLetterLog;
-    this.suffix = "/" + log + "/" + group;
+    this.source = source;
     this.request = request;
   }
 
   /** The offsets whose replay or discard is complete. */
   Set<Long> done() {
-    return offsets(DONE);
+    return offsets(Mark.DONE);
   }
 
   /** Whether the replay or discard of a record before an offset is running or was interrupted. */
   boolean hasReservationBefore(long until) {
-    return offsets(RESERVED).stream().anyMatch(offset -> offset < until);
+    return offsets(Mark.RESERVED).stream().anyMatch(offset -> offset < until);
   }
 
   /** Whether the dead-letter log has no capacity for another mark. */
   boolean isFull() {
     return deadLetterLog.subscriptions().stream()
-            .filter(each -> each.name().startsWith(DONE))
+            .filter(each -> Mark.DONE.matches(each.name()))
             .count()
         >= MAX_MARKS;
   }
@@ -86,12 +83,12 @@ final class SingleReplays {
 
   /** Begins the replay of one record by claiming its reservation (step 1). */
   Subscription begin(long offset) throws IOException {
-    return claim(RESERVED, offset);
+    return claim(Mark.RESERVED, offset);
   }
 
   /** Marks a record as replayed or discarded, and removes its reservation (step 5). */
   void finish(long offset, Subscription reservation) throws IOException {
-    claim(DONE, offset).close();
+    claim(Mark.DONE, offset).close();
     request.awaitChange(reservation.remove());
   }
 
@@ -102,9 +99,9 @@ final class SingleReplays {
    */
   Set<Long> fence(long from, long to) throws IOException {
     Set<Long> reserved = new HashSet<>();
-    for (long offset : offsets(RESERVED)) {
+    for (long offset : offsets(Mark.RESERVED)) {
       if (offset >= from && offset < to) {
-        try (Subscription mark = claim(RESERVED, offset)) {
+        try (Subscription mark = claim(Mark.RESERVED, offset)) {
           if (mark.position() > offset) {
             reserved.add(offset);
           }
@@ -116,7 +113,7 @@ final class SingleReplays {
 
   /** Removes the marks that the bookmark has passed. */
   void removeBefore(long bookmark) throws IOException {
-    for (String kind : List.of(RESERVED, DONE)) {
+    for (Mark kind : List.of(Mark.RESERVED, Mark.DONE)) {
       for (long offset : offsets(kind)) {
         if (offset < bookmark) {
           try (Subscription mark = claim(kind, offset)) {
@@ -127,18 +124,14 @@ final class SingleReplays {
     }
   }
 
-  private Subscription claim(String kind, long offset) throws IOException {
+  private Subscription claim(Mark kind, long offset) throws IOException {
     return request.awaitChange(
         deadLetterLog.subscription(
-            kind + offset + suffix, StartAt.offset(offset), SubscribeOptions.DEFAULT));
+            kind.nameFor(source, offset), StartAt.offset(offset), SubscribeOptions.DEFAULT));
   }
 
-  private Set<Long> offsets(String kind) {
-    Pattern name = Pattern.compile(kind + "([0-9]{1,18})" + Pattern.quote(suffix));
-    return deadLetterLog.subscriptions().stream()
-        .map(each -> name.matcher(each.name()))
-        .filter(Matcher::matches)
-        .map(parts -> Long.valueOf(parts.group(1)))
-        .collect(Collectors.toSet());
+  private Set<Long> offsets(Mark kind) {
+    return kind.offsetsIn(
+        deadLetterLog.subscriptions().stream().map(SubscriptionStatus::name), source);
   }
 }

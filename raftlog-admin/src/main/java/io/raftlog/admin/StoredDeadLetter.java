@@ -7,6 +7,7 @@ import io.raftlog.GroupStatus;
 import io.raftlog.LogRecord;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.RaftLog;
+import io.raftlog.admin.internal.ReservedNames.Owner;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +17,7 @@ import java.util.Optional;
  * description}). They are the same record unless the dead letter was too large to carry those
  * headers, in which case the next record carries them.
  */
-record StoredDeadLetter(LogRecord content, LogRecord description, Source source) {
+record StoredDeadLetter(LogRecord content, LogRecord description, Owner source) {
   static final List<String> ADDED_HEADERS =
       List.of(
           DeadLetter.LOG,
@@ -26,15 +27,13 @@ record StoredDeadLetter(LogRecord content, LogRecord description, Source source)
           DeadLetter.ROOT_CAUSE,
           DeadLetter.INSTANCE);
 
-  /** The log and the consumer group in which a record failed. */
-  record Source(String log, String subscription) {
-    static Optional<Source> of(LogRecord letter) {
-      return DeadLetter.header(letter, DeadLetter.LOG)
-          .flatMap(
-              log ->
-                  DeadLetter.header(letter, DeadLetter.SUBSCRIPTION)
-                      .map(name -> new Source(log, name)));
-    }
+  /** Returns the log and the consumer group in which a record failed, if its headers name them. */
+  static Optional<Owner> sourceOf(LogRecord letter) {
+    return DeadLetter.header(letter, DeadLetter.LOG)
+        .flatMap(
+            log ->
+                DeadLetter.header(letter, DeadLetter.SUBSCRIPTION)
+                    .map(name -> new Owner(log, name)));
   }
 
   long offset() {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Describes blocked consumers and abandoned retention holds, each with the command that fixes it. A
  * retention hold is a subscription that keeps a dead-letter log from being trimmed while a consumer
- * writes a dead letter; see {@link LetterHold}.
+ * writes a dead letter; see {@link ReservedNames#parseHold}.
  */
 public final class Blockages {
   /**
@@ -173,7 +173,7 @@ public final class Blockages {
     List<String> problems = new ArrayList<>();
     for (NodeView.Log letters : node.logs()) {
       for (SubscriptionStatus each : letters.subscriptions()) {
-        LetterHold.parse(each.name())
+        ReservedNames.parseHold(each.name())
             .filter(hold -> letters.consumers() != null && !hasConsumer(node, hold))
             .ifPresent(hold -> problems.add(describe(letters, each.name(), hold)));
       }
@@ -181,21 +181,17 @@ public final class Blockages {
     return problems;
   }
 
-  private static boolean hasConsumer(NodeView node, LetterHold hold) {
+  private static boolean hasConsumer(NodeView node, ReservedNames.Owner hold) {
     return node.logs().stream()
         .filter(log -> log.log().equals(hold.log()))
         .flatMap(log -> consumers(log).stream())
-        .anyMatch(consumer -> consumer.name().equals(hold.subscription()));
+        .anyMatch(consumer -> consumer.name().equals(hold.group()));
   }
 
-  private static String describe(NodeView.Log letters, String name, LetterHold hold) {
+  private static String describe(NodeView.Log letters, String name, ReservedNames.Owner hold) {
     return "consumer %s of log %s stopped while writing a dead letter, which prevents trimming of %s. Restart the consumer, or accept that this dead letter may be written twice: raftlog subscriptions remove %s %s --yes"
         .formatted(
-            hold.subscription(),
-            hold.log(),
-            letters.log(),
-            Words.word(letters.log()),
-            Words.word(name));
+            hold.group(), hold.log(), letters.log(), Words.word(letters.log()), Words.word(name));
   }
 
   public static List<NodeView.Consumer> consumers(NodeView.Log log) {

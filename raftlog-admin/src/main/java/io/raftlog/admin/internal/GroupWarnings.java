@@ -42,7 +42,7 @@ final class GroupWarnings {
     warnings.addAll(Trims.deadLetterLosses(nodes));
     for (GroupsView.Group group : view.groups()) {
       List<NodeView.Log> replicas = logs.get(group.log());
-      if (replicas != null && LetterHold.parse(group.name()).isEmpty()) {
+      if (replicas != null && ReservedNames.parseHold(group.name()).isEmpty()) {
         idleWarning(group, replicas)
             .map(text -> Finding.ofGroup(group.log(), group.name(), text))
             .map(
@@ -86,7 +86,7 @@ final class GroupWarnings {
     List<Finding> warnings = new ArrayList<>();
     for (GroupsView.Group group : view.groups()) {
       NodeView.Log log = logs.get(group.log());
-      if (log != null && GroupsView.processesRecords(group.name())) {
+      if (log != null && ReservedNames.processesRecords(group.name())) {
         boolean isExplained = explained.contains(List.of(group.log(), group.name()));
         Trims.warning(group, log)
             .or(() -> isExplained ? Optional.empty() : slowWarning(group, log))
@@ -126,7 +126,7 @@ final class GroupWarnings {
             .filter(
                 group ->
                     group.log().equals(letters.deadLetterLog())
-                        && GroupsView.processesRecords(group.name()))
+                        && ReservedNames.processesRecords(group.name()))
             .toList();
     String remedy;
     String consoleRemedy;
@@ -207,7 +207,7 @@ final class GroupWarnings {
       return Optional.of(
           "%s is paused, and lags by %s".formatted(subject, Words.count(lag, "record")));
     }
-    if (group.name().startsWith("connect/")) {
+    if (ReservedNames.isConnector(group.name())) {
       // A Kafka connector is not listed as a consumer, and always lags until Connect has stored its
       // offsets. So warn only if the lag is older than CONNECTOR_LAG.
       return Optional.ofNullable(group.lagMillis())
@@ -225,7 +225,7 @@ final class GroupWarnings {
                     each.name().equals(group.name())
                         && each.state() != ConsumerStatus.State.STOPPED);
     String format =
-        GroupsView.isOutbox(group.name())
+        ReservedNames.isOutbox(group.name())
             ? "%s lags by %s and has no consumer, so it holds back retention. Start the outbox's application. If the outbox was renamed and has no rows left, remove the group with `raftlog subscriptions remove`"
             : "%s lags by %s and has no consumer. Start its application, unless that reads with subscription(), which is not listed as a consumer";
     return hasConsumer || lag == 0

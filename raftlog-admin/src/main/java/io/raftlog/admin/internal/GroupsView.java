@@ -1,6 +1,5 @@
 package io.raftlog.admin.internal;
 
-import io.raftlog.DeadLetter;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -34,24 +33,9 @@ public record GroupsView(
         .findAny();
   }
 
-  /**
-   * Returns whether a subscription belongs to an application's consumer. Returns false for the
-   * subscriptions that raftlog uses for bookkeeping: replay progress, a {@link LetterHold}, or an
-   * outbox's relay.
-   */
-  public static boolean processesRecords(String subscription) {
-    return !DeadLetter.isReplayBookmark(subscription)
-        && LetterHold.parse(subscription).isEmpty()
-        && !isOutbox(subscription);
-  }
-
   /** Leaves out the entries of {@code deadLetters} whose count is 0. */
   public GroupsView withOnlyPendingDeadLetters() {
     return new GroupsView(
         groups, deadLetters.stream().filter(each -> each.count() > 0).toList(), unmeasured);
-  }
-
-  public static boolean isOutbox(String subscription) {
-    return subscription.startsWith("outbox/");
   }
 }

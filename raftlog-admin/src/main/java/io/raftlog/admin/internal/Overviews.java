@@ -82,7 +82,7 @@ public final class Overviews {
     Map<String, List<NodeView.Consumer>> consumers =
         node.logs().stream().collect(Collectors.toMap(NodeView.Log::log, Blockages::consumers));
     return view.groups().stream()
-        .filter(group -> LetterHold.parse(group.name()).isEmpty())
+        .filter(group -> ReservedNames.parseHold(group.name()).isEmpty())
         .map(
             group ->
                 new Overview.Group(

@@ -58,14 +58,6 @@ public final class Protocol {
     return stripped;
   }
 
-  /**
-   * Returns the name of a replay's bookmark, which is the subscription of the dead-letter log that
-   * stores how far a group's dead letters have been replayed.
-   */
-  public static String replayCursor(String log, String subscription) {
-    return "replay/" + log + "/" + subscription;
-  }
-
   /** Returns why a subscription must not be removed, or empty if it has no consumers. */
   public static Optional<String> removalRefusal(String name, List<NodeView.Consumer> consumers) {
     List<String> nodes =

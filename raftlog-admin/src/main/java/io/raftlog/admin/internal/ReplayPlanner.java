@@ -1,6 +1,5 @@
 package io.raftlog.admin.internal;
 
-import io.raftlog.DeadLetter;
 import io.raftlog.SubscriptionStatus;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -101,8 +100,7 @@ public final class ReplayPlanner {
         .map(SubscriptionStatus::name)
         .anyMatch(
             name ->
-                DeadLetter.isReplayBookmark(name)
-                    && name.endsWith("/" + source.log() + "/" + group));
+                ReservedNames.isReplayProgress(name, new ReservedNames.Owner(source.log(), group)));
   }
 
   /** Plans the replay of the dead letter at one offset. */
@@ -184,7 +182,7 @@ public final class ReplayPlanner {
     }
     if (waiting > skipped) {
       deadLetterLog.subscriptions().stream()
-          .filter(each -> GroupsView.processesRecords(each.name()))
+          .filter(each -> ReservedNames.processesRecords(each.name()))
           .forEach(reader -> text.add(readerWarning(reader, chosen)));
     }
     Long fromOffset = options.fromOffset();

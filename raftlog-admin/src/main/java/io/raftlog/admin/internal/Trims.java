@@ -9,8 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,9 +20,6 @@ final class Trims {
 
   /** A group is close to the start of its log while it is in the oldest fifth. */
   private static final int OLDEST_PARTS = 5;
-
-  /** Matches {@link Protocol#replayCursor}, and captures the source log and the group. */
-  private static final Pattern BOOKMARK = Pattern.compile("(?s)replay/([^@/][^/]*)/(.+)");
 
   private Trims() {}
 
@@ -44,7 +39,7 @@ final class Trims {
     List<Finding> losses = new ArrayList<>();
     for (NodeView.Log log : newestReplicas(nodes).values()) {
       for (SubscriptionStatus group : log.subscriptions()) {
-        if (group.position() < log.startOffset() && GroupsView.processesRecords(group.name())) {
+        if (group.position() < log.startOffset() && ReservedNames.processesRecords(group.name())) {
           losses.add(loss(log, group));
         }
       }
@@ -74,14 +69,14 @@ final class Trims {
     List<Finding> losses = new ArrayList<>();
     for (NodeView.Log log : newestReplicas(nodes).values()) {
       for (SubscriptionStatus bookmark : log.subscriptions()) {
-        Matcher source = BOOKMARK.matcher(bookmark.name());
-        if (bookmark.position() < log.startOffset() && source.matches()) {
+        ReservedNames.Owner owner = ReservedNames.parseBookmark(bookmark.name()).orElse(null);
+        if (bookmark.position() < log.startOffset() && owner != null) {
           losses.add(
               Finding.of(
                   "group %s of log %s may have lost up to %s: log %s was trimmed past the group's replay bookmark. To accept the loss, run `raftlog subscriptions skip %s %s %s --yes`"
                       .formatted(
-                          source.group(2),
-                          source.group(1),
+                          owner.group(),
+                          owner.log(),
                           Words.count(
                               log.startOffset() - bookmark.position(), "pending dead letter"),
                           log.log(),
