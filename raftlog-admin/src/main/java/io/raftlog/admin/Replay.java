@@ -80,7 +80,8 @@ final class Replay {
     DISCARD
   }
 
-  private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
+  /** The whole endpoint logs under the name of its public class. */
+  private static final Logger LOG = LoggerFactory.getLogger("io.raftlog.admin.AdminServer");
 
   /**
    * The number of offsets in a window. One request must append all its records within its timeout.
