@@ -11,6 +11,6 @@ module io.raftlog.admin {
 
   exports io.raftlog.admin;
 
-  opens io.raftlog.admin.internal to
+  opens io.raftlog.admin.internal.protocol to
       com.google.gson;
 }

@@ -2,7 +2,7 @@ package io.raftlog.admin;
 
 import com.sun.net.httpserver.HttpServer;
 import io.raftlog.RaftLogNode;
-import io.raftlog.admin.internal.Protocol;
+import io.raftlog.admin.internal.protocol.Protocol;
 import io.raftlog.tls.Certificates;
 import io.raftlog.tls.CredentialFiles;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.raftlog.admin;
 
 import com.sun.net.httpserver.HttpExchange;
-import io.raftlog.admin.internal.Problem;
-import io.raftlog.admin.internal.ProblemException;
+import io.raftlog.admin.internal.protocol.Problem;
+import io.raftlog.admin.internal.protocol.ProblemException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Map;

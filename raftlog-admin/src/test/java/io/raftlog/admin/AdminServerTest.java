@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlog.LogOptions;
 import io.raftlog.RaftLogNode;
-import io.raftlog.admin.internal.Protocol;
-import io.raftlog.admin.internal.Route;
+import io.raftlog.admin.internal.protocol.Protocol;
+import io.raftlog.admin.internal.protocol.Route;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.raftlog.cli;
 
 import io.raftlog.ClusterBackup;
-import io.raftlog.admin.internal.Route;
-import io.raftlog.admin.internal.Words;
+import io.raftlog.admin.internal.protocol.Route;
+import io.raftlog.admin.internal.protocol.Words;
 import io.raftlog.internal.backup.BackupFile;
 import io.raftlog.internal.backup.StoppedBackup;
 import io.raftlog.rocksdb.StoppedDirectory;

@@ -1,7 +1,7 @@
 package io.raftlog.cli;
 
-import io.raftlog.admin.internal.ClientsView;
-import io.raftlog.admin.internal.Route;
+import io.raftlog.admin.internal.protocol.ClientsView;
+import io.raftlog.admin.internal.protocol.Route;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;

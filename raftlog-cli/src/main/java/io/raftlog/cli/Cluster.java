@@ -1,6 +1,6 @@
 package io.raftlog.cli;
 
-import io.raftlog.admin.internal.NodeView;
+import io.raftlog.admin.internal.protocol.NodeView;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.raftlog.cli;
 
 import io.raftlog.admin.AdminServer;
-import io.raftlog.admin.internal.Protocol;
+import io.raftlog.admin.internal.protocol.Protocol;
 import io.raftlog.tls.CredentialFiles;
 import java.io.IOException;
 import java.net.URI;

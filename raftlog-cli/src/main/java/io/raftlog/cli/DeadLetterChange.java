@@ -1,8 +1,8 @@
 package io.raftlog.cli;
 
-import io.raftlog.admin.internal.NodeView;
-import io.raftlog.admin.internal.Preview;
-import io.raftlog.admin.internal.Route;
+import io.raftlog.admin.internal.protocol.NodeView;
+import io.raftlog.admin.internal.protocol.Preview;
+import io.raftlog.admin.internal.protocol.Route;
 import java.util.List;
 import picocli.CommandLine.Parameters;
 

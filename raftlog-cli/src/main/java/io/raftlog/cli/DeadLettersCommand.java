@@ -1,13 +1,13 @@
 package io.raftlog.cli;
 
-import io.raftlog.admin.internal.Bytes;
-import io.raftlog.admin.internal.DeadLetterView;
-import io.raftlog.admin.internal.GroupsView;
-import io.raftlog.admin.internal.ProblemException;
-import io.raftlog.admin.internal.Protocol;
-import io.raftlog.admin.internal.RecordView;
-import io.raftlog.admin.internal.Route;
-import io.raftlog.admin.internal.Words;
+import io.raftlog.admin.internal.protocol.Bytes;
+import io.raftlog.admin.internal.protocol.DeadLetterView;
+import io.raftlog.admin.internal.protocol.GroupsView;
+import io.raftlog.admin.internal.protocol.ProblemException;
+import io.raftlog.admin.internal.protocol.Protocol;
+import io.raftlog.admin.internal.protocol.RecordView;
+import io.raftlog.admin.internal.protocol.Route;
+import io.raftlog.admin.internal.protocol.Words;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;

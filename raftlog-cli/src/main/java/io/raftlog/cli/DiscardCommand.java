@@ -1,9 +1,9 @@
 package io.raftlog.cli;
 
-import io.raftlog.admin.internal.NodeView;
-import io.raftlog.admin.internal.Preview;
-import io.raftlog.admin.internal.Route;
-import io.raftlog.admin.internal.Words;
+import io.raftlog.admin.internal.protocol.NodeView;
+import io.raftlog.admin.internal.protocol.Preview;
+import io.raftlog.admin.internal.protocol.Route;
+import io.raftlog.admin.internal.protocol.Words;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

@@ -1,8 +1,8 @@
 package io.raftlog.cli;
 
 import com.google.gson.JsonObject;
-import io.raftlog.admin.internal.Protocol;
-import io.raftlog.admin.internal.RecordView;
+import io.raftlog.admin.internal.protocol.Protocol;
+import io.raftlog.admin.internal.protocol.RecordView;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

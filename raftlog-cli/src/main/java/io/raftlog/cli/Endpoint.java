@@ -3,10 +3,10 @@ package io.raftlog.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.JsonParseException;
-import io.raftlog.admin.internal.NodeView;
-import io.raftlog.admin.internal.Problem;
-import io.raftlog.admin.internal.Protocol;
-import io.raftlog.admin.internal.Route;
+import io.raftlog.admin.internal.protocol.NodeView;
+import io.raftlog.admin.internal.protocol.Problem;
+import io.raftlog.admin.internal.protocol.Protocol;
+import io.raftlog.admin.internal.protocol.Route;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;

@@ -1,10 +1,10 @@
 package io.raftlog.cli;
 
-import io.raftlog.admin.internal.ErasureView;
-import io.raftlog.admin.internal.MembersView;
-import io.raftlog.admin.internal.NodeView;
-import io.raftlog.admin.internal.Route;
-import io.raftlog.admin.internal.Words;
+import io.raftlog.admin.internal.protocol.ErasureView;
+import io.raftlog.admin.internal.protocol.MembersView;
+import io.raftlog.admin.internal.protocol.NodeView;
+import io.raftlog.admin.internal.protocol.Route;
+import io.raftlog.admin.internal.protocol.Words;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;

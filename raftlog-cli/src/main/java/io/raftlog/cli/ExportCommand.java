@@ -1,8 +1,8 @@
 package io.raftlog.cli;
 
 import io.raftlog.LogBackup;
-import io.raftlog.admin.internal.Route;
-import io.raftlog.admin.internal.Words;
+import io.raftlog.admin.internal.protocol.Route;
+import io.raftlog.admin.internal.protocol.Words;
 import io.raftlog.internal.backup.BackupTarget;
 import io.raftlog.internal.backup.LogImport;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.raftlog.cli;
 
-import io.raftlog.admin.internal.Problem;
-import io.raftlog.admin.internal.ProblemException;
+import io.raftlog.admin.internal.protocol.Problem;
+import io.raftlog.admin.internal.protocol.ProblemException;
 import java.net.UnknownHostException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;

@@ -1,9 +1,9 @@
 package io.raftlog.cli;
 
 import io.raftlog.SubscriptionStatus;
-import io.raftlog.admin.internal.NodeView;
-import io.raftlog.admin.internal.ProblemException;
-import io.raftlog.admin.internal.Route;
+import io.raftlog.admin.internal.protocol.NodeView;
+import io.raftlog.admin.internal.protocol.ProblemException;
+import io.raftlog.admin.internal.protocol.Route;
 import java.io.IOException;
 import picocli.CommandLine.Parameters;
 

@@ -1,7 +1,7 @@
 package io.raftlog.cli;
 
-import io.raftlog.admin.internal.GroupsView;
-import io.raftlog.admin.internal.Route;
+import io.raftlog.admin.internal.protocol.GroupsView;
+import io.raftlog.admin.internal.protocol.Route;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.raftlog.cli;
 
 import io.raftlog.StateStatus;
-import io.raftlog.admin.internal.NodeView;
-import io.raftlog.admin.internal.Protocol;
-import io.raftlog.admin.internal.Route;
+import io.raftlog.admin.internal.protocol.NodeView;
+import io.raftlog.admin.internal.protocol.Protocol;
+import io.raftlog.admin.internal.protocol.Route;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

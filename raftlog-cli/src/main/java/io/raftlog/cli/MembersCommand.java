@@ -1,8 +1,8 @@
 package io.raftlog.cli;
 
-import io.raftlog.admin.internal.MembersView;
-import io.raftlog.admin.internal.NodeView;
-import io.raftlog.admin.internal.Route;
+import io.raftlog.admin.internal.protocol.MembersView;
+import io.raftlog.admin.internal.protocol.NodeView;
+import io.raftlog.admin.internal.protocol.Route;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;

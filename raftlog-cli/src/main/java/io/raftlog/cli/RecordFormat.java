@@ -2,8 +2,8 @@ package io.raftlog.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.raftlog.admin.internal.Bytes;
-import io.raftlog.admin.internal.RecordView;
+import io.raftlog.admin.internal.protocol.Bytes;
+import io.raftlog.admin.internal.protocol.RecordView;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;

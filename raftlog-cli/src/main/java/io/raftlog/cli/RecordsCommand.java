@@ -1,8 +1,8 @@
 package io.raftlog.cli;
 
-import io.raftlog.admin.internal.Protocol;
-import io.raftlog.admin.internal.RecordView;
-import io.raftlog.admin.internal.Route;
+import io.raftlog.admin.internal.protocol.Protocol;
+import io.raftlog.admin.internal.protocol.RecordView;
+import io.raftlog.admin.internal.protocol.Route;
 import java.io.IOException;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

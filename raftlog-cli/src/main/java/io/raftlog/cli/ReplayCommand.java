@@ -1,12 +1,12 @@
 package io.raftlog.cli;
 
 import io.raftlog.DeadLetter;
-import io.raftlog.admin.internal.NodeView;
-import io.raftlog.admin.internal.Preview;
-import io.raftlog.admin.internal.ReplayPlan;
-import io.raftlog.admin.internal.ReplayPlanner;
-import io.raftlog.admin.internal.Route;
-import io.raftlog.admin.internal.Words;
+import io.raftlog.admin.internal.advice.ReplayPlanner;
+import io.raftlog.admin.internal.protocol.NodeView;
+import io.raftlog.admin.internal.protocol.Preview;
+import io.raftlog.admin.internal.protocol.ReplayPlan;
+import io.raftlog.admin.internal.protocol.Route;
+import io.raftlog.admin.internal.protocol.Words;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;

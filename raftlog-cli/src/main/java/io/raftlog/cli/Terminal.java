@@ -2,7 +2,7 @@ package io.raftlog.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.raftlog.admin.internal.Protocol;
+import io.raftlog.admin.internal.protocol.Protocol;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.raftlog.cli;
 
-import io.raftlog.admin.internal.Protocol;
-import io.raftlog.admin.internal.RecordView;
-import io.raftlog.admin.internal.Route;
-import io.raftlog.admin.internal.TraceView;
-import io.raftlog.admin.internal.Words;
+import io.raftlog.admin.internal.protocol.Protocol;
+import io.raftlog.admin.internal.protocol.RecordView;
+import io.raftlog.admin.internal.protocol.Route;
+import io.raftlog.admin.internal.protocol.TraceView;
+import io.raftlog.admin.internal.protocol.Words;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.raftlog.cli;
 
-import io.raftlog.admin.internal.NodeView;
-import io.raftlog.admin.internal.Route;
+import io.raftlog.admin.internal.protocol.NodeView;
+import io.raftlog.admin.internal.protocol.Route;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

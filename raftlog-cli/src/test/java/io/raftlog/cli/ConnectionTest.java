@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
-import io.raftlog.admin.internal.Protocol;
-import io.raftlog.admin.internal.Route;
+import io.raftlog.admin.internal.protocol.Protocol;
+import io.raftlog.admin.internal.protocol.Route;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;

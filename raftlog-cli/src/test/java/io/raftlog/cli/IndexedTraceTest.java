@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.Message;
 import io.raftlog.RaftLogNode;
-import io.raftlog.admin.internal.Route;
-import io.raftlog.admin.internal.TraceView;
+import io.raftlog.admin.internal.protocol.Route;
+import io.raftlog.admin.internal.protocol.TraceView;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;

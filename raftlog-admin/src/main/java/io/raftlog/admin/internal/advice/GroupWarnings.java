@@ -1,0 +1,240 @@
+package io.raftlog.admin.internal.advice;
+
+import io.raftlog.ConsumerStatus;
+import io.raftlog.ProblemKind;
+import io.raftlog.SubscriptionStatus;
+import io.raftlog.admin.internal.protocol.Finding;
+import io.raftlog.admin.internal.protocol.GroupsView;
+import io.raftlog.admin.internal.protocol.NodeView;
+import io.raftlog.admin.internal.protocol.ReservedNames;
+import io.raftlog.admin.internal.protocol.Words;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Derives the warnings about work that consumer groups have left undone. */
+final class GroupWarnings {
+  /**
+   * The lag above which a Kafka connector gets a warning: five times Connect's default offset flush
+   * interval.
+   */
+  private static final Duration CONNECTOR_LAG = Duration.ofMinutes(5);
+
+  /** The age of a group's oldest unhandled record above which the group gets a warning. */
+  private static final Duration MAX_LAG = Duration.ofMinutes(5);
+
+  private GroupWarnings() {}
+
+  /** Returns the warnings about the logs that the nodes have reported. */
+  static List<Finding> of(GroupsView view, Collection<NodeView> nodes) {
+    Map<String, List<NodeView.Log>> logs =
+        nodes.stream()
+            .flatMap(node -> node.logs().stream())
+            .collect(Collectors.groupingBy(NodeView.Log::log));
+    List<Finding> warnings = new ArrayList<>();
+    for (GroupsView.DeadLetters each : view.deadLetters()) {
+      if (logs.containsKey(each.log()) || logs.containsKey(each.deadLetterLog())) {
+        warnings.add(describe(each, view, logs));
+      }
+    }
+    warnings.addAll(Trims.deadLetterLosses(nodes));
+    for (GroupsView.Group group : view.groups()) {
+      List<NodeView.Log> replicas = logs.get(group.log());
+      if (replicas != null && ReservedNames.parseHold(group.name()).isEmpty()) {
+        idleWarning(group, replicas)
+            .map(text -> Finding.ofGroup(group.log(), group.name(), text))
+            .map(
+                finding ->
+                    group.paused() ? finding.withCommandAdvice(resumeAdvice(group)) : finding)
+            .ifPresent(warnings::add);
+      }
+    }
+    warnings.addAll(
+        Blockages.warnings(
+            nodes,
+            (log, name) -> view.group(log, name).filter(GroupsView.Group::paused).isPresent()));
+    warnings.addAll(lagWarnings(view, nodes, warnings));
+    if (!view.unmeasured().isEmpty()) {
+      warnings.add(
+          Finding.of(
+              "the node could not read the backlog of %s in time, including %s, so this report may be incomplete; repeat the command"
+                  .formatted(
+                      Words.count(view.unmeasured().size(), "log"), view.unmeasured().get(0))));
+    }
+    return warnings;
+  }
+
+  private static String resumeAdvice(GroupsView.Group group) {
+    return "To continue, run `raftlog subscriptions resume %s %s`"
+        .formatted(Words.word(group.log()), Words.word(group.name()));
+  }
+
+  /**
+   * Warns of the groups that may soon lose records, and of those that are far behind without
+   * another finding that explains the lag. Pending dead letters do not explain a lag.
+   */
+  private static List<Finding> lagWarnings(
+      GroupsView view, Collection<NodeView> nodes, List<Finding> others) {
+    Set<List<String>> explained =
+        Stream.concat(others.stream(), Blockages.of(nodes).stream())
+            .filter(finding -> finding.deadLetterLog() == null)
+            .map(finding -> Arrays.asList(finding.log(), finding.group()))
+            .collect(Collectors.toSet());
+    Map<String, NodeView.Log> logs = Trims.newestReplicas(nodes);
+    List<Finding> warnings = new ArrayList<>();
+    for (GroupsView.Group group : view.groups()) {
+      NodeView.Log log = logs.get(group.log());
+      if (log != null && ReservedNames.processesRecords(group.name())) {
+        boolean isExplained = explained.contains(List.of(group.log(), group.name()));
+        Trims.warning(group, log)
+            .or(() -> isExplained ? Optional.empty() : slowWarning(group, log))
+            .map(text -> Finding.ofGroup(group.log(), group.name(), text))
+            .ifPresent(finding -> warnings.add(finding.withKind(Finding.Kind.BEHIND)));
+      }
+    }
+    return warnings;
+  }
+
+  private static Optional<String> slowWarning(GroupsView.Group group, NodeView.Log log) {
+    Long lagMillis = group.lagMillis();
+    if (lagMillis == null || lagMillis <= MAX_LAG.toMillis() || isDelayed(group, log)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "group %s of log %s is %s minutes behind. It may be catching up; if its lag keeps growing, speed up its handler or add slices"
+            .formatted(group.name(), group.log(), Duration.ofMillis(lagMillis).toMinutes()));
+  }
+
+  private static boolean isDelayed(GroupsView.Group group, NodeView.Log log) {
+    return Blockages.consumers(log).stream()
+        .anyMatch(
+            each ->
+                each.name().equals(group.name()) && each.problemKind().equals(ProblemKind.DELAYED));
+  }
+
+  private static Finding describe(
+      GroupsView.DeadLetters letters, GroupsView view, Map<String, List<NodeView.Log>> logs) {
+    List<NodeView.Log> source = logs.getOrDefault(letters.log(), List.of());
+    String operands =
+        Stream.of(letters.log(), letters.name(), letters.deadLetterLog())
+            .map(Words::word)
+            .collect(Collectors.joining(" "));
+    List<GroupsView.Group> readers =
+        view.groups().stream()
+            .filter(
+                group ->
+                    group.log().equals(letters.deadLetterLog())
+                        && ReservedNames.processesRecords(group.name()))
+            .toList();
+    String remedy;
+    String consoleRemedy;
+    if (!readers.isEmpty()) {
+      remedy =
+          readers.stream()
+              .map(reader -> remedyWithReader(letters, reader, operands))
+              .collect(Collectors.joining(". "));
+      consoleRemedy =
+          "Another group reads %s. If it retries them, a replay would handle them twice"
+              .formatted(letters.deadLetterLog());
+    } else if (source.stream().anyMatch(log -> log.stateMachine() != null)) {
+      remedy =
+          "A log with a state machine accepts no replay, so handle them yourself and then trim "
+              + Words.word(letters.deadLetterLog());
+      consoleRemedy = remedy;
+    } else {
+      remedy =
+          "Fix the cause, then run `raftlog subscriptions replay %s`; to discard them instead, run `raftlog subscriptions discard %s --before %s`"
+              .formatted(operands, operands, letters.endOffset());
+      consoleRemedy = "Fix the cause, then replay them, or discard them";
+    }
+    String fact =
+        "group %s of log %s has %s"
+            .formatted(
+                letters.name(), letters.log(), Words.count(letters.count(), "pending dead letter"));
+    if (logs.getOrDefault(letters.deadLetterLog(), List.of()).stream()
+        .anyMatch(Trims::isNearlyFull)) {
+      fact +=
+          ", and may lose them: log %s is near its size limit, at which its oldest records are trimmed"
+              .formatted(letters.deadLetterLog());
+    }
+    String text =
+        "%s; see `raftlog subscriptions dead-letters %s %s`. %s"
+            .formatted(fact, Words.word(letters.log()), Words.word(letters.name()), remedy);
+    return new Finding(
+        text,
+        letters.log(),
+        letters.name(),
+        letters.deadLetterLog(),
+        fact + ". " + consoleRemedy,
+        null);
+  }
+
+  /**
+   * Gives advice for a dead-letter log that has a consumer group of its own. That group may retry
+   * the records or only report them, and raftlog cannot tell which. The dead letters therefore
+   * still cause a warning, but the warning must not recommend a replay, which might process them
+   * twice.
+   */
+  private static String remedyWithReader(
+      GroupsView.DeadLetters letters, GroupsView.Group reader, String operands) {
+    long committed = Math.min(reader.committedOffset(), letters.endOffset());
+    String text =
+        "Consumer group %s reads %s%s. If it retries them, a replay would handle them twice"
+            .formatted(
+                reader.name(),
+                reader.log(),
+                committed == letters.endOffset()
+                    ? " and has committed all of them"
+                    : " and is at offset " + committed);
+    return committed == 0
+        ? text
+        : "%s; in that case, clear the committed ones with `raftlog subscriptions discard %s --before %s`"
+            .formatted(text, operands, committed);
+  }
+
+  static Optional<String> idleWarning(GroupsView.Group group, List<NodeView.Log> replicas) {
+    long lag =
+        replicas.stream()
+            .flatMap(log -> log.subscriptions().stream())
+            .filter(each -> each.name().equals(group.name()))
+            .mapToLong(SubscriptionStatus::lag)
+            .max()
+            .orElse(0);
+    String subject = "group %s of log %s".formatted(group.name(), group.log());
+    if (group.paused()) {
+      return Optional.of(
+          "%s is paused, and lags by %s".formatted(subject, Words.count(lag, "record")));
+    }
+    if (ReservedNames.isConnector(group.name())) {
+      // A Kafka connector is not listed as a consumer, and always lags until Connect has stored its
+      // offsets. So warn only if the lag is older than CONNECTOR_LAG.
+      return Optional.ofNullable(group.lagMillis())
+          .filter(millis -> millis > CONNECTOR_LAG.toMillis())
+          .map(
+              millis ->
+                  "%s lags by %s, of which the oldest is more than %s minutes old. Unless its Kafka connector is catching up, check the connector's status in Connect. If the connector was deleted, run `raftlog subscriptions remove`"
+                      .formatted(subject, Words.count(lag, "record"), CONNECTOR_LAG.toMinutes()));
+    }
+    boolean hasConsumer =
+        replicas.stream()
+            .flatMap(log -> Blockages.consumers(log).stream())
+            .anyMatch(
+                each ->
+                    each.name().equals(group.name())
+                        && each.state() != ConsumerStatus.State.STOPPED);
+    String format =
+        ReservedNames.isOutbox(group.name())
+            ? "%s lags by %s and has no consumer, so it holds back retention. Start the outbox's application. If the outbox was renamed and has no rows left, remove the group with `raftlog subscriptions remove`"
+            : "%s lags by %s and has no consumer. Start its application, unless that reads with subscription(), which is not listed as a consumer";
+    return hasConsumer || lag == 0
+        ? Optional.empty()
+        : Optional.of(format.formatted(subject, Words.count(lag, "record")));
+  }
+}

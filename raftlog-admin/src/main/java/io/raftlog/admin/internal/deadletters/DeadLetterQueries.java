@@ -1,0 +1,241 @@
+package io.raftlog.admin.internal.deadletters;
+
+import io.raftlog.Consistency;
+import io.raftlog.DeadLetter;
+import io.raftlog.GroupStatus;
+import io.raftlog.RaftLog;
+import io.raftlog.RaftLogNode;
+import io.raftlog.Redeliveries;
+import io.raftlog.SubscriptionStatus;
+import io.raftlog.admin.internal.advice.ReplayPlanner;
+import io.raftlog.admin.internal.node.AdminCall;
+import io.raftlog.admin.internal.node.Groups;
+import io.raftlog.admin.internal.node.ScanBudget;
+import io.raftlog.admin.internal.protocol.DeadLetterView;
+import io.raftlog.admin.internal.protocol.NodeView;
+import io.raftlog.admin.internal.protocol.Preview;
+import io.raftlog.admin.internal.protocol.ProblemException;
+import io.raftlog.admin.internal.protocol.RecordView;
+import io.raftlog.admin.internal.protocol.ReservedNames;
+import io.raftlog.admin.internal.protocol.ReservedNames.Owner;
+import io.raftlog.admin.internal.protocol.Route;
+import io.raftlog.admin.internal.protocol.Words;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Lists a consumer group's dead letters, and previews their replay or discard. Owned by a request's
+ * thread.
+ */
+public final class DeadLetterQueries {
+  /** The count of causes stops when it has found more classes than this. */
+  private static final int MAX_CAUSES = 100;
+
+  private final RaftLogNode node;
+  private final RaftLog log;
+  private final RaftLog deadLetterLog;
+  private final AdminCall request;
+  private final Owner source;
+
+  public DeadLetterQueries(
+      RaftLogNode node, RaftLog log, RaftLog deadLetterLog, AdminCall request) {
+    this.node = node;
+    this.log = log;
+    this.deadLetterLog = deadLetterLog;
+    this.request = request;
+    source = new Owner(log.id(), request.required("name"));
+  }
+
+  public DeadLetterView.Page list() throws IOException {
+    long end = request.endOffset(deadLetterLog);
+    long logEnd = request.endOffset(log);
+    boolean all = request.flag("all");
+    ReplayProgress progress = ReplayProgress.of(deadLetterLog, source, request);
+    Redeliveries seeks = Groups.redeliveries(node, log, source.group());
+    List<GroupStatus> readers = Groups.processing(deadLetterLog);
+    long from =
+        Math.max(
+            request.number("from", 0, end).orElse(0L),
+            all ? deadLetterLog.status().startOffset() : progress.firstOffset());
+    long to = Math.min(end, from + ScanBudget.MAX_OFFSETS);
+    ScanBudget budget = new ScanBudget(request);
+    DeadLetterReader reader = new DeadLetterReader(deadLetterLog, from, to, request, any -> true);
+    List<StoredDeadLetter> letters = new ArrayList<>();
+    for (StoredDeadLetter letter = reader.next(); letter != null; letter = reader.next()) {
+      if (letter.source().equals(source) && (all || progress.isPending(letter.offset()))) {
+        letters.add(letter);
+        budget.keep(letter.content());
+      }
+      if (budget.isSpent()) {
+        to = letter.offset() + 1;
+        break;
+      }
+    }
+    DeadLetterSearch retries =
+        DeadLetterSearch.ofRetries(node, deadLetterLog, letters, readers, request);
+    List<DeadLetterView> views = new ArrayList<>();
+    for (StoredDeadLetter letter : letters) {
+      List<String> committedBy = letter.committedBy(readers);
+      views.add(
+          new DeadLetterView(
+              RecordView.of(letter.content(), request.maxValueBytes()),
+              letter.sourceOffset().orElse(null),
+              letter.exception(),
+              letter.rootCause(),
+              DeadLetter.header(letter.description(), DeadLetter.INSTANCE).orElse(null),
+              progress.isPending(letter.offset())
+                  ? pendingState(letter, logEnd, seeks, committedBy)
+                  : DeadLetterView.State.REPLAYED_OR_DISCARDED,
+              committedBy,
+              retries.failedGroups(letter.offset())));
+    }
+    return new DeadLetterView.Page(
+        views, to, end, request.flag("causes") ? countCauses(progress, end) : null);
+  }
+
+  /** Counts the causes of all pending dead letters, as far as one scan's budget allows. */
+  private DeadLetterView.Causes countCauses(ReplayProgress progress, long end) throws IOException {
+    long from = progress.firstOffset();
+    long to = Math.min(end, from + ScanBudget.MAX_OFFSETS);
+    ScanBudget budget = new ScanBudget(request);
+    DeadLetterReader reader = new DeadLetterReader(deadLetterLog, from, to, request, any -> true);
+    Map<String, DeadLetterView.Cause> causes = new LinkedHashMap<>();
+    for (StoredDeadLetter letter = reader.next(); letter != null; letter = reader.next()) {
+      if (budget.isSpent() || causes.size() > MAX_CAUSES) {
+        to = letter.offset();
+        break;
+      }
+      if (letter.source().equals(source) && progress.isPending(letter.offset())) {
+        String name = letter.rootCauseClass();
+        causes.merge(
+            name,
+            new DeadLetterView.Cause(name, 1, letter.offset()),
+            (known, next) ->
+                new DeadLetterView.Cause(name, known.count() + 1, known.firstOffset()));
+      }
+    }
+    return new DeadLetterView.Causes(
+        causes.values().stream()
+            .sorted(Comparator.comparingLong(DeadLetterView.Cause::count).reversed())
+            .toList(),
+        to < end ? Long.valueOf(to) : null);
+  }
+
+  private DeadLetterView.State pendingState(
+      StoredDeadLetter letter, long logEnd, Redeliveries seeks, List<String> committedBy)
+      throws IOException {
+    if (!committedBy.isEmpty()) {
+      return DeadLetterView.State.CONSUMED;
+    }
+    if (letter.isStray(log, logEnd, request)) {
+      return DeadLetterView.State.SOURCE_MISSING;
+    }
+    return seeks.count(letter.description()) > 0
+        ? DeadLetterView.State.REDELIVERED
+        : DeadLetterView.State.PENDING;
+  }
+
+  public Preview previewReplay() throws IOException {
+    request.await(deadLetterLog.endOffset(Consistency.LINEARIZABLE));
+    request.await(log.endOffset(Consistency.LINEARIZABLE));
+    NodeView.Log letters = NodeView.Log.of(node, deadLetterLog, false);
+    if (letters.endOffset() - ReplayProgress.of(deadLetterLog, source, request).firstOffset()
+        > ScanBudget.MAX_OFFSETS) {
+      throw new IllegalStateException(
+          "log %s has more than %s records to check, which is too many for one request; use `raftlog subscriptions replay`"
+              .formatted(deadLetterLog.id(), ScanBudget.MAX_OFFSETS));
+    }
+    Redeliveries seeks = Groups.redeliveries(node, log, source.group());
+    ReplayPlanner planner =
+        new ReplayPlanner(
+            NodeView.Log.of(node, log, false),
+            source.group(),
+            letters,
+            ReplayPlanner.Options.DEFAULT,
+            (from, until) ->
+                new Replay(deadLetterLog, log, Replay.Audience.FAILED_GROUP, until, request)
+                    .plan(from, seeks));
+    return request.optional("offset").isPresent()
+        ? planner.one(request.offset("offset"))
+        : planner.all().orElseGet(() -> nothingTo("replay"));
+  }
+
+  public Preview previewDiscard() throws IOException {
+    long end = request.await(deadLetterLog.endOffset(Consistency.LINEARIZABLE));
+    ReplayProgress progress = ReplayProgress.of(deadLetterLog, source, request);
+    if (request.optional("offset").isEmpty()) {
+      return previewDiscardBefore(request.number("before", 0, end).orElse(end), progress);
+    }
+    if (request.optional("before").isPresent()) {
+      throw new IllegalArgumentException("specify only one of offset and before");
+    }
+    long offset = request.offset("offset");
+    StoredDeadLetter letter =
+        offset < end && progress.isPending(offset)
+            ? pending(offset, offset + 1, progress).next()
+            : null;
+    if (letter == null) {
+      throw ProblemException.ofNotPending(log.id(), source.group(), deadLetterLog.id(), offset);
+    }
+    return new Preview(
+        discardText("the dead letter at offset %s (%s)".formatted(offset, letter.rootCause())),
+        1,
+        List.of(Preview.Step.of(Route.DISCARD_ONE, offset + 1)));
+  }
+
+  private Preview previewDiscardBefore(long until, ReplayProgress progress) throws IOException {
+    DeadLetterReader reader = pending(progress.firstOffset(), until, progress);
+    long count = 0;
+    while (reader.next() != null) {
+      count++;
+    }
+    if (count == 0 && !hasUnfinishedChange()) {
+      request.await(log.endOffset(Consistency.LINEARIZABLE));
+      if (log.groups().stream().noneMatch(group -> group.name().equals(source.group()))) {
+        throw ProblemException.ofUnknownGroup(log.id(), source.group());
+      }
+      return nothingTo("discard before offset " + until);
+    }
+    return new Preview(
+        discardText("%s before offset %s".formatted(Words.count(count, "dead letter"), until)),
+        count,
+        List.of(Preview.Step.of(Route.DISCARD_BEFORE, until)));
+  }
+
+  private DeadLetterReader pending(long from, long to, ReplayProgress progress) {
+    return new DeadLetterReader(
+        deadLetterLog,
+        from,
+        to,
+        request,
+        letter -> letter.source().equals(source) && progress.isPending(letter.offset()));
+  }
+
+  private String discardText(String what) {
+    String text =
+        "this permanently discards %s for group %s of log %s. A discarded dead letter cannot be replayed, but stays readable in %s until it is trimmed"
+            .formatted(what, source.group(), log.id(), deadLetterLog.id());
+    return hasUnfinishedChange()
+        ? text
+            + ". Warning: another replay or discard is running or was interrupted. Copies that it has appended are still delivered"
+        : text;
+  }
+
+  private boolean hasUnfinishedChange() {
+    return deadLetterLog.subscriptions().stream()
+        .map(SubscriptionStatus::name)
+        .anyMatch(name -> ReservedNames.isUnfinishedChange(name, source));
+  }
+
+  private Preview nothingTo(String action) {
+    return new Preview(
+        "log %s has no dead letters of group %s to %s"
+            .formatted(deadLetterLog.id(), source.group(), action),
+        0,
+        List.of());
+  }
+}

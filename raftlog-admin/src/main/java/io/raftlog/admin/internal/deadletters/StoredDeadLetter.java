@@ -1,0 +1,111 @@
+package io.raftlog.admin.internal.deadletters;
+
+import io.raftlog.Batch;
+import io.raftlog.CorruptedLogException;
+import io.raftlog.DeadLetter;
+import io.raftlog.GroupStatus;
+import io.raftlog.LogRecord;
+import io.raftlog.OffsetTrimmedException;
+import io.raftlog.RaftLog;
+import io.raftlog.admin.internal.node.AdminCall;
+import io.raftlog.admin.internal.protocol.ReservedNames.Owner;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A dead-letter record ({@code content}), and the record whose headers name its source ({@code
+ * description}). They are the same record unless the dead letter was too large to carry those
+ * headers, in which case the next record carries them.
+ */
+public record StoredDeadLetter(LogRecord content, LogRecord description, Owner source) {
+  static final List<String> ADDED_HEADERS =
+      List.of(
+          DeadLetter.LOG,
+          DeadLetter.SUBSCRIPTION,
+          DeadLetter.OFFSET,
+          DeadLetter.EXCEPTION,
+          DeadLetter.ROOT_CAUSE,
+          DeadLetter.INSTANCE);
+
+  /** Returns the log and the consumer group in which a record failed, if its headers name them. */
+  static Optional<Owner> sourceOf(LogRecord letter) {
+    return DeadLetter.header(letter, DeadLetter.LOG)
+        .flatMap(
+            log ->
+                DeadLetter.header(letter, DeadLetter.SUBSCRIPTION)
+                    .map(name -> new Owner(log, name)));
+  }
+
+  long offset() {
+    return content.offset();
+  }
+
+  /**
+   * Whether this record was replayed to a consumer group of the dead-letter log, such as a retry
+   * group. Such a copy keeps the headers of the first dead letter, but is not a new failure.
+   */
+  boolean isReplayedCopy() {
+    return content.producerId().startsWith(Replay.PRODUCER_PREFIX);
+  }
+
+  Optional<Long> sourceOffset() {
+    return offsetHeader(description, DeadLetter.OFFSET);
+  }
+
+  public static Optional<Long> offsetHeader(LogRecord record, String name) {
+    return DeadLetter.header(record, name)
+        .filter(text -> text.matches("[0-9]{1,18}"))
+        .map(Long::valueOf);
+  }
+
+  String exception() {
+    return DeadLetter.header(description, DeadLetter.EXCEPTION).orElse("");
+  }
+
+  /**
+   * Returns the root-cause header. Falls back to the exception header if the root cause is missing,
+   * because the dead letter was too large or was written by an older version.
+   */
+  String rootCause() {
+    return DeadLetter.header(description, DeadLetter.ROOT_CAUSE).orElseGet(this::exception);
+  }
+
+  /** Returns the root cause without its message, which {@link Throwable#toString} appends. */
+  String rootCauseClass() {
+    return rootCause().split(":", 2)[0];
+  }
+
+  /**
+   * Returns the names of the dead-letter log's own consumer groups that have committed this record.
+   */
+  List<String> committedBy(List<GroupStatus> groups) {
+    return groups.stream()
+        .filter(
+            group -> {
+              List<Long> offsets = group.committedOffsets();
+              return offset() < offsets.get(Batch.sliceOf(content, offsets.size()));
+            })
+        .map(GroupStatus::name)
+        .toList();
+  }
+
+  /**
+   * Whether this dead letter is a stray, which means that the source log has a different record, or
+   * none, at the dead letter's source offset. This happens when a log is deleted and created again.
+   * Comparing formation ids would not work, because a restore from a backup also changes the id.
+   */
+  boolean isStray(RaftLog log, long logEnd, AdminCall request) throws IOException {
+    Optional<Long> offset = sourceOffset();
+    if (offset.isEmpty()) {
+      return false;
+    }
+    try {
+      return offset.get() >= logEnd
+          || request.await(log.read(offset.get(), 1)).records().stream()
+              .noneMatch(record -> record.payload().equals(content.payload()));
+    } catch (OffsetTrimmedException | CorruptedLogException e) {
+      return false;
+    }
+  }
+}

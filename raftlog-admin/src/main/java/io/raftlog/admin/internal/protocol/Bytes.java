@@ -1,0 +1,63 @@
+package io.raftlog.admin.internal.protocol;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.util.Base64;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A payload, key or header value: text if it is UTF-8 without unusual control characters, else
+ * Base64.
+ *
+ * @param size the full length in bytes if the value was shortened, and otherwise null
+ */
+public record Bytes(@Nullable String text, @Nullable String base64, @Nullable Integer size) {
+  public Bytes(@Nullable String text, @Nullable String base64) {
+    this(text, base64, null);
+  }
+
+  /** Encodes at most the first {@code maxBytes} of a value. */
+  public static Bytes of(ByteBuffer bytes, int maxBytes) {
+    if (bytes.remaining() <= maxBytes) {
+      return of(bytes);
+    }
+    // Move the cut back to the start of a UTF-8 character, by up to three bytes. A cut within a
+    // character would make the text invalid, so it would be shown as Base64.
+    int length = maxBytes;
+    while (length > Math.max(0, maxBytes - 3)
+        && (bytes.get(bytes.position() + length) & 0xC0) == 0x80) {
+      length--;
+    }
+    Bytes prefix = of(bytes.slice(bytes.position(), length));
+    return new Bytes(prefix.text, prefix.base64, bytes.remaining());
+  }
+
+  public static Bytes of(ByteBuffer bytes) {
+    try {
+      String text = UTF_8.newDecoder().decode(bytes.duplicate()).toString();
+      if (text.chars().allMatch(c -> c >= ' ' || c == '\n' || c == '\r' || c == '\t')) {
+        return new Bytes(text, null);
+      }
+    } catch (CharacterCodingException e) {
+      // The value is not valid UTF-8, so fall back to Base64.
+    }
+    return new Bytes(null, UTF_8.decode(Base64.getEncoder().encode(bytes.duplicate())).toString());
+  }
+
+  public byte[] decode() {
+    if (size != null) {
+      throw new IllegalArgumentException(
+          "the value was shortened from %s bytes; use the whole value".formatted(size));
+    }
+    if (text != null && base64 == null && UTF_8.newEncoder().canEncode(text)) {
+      return text.getBytes(UTF_8);
+    }
+    if (text == null && base64 != null) {
+      return Base64.getDecoder().decode(base64);
+    }
+    throw new IllegalArgumentException(
+        "bytes need either \"text\" in valid Unicode, or \"base64\"");
+  }
+}

@@ -1,0 +1,41 @@
+package io.raftlog.admin.internal.protocol;
+
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The consumer groups and pending dead letters of all logs of a node.
+ *
+ * @param unmeasured the logs whose backlog could not be read in time
+ */
+public record GroupsView(
+    List<Group> groups, List<DeadLetters> deadLetters, List<String> unmeasured) {
+  /** A consumer group. {@code lagMillis} is null if its log's backlog could not be read. */
+  public record Group(
+      String log, String name, boolean paused, @Nullable Long lagMillis, List<Slice> slices) {
+    /** Returns the committed offset of the slowest slice. */
+    public long committedOffset() {
+      return slices.stream().mapToLong(Slice::position).min().orElse(0);
+    }
+  }
+
+  /** A slice's committed offset, and its distance from the end of the log. */
+  public record Slice(int slice, long position, long lag) {}
+
+  /** The pending records of one group in one dead-letter log, all before {@code endOffset}. */
+  public record DeadLetters(
+      String log, String name, String deadLetterLog, long count, long endOffset) {}
+
+  public Optional<Group> group(String log, String name) {
+    return groups.stream()
+        .filter(each -> each.log().equals(log) && each.name().equals(name))
+        .findAny();
+  }
+
+  /** Leaves out the entries of {@code deadLetters} whose count is 0. */
+  public GroupsView withOnlyPendingDeadLetters() {
+    return new GroupsView(
+        groups, deadLetters.stream().filter(each -> each.count() > 0).toList(), unmeasured);
+  }
+}

@@ -1,0 +1,381 @@
+package io.raftlog.admin.internal.protocol;
+
+import io.raftlog.CertificateStatus;
+import io.raftlog.ConsumerStatus;
+import io.raftlog.DiskSpace;
+import io.raftlog.FailingRecord;
+import io.raftlog.KeyIndexStatus;
+import io.raftlog.LogStatus;
+import io.raftlog.NodeId;
+import io.raftlog.OutboxBacklog;
+import io.raftlog.PeerStatus;
+import io.raftlog.ProblemKind;
+import io.raftlog.RaftLog;
+import io.raftlog.RaftLogNode;
+import io.raftlog.Retention;
+import io.raftlog.StateStatus;
+import io.raftlog.SubscriptionStatus;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The status of a node and its logs.
+ *
+ * @param unconfigured the voters that the node's configured member list lacks; null if the node
+ *     runs an earlier version
+ * @param certificates the certificates of the node's transport and of this endpoint, ordered by
+ *     expiry; null if the node runs an earlier version
+ * @param loopDelayMillis the age of the event loop's current iteration; 0 if the node runs an
+ *     earlier version
+ * @param machineLines what the node's state machines say about their states; null if the node runs
+ *     an earlier version
+ * @param failure why the node is not alive, as a phrase that follows its id; null if it is alive,
+ *     if one of its logs shows the failure, or if it runs an earlier version
+ */
+public record NodeView(
+    String node,
+    boolean alive,
+    boolean ready,
+    boolean removed,
+    List<Log> logs,
+    @Nullable List<String> unconfigured,
+    @Nullable List<Certificate> certificates,
+    long loopDelayMillis,
+    @Nullable List<MachineLine> machineLines,
+    @Nullable String failure) {
+  /**
+   * The JSON form of a {@link CertificateStatus}. The node's clock decides whether the certificate
+   * expires soon or has expired.
+   */
+  public record Certificate(
+      String subject, long expiresMillis, boolean due, boolean expired, @Nullable String refusal) {
+    public static Certificate of(CertificateStatus status, Instant now) {
+      Instant end = status.expiresAt();
+      return new Certificate(
+          status.subject(),
+          end.toEpochMilli(),
+          status.isDue(now),
+          now.isAfter(end),
+          status.refusal().orElse(null));
+    }
+  }
+
+  /**
+   * The JSON form of a {@link LogStatus}.
+   *
+   * @param ready whether the replica is ready, regardless of its state machine, as earlier versions
+   *     of the command line expect
+   * @param stateMachine null if the node runs no state machine on the log, or runs an earlier
+   *     version
+   * @param consumers the consumers of all nodes whose heartbeats reach this node; null if the node
+   *     runs an earlier version
+   * @param usedFeatureLevel see {@link RaftLogNode#usedFeatureLevel}; null if the node runs an
+   *     earlier version
+   * @param hasStateMachine whether the log is marked as having a state machine, even if this node
+   *     does not run it; null if the node runs an earlier version
+   * @param blocksClients see {@link RaftLogNode#isMissingStateMachineBlockingClients}; null if the
+   *     node runs an earlier version
+   * @param keyIndex null if the node does not index the log's keys
+   * @param retainedBytes the log's stored size; null if it is not measured yet, or the node runs an
+   *     earlier version
+   * @param retention null if the node runs an earlier version
+   */
+  public record Log(
+      String log,
+      LogStatus.Role role,
+      long term,
+      @Nullable String leader,
+      boolean ready,
+      boolean formed,
+      boolean voting,
+      boolean caughtUp,
+      long startOffset,
+      long endOffset,
+      long storageDelayMillis,
+      @Nullable String failure,
+      @Nullable String formationId,
+      @Nullable DiskSpace disk,
+      List<String> fullDisks,
+      List<Peer> peers,
+      List<SubscriptionStatus> subscriptions,
+      @Nullable Machine stateMachine,
+      @Nullable List<Consumer> consumers,
+      @Nullable Integer usedFeatureLevel,
+      @Nullable Boolean hasStateMachine,
+      @Nullable Boolean blocksClients,
+      @Nullable KeyIndex keyIndex,
+      @Nullable Long retainedBytes,
+      @Nullable Limits retention) {
+    /** Whether the node has started the log's state machine and not closed it. */
+    public boolean runsStateMachine() {
+      return stateMachine != null && stateMachine.phase() != StateStatus.Phase.CLOSED;
+    }
+
+    /**
+     * Describes a log. A learner does not vote, but its replica counts as ready once it has caught
+     * up and its node is ready.
+     */
+    public static Log of(RaftLogNode node, RaftLog log, boolean isNodeReady) {
+      return of(node, log, isNodeReady, peer -> null);
+    }
+
+    /**
+     * Describes a log, with the result of a poll of the members. A connected peer for which the
+     * replica knows no problem gets the problem that {@code polled} returns.
+     */
+    public static Log of(
+        RaftLogNode node,
+        RaftLog log,
+        boolean isNodeReady,
+        Function<NodeId, @Nullable String> polled) {
+      StateStatus state = node.stateStatus(log.id()).orElse(null);
+      LogStatus status = log.status();
+      return new Log(
+          log.id(),
+          status.role(),
+          status.term(),
+          status.leader().map(NodeId::value).orElse(null),
+          status.isReady() || (isNodeReady && status.caughtUp()),
+          status.formed(),
+          status.voting(),
+          status.caughtUp(),
+          status.startOffset(),
+          status.endOffset(),
+          status.storageDelay().toMillis(),
+          status.failure().orElse(null),
+          status.formationId().map(UUID::toString).orElse(null),
+          status.disk().orElse(null),
+          status.fullDisks().stream().map(NodeId::value).toList(),
+          status.peers().stream().map(peer -> Peer.of(peer, polled.apply(peer.node()))).toList(),
+          log.subscriptions(),
+          state == null ? null : Machine.of(state),
+          Consumer.allOf(log),
+          node.usedFeatureLevel(log.id()).stream().boxed().findAny().orElse(null),
+          log.hasStateMachine(),
+          node.isMissingStateMachineBlockingClients(log.id()),
+          node.keyIndex(log.id()).map(KeyIndex::of).orElse(null),
+          node.retainedBytes(log.id()).stream().boxed().findAny().orElse(null),
+          Limits.of(log.retention()));
+    }
+  }
+
+  /** The JSON form of a {@link KeyIndexStatus}. */
+  public record KeyIndex(long lag, @Nullable String problem) {
+    static KeyIndex of(KeyIndexStatus status) {
+      return new KeyIndex(status.lag(), status.problem().orElse(null));
+    }
+  }
+
+  /**
+   * A log's status, taken after the node has caught up with the leader.
+   *
+   * @param offsetAtTime the first offset at or after the time that was asked for
+   */
+  public record Current(Log status, @Nullable Long offsetAtTime) {}
+
+  /** The JSON form of an {@link OutboxBacklog}. {@code backlog} counts the due rows. */
+  public record Outbox(long backlog, long delayed, long oldestMillis) {
+    static Outbox of(OutboxBacklog rows) {
+      return new Outbox(rows.dueRows(), rows.delayedRows(), rows.oldestAge().toMillis());
+    }
+  }
+
+  /**
+   * The JSON form of a {@link ConsumerStatus}.
+   *
+   * @param outbox the backlog of the outbox that this consumer's group relays, which is the same
+   *     for all consumers of the group; null if the backlog is unknown, or the group relays no
+   *     outbox
+   * @param failing the records that are known to hold up the consumer's slices; null from an older
+   *     node
+   */
+  public record Consumer(
+      String name,
+      String node,
+      ConsumerStatus.State state,
+      List<Integer> slices,
+      long handled,
+      long failures,
+      long deadLetters,
+      @Nullable Long blockedOffset,
+      String problem,
+      @Nullable Outbox outbox,
+      @Nullable List<Failing> failing) {
+    /** The JSON form of a {@link FailingRecord}. */
+    public record Failing(int slice, long offset, String rootCause) {}
+
+    public ProblemKind problemKind() {
+      OptionalLong offset =
+          blockedOffset == null ? OptionalLong.empty() : OptionalLong.of(blockedOffset);
+      return new ConsumerStatus(name, new NodeId(node), state, List.of(), 0, 0, 0, offset, problem)
+          .problemKind();
+    }
+
+    public static List<Consumer> allOf(RaftLog log) {
+      Map<String, OutboxBacklog> outboxes = log.outboxBacklogs();
+      Map<String, List<FailingRecord>> failing =
+          log.failingRecords().stream().collect(Collectors.groupingBy(FailingRecord::group));
+      return log.consumers().stream()
+          .map(
+              each ->
+                  of(each, outboxes.get(each.name()), failing.getOrDefault(each.name(), List.of())))
+          .toList();
+    }
+
+    private static Consumer of(
+        ConsumerStatus status, @Nullable OutboxBacklog outbox, List<FailingRecord> failingInGroup) {
+      return new Consumer(
+          status.name(),
+          status.node().value(),
+          status.state(),
+          status.slices(),
+          status.handled(),
+          status.failures(),
+          status.deadLetters(),
+          status.blockedOffset().isPresent() ? status.blockedOffset().getAsLong() : null,
+          status.problem(),
+          outbox == null ? null : Outbox.of(outbox),
+          failingInGroup.stream()
+              .filter(
+                  each ->
+                      each.node().equals(status.node()) && status.slices().contains(each.slice()))
+              .map(each -> new Failing(each.slice(), each.offset(), each.rootCause()))
+              .toList());
+    }
+  }
+
+  /**
+   * The response to a change, with the new committed offset, start offset or snapshot offset, if
+   * any.
+   */
+  public record Done(String log, @Nullable Long offset) {}
+
+  /**
+   * Counts the dead letters that a replay has copied, or would copy, from one range of the
+   * dead-letter log. The range ends before {@code nextOffset}.
+   *
+   * @param duplicates the copies that an earlier attempt had appended. For a discard, 1 if an
+   *     unfinished replay may have appended a copy
+   * @param strays the counted dead letters whose source log has a different record, or no record,
+   *     at their source offset
+   * @param straysEnd the offset after the last stray; 0 if there are no strays
+   */
+  public record Replayed(
+      long letters, long duplicates, long nextOffset, long strays, long straysEnd) {
+    public Replayed(long letters, long duplicates, long nextOffset) {
+      this(letters, duplicates, nextOffset, 0, 0);
+    }
+
+    /** Returns the sum of these counts and those of the following page. */
+    public Replayed plus(Replayed page) {
+      return new Replayed(
+          letters + page.letters,
+          duplicates + page.duplicates,
+          page.nextOffset,
+          strays + page.strays,
+          Math.max(straysEnd, page.straysEnd));
+    }
+  }
+
+  /** A retention before and after a change. */
+  public record RetentionChange(Limits before, Limits after) {}
+
+  /**
+   * A {@link Retention} as options that can be changed one by one. An absent option is unlimited. A
+   * request uses {@link Long#MAX_VALUE} for an unlimited option.
+   */
+  public record Limits(
+      @Nullable Long keepMillis, long minBytes, @Nullable Long heldBytes, @Nullable Long maxBytes) {
+    public static Limits of(Retention retention) {
+      boolean keepsAll = retention.minBytes() == Long.MAX_VALUE;
+      return new Limits(
+          keepsAll || retention.age().equals(Retention.FOREVER.age())
+              ? null
+              : retention.age().toMillis(),
+          keepsAll ? 0 : retention.minBytes(),
+          retention.heldBytes() == Long.MAX_VALUE ? null : retention.heldBytes(),
+          retention.hasMaxBytes() ? retention.maxBytes() : null);
+    }
+  }
+
+  /**
+   * The JSON form of a {@link StateStatus}.
+   *
+   * @param snapshotOffset null if the node runs an earlier version
+   */
+  public record Machine(
+      StateStatus.Phase phase,
+      boolean ready,
+      long nextOffset,
+      long lag,
+      long delayMillis,
+      @Nullable String failure,
+      @Nullable String snapshotFailure,
+      @Nullable String difference,
+      @Nullable Long snapshotOffset) {
+    static Machine of(StateStatus status) {
+      return new Machine(
+          status.phase(),
+          status.isReady(),
+          status.nextOffset(),
+          status.lag(),
+          status.delay().toMillis(),
+          status.failure().orElse(null),
+          status.snapshotFailure().orElse(null),
+          status.difference().orElse(null),
+          status.snapshotOffset());
+    }
+  }
+
+  /**
+   * The JSON form of a {@link PeerStatus}.
+   *
+   * @param polled whether {@code problem} comes from a poll of the members. Such a problem is less
+   *     specific than what the peer itself or the log's leader reports
+   */
+  public record Peer(
+      String node,
+      boolean connected,
+      @Nullable String problem,
+      @Nullable Long behind,
+      boolean polled) {
+    static Peer of(PeerStatus peer, @Nullable String polledProblem) {
+      boolean isPolled = polledProblem != null && peer.connected() && peer.problem().isEmpty();
+      return new Peer(
+          peer.node().value(),
+          peer.connected(),
+          isPolled ? polledProblem : peer.problem().orElse(null),
+          peer.behind().isPresent() ? peer.behind().getAsLong() : null,
+          isPolled);
+    }
+  }
+
+  /** The response to a leadership transfer. */
+  public record Leader(String log, String leader) {}
+
+  /**
+   * The response to creating or deleting a log. {@code existed} says whether the queried node had
+   * the log before. {@code retention} is null after a deletion, or if the node runs an earlier
+   * version that does not support a maximum size.
+   */
+  public record LogChange(String log, boolean existed, @Nullable Kept retention) {}
+
+  /**
+   * A {@link Retention}. {@code keepMillis} and {@code minBytes} are null if the log keeps all
+   * records up to its maximum size, and {@code maxBytes} is null if it has no maximum size.
+   */
+  public record Kept(@Nullable Long keepMillis, @Nullable Long minBytes, @Nullable Long maxBytes) {
+    public static Kept of(Retention retention) {
+      Long maxBytes = retention.hasMaxBytes() ? retention.maxBytes() : null;
+      return retention.minBytes() == Long.MAX_VALUE
+          ? new Kept(null, null, maxBytes)
+          : new Kept(retention.age().toMillis(), retention.minBytes(), maxBytes);
+    }
+  }
+}

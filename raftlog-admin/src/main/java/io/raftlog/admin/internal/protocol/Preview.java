@@ -1,0 +1,20 @@
+package io.raftlog.admin.internal.protocol;
+
+import java.util.List;
+
+/**
+ * What a replay or discard would do, and the requests that do it.
+ *
+ * @param letters the number of dead letters that would be replayed or discarded
+ */
+public record Preview(String text, long letters, List<Step> steps) {
+  /**
+   * A POST to a route below {@code /v1/}, which the caller repeats until the response's {@code
+   * nextOffset} reaches {@code until}.
+   */
+  public record Step(String route, long until) {
+    public static Step of(Route<NodeView.Replayed> route, long until) {
+      return new Step(route.name(), until);
+    }
+  }
+}

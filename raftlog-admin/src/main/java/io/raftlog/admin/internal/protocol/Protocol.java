@@ -1,0 +1,79 @@
+package io.raftlog.admin.internal.protocol;
+
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import io.raftlog.tls.CredentialFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Limits and encodings on which the endpoint and the command line agree. */
+public final class Protocol {
+  public static final int DEFAULT_PORT = 7500;
+
+  /** A header in every response, which distinguishes the endpoint from another web server. */
+  public static final String VERSION_HEADER = "Raftlog-Admin-Version";
+
+  /**
+   * The maximum size of a request body. It fits a payload of the default limit, 1 MiB, in any
+   * encoding.
+   */
+  public static final int MAX_BODY_BYTES = 4 << 20;
+
+  /** The maximum length of a request's encoded path and query. */
+  public static final int MAX_URI_CHARS = 2_048;
+
+  /** The maximum number of records in one append or read. */
+  public static final int MAX_RECORDS = 1_000;
+
+  /** The beginning of the error message for an unknown route. It is the same in every version. */
+  public static final String NO_SUCH_OPERATION = "no such operation: ";
+
+  public static final long MAX_TIMEOUT_MILLIS = 60_000;
+  public static final Gson JSON = new GsonBuilder().disableHtmlEscaping().create();
+
+  private static final Pattern TOKEN = Pattern.compile("[!-~]{16,256}");
+
+  private Protocol() {}
+
+  /**
+   * Returns the token without surrounding white space or a byte order mark. The exception never
+   * shows the token.
+   */
+  public static String checkToken(String token) {
+    return checkToken("admin token", token);
+  }
+
+  /** Like {@link #checkToken(String)}, with the name that the exception uses for the token. */
+  public static String checkToken(String name, String token) {
+    // An environment variable that was read from a file may contain the file's byte order mark.
+    String stripped = token.replaceFirst("^\uFEFF", "").strip();
+    if (!TOKEN.matcher(stripped).matches()) {
+      throw new IllegalArgumentException(
+          "the %s must have 16 to 256 ASCII characters without spaces;".formatted(name)
+              + " make one with `openssl rand -hex 32`");
+    }
+    return stripped;
+  }
+
+  /** Returns why a subscription must not be removed, or empty if it has no consumers. */
+  public static Optional<String> removalRefusal(String name, List<NodeView.Consumer> consumers) {
+    List<String> nodes =
+        consumers.stream()
+            .filter(consumer -> consumer.name().equals(name))
+            .map(NodeView.Consumer::node)
+            .distinct()
+            .toList();
+    return nodes.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "cannot remove subscription \"%s\": its consumers on %s would recreate it. Stop them first"
+                .formatted(name, nodes));
+  }
+
+  public static String readToken(Path file) throws IOException {
+    return checkToken(CredentialFiles.readToken(file));
+  }
+}

@@ -1,0 +1,29 @@
+package io.raftlog.admin.internal.protocol;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One page of the dead-letter records that wait for a replay.
+ *
+ * @param pending the page's dead letters, in offset order
+ */
+public record ReplayPlan(NodeView.Replayed counts, List<Pending> pending) {
+  /**
+   * One dead-letter record.
+   *
+   * @param offset its offset in the dead-letter log
+   * @param origin identifies the source record; it is the same for all failures of that record and
+   *     of its replayed copies
+   * @param redeliveries how many later seeks are known to redeliver the source record
+   * @param maybeRedelivered whether any later seek may have redelivered it
+   * @param committedBy the consumer groups of the dead-letter log that have committed it; null if
+   *     the node runs an earlier version
+   */
+  public record Pending(
+      long offset,
+      String origin,
+      long redeliveries,
+      boolean maybeRedelivered,
+      @Nullable List<String> committedBy) {}
+}

@@ -1,0 +1,132 @@
+package io.raftlog.admin.internal.advice;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlog.admin.internal.protocol.Finding;
+import io.raftlog.admin.internal.protocol.GroupsView;
+import io.raftlog.admin.internal.protocol.NodeView;
+import io.raftlog.admin.internal.protocol.Protocol;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Tests the findings about a group of a log that retains the offsets 100 to 199 in 800 bytes. */
+class GroupFindingsTest {
+  private static final String ACTIVE = consumer("n1", "ACTIVE", "'problem': ''");
+
+  private static String consumer(String node, String state, String fields) {
+    return "{'name': 'mails', 'node': '%s', 'state': '%s', %s}".formatted(node, state, fields);
+  }
+
+  private static List<NodeView> nodes(
+      String group, long position, String retention, String consumers) {
+    String json =
+        """
+        {'node': 'n1', 'logs': [{'log': 'orders', 'startOffset': 100, 'endOffset': 200,
+          'retainedBytes': 800, 'retention': %s, 'consumers': [%s],
+          'subscriptions': [{'name': '%s', 'position': %s, 'lag': %s}]}]}
+        """
+            .formatted(retention, consumers, group, position, 200 - position);
+    return List.of(Protocol.JSON.fromJson(json.replace('\'', '"'), NodeView.class));
+  }
+
+  private static List<String> warnings(
+      long position, int lagMinutes, String retention, String consumers) {
+    GroupsView.Group group =
+        new GroupsView.Group(
+            "orders",
+            "mails",
+            false,
+            Duration.ofMinutes(lagMinutes).toMillis(),
+            List.of(new GroupsView.Slice(0, position, 200 - position)));
+    GroupsView view = new GroupsView(List.of(group), List.of(), List.of());
+    return Finding.texts(GroupWarnings.of(view, nodes("mails", position, retention, consumers)));
+  }
+
+  @Test
+  void shouldReportALossOnlyForAGroupThatProcessesRecords() {
+    assertThat(Finding.texts(Blockages.of(nodes("mails", 70, "null", ""))))
+        .singleElement()
+        .asString()
+        .contains("up to 30 records were trimmed");
+    assertThat(Blockages.of(nodes("mails", 100, "null", ""))).isEmpty();
+    assertThat(Blockages.of(nodes("replay/source/mails", 70, "null", ""))).isEmpty();
+    assertThat(Blockages.of(nodes("outbox/shop", 70, "null", ""))).isEmpty();
+  }
+
+  @Test
+  void shouldReplaceOnlyTheBlockageThatTheTrimCaused() {
+    String consumers =
+        consumer("n1", "BLOCKED", "'blockedOffset': 70, 'problem': 'gone'")
+            + ", "
+            + consumer("n2", "BLOCKED", "'blockedOffset': 150, 'problem': 'poison'");
+
+    assertThat(Finding.texts(Blockages.of(nodes("mails", 70, "null", consumers))))
+        .satisfiesExactly(
+            loss -> assertThat(loss).contains("were trimmed"),
+            blockage -> assertThat(blockage).contains("poison"));
+  }
+
+  @Test
+  void shouldMergeEqualFindingsOfSeveralInstances() {
+    String problem = "'problem': 'no database'";
+    String consumers =
+        consumer("n2", "BLOCKED", problem) + ", " + consumer("n1", "BLOCKED", problem);
+
+    assertThat(Finding.texts(Blockages.of(nodes("mails", 150, "null", consumers))))
+        .containsExactly("consumer mails of log orders is blocked on n1, n2: no database");
+  }
+
+  @Test
+  void shouldWarnInTheOldestFifthOfANearlyFullLog() {
+    assertThat(warnings(119, 1, "{'maxBytes': 1000}", ACTIVE))
+        .singleElement()
+        .asString()
+        .contains("may soon lose records");
+    assertThat(warnings(120, 1, "{'maxBytes': 1000}", ACTIVE)).isEmpty();
+    assertThat(warnings(119, 1, "{'maxBytes': 1001}", ACTIVE)).isEmpty();
+    assertThat(warnings(119, 1, "null", ACTIVE)).isEmpty();
+  }
+
+  @Test
+  void shouldSayThatDeadLettersMayBeLostOnlyInANearlyFullLog() {
+    GroupsView.DeadLetters letters = new GroupsView.DeadLetters("source", "g", "orders", 3, 200);
+    GroupsView view = new GroupsView(List.of(), List.of(letters), List.of());
+
+    assertThat(Finding.texts(GroupWarnings.of(view, nodes("g", 200, "{'maxBytes': 1000}", ""))))
+        .singleElement()
+        .asString()
+        .contains("3 pending dead letters, and may lose them");
+    String queue = "{'keepMillis': 0, 'heldBytes': 1000}";
+    assertThat(Finding.texts(GroupWarnings.of(view, nodes("g", 200, queue, ""))))
+        .singleElement()
+        .asString()
+        .contains("3 pending dead letters, and may lose them");
+    assertThat(Finding.texts(GroupWarnings.of(view, nodes("g", 200, "{'maxBytes': 1001}", ""))))
+        .singleElement()
+        .asString()
+        .contains("3 pending dead letters; see");
+  }
+
+  @Test
+  void shouldApplyTheLimitForLaggingGroupsOnlyBeyondTheRetentionAge() {
+    String retention = "{'keepMillis': 120000, 'heldBytes': 1000}";
+
+    assertThat(warnings(100, 1, retention, ACTIVE)).isEmpty();
+    assertThat(warnings(100, 3, retention, ACTIVE))
+        .singleElement()
+        .asString()
+        .contains("may soon lose records");
+  }
+
+  @Test
+  void shouldWarnOfASlowGroupUnlessAnotherFindingExplainsItsLag() {
+    assertThat(warnings(150, 100, "null", ACTIVE))
+        .singleElement()
+        .asString()
+        .contains("100 minutes behind", "catching up");
+    assertThat(warnings(150, 5, "null", ACTIVE)).isEmpty();
+    assertThat(warnings(150, 100, "null", "")).singleElement().asString().contains("no consumer");
+    assertThat(warnings(150, 100, "null", consumer("n1", "BLOCKED", "'problem': 'x'"))).isEmpty();
+  }
+}
