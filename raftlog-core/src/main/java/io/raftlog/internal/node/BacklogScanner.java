@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +37,7 @@ public final class BacklogScanner {
 
   private final RaftLog api;
   private final ReplicaBackend log;
+  private final LongSupplier wallClock;
   private final AtomicReference<@Nullable CompletableFuture<Result>> running =
       new AtomicReference<>();
   private final DeadLetterIndex index = new DeadLetterIndex();
@@ -50,7 +52,8 @@ public final class BacklogScanner {
   private long checkedOwnerChanges = -1;
   private long indexedOffset;
 
-  BacklogScanner(RaftLog api, ReplicaBackend log) {
+  BacklogScanner(RaftLog api, ReplicaBackend log, LongSupplier wallClock) {
+    this.wallClock = wallClock;
     this.api = api;
     this.log = log;
   }
@@ -167,7 +170,7 @@ public final class BacklogScanner {
   }
 
   private Map<String, Duration> ages(Map<String, Long> offsets) {
-    long now = System.currentTimeMillis();
+    long now = wallClock.getAsLong();
     Map<String, Duration> ages = new HashMap<>();
     offsets.forEach(
         (name, offset) ->

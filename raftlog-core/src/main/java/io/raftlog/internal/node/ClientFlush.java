@@ -6,7 +6,6 @@ import io.raftlog.internal.handles.UnflushedRecords;
 import io.raftlog.internal.remote.client.MemberLink;
 import io.raftlog.internal.replica.read.LogReader;
 import io.raftlog.internal.support.NonBlockingThread;
-import io.raftlog.internal.support.threads.NodeThreads;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -16,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * Flushes a closing client's records, and logs a warning about any records that it has to abandon.
  * Runs on the thread that closes the client.
  */
-record ClientFlush(NodeId id, MemberLink link, Duration timeout) {
+record ClientFlush(NodeId id, MemberLink link, InstanceRuntime runtime, Duration timeout) {
   private static final Logger LOG = LoggerFactory.getLogger(ClientFlush.class);
 
   /**
@@ -27,20 +26,20 @@ record ClientFlush(NodeId id, MemberLink link, Duration timeout) {
 
   void run(NodeClosedException cause, Runnable releaseProducers) {
     UnflushedRecords records = link.unflushed;
-    long beganNanos = System.nanoTime();
+    long beganNanos = runtime.timer().nowNanos();
     long timeoutNanos = LogReader.nanos(timeout);
     // Producer registrations complete on the callback thread, so do not wait for them if this may
     // be that thread.
     boolean awaitsProducers = !NonBlockingThread.isCurrent();
-    NodeThreads.waitWhile(
+    runtime.waitWhile(
         () -> awaitsProducers && records.registrations() > 0, beganNanos, timeoutNanos);
     records.rejectNew(cause);
-    NodeThreads.waitWhile(() -> records.withoutOutcome() > 0, beganNanos, timeoutNanos);
+    runtime.waitWhile(() -> records.withoutOutcome() > 0, beganNanos, timeoutNanos);
     if (records.withoutOutcome() == 0) {
       releaseProducers.run();
     }
-    long flushNanos = System.nanoTime() - beganNanos;
-    NodeThreads.waitWhile(
+    long flushNanos = runtime.timer().nowNanos() - beganNanos;
+    runtime.waitWhile(
         link::awaitsWrites, beganNanos, Math.min(timeoutNanos, flushNanos + CONTROL_WAIT_NANOS));
     report(records);
   }

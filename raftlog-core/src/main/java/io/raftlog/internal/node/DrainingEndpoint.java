@@ -2,14 +2,13 @@ package io.raftlog.internal.node;
 
 import io.raftlog.ClientEndpoint;
 import io.raftlog.internal.remote.server.Endpoint;
-import io.raftlog.internal.support.threads.NodeThreads;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * The {@link ClientEndpoint} that the application receives. Closing it first waits a limited time
  * for the connected clients to fail over to other members. Any thread may call it.
  */
-record DrainingEndpoint(Endpoint endpoint) implements ClientEndpoint {
+record DrainingEndpoint(Endpoint endpoint, InstanceRuntime runtime) implements ClientEndpoint {
   @Override
   public String address() {
     return endpoint.address();
@@ -25,7 +24,8 @@ record DrainingEndpoint(Endpoint endpoint) implements ClientEndpoint {
     try {
       if (endpoint.connections() > 0 && endpoint.permanentFailure().isEmpty()) {
         CompletableFuture<?> drained = endpoint.drain();
-        NodeThreads.waitWhile(() -> !drained.isDone(), System.nanoTime(), Endpoint.DRAIN_NANOS);
+        runtime.waitWhile(
+            () -> !drained.isDone(), runtime.timer().nowNanos(), Endpoint.DRAIN_NANOS);
       }
     } finally {
       endpoint.close();

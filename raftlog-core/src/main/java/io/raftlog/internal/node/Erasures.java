@@ -7,7 +7,6 @@ import io.raftlog.internal.support.Futures;
 import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.StorageException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 
 /**
  * Erases deleted records from this node's files. Any thread may call this class. A call has the
@@ -20,14 +19,18 @@ import java.util.concurrent.Executor;
  *   <li>Let the storage erase everything that was removed.
  * </ol>
  */
-record Erasures(LocalLogs logs, LogCalls catalog, NodeStorage storage, Executor callbacks) {
+record Erasures(LocalLogs logs, LogCalls catalog, NodeStorage storage, NodeRuntime runtime) {
   CompletableFuture<Void> eraseTrimmed(String logId, long beforeOffset) {
     LocalLog log = logs.require(logId);
     return eraseAfter(
         log.api
             .endOffset(Consistency.LINEARIZABLE)
             .thenCompose(
-                end -> log.replica.trims().deletions().await(beforeOffset, System.nanoTime())));
+                end ->
+                    log.replica
+                        .trims()
+                        .deletions()
+                        .await(beforeOffset, runtime.timer().nowNanos())));
   }
 
   CompletableFuture<Void> eraseDeletedLogs() {
@@ -40,7 +43,7 @@ record Erasures(LocalLogs logs, LogCalls catalog, NodeStorage storage, Executor 
             .thenCompose(removed -> storage.eraseRemoved())
             .exceptionallyCompose(
                 thrown -> CompletableFuture.failedFuture(repairIfCorrupt(Futures.cause(thrown)))),
-        callbacks);
+        runtime.callbacks());
   }
 
   /**

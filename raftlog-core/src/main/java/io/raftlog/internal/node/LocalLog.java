@@ -14,9 +14,7 @@ import io.raftlog.internal.machine.MachineLog;
 import io.raftlog.internal.machine.ReplicatedMachine;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.replica.log.ErasableLog;
-import io.raftlog.internal.support.Callbacks;
 import io.raftlog.internal.support.CodecCalls;
-import io.raftlog.internal.support.threads.NodeThreads;
 import java.lang.ref.WeakReference;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -32,6 +30,7 @@ final class LocalLog {
   final ErasableLog storage;
   final BacklogScanner backlog;
   final MemberEvents events;
+  private final NodeRuntime runtime;
   private final AtomicReference<@Nullable MachineThreads> machine = new AtomicReference<>();
   private volatile WeakReference<@Nullable StateMachine> lastState = new WeakReference<>(null);
   private volatile boolean hadMachine;
@@ -48,14 +47,16 @@ final class LocalLog {
       ReplicaBackend backend,
       LogOptions options,
       ErasableLog storage,
-      MemberEvents events) {
+      MemberEvents events,
+      NodeRuntime runtime) {
     this.api = api;
     this.backend = backend;
     this.replica = backend.replica();
     this.options = options;
     this.storage = storage;
     this.events = events;
-    this.backlog = new BacklogScanner(api, backend);
+    this.runtime = runtime;
+    this.backlog = new BacklogScanner(api, backend, runtime.wallClock());
   }
 
   /**
@@ -68,12 +69,12 @@ final class LocalLog {
       Supplier<S> factory,
       StateOptions stateOptions,
       @Nullable Codec<?> commands,
-      Callbacks callbacks,
       MachineWatch watch) {
     NodeId node = replica.config().core().self();
     MachineThreads threads =
         new MachineThreads(
             "raftlog-" + node + "-state-" + api.id(),
+            runtime,
             ended -> {
               if (ended.machine().filter(ReplicatedMachine::wasClaimed).isPresent()) {
                 hadMachine = true;
@@ -92,7 +93,8 @@ final class LocalLog {
         .setCommandCheck(commands == null ? null : payload -> checkCommand(commands, payload));
     isCodecKnown = commands != null;
     MachineLog log =
-        new MachineLog(replica, options.maxPayloadBytes(), callbacks, threads, api.gate()::isOpen);
+        new MachineLog(
+            replica, options.maxPayloadBytes(), runtime.callbacks(), threads, api.gate()::isOpen);
     return threads.start(
         new ReplicatedMachine<>(
             log,
@@ -173,7 +175,7 @@ final class LocalLog {
    * of the latter remain.
    */
   void awaitHeldAppends(long beganNanos) {
-    NodeThreads.waitWhile(
+    runtime.waitWhile(
         () -> api.gate().waitingCalls() > 0 || events.hasPendingAppends(),
         beganNanos,
         replica.config().core().electionTimeoutNanos());

@@ -3,7 +3,7 @@ package io.raftlog.internal.node;
 import io.raftlog.internal.machine.ReplicatedMachine;
 import io.raftlog.internal.machine.RequestHeap;
 import io.raftlog.internal.support.Callbacks;
-import io.raftlog.internal.support.threads.NodeTimer;
+import io.raftlog.internal.support.TaskTimer;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
@@ -14,9 +14,9 @@ import java.util.concurrent.locks.ReentrantLock;
  * thread may call it.
  */
 final class MachineWatch {
-  final RequestHeap requests = new RequestHeap(Runtime.getRuntime().maxMemory());
+  final RequestHeap requests;
 
-  private final NodeTimer timer;
+  private final TaskTimer timer;
   private final Set<MachineThreads> machines = ConcurrentHashMap.newKeySet();
 
   /** Guards changes to the set of state machines, and the timer task. */
@@ -24,7 +24,8 @@ final class MachineWatch {
 
   private Runnable endTask = () -> {};
 
-  MachineWatch(NodeTimer timer) {
+  MachineWatch(TaskTimer timer, long heapBytes) {
+    this.requests = new RequestHeap(heapBytes);
     this.timer = timer;
   }
 

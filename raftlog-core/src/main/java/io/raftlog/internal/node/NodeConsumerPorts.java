@@ -5,42 +5,40 @@ import io.raftlog.RaftLog;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
 import io.raftlog.internal.handles.NodeLog;
-import io.raftlog.internal.handles.ObservedReads;
 import io.raftlog.internal.handles.consume.call.ConsumerPorts;
 import io.raftlog.internal.handles.port.LogPort;
 import io.raftlog.internal.handles.subscription.DeliveryThreads;
 import io.raftlog.internal.replica.memory.ReadLease;
-import io.raftlog.internal.support.Callbacks;
 import io.raftlog.internal.support.SliceFilter;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Implements {@link ConsumerPorts} for a real node or client, as opposed to the simulator. Any
- * thread may call it.
- */
+/** Implements {@link ConsumerPorts} for a node or a client. Any thread may call it. */
 record NodeConsumerPorts(
     NodeId self,
-    DeliveryThreads threads,
-    Callbacks callbacks,
+    InstanceRuntime runtime,
     BiConsumer<NodeId, ByteBuffer> reports,
     Function<String, Optional<NodeLog>> logs,
     Supplier<String> absent)
     implements ConsumerPorts {
   @Override
   public long nonce() {
-    return ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+    return runtime.nonce();
+  }
+
+  @Override
+  public DeliveryThreads threads() {
+    return runtime.deliveries();
   }
 
   @Override
   public void complete(Runnable task) {
-    callbacks.execute(task);
+    runtime.callbacks().execute(task);
   }
 
   @Override
@@ -70,11 +68,11 @@ record NodeConsumerPorts(
       ReadOptions options,
       ReadLease lease,
       @Nullable SliceFilter filter) {
-    return ObservedReads.read(log, offset, options, lease, filter);
+    return runtime.readForConsumer(log, offset, options, lease, filter);
   }
 
   @Override
   public long wallMillis() {
-    return System.currentTimeMillis();
+    return runtime.wallClock().getAsLong();
   }
 }

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 final class UnreadyReason {
   private UnreadyReason() {}
 
-  static String of(NodeLoop loop, LocalLogs logs, Transport transport) {
+  static String of(EventLoop loop, LocalLogs logs, Transport transport) {
     if (loop.isStuck()) {
       return "its event loop has been stuck for %s s; a thread dump shows why"
           .formatted(loop.delay().toSeconds());

@@ -1,6 +1,7 @@
 package io.raftlog.internal.support.threads;
 
 import io.raftlog.internal.support.NonBlockingThread;
+import io.raftlog.internal.support.Rounds;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -9,11 +10,8 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Calls a function (a <i>round</i>) repeatedly on a dedicated thread. Between rounds, the thread
- * sleeps until it is woken or the pause that the last round returned has passed. Thread-safe.
- */
-public final class RoundThread {
+/** Runs {@link Rounds} on a dedicated thread. Thread-safe. */
+public final class RoundThread implements Rounds {
   private static final Logger LOG = LoggerFactory.getLogger(RoundThread.class);
 
   private final Thread thread;
@@ -45,17 +43,14 @@ public final class RoundThread {
     this.round = round;
   }
 
-  /**
-   * Starts the thread. The first round runs after {@code firstPauseNanos}, or earlier if the thread
-   * is woken.
-   */
+  @Override
   public void start(long firstPauseNanos) {
     pauseNanos = firstPauseNanos;
     isEnabled = true;
     startOnce();
   }
 
-  /** Lets the thread start at the first wake-up, or immediately if a wake-up has already come. */
+  @Override
   public void enable() {
     isEnabled = true;
     if (isWoken.get()) {
@@ -69,6 +64,7 @@ public final class RoundThread {
     }
   }
 
+  @Override
   public void wakeUp() {
     if (!isWoken.getAndSet(true)) {
       LockSupport.unpark(thread);
@@ -106,22 +102,19 @@ public final class RoundThread {
     return isEnabled;
   }
 
-  /** Lets the current round be the last one. Does not wait. */
+  @Override
   public void end() {
     isEnabled = false;
     LockSupport.unpark(thread);
   }
 
-  /** Stops after the current round, and waits for it to end. */
+  @Override
   public void stop() throws InterruptedException {
     end();
     thread.join();
   }
 
-  /**
-   * Waits for the thread to end until a deadline, then interrupts it. Returns immediately if called
-   * on that thread.
-   */
+  @Override
   public void awaitEnd(long deadlineNanos) {
     if (!Thread.currentThread().equals(thread)) {
       NodeThreads.uninterruptibly(

@@ -1,0 +1,144 @@
+package io.raftlog.internal.node;
+
+import io.raftlog.NodeId;
+import io.raftlog.ReadOptions;
+import io.raftlog.ReadResult;
+import io.raftlog.internal.handles.ObservedReads;
+import io.raftlog.internal.handles.port.LogPort;
+import io.raftlog.internal.handles.subscription.DeliveryThreads;
+import io.raftlog.internal.handles.subscription.PooledDeliveries;
+import io.raftlog.internal.replica.memory.ReadLease;
+import io.raftlog.internal.support.Callbacks;
+import io.raftlog.internal.support.SliceFilter;
+import io.raftlog.internal.support.TaskTimer;
+import io.raftlog.internal.support.threads.CallbackQueue;
+import io.raftlog.internal.support.threads.NodeThreads;
+import io.raftlog.internal.support.threads.NodeTimer;
+import io.raftlog.internal.support.threads.SharedCallbacks;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives a node or a client the system's clocks and real threads. Any thread may call this class.
+ */
+class SystemRuntime implements InstanceRuntime {
+  /**
+   * The maximum number of subscribers that are called concurrently; the others wait for a thread.
+   */
+  private static final int MAX_DELIVERY_THREADS = 256;
+
+  private final NodeTimer timer;
+  private final Callbacks callbacks;
+  private final PooledDeliveries deliveries;
+
+  /** The built-in callback queue, or null if the application has supplied its own executor. */
+  private final @Nullable CallbackQueue ownCallbacks;
+
+  SystemRuntime(NodeId id, @Nullable Executor given) {
+    this.timer = new NodeTimer(id);
+    if (given == null) {
+      CallbackQueue queue = new CallbackQueue(id, timer::shutdown);
+      timer.repeat(() -> queue.watch(System.nanoTime()), CallbackQueue.WATCH_NANOS);
+      this.ownCallbacks = queue;
+      this.callbacks = queue;
+    } else {
+      SharedCallbacks shared = new SharedCallbacks(given);
+      timer.repeat(() -> shared.watch(System.nanoTime()), CallbackQueue.WATCH_NANOS);
+      this.ownCallbacks = null;
+      this.callbacks = shared;
+    }
+    this.deliveries = new PooledDeliveries(id, MAX_DELIVERY_THREADS, timer);
+  }
+
+  @Override
+  public TaskTimer timer() {
+    return timer;
+  }
+
+  @Override
+  public LongSupplier wallClock() {
+    // Not a method reference, which would bypass the virtual clock of the thread tests.
+    return () -> System.currentTimeMillis();
+  }
+
+  @Override
+  public RandomGenerator newRandom() {
+    return new SplittableRandom();
+  }
+
+  @Override
+  public long nonce() {
+    return ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+  }
+
+  @Override
+  public Callbacks callbacks() {
+    return callbacks;
+  }
+
+  @Override
+  public DeliveryThreads deliveries() {
+    return deliveries;
+  }
+
+  @Override
+  public CompletableFuture<ReadResult> readForConsumer(
+      LogPort log,
+      long offset,
+      ReadOptions options,
+      ReadLease lease,
+      @Nullable SliceFilter filter) {
+    return ObservedReads.read(log, offset, options, lease, filter);
+  }
+
+  @Override
+  public void sleep(long nanos) {
+    NodeThreads.uninterruptibly(() -> TimeUnit.NANOSECONDS.sleep(nanos));
+  }
+
+  @Override
+  public void awaitDone(CompletableFuture<?> future) {
+    NodeThreads.uninterruptibly(latchOf(future)::await);
+  }
+
+  @Override
+  public boolean awaitDone(CompletableFuture<?> future, long timeoutNanos) {
+    CountDownLatch done = latchOf(future);
+    NodeThreads.uninterruptibly(
+        () -> {
+          var unused = done.await(timeoutNanos, TimeUnit.NANOSECONDS);
+        });
+    return future.isDone();
+  }
+
+  private static CountDownLatch latchOf(CompletableFuture<?> future) {
+    CountDownLatch done = new CountDownLatch(1);
+    var unused = future.whenComplete((value, thrown) -> done.countDown());
+    return done;
+  }
+
+  @Override
+  public void shutdown(Runnable lastCalls) {
+    deliveries.shutdown();
+    lastCalls.run();
+    if (ownCallbacks == null) {
+      timer.shutdown();
+    } else {
+      ownCallbacks.close(); // The queue's last thread shuts the timer down.
+    }
+  }
+
+  @Override
+  public void awaitCallbacks() {
+    if (ownCallbacks != null) {
+      ownCallbacks.awaitEnd();
+    }
+  }
+}
