@@ -1,0 +1,150 @@
+package io.raftlog.internal.node;
+
+import io.raftlog.LogFailedException;
+import io.raftlog.RaftLogException;
+import io.raftlog.internal.support.RateLimit;
+import io.raftlog.internal.support.ReadyWait;
+import io.raftlog.internal.support.TaskTimer;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides whether a node is alive and ready, and logs when it becomes ready, what it is waiting
+ * for, and why it has failed. Any thread may call this class.
+ */
+final class NodeHealth {
+  private static final Logger LOG = LoggerFactory.getLogger(Node.class);
+  private static final long FAILURE_CHECK_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long READY_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long WAIT_REPORT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private final NodeConfig config;
+  private final Node node;
+  private final EventLoop loop;
+  private final LocalLogs logs;
+  private final TaskTimer timer;
+  private final AtomicBoolean isReadyLogged = new AtomicBoolean();
+  private volatile boolean isFailureLogged;
+
+  NodeHealth(NodeConfig config, Node node, NodeRuntime runtime, LocalLogs logs) {
+    this.config = config;
+    this.node = node;
+    this.loop = runtime.loop();
+    this.logs = logs;
+    this.timer = runtime.timer();
+  }
+
+  /** Checks periodically for a permanent failure, so that it is logged even if no probe asks. */
+  void watchForFailure() {
+    timer.repeat(this::checkFailed, FAILURE_CHECK_NANOS);
+  }
+
+  /** See {@link io.raftlog.RaftLogNode#isAlive}. */
+  boolean isAlive() {
+    return !checkFailed()
+        && node.cluster().isAlive()
+        && logs.replicas().allMatch(replica -> replica.status().isAlive());
+  }
+
+  /** See {@link io.raftlog.RaftLogNode#isReady}. */
+  boolean isReady() {
+    boolean isReady = canServeLogs();
+    if (isReady && !isReadyLogged.get() && !isReadyLogged.getAndSet(true)) {
+      LOG.info("node={} is ready", config.id());
+    }
+    return isReady;
+  }
+
+  /**
+   * Polls until the node is first ready, so that it logs this even if no probe asks. Meanwhile,
+   * logs what the node is waiting for.
+   */
+  void watchUntilReady() {
+    CompletableFuture<Void> ready = new CompletableFuture<>();
+    RateLimit reports = new RateLimit(WAIT_REPORT_NANOS, timer.nowNanos());
+    AtomicReference<String> reported = new AtomicReference<>("");
+    Runnable cancel =
+        timer.repeat(
+            () -> {
+              if (isReadyLogged.get() || node.isClosed() || isReady()) {
+                ready.complete(null);
+              } else if (reports.isDue(timer.nowNanos()) && isAlive()) {
+                String reason = UnreadyReason.of(loop, logs, config.transport());
+                if (!reason.equals(reported.getAndSet(reason))) {
+                  LOG.info("node={} is waiting: {}", config.id(), reason);
+                }
+              }
+            },
+            READY_CHECK_NANOS);
+    var unused = ready.thenRun(cancel);
+  }
+
+  /** See {@link io.raftlog.RaftLogs#awaitReady}. */
+  void awaitReady(Duration timeout) throws InterruptedException, TimeoutException {
+    ReadyWait.await(
+        "node " + config.id(),
+        timeout,
+        () -> {
+          checkAlive();
+          return isReady()
+              ? Optional.empty()
+              : Optional.of(UnreadyReason.of(loop, logs, config.transport()));
+        });
+  }
+
+  private void checkAlive() {
+    boolean isAlive = isAlive();
+    node.checkOpen();
+    if (!isAlive) {
+      String why =
+          permanentFailure()
+              .or(() -> logs.replicas().flatMap(log -> log.status().failure().stream()).findAny())
+              .orElse("it was removed from the cluster, or failed to apply a change; see its log");
+      throw new LogFailedException(
+          RaftLogException.Fate.NOT_APPENDED,
+          "node %s has stopped, and cannot become ready: %s".formatted(config.id(), why),
+          null);
+    }
+  }
+
+  private boolean canServeLogs() {
+    return !loop.isStuck()
+        && !checkFailed()
+        && node.cluster().isReady()
+        && logs.all().stream()
+            // A state machine cannot start before its log is bootstrapped. The cluster agent
+            // decides whether the node must wait for such a log.
+            .filter(log -> log.replica.status().formed())
+            .allMatch(log -> log.isMachineReady() || !log.replica.config().isApplicationLog());
+  }
+
+  /** Returns whether the storage, transport or acceptor has failed permanently, and logs why. */
+  private boolean checkFailed() {
+    Optional<String> failure = permanentFailure();
+    if (failure.isPresent() && !isFailureLogged) {
+      LOG.error("node={} is no longer alive and must be restarted: {}", config.id(), failure.get());
+      isFailureLogged = true;
+    }
+    return failure.isPresent();
+  }
+
+  private Optional<String> permanentFailure() {
+    return config
+        .storage()
+        .permanentFailure()
+        .or(config.transport()::permanentFailure)
+        .or(node::endpointFailure)
+        .or(() -> areReplicasReady() ? Optional.empty() : loop.probeLentThread());
+  }
+
+  private boolean areReplicasReady() {
+    return logs.replicas().allMatch(replica -> replica.status().isReady());
+  }
+}
