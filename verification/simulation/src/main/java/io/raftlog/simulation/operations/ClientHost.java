@@ -122,7 +122,7 @@ final class ClientHost implements Host {
 
   @Override
   public TaskTimer timer() {
-    return process.consumerPorts;
+    return process.deliveries;
   }
 
   @Override

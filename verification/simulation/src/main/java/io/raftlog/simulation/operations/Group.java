@@ -175,7 +175,7 @@ final class Group {
     handled.add(call);
     owners.begins(slice, call.session(), call.generation());
     note("handle", process, slice + "@" + call.generation() + " " + call.offsets());
-    process.consumerPorts.maybeSleep(random.exponential(handlerNanos));
+    process.deliveries.maybeSleep(random.exponential(handlerNanos));
     if (records.stream().anyMatch(Application::isBad)
         || (!site.isHealed && random.chance(failures))) {
       note("throw", process, "");
@@ -203,7 +203,7 @@ final class Group {
       order(process, Mode.MOVE, calls.seek(id.toString(), to));
     }
     if (!site.isHealed && random.chance(0.5)) {
-      process.consumerPorts.execute(
+      process.deliveries.execute(
           () -> seek(process, log), random.logUniform(Site.MILLI, 100 * Site.MILLI));
     }
   }

@@ -180,7 +180,7 @@ final class ProcessLogs implements LogHost {
   }
 
   private NodeLog newApi(Replica replica, LogOptions options) {
-    ProcessConsumers threads = process.consumerPorts;
+    ProcessDeliveries threads = process.deliveries;
     HeapShares heap = new HeapShares(List.of(options), HEAP_BYTES);
     return new NodeLog(
         process.self.node(),
@@ -193,7 +193,7 @@ final class ProcessLogs implements LogHost {
   }
 
   private MemberEvents newEvents(ReplicaBackend log) {
-    ProcessConsumers timer = process.consumerPorts;
+    ProcessDeliveries timer = process.deliveries;
     if (!site.indexedLogs.contains(log.logId())) {
       return MemberEvents.unindexed(log, process.storage, timer);
     }

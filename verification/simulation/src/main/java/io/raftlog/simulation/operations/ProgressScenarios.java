@@ -146,7 +146,7 @@ public final class ProgressScenarios {
     startWithDeadLetters();
     long seconds = random.between(4, 15);
     excuseSpecialSliceAsLag();
-    appendSpecial(anyOwner(), process -> process.consumerPorts.sleep(seconds * Site.SECOND));
+    appendSpecial(anyOwner(), process -> process.deliveries.sleep(seconds * Site.SECOND));
     load.runFor(seconds);
     requireCallsAtMost(1);
   }
@@ -286,7 +286,7 @@ public final class ProgressScenarios {
         anyOwner(),
         process -> {
           if (hung.complete(process)) {
-            process.consumerPorts.sleep(nanos);
+            process.deliveries.sleep(nanos);
           }
         });
     return load.await("the handler's call", hung);
@@ -326,7 +326,7 @@ public final class ProgressScenarios {
                 process -> {
                   if (specialCalls == 1) {
                     site.members().forEach(server -> server.space = space(DiskSpace.Level.FULL));
-                    process.consumerPorts.sleep(3 * Site.SECOND); // until the members have noticed
+                    process.deliveries.sleep(3 * Site.SECOND); // until the members have noticed
                   }
                   fail();
                 })
@@ -364,7 +364,7 @@ public final class ProgressScenarios {
     startWithDeadLetters();
     excuseSpecialSliceAsLag();
     group.boundNanos += ProgressGroup.PROMPT_NANOS;
-    onSpecial(process -> process.consumerPorts.sleep(Site.SECOND));
+    onSpecial(process -> process.deliveries.sleep(Site.SECOND));
     for (int i = 0; i < 60; i++) {
       var unused = load.append(anyOwner(), ProgressLoad.SPECIAL_KEY, ProgressLoad.PAYLOAD_BYTES);
     }
@@ -489,7 +489,7 @@ public final class ProgressScenarios {
     appendSpecial(
         anyOwner(),
         process -> {
-          process.consumerPorts.sleep(8 * Site.SECOND);
+          process.deliveries.sleep(8 * Site.SECOND);
           throw new RetryLaterException("the database is down", Duration.ofMillis(100));
         });
     for (int restarts = 0; restarts < 3; restarts++) {
@@ -560,7 +560,7 @@ public final class ProgressScenarios {
     load.start();
     load.allowFailover(8);
     excuseSpecialSliceAsLag();
-    onSpecial(process -> process.consumerPorts.sleep(100 * Site.MILLI));
+    onSpecial(process -> process.deliveries.sleep(100 * Site.MILLI));
     for (int i = 0; i < 200; i++) {
       var unused = load.append(anyOwner(), ProgressLoad.SPECIAL_KEY, ProgressLoad.PAYLOAD_BYTES);
     }
@@ -688,7 +688,7 @@ public final class ProgressScenarios {
   }
 
   private static void hang(NodeProcess process) {
-    process.consumerPorts.sleep(FOREVER_NANOS);
+    process.deliveries.sleep(FOREVER_NANOS);
   }
 
   private static void fail() {

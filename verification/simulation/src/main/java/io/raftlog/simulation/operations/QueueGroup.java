@@ -64,7 +64,7 @@ final class QueueGroup {
   }
 
   private void handle(NodeProcess process, List<LogRecord> records) {
-    process.consumerPorts.maybeSleep(random.exponential(20 * Site.MILLI));
+    process.deliveries.maybeSleep(random.exponential(20 * Site.MILLI));
     if (records.stream().anyMatch(Application::isBad)) {
       throw new IllegalArgumentException("the record is empty");
     }

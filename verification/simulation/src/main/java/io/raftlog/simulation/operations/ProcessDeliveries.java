@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** Provides the consumers of one process with simulated threads, timers, reads and messaging. */
-final class ProcessConsumers implements ConsumerPorts, DeliveryThreads, TaskTimer {
+final class ProcessDeliveries implements ConsumerPorts, DeliveryThreads, TaskTimer {
   /** The share of deliveries whose handler may take time. Each needs a real thread. */
   private static final double SLOW_SHARE = 0.15;
 
@@ -37,7 +37,7 @@ final class ProcessConsumers implements ConsumerPorts, DeliveryThreads, TaskTime
   private final List<Coroutine> open = new ArrayList<>();
   private @Nullable Coroutine running;
 
-  ProcessConsumers(World world, Site site, Instance process) {
+  ProcessDeliveries(World world, Site site, Instance process) {
     this.world = world;
     this.site = site;
     this.process = process;
