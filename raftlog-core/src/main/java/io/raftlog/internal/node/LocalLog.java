@@ -22,8 +22,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The parts of one log that is open on this node. Any thread may call this class. */
-final class LocalLog {
-  final NodeLog api;
+public final class LocalLog {
+  public final NodeLog api;
   final ReplicaBackend backend;
   final Replica replica;
   final LogOptions options;

@@ -55,6 +55,9 @@ final class ClientPort implements ClientAcceptor {
 
   @Override
   public void close() {
+    if (!isOpen()) {
+      return; // A crashed process says no goodbye to its clients.
+    }
     thread.runCallbacks();
     sockets.forEach(ClientSocket::close);
     thread.runCallbacks();

@@ -209,7 +209,7 @@ final class Group {
   }
 
   private void skipBlocked(NodeProcess process, Replica log) {
-    process.consumers.statuses(logId).stream()
+    process.logs.api(log).consumers().stream()
         .filter(status -> status.name().equals(id.toString()))
         .flatMapToLong(status -> status.blockedOffset().stream())
         .findFirst()

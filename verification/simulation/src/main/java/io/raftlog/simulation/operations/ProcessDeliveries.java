@@ -1,105 +1,36 @@
 package io.raftlog.simulation.operations;
 
-import io.raftlog.NodeId;
-import io.raftlog.RaftLog;
-import io.raftlog.ReadOptions;
-import io.raftlog.ReadResult;
-import io.raftlog.internal.handles.NodeLog;
-import io.raftlog.internal.handles.consume.call.ConsumerPorts;
-import io.raftlog.internal.handles.port.LogPort;
 import io.raftlog.internal.handles.subscription.DeliveryThreads;
-import io.raftlog.internal.replica.memory.ReadLease;
-import io.raftlog.internal.support.SliceFilter;
 import io.raftlog.internal.support.TaskTimer;
 import io.raftlog.simulation.cluster.Coroutine;
 import io.raftlog.simulation.cluster.SeededRandom;
+import io.raftlog.simulation.cluster.SimulatedProcess;
 import io.raftlog.simulation.cluster.World;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** Provides the consumers of one process with simulated threads, timers, reads and messaging. */
-final class ProcessDeliveries implements ConsumerPorts, DeliveryThreads, TaskTimer {
+/** Simulates the timer of one process, and the threads that call its subscribers and handlers. */
+final class ProcessDeliveries implements DeliveryThreads, TaskTimer {
   /** The share of deliveries whose handler may take time. Each needs a real thread. */
   private static final double SLOW_SHARE = 0.15;
 
   private final World world;
   private final Site site;
-  private final Instance process;
+  private final SimulatedProcess process;
   private final SeededRandom random;
   private final long latencyNanos;
-  private final int maxRead;
   private final List<Coroutine> open = new ArrayList<>();
   private @Nullable Coroutine running;
 
-  ProcessDeliveries(World world, Site site, Instance process) {
+  ProcessDeliveries(World world, Site site, SimulatedProcess process) {
     this.world = world;
     this.site = site;
     this.process = process;
     this.random = world.newRandom();
     this.latencyNanos = random.logUniform(Site.MILLI / 100, 10 * Site.MILLI);
-    this.maxRead = (int) random.logUniform(4, 200);
-  }
-
-  @Override
-  public NodeId self() {
-    return process.id();
-  }
-
-  @Override
-  public long nonce() {
-    long nonce;
-    do {
-      nonce = random.between(1, Long.MAX_VALUE - 1);
-    } while (site.sessionByNonce.putIfAbsent(nonce & Site.RANDOM_BITS_OF_NONCE, process.session())
-        != null);
-    return nonce;
-  }
-
-  @Override
-  public DeliveryThreads threads() {
-    return this;
-  }
-
-  @Override
-  public void complete(Runnable task) {
-    process.callbacks().execute(task);
-  }
-
-  @Override
-  public void send(NodeId to, ByteBuffer report) {
-    process.report(to, report);
-  }
-
-  @Override
-  public Optional<LogPort> port(String logId) {
-    return process.findLog(logId).map(NodeLog::backend);
-  }
-
-  @Override
-  public Optional<RaftLog> log(String logId) {
-    return process.findLog(logId).map(log -> log);
-  }
-
-  /**
-   * Limits reads on members to a few records, so that the slices drift apart. Reads on clients are
-   * not limited, because they must be able to saturate their links.
-   */
-  @Override
-  public CompletableFuture<ReadResult> read(
-      LogPort log,
-      long offset,
-      ReadOptions options,
-      ReadLease lease,
-      @Nullable SliceFilter filter) {
-    ReadOptions fewer = options.withMaxRecords((int) random.between(1, maxRead));
-    return ConsumerPorts.super.read(
-        log, offset, process instanceof ClientProcess ? options : fewer, lease, filter);
   }
 
   @Override
@@ -138,11 +69,6 @@ final class ProcessDeliveries implements ConsumerPorts, DeliveryThreads, TaskTim
           }
         },
         intervalNanos);
-  }
-
-  @Override
-  public long wallMillis() {
-    return process.wallMillis();
   }
 
   /** Simulated handlers ignore interrupts. */

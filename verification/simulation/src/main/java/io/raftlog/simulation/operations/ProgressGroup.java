@@ -9,6 +9,7 @@ import io.raftlog.LogRecord;
 import io.raftlog.ProblemKind;
 import io.raftlog.SubscriptionStatus;
 import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.handles.NodeLog;
 import io.raftlog.internal.replica.tables.Subscribed;
 import io.raftlog.internal.support.Slicing;
 import io.raftlog.simulation.checkers.Violation;
@@ -138,8 +139,7 @@ final class ProgressGroup {
   private void handle(Instance process, List<LogRecord> records) {
     Batch batch = Batch.of(records);
     SubscriptionId slice = SubscriptionId.of(name).slice(batch.slice(), batch.slices());
-    Subscribed claim =
-        process.findLog(ProgressLoad.LOG).orElseThrow().backend().positions().get(slice);
+    Subscribed claim = ((NodeLog) process.log(ProgressLoad.LOG)).backend().positions().get(slice);
     owners.begins(slice, process.session(), Objects.requireNonNull(claim).generation());
     if (process instanceof NodeProcess member) {
       records.forEach(record -> behavior.accept(member, record));

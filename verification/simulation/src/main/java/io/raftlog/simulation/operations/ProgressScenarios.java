@@ -103,7 +103,7 @@ public final class ProgressScenarios {
     group.options = group.options.withSlices(4);
     load.start();
     NodeProcess follower =
-        any(process -> !log(process).status().leader().equals(Optional.of(process.self.node())));
+        any(process -> !log(process).status().leader().equals(Optional.of(process.id())));
     load.allowFailover(10);
     if (random.chance(0.25)) {
       script.note("slowDisk", follower.session());
@@ -117,7 +117,7 @@ public final class ProgressScenarios {
         load.mayAppend = process -> true;
       }
       script.note("starved", follower.session());
-      site.starved.add(follower.self.node());
+      site.starved.add(follower.id());
     }
     load.runFor(25);
     site.starved.clear();
@@ -131,7 +131,7 @@ public final class ProgressScenarios {
     load.mayAppend = process -> process != owner;
     load.runFor(2);
     load.allowFailover(15);
-    Runnable unblock = owner.logs.blockCallbacks();
+    Runnable unblock = owner.runtime.blockCallbacks();
     // The longer run includes the owner's next chance to take slices.
     load.runFor(random.pick(List.of(28, 28, 70)));
     unblock.run();

@@ -90,7 +90,7 @@ public final class Queues {
             process.session() + logId,
             (key, old) ->
                 old == null || old.isCompletedExceptionally()
-                    ? log.producer(process.self.node().value())
+                    ? log.producer(process.id().value())
                     : old);
     Message message =
         Message.of(new byte[random.chance(0.03) ? 0 : 100])
