@@ -42,7 +42,8 @@ class MutantsTest {
               ClientMutants.ALL,
               TableMutants.ALL,
               EventMutants.ALL,
-              HistoryMutants.ALL)
+              HistoryMutants.ALL,
+              LifecycleMutants.ALL)
           .flatMap(List::stream)
           .toList();
 
