@@ -19,6 +19,9 @@ final class KeyIndexDisk {
   private final SeededRandom random;
   private final Map<String, Index> byStorageId = new TreeMap<>();
 
+  /** The last contents of each dropped index. A node drops an index before it deletes the log. */
+  private final Map<String, Index> droppedByStorageId = new TreeMap<>();
+
   /** The index of a deleted log, which the next new log finds in place of an empty index. */
   private @Nullable Index foreign;
 
@@ -34,11 +37,7 @@ final class KeyIndexDisk {
       stored = foreign;
       foreign = null;
     }
-    Index index = new Index(formation);
-    if (stored != null) {
-      stored.writes.forEach(index::write);
-      index.isCorrupt = stored.isCorrupt;
-    }
+    Index index = stored == null ? new Index(formation) : stored.copy(formation);
     byStorageId.put(storageId, index);
     return index;
   }
@@ -47,16 +46,17 @@ final class KeyIndexDisk {
     Index dropped = byStorageId.remove(storageId);
     if (dropped != null) {
       world.counters.add("index.dropped");
+      droppedByStorageId.put(storageId, dropped.copy(dropped.formation));
       dropped.isCorrupt = true;
     }
   }
 
   /**
-   * Removes the index of a deleted log. The next log may inherit it, which resembles a start from
-   * volume snapshots: the index has the right formation id, but describes other records.
+   * Lets the next log inherit the index of a deleted log, which resembles a start from volume
+   * snapshots: the index has the right formation id, but describes other records.
    */
   void onLogDeleted(String storageId) {
-    Index index = byStorageId.remove(storageId);
+    Index index = droppedByStorageId.remove(storageId);
     foreign = random.chance(0.7) ? index : null;
   }
 
@@ -80,10 +80,19 @@ final class KeyIndexDisk {
     final List<Consumer<KeyIndex>> writes = new ArrayList<>();
     boolean isCorrupt;
 
+    private final UUID formation;
     private final KeyIndex rows;
 
     Index(UUID formation) {
+      this.formation = formation;
       this.rows = new MemoryStorage().openKeyIndex("log", formation).orElseThrow();
+    }
+
+    Index copy(UUID newFormation) {
+      Index copy = new Index(newFormation);
+      writes.forEach(copy::write);
+      copy.isCorrupt = isCorrupt;
+      return copy;
     }
 
     private KeyIndex rows() {
