@@ -54,6 +54,8 @@ class ModulePathIT {
                 temp.resolve("data").toString()));
 
     assertThat(output.lines()).contains("from a module");
+    // Gson can write a response only if raftlog-admin opens the package of its types.
+    assertThat(output).contains("\"findings\":{\"problems\":[", "\"log\":\"orders\"");
     if (System.getProperty("os.name").equals("Linux")) {
       assertThat(output).contains("backend=EPOLL");
     }
