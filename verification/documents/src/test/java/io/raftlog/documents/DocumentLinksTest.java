@@ -45,6 +45,7 @@ class DocumentLinksTest {
           "raftlog-transport-netty",
           "raftlog-storage-rocksdb",
           "raftlog-admin",
+          "raftlog-cli",
           "raftlog-jdbc",
           "raftlog-table",
           "raftlog-kafka-connect",
