@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Fails each operation at each of its waits in turn. A failed wait stands for a timeout or a crash:
  * the awaited call has taken effect, but the operation never learns of it.
  */
+@Tag("slow")
 class ReplayTest {
   private static final int DEAD_LETTERS = 4;
   private static final int NEVER = -1;
