@@ -17,19 +17,23 @@ public final class ReservedNames {
   /** The source log and consumer group to which a subscription of a dead-letter log belongs. */
   public record Owner(String log, String group) {
     private String suffix() {
-      return "/" + log + "/" + group;
+      return "/" + path();
+    }
+
+    private String path() {
+      return log + "/" + group;
     }
   }
 
   /** The subscriptions that track the replay or discard of a single dead letter. */
   public enum Mark {
-    RESERVED(UNFINISHED),
-    DONE(FINISHED);
+    RESERVED("replay-end/@"),
+    DONE("replay/@");
 
     private final String prefix;
 
-    Mark(String kind) {
-      prefix = kind + "/@";
+    Mark(String prefix) {
+      this.prefix = prefix;
     }
 
     /** Returns the name of this mark for the dead letter at an offset. */
@@ -53,16 +57,16 @@ public final class ReservedNames {
     }
   }
 
-  private static final String FINISHED = "replay";
-  private static final String UNFINISHED = "replay-end";
-  private static final Pattern BOOKMARK = Pattern.compile("(?s)" + FINISHED + "/([^@/][^/]*)/(.+)");
+  private static final String FINISHED = "replay/";
+  private static final String UNFINISHED = "replay-end/";
+  private static final Pattern BOOKMARK = Pattern.compile("(?s)" + FINISHED + "([^@/][^/]*)/(.+)");
   private static final Pattern HOLD = Pattern.compile("(?s)dead-letters(?:-[0-9]+)?/([^/]+)/(.+)");
 
   private ReservedNames() {}
 
   /** Names the bookmark, which stores how far a group's dead letters have been replayed. */
   public static String bookmark(Owner owner) {
-    return FINISHED + owner.suffix();
+    return FINISHED + owner.path();
   }
 
   /** Parses the name of a {@link #bookmark}. Returns empty for any other name, including a mark. */
@@ -72,7 +76,7 @@ public final class ReservedNames {
 
   /** Names the subscription that stores the end of the range that is being replayed. */
   public static String windowEnd(Owner owner) {
-    return UNFINISHED + owner.suffix();
+    return UNFINISHED + owner.path();
   }
 
   /** Whether a subscription is the owner's bookmark or window end, or one of its marks. */
@@ -84,7 +88,7 @@ public final class ReservedNames {
    * Whether a subscription shows that the owner's replay or discard is running or was interrupted.
    */
   public static boolean isUnfinishedChange(String subscription, Owner owner) {
-    return subscription.startsWith(UNFINISHED + "/") && subscription.endsWith(owner.suffix());
+    return subscription.startsWith(UNFINISHED) && subscription.endsWith(owner.suffix());
   }
 
   /**
