@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -194,6 +195,13 @@ final class PlainStorage implements NodeStorage {
   @Override
   public boolean deleteLog(String logId) {
     return fault == StorageFault.KEEPS_DELETED_LOGS;
+  }
+
+  @Override
+  public CompletableFuture<Void> eraseRemoved() {
+    return fault == StorageFault.CONFIRMS_ERASURE_WITHOUT_ERASING
+        ? CompletableFuture.completedFuture(null)
+        : NodeStorage.super.eraseRemoved();
   }
 
   boolean isClosed() {

@@ -65,6 +65,7 @@ enum StorageFault {
   USES_KEY_INDEX_AFTER_CLOSE("shouldThrowFromAKeyIndexThatIsDroppedOrClosedDuringItsUse"),
   THROWS_WHEN_CLOSED_BEFORE_OPEN("shouldCloseBeforeOpen"),
   UNLOCKS_WHEN_CLOSED_AGAIN("shouldCloseAgain"),
+  CONFIRMS_ERASURE_WITHOUT_ERASING("shouldEraseRemovedEntriesAndKeepTheOthers"),
   DROPS_WRITES_WHEN_CLOSED("shouldWriteWhatWasHandedOverBeforeItCloses"),
   DROPS_WRITES_WHEN_INTERRUPTED("shouldWriteWhatWasHandedOverWhenTheCallerOfCloseIsInterrupted"),
   DOES_NOT_WAIT_FOR_CONCURRENT_CLOSE("shouldCloseFromSeveralThreadsAtOnce"),
