@@ -39,7 +39,7 @@ public final class PlantedRaces {
               "localConsumers.put(consumer.id(), consumer);\n    RaftLogException cause = closing;",
               "RaftLogException cause = closing; localConsumers.put(consumer.id(), consumer);"),
           race(
-              "callsDuringDeletion",
+              "readsDuringNodeClose",
               "a waiting read checks for a close before it is queued",
               "the read is queued after the last drain, and never completes",
               "replica/read/LogReader.java",

@@ -30,6 +30,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,6 +59,16 @@ public final class CloseRaces {
     try (RaftLogNode restarted = Nodes.start(storage.reopened())) {
       Nodes.checkOutcomes(calls.appends, Nodes.contents(restarted.log(LOG)));
     }
+  }
+
+  /** Only reads, because other calls make it rare that a read is queued during the close. */
+  @Schedules(30)
+  public static void readsDuringNodeClose() throws Exception {
+    RaftLogNode node = Nodes.start(new MemoryStorage());
+    RaftLog log = node.log(LOG);
+    Race.Action read = () -> readToEnd(log);
+
+    Race.during(node::close, Collections.nCopies(6, read));
   }
 
   @Schedules(30)
@@ -134,6 +145,16 @@ public final class CloseRaces {
     }
   }
 
+  /** Reads the log to its end, where only the close can end the wait for another record. */
+  private static void readToEnd(RaftLog log) throws InterruptedException {
+    checkEnds("read", readFrom(log, 0));
+  }
+
+  private static CompletableFuture<Void> readFrom(RaftLog log, long offset) {
+    return log.read(offset, ReadOptions.DEFAULT.withWaitFor(Duration.ofHours(1)))
+        .thenCompose(result -> readFrom(log, result.nextOffset()));
+  }
+
   private static void checkEnds(String what, CompletableFuture<?> call)
       throws InterruptedException {
     Throwable failure = failureOf(what, call);
@@ -184,7 +205,7 @@ public final class CloseRaces {
               this::appendAndFlush,
               this::appendWithSequence,
               this::appendEvent,
-              this::read,
+              () -> readToEnd(log),
               this::subscribe,
               this::consume));
     }
@@ -212,16 +233,6 @@ public final class CloseRaces {
     private void awaitAppend(String text, CompletableFuture<?> append) throws InterruptedException {
       appends.put(text, append);
       checkEnds("append " + text, append);
-    }
-
-    /** Reads the log to its end, where only the close can end the wait for another record. */
-    private void read() throws InterruptedException {
-      checkEnds("read", readFrom(0));
-    }
-
-    private CompletableFuture<Void> readFrom(long offset) {
-      return log.read(offset, ReadOptions.DEFAULT.withWaitFor(Duration.ofHours(1)))
-          .thenCompose(result -> readFrom(result.nextOffset()));
     }
 
     private void subscribe() throws InterruptedException {
