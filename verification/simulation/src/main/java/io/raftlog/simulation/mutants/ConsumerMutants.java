@@ -25,7 +25,7 @@ public final class ConsumerMutants {
                   "next == null ? cursor : next.records().get(0).offset();",
                   "cursor;"),
               Mutant.of(
-                  "a consumer goes on after a batch that has failed",
+                  "a consumer continues after a failed batch",
                   "the records of the batch are lost",
                   "handles/consume/delivery/Retries.java",
                   "slice.attempts.batchFailed(failed.batch());",
