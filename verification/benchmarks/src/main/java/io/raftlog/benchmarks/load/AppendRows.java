@@ -39,7 +39,6 @@ public final class AppendRows {
                 contender.target(payloads.isText()),
                 payloads,
                 row == Row.SINGLE ? 1 : BULK_IN_FLIGHT,
-                Load.PERMIT,
                 totals.appended())) {
           load.start();
           load.awaitFirst();

@@ -3,10 +3,7 @@ package io.raftlog.benchmarks.load;
 import io.raftlog.benchmarks.contender.AppendTarget;
 import io.raftlog.benchmarks.contender.Payloads;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -17,8 +14,8 @@ import org.HdrHistogram.Recorder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A closed-loop load generator, which keeps a limited number of appends in flight. It appends on
- * background threads, and does not pause between warm-up and measurement. Call its methods from one
+ * A closed-loop load generator, which keeps a limited number of appends in flight. It appends on a
+ * background thread, and does not pause between warm-up and measurement. Call its methods from one
  * thread.
  *
  * <p>Each append waits for a free slot, so the latencies are subject to coordinated omission. A
@@ -49,8 +46,7 @@ public final class AppendRun implements AutoCloseable {
   private final Recorder latencies = new Recorder(HIGHEST_NANOS, DIGITS);
   private final LongAdder acknowledged = new LongAdder();
   private final Set<Long> failed = ConcurrentHashMap.newKeySet();
-  private final Load load;
-  private final List<Thread> threads = new ArrayList<>();
+  private final Thread thread = new Thread(this::appendUntilStopped, "load");
   private volatile boolean stopped;
   private volatile boolean failedSinceLeader;
   private volatile @Nullable Throwable firstFailure;
@@ -64,15 +60,14 @@ public final class AppendRun implements AutoCloseable {
    * @param inFlight the largest number of appends in flight, at least 1
    */
   public AppendRun(AppendTarget target, Payloads payloads, int inFlight) {
-    this(target, payloads, inFlight, Load.PERMIT, 0);
+    this(target, payloads, inFlight, 0);
   }
 
   /**
    * Prepares a load whose record numbers start at {@code firstNumber}, so that it can follow
    * earlier loads on the same log.
    */
-  AppendRun(AppendTarget target, Payloads payloads, int inFlight, Load load, long firstNumber) {
-    this.load = load;
+  AppendRun(AppendTarget target, Payloads payloads, int inFlight, long firstNumber) {
     this.nextNumber = new AtomicLong(firstNumber);
     this.target = target;
     this.payloads = payloads;
@@ -82,12 +77,8 @@ public final class AppendRun implements AutoCloseable {
 
   /** Starts to append. */
   public void start() {
-    for (int i = 0; i < (load == Load.THREADS ? inFlight : 1); i++) {
-      Thread thread = new Thread(this::appendUntilStopped, "load");
-      threads.add(thread);
-      thread.setDaemon(true);
-      thread.start();
-    }
+    thread.setDaemon(true);
+    thread.start();
   }
 
   /**
@@ -150,11 +141,8 @@ public final class AppendRun implements AutoCloseable {
    */
   public Totals stop() throws InterruptedException {
     stopped = true;
-    // A load thread may be blocked until an append in flight completes, so limit the wait.
-    long deadline = System.nanoTime() + DRAIN_LIMIT.toNanos();
-    for (Thread thread : threads) {
-      TimeUnit.NANOSECONDS.timedJoin(thread, deadline - System.nanoTime());
-    }
+    // The thread may be blocked until an append in flight completes, so limit the wait.
+    thread.join(DRAIN_LIMIT.toMillis());
     boolean drained = permits.tryAcquire(inFlight, DRAIN_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
     long unresolved = drained ? 0 : inFlight - permits.availablePermits();
     return new Totals(nextNumber.get(), Set.copyOf(failed), unresolved, firstFailure);
@@ -163,32 +151,28 @@ public final class AppendRun implements AutoCloseable {
   @Override
   public void close() {
     stopped = true;
-    threads.forEach(Thread::interrupt);
+    thread.interrupt();
   }
 
   private void appendUntilStopped() {
     try {
-      int taken = 0;
       while (!stopped) {
-        if (taken == 0) {
-          permits.acquire();
-          taken = load == Load.BULK ? 1 + permits.drainPermits() : 1;
-        }
+        permits.acquire();
         if (failedSinceLeader) {
           failedSinceLeader = false;
           Thread.sleep(FAILURE_PAUSE_MILLIS);
           target.awaitLeader();
         }
-        if (!stopped) {
+        if (stopped) {
+          permits.release();
+        } else {
           append(nextNumber.getAndIncrement());
-          taken--;
         }
       }
-      permits.release(taken);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (Exception e) {
-      // The load ends here. It keeps its permits, so stop() reports appends without an outcome.
+      // The load ends here. It keeps its permit, so stop() reports appends without an outcome.
       firstFailure = e;
     }
   }
@@ -197,14 +181,10 @@ public final class AppendRun implements AutoCloseable {
     byte[] payload = payloads.create(number);
     long startNanos = System.nanoTime();
     try {
-      CompletableFuture<?> outcome = target.append(payload);
-      if (load == Load.THREADS) {
-        outcome.join();
-        complete(number, startNanos, null);
-      } else {
-        var unused =
-            outcome.whenComplete((result, failure) -> complete(number, startNanos, failure));
-      }
+      var unused =
+          target
+              .append(payload)
+              .whenComplete((result, failure) -> complete(number, startNanos, failure));
     } catch (RuntimeException e) {
       complete(number, startNanos, e);
     }
