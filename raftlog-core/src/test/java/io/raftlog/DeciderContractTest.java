@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -404,6 +405,29 @@ class DeciderContractTest {
 
     assertThat(get(fee).isAppended()).isTrue();
     assertThat(bank(0).state("a")).isEqualTo(99);
+  }
+
+  @Test
+  void shouldNotRepeatARequestWhoseIdIsTrimmedDuringItsRetry() throws Exception {
+    deposit(bank(0), "a", 1, 500);
+    withdraw(bank(0), "w", "a", 100);
+    List<RaftLog> replicas =
+        Stream.of("n1", "n2", "n3").map(id -> cluster.node(id).log(LOG)).toList();
+
+    assertThatThrownBy(
+            () ->
+                bank(0)
+                    .decide(
+                        "w",
+                        "a",
+                        "withdraw 100",
+                        balance -> {
+                          replicas.forEach(log -> get(log.trimBefore(2)));
+                          return List.of(Bank.event("a", -100));
+                        }))
+        .isInstanceOf(OffsetTrimmedException.class);
+
+    assertThat(get(replicas.get(0).endOffset(Consistency.LINEARIZABLE))).isEqualTo(2);
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.raftlog.internal.events;
 
 import io.raftlog.BackpressureException;
 import io.raftlog.LogRecord;
+import io.raftlog.OffsetTrimmedException;
 import io.raftlog.RaftLogException;
 import io.raftlog.SequenceReusedException;
 import io.raftlog.internal.handles.ReplicaBackend;
@@ -74,6 +75,11 @@ final class AppendLoop {
         return;
       }
       keys.put(key, view);
+    }
+    if (range.startOffset() > 0 && DecisionRequest.isDecision(append.events())) {
+      // A decision is based on the whole history, so its versions do not show that it is new. The
+      // log was trimmed after the decider's read, and the trim may have removed the id.
+      throw new OffsetTrimmedException(0, range.startOffset());
     }
     String changedKey = null;
     for (Map.Entry<String, KeyView> each : keys.entrySet()) {

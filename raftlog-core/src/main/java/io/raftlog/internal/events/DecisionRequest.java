@@ -35,6 +35,12 @@ record DecisionRequest(String id, List<String> keys, String fingerprint) {
     return marked;
   }
 
+  /** Whether an append's events are those of a decision. */
+  static boolean isDecision(List<Message> events) {
+    return events.get(events.size() - 1).headers().stream()
+        .anyMatch(header -> header.name().equals(HEADER));
+  }
+
   /** Returns the number of events of a stored append; empty if it belongs to another request. */
   OptionalInt countEvents(LogRecord lastEvent) {
     String value = lastEvent.header(HEADER).map(Header::text).orElse("");
