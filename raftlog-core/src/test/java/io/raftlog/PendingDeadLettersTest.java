@@ -7,6 +7,8 @@ import static io.raftlog.TestCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.ClientRights.Action;
+import io.raftlog.memory.MemoryNetwork;
+import io.raftlog.memory.MemoryStorage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -14,14 +16,21 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which dead-letter logs keep their pending dead letters with a replay bookmark. */
+@Execution(ExecutionMode.CONCURRENT)
 class PendingDeadLettersTest {
   private static final String BOOKMARK = "replay/orders/billing";
   private static final int RECORDS = 4;
+  private static final ConsumeHandler<LogRecord> FAILING =
+      record -> {
+        throw new IOException();
+      };
   private static final ClientRights BILLING =
       ClientRights.of("billing")
           .allow(Action.READ, "*")
@@ -47,22 +56,18 @@ class PendingDeadLettersTest {
 
   /** Returns when every record is in the dead-letter log, and no move is in progress. */
   private void failAllRecords(RaftLogs instance, RaftLog failed) {
+    failAllRecords(instance, node.log(LOG), failed);
+  }
+
+  private static void failAllRecords(RaftLogs instance, RaftLog source, RaftLog failed) {
     ConsumeOptions options =
         ConsumeOptions.DEFAULT.withSlices(2).withAttempts(1).withDeadLetters("failed");
-    ConsumerFeed feed =
-        instance
-            .log(LOG)
-            .consume(
-                "billing",
-                options,
-                record -> {
-                  throw new IOException();
-                });
-    get(feed.subscribed());
-    IntStream.range(0, RECORDS).forEach(i -> get(node.log(LOG).append("shop", i, new byte[1])));
+    long endOffset = failed.status().endOffset() + RECORDS;
+    get(instance.log(source.id()).consume("billing", options, FAILING).subscribed());
+    IntStream.range(0, RECORDS).forEach(i -> get(source.append("shop", i, new byte[1])));
     soon(
         () ->
-            failed.status().endOffset() == RECORDS
+            failed.status().endOffset() == endOffset
                 && names(failed).stream().noneMatch(name -> name.startsWith("dead-letters")));
   }
 
@@ -120,25 +125,103 @@ class PendingDeadLettersTest {
     assertThat(failed.subscriptions()).extracting(SubscriptionStatus::position).containsExactly(1L);
   }
 
+  /**
+   * Checks that the leader trims up to the pending dead letters and no further. The trim of the
+   * record before them shows that the leader has evaluated the retention.
+   */
+  private static void assertAllKept(RaftLog failed) {
+    soon(() -> failed.status().startOffset() > 0);
+    assertThat(failed.status().startOffset()).isEqualTo(1);
+  }
+
+  /** Returns the log after appending an ordinary record, which nothing retains. */
+  private static RaftLog withFirstRecord(RaftLog failed) {
+    get(failed.append("other", 0, new byte[1]));
+    return failed;
+  }
+
+  @ParameterizedTest
+  @MethodSource("explicitRetentions")
+  void shouldKeepEarlierDeadLettersWhenTheRetentionChanges(Retention before) {
+    RaftLog failed = withFirstRecord(deadLetterLog(before));
+    failAllRecords(node, failed);
+
+    get(failed.changeRetention(Retention.NEEDED));
+
+    assertAllKept(failed);
+    get(get(failed.subscription(BOOKMARK)).commit(1 + RECORDS));
+    soon(() -> failed.status().startOffset() == 1 + RECORDS);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {LOG, "not-the-source"})
+  void shouldKeepEarlierDeadLettersAfterARestartWithAnotherRetention(String configuredLog) {
+    MemoryStorage storage = new MemoryStorage();
+    try (RaftLogNode before = startAlone(storage, LOG, Retention.FOREVER)) {
+      failAllRecords(before, before.log(LOG), withFirstRecord(before.log("failed")));
+    }
+
+    try (RaftLogNode after = startAlone(storage, configuredLog, Retention.NEEDED)) {
+      assertAllKept(after.log("failed"));
+    }
+  }
+
   @Test
-  void shouldWriteDeadLettersEvenIfAQuotaRejectsTheBookmark() {
+  void shouldTrimTheDeadLettersOfADeletedLog() {
+    RaftLog failed = withFirstRecord(deadLetterLog(Retention.FOREVER));
+    failAllRecords(node, get(node.createLog("temporary", TestCluster.FAST)), failed);
+    get(failed.changeRetention(Retention.NEEDED));
+    assertAllKept(failed);
+
+    get(node.deleteLog("temporary"));
+
+    soon(() -> failed.status().startOffset() == 1 + RECORDS);
+  }
+
+  private static RaftLogNode startAlone(MemoryStorage storage, String logId, Retention retention) {
+    return RaftLogNode.builder("alone")
+        .cluster("shop")
+        .member("alone", "in-memory")
+        .transport(new MemoryNetwork().transport())
+        .storage(storage)
+        .log(logId)
+        .log("failed", LogOptions.builder().retention(retention).build())
+        .start();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"retry", BOOKMARK})
+  void shouldKeepDeadLettersWhenTheOnlySubscriptionIsRemoved(String name) {
     RaftLog failed = deadLetterLog(Retention.NEEDED);
+    get(failed.subscription(name)).close();
+    failAllRecords(node, withFirstRecord(failed));
+
+    get(failed.removeSubscription(name));
+
+    assertAllKept(failed);
+  }
+
+  @Test
+  void shouldWriteAndKeepDeadLettersEvenIfAQuotaRejectsTheBookmark() {
+    RaftLog failed = deadLetterLog(Retention.NEEDED);
+    Subscription other = get(failed.subscription("replay/orders/mails"));
+    withFirstRecord(failed);
     ConsumeOptions options = ConsumeOptions.DEFAULT.withAttempts(1).withDeadLetters("failed");
     get(node.log(LOG).append("shop", 0, new byte[1]));
 
     // The retention hold uses up the quota.
     ConsumerFeed feed =
-        client(BILLING.withMaxSubscriptions(1))
-            .log(LOG)
-            .consume(
-                "billing",
-                options,
-                record -> {
-                  throw new IOException();
-                });
+        client(BILLING.withMaxSubscriptions(1)).log(LOG).consume("billing", options, FAILING);
 
     soon(() -> feed.status().deadLetters() == 1);
     assertThat(names(failed)).doesNotContain(BOOKMARK);
+    get(other.commit(2));
+    assertAllKept(failed);
+
+    // A bookmark that a replay has created leaves the quota to the retention hold.
+    get(failed.subscription(BOOKMARK)).close();
+    get(node.log(LOG).append("shop", 1, new byte[1]));
+    soon(() -> feed.status().deadLetters() == 2);
   }
 
   @ParameterizedTest

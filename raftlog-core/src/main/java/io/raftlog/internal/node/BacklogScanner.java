@@ -31,9 +31,18 @@ import org.jspecify.annotations.Nullable;
 public final class BacklogScanner {
   private static final int PAGE_RECORDS = 1_000;
 
-  /** See {@link io.raftlog.Backlog}. */
+  /**
+   * See {@link io.raftlog.Backlog}.
+   *
+   * @param firstPendingOffsets for each source log, the offset of its oldest dead letter that no
+   *     bookmark has passed
+   * @param endOffset the offset up to which the log was examined
+   */
   public record Result(
-      Map<String, Duration> lagTimes, Map<String, Map<String, Long>> deadLetters) {}
+      Map<String, Duration> lagTimes,
+      Map<String, Map<String, Long>> deadLetters,
+      Map<String, Long> firstPendingOffsets,
+      long endOffset) {}
 
   private final RaftLog api;
   private final ReplicaBackend log;
@@ -65,16 +74,22 @@ public final class BacklogScanner {
     if (other != null) {
       return other;
     }
+    long endOffset = log.endOffset();
     var unused =
-        completedFuture(log.endOffset())
-            .thenCompose(
-                end ->
-                    detectDeadLetters(end, executor).thenCompose(done -> indexUpTo(end, executor)))
+        completedFuture(endOffset)
+            .thenCompose(end -> detectDeadLetters(end, executor))
+            .thenCompose(done -> indexUpTo(endOffset, executor))
             .thenCompose(done -> lagTimes())
             .thenApply(
-                times ->
-                    new Result(
-                        times, index.pending(log.startOffset(), log.positions().groupPositions())))
+                times -> {
+                  long start = log.startOffset();
+                  Map<String, Long> positions = log.positions().groupPositions();
+                  return new Result(
+                      times,
+                      index.pending(start, positions),
+                      index.firstPendingOffsets(start, positions),
+                      endOffset);
+                })
             .whenComplete(
                 (measured, thrown) -> {
                   running.set(null);

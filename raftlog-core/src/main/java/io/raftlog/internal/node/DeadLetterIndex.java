@@ -7,6 +7,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -81,7 +82,7 @@ final class DeadLetterIndex {
     sources.values().removeIf(Map::isEmpty);
     sources.forEach(
         (source, blocks) -> {
-          long from = Math.max(startOffset, subscriptions.getOrDefault("replay/" + source, 0L));
+          long from = pendingFrom(source, startOffset, subscriptions);
           long done =
               replayed.getOrDefault(source, Set.of()).stream()
                   .filter(offset -> offset >= from)
@@ -92,6 +93,31 @@ final class DeadLetterIndex {
               .put(names[1], Math.max(0, countFrom(blocks, from) - done));
         });
     return counts;
+  }
+
+  /** Returns, for each source log, the offset of its oldest record that no bookmark has passed. */
+  Map<String, Long> firstPendingOffsets(long startOffset, Map<String, Long> subscriptions) {
+    Map<String, Long> offsets = new HashMap<>();
+    sources.forEach(
+        (source, blocks) ->
+            firstFrom(blocks, pendingFrom(source, startOffset, subscriptions))
+                .ifPresent(first -> offsets.merge(source.split("/", 2)[0], first, Math::min)));
+    return offsets;
+  }
+
+  private static long pendingFrom(
+      String source, long startOffset, Map<String, Long> subscriptions) {
+    return Math.max(startOffset, subscriptions.getOrDefault("replay/" + source, 0L));
+  }
+
+  private static OptionalLong firstFrom(NavigableMap<Long, BitSet> blocks, long from) {
+    for (var block : blocks.tailMap(blockOf(from)).entrySet()) {
+      int bit = block.getValue().nextSetBit((int) Math.max(0, from - block.getKey()));
+      if (bit >= 0) {
+        return OptionalLong.of(block.getKey() + bit);
+      }
+    }
+    return OptionalLong.empty();
   }
 
   private static long countFrom(NavigableMap<Long, BitSet> blocks, long from) {

@@ -47,6 +47,7 @@ public final class LocalLog {
       ReplicaBackend backend,
       LogOptions options,
       ErasableLog storage,
+      BacklogScanner backlog,
       MemberEvents events,
       NodeRuntime runtime) {
     this.api = api;
@@ -56,7 +57,7 @@ public final class LocalLog {
     this.storage = storage;
     this.events = events;
     this.runtime = runtime;
-    this.backlog = new BacklogScanner(api, backend, runtime.wallClock());
+    this.backlog = backlog;
   }
 
   /**

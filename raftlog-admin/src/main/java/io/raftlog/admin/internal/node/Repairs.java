@@ -54,8 +54,9 @@ public final class Repairs {
   }
 
   /**
-   * Creates the missing replay bookmarks of the groups that have pending dead letters in a log. A
-   * consumer creates its bookmark only if the log already keeps nothing but uncommitted records.
+   * Creates the missing replay bookmarks of the groups that have pending dead letters in a log. An
+   * older leader needs them to retain the dead letters, and the status needs them to report a trim
+   * past those dead letters.
    */
   private static void keepPendingDeadLetters(RaftLogNode node, RaftLog log, AdminCall request)
       throws IOException {

@@ -2,6 +2,7 @@ package io.raftlog.internal.remote.server;
 
 import io.raftlog.ClientRights;
 import io.raftlog.ClientRights.Action;
+import io.raftlog.DeadLetter;
 import io.raftlog.QuotaStatus;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.replica.tables.PositionTable;
@@ -143,7 +144,11 @@ final class QuotaWatch {
       quotas.add(new QuotaStatus("producers", principal, used, rights.maxProducers()));
     }
     if (rights.allows(Action.SUBSCRIBE, log.id())) {
-      long used = slices.stream().filter(name -> who.maySubscribe(log.id(), name)).count();
+      long used =
+          slices.stream()
+              .filter(
+                  name -> !DeadLetter.isReplayBookmark(name) && who.maySubscribe(log.id(), name))
+              .count();
       quotas.add(new QuotaStatus("subscriptions", principal, used, rights.maxSubscriptions()));
     }
     if (rights.allows(Action.SUBMIT, log.id())) {

@@ -12,6 +12,8 @@ import io.raftlog.TooManySubscriptionsException;
 import io.raftlog.internal.handles.consume.call.ConsumeCall;
 import io.raftlog.internal.support.Futures;
 import io.raftlog.internal.support.RateLimit;
+import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 import java.util.regex.Matcher;
@@ -50,24 +52,32 @@ public final class ReplayBookmark {
   }
 
   /**
-   * Creates the bookmark, unless the dead-letter log has an age, a minimum size or a consumer group
-   * of its own. The application has then said how long its dead letters are needed.
+   * Whether a dead-letter log keeps its pending dead letters. It does not if it has an age, a
+   * minimum size or a consumer group of its own, because the application has then said how long
+   * they are needed.
    */
+  public static boolean isNeeded(Retention retention, Collection<String> subscriptions) {
+    return retention.age().isZero()
+        && retention.minBytes() == 0
+        && subscriptions.stream().noneMatch(ReplayBookmark::isReader);
+  }
+
+  /** Creates the bookmark, if it {@linkplain #isNeeded is needed}. */
   CompletableFuture<Void> createIfNeeded(RaftLog target) {
-    Retention retention = target.retention();
-    if (!retention.age().isZero() || retention.minBytes() > 0) {
+    if (!isNeeded(target.retention(), List.of())) {
       return CompletableFuture.completedFuture(null);
     }
     return target
         .endOffset(Consistency.LINEARIZABLE)
         .thenCompose(
-            end ->
-                // Never claim an existing bookmark, because that would fence a running replay.
-                target.subscriptions().stream()
-                        .map(SubscriptionStatus::name)
-                        .anyMatch(each -> each.equals(name) || isReader(each))
-                    ? CompletableFuture.<Void>completedFuture(null)
-                    : target.subscription(name).thenAccept(Subscription::close))
+            end -> {
+              List<String> names =
+                  target.subscriptions().stream().map(SubscriptionStatus::name).toList();
+              // Never claim an existing bookmark, because that would fence a running replay.
+              return names.contains(name) || !isNeeded(target.retention(), names)
+                  ? CompletableFuture.<Void>completedFuture(null)
+                  : target.subscription(name).thenAccept(Subscription::close);
+            })
         .exceptionallyCompose(thrown -> continueUnlessRetryable(target, thrown));
   }
 
@@ -79,14 +89,15 @@ public final class ReplayBookmark {
   /**
    * Lets the dead letter be written if another slice has created the bookmark concurrently, or if a
    * quota or a member of an earlier release rejects the bookmark. A retry would be rejected too,
-   * and would block the slice.
+   * and would block the slice. The leader retains the dead letter anyway, unless it runs an earlier
+   * release.
    */
   private CompletableFuture<Void> continueUnlessRetryable(RaftLog target, Throwable thrown) {
     Throwable cause = Futures.cause(thrown);
     if (cause instanceof AccessRefusedException || cause instanceof TooManySubscriptionsException) {
       if (warnings.isDue(call.nowNanos())) {
         LOG.warn(
-            "{} log {} may trim pending dead letters, because it rejected the subscription {}; fix the cause, or give the log's retention an age: {}",
+            "{} log {} may trim pending dead letters while its leader runs an earlier release, because it rejected the subscription {}: {}",
             call.label(),
             target.id(),
             name,
