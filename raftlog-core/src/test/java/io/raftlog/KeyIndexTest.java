@@ -179,6 +179,12 @@ class KeyIndexTest {
     for (int i = 0; i < 70; i++) {
       get(node.log(LOG).append("p", i * 1_000L, list));
     }
+    // A round of the indexer that began before the last append still reports the earlier lag.
+    until(
+        () ->
+            failure(events.append("a", 0, EVENT), BackpressureException.class)
+                .getMessage()
+                .contains("70000"));
 
     assertThat(failure(events.append("a", 0, EVENT), BackpressureException.class))
         .hasMessageContainingAll("member n1", "70000 records behind", "read-only directory");
