@@ -54,7 +54,12 @@ record DeciderCalls<S>(
   @Override
   public S state(String key) throws InterruptedException {
     List<String> keys = checked(List.of(key));
-    return KeyHistory.readAll(shared.log(logId), rules, keys, begin(keys)).get(0).state();
+    EventLog log = shared.log(logId);
+    try {
+      return KeyHistory.readAll(log, rules, keys, begin(keys)).get(0).state();
+    } finally {
+      shared.warnIfTrimmable(log);
+    }
   }
 
   @Override
@@ -85,8 +90,13 @@ record DeciderCalls<S>(
     CallDeadline deadline = begin(ownKeys);
     Runnable unlock = shared.locks.lock(logId, ownKeys, deadline);
     try {
-      return new Decided(
-          new DecisionLoop<>(shared.log(logId), rules, checkedRequest, decision, deadline).run());
+      EventLog log = shared.log(logId);
+      try {
+        return new Decided(
+            new DecisionLoop<>(log, rules, checkedRequest, decision, deadline).run());
+      } finally {
+        shared.warnIfTrimmable(log);
+      }
     } finally {
       unlock.run();
     }

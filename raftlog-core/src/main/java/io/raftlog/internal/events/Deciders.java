@@ -4,21 +4,31 @@ import io.raftlog.Decider;
 import io.raftlog.LogOptions;
 import io.raftlog.LogRecord;
 import io.raftlog.NodeId;
+import io.raftlog.Retention;
 import io.raftlog.internal.support.RateLimit;
 import io.raftlog.internal.support.TaskTimer;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Creates the deciders of one member or client, and holds what they share. Thread-safe. */
 public final class Deciders {
+  private static final Logger LOG = LoggerFactory.getLogger(Deciders.class);
+
   final NodeId instance;
   final TaskTimer timer;
   final KeyLocks locks = new KeyLocks();
   final RateLimit snapshotWarnings = RateLimit.forWarnings();
   private final Function<String, EventLog> logs;
+
+  /** The names of the logs whose retention has caused a warning. */
+  private final Set<String> trimmableLogs = ConcurrentHashMap.newKeySet();
 
   /** Creates the factory. {@code logs} finds a log by its name, and throws if it cannot. */
   public Deciders(NodeId instance, TaskTimer timer, Function<String, EventLog> logs) {
@@ -50,5 +60,23 @@ public final class Deciders {
   /** Finds a log. Each call looks its logs up again, because they may have been recreated. */
   EventLog log(String logId) {
     return logs.apply(logId);
+  }
+
+  /**
+   * Warns once for each event log that its retention can trim. Call this after using the log,
+   * because a client or a restarted member may not know the retention before.
+   */
+  void warnIfTrimmable(EventLog log) {
+    Retention retention = log.records().retention();
+    boolean expires =
+        retention.age().compareTo(Retention.FOREVER.age()) < 0
+            && retention.minBytes() < Long.MAX_VALUE;
+    if ((expires || retention.hasMaxBytes()) && trimmableLogs.add(log.records().logId())) {
+      LOG.warn(
+          "node={} log={} stores a decider's events, but can be trimmed by {}. After the first trim, every call of the decider fails; give the log Retention.FOREVER",
+          instance,
+          log.records().logId(),
+          retention);
+    }
   }
 }

@@ -1,6 +1,6 @@
 package io.raftlog.internal.events;
 
-import io.raftlog.internal.handles.port.LogPort;
+import io.raftlog.internal.handles.LogBackend;
 import io.raftlog.internal.support.AppendGate;
 import java.util.concurrent.CompletableFuture;
 
@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
  * @param events reads by key
  * @param records reads by offset
  */
-public record EventLog(EventBackend events, LogPort records, AppendGate gate) {
+public record EventLog(EventBackend events, LogBackend records, AppendGate gate) {
   CompletableFuture<EventBackend.Page> readLatest(String key, long afterVersion) {
     return events.read(key, afterVersion, EventBackend.LATEST);
   }
