@@ -225,7 +225,10 @@ class WaitForRoomTest {
             .thenAccept(
                 result -> {
                   try {
-                    var unused = log.whenRoom(() -> log.append("p", 1, bytes("1")));
+                    var unused =
+                        log.whenRoom(
+                            () ->
+                                CompletableFuture.failedFuture(new BackpressureException("full")));
                   } catch (InterruptedException e) {
                     throw new IllegalArgumentException(e);
                   }

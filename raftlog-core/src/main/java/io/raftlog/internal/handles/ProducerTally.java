@@ -15,6 +15,7 @@ final class ProducerTally {
   private final ProducerId producer;
   private final @Nullable UnflushedRecords unflushed;
   private final RateLimit backpressureWarnings = RateLimit.forWarnings();
+  private final RateLimit waitWarnings = RateLimit.forWarnings();
 
   /** The appends that were rejected for backpressure since the last warning about them. */
   private long rejected;
@@ -95,6 +96,15 @@ final class ProducerTally {
             .formatted(producer, rejected));
     rejected = 0;
     isWarningSuppressed = false;
+  }
+
+  /** Warns of a {@code send} that found no capacity on a thread that must not block. */
+  void logUnableToWait(IllegalStateException cause) {
+    if (waitWarnings.isDue(System.nanoTime())) {
+      log.warn(
+          "producer \"%s\" has rejected a send for lack of capacity, so the next flush() fails: %s"
+              .formatted(producer, cause.getMessage()));
+    }
   }
 
   private void logAbandoned() {
