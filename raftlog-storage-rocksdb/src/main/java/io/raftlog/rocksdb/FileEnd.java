@@ -1,5 +1,6 @@
 package io.raftlog.rocksdb;
 
+import io.raftlog.ModuleWaits;
 import io.raftlog.rocksdb.index.Batch;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -12,7 +13,7 @@ record FileEnd(CompletableFuture<Void> done) implements Task {
   static void await(Consumer<Task> writer) {
     FileEnd end = new FileEnd(new CompletableFuture<>());
     writer.accept(end);
-    end.done().join();
+    ModuleWaits.join(end.done());
   }
 
   @Override

@@ -63,7 +63,7 @@ public final class StoppedDirectory implements Closeable {
     identity = directory.readIdentity();
     files = new WalDirectory(directory.wal());
     gauge = new DiskGauge(identity.nodeId(), settings, path.toFile());
-    NativeLibrary.load();
+    NativeLibrary.load(path);
     ManifestCheck.run(directory.rocks());
     Path index = temporaryCopy(directory.rocks(), opened);
     database = Database.open(directory.rocks(), index, new DatabaseOptions(settings));

@@ -39,6 +39,9 @@ class BatchWriterTest {
     final AtomicInteger markSyncs = new AtomicInteger();
 
     @Override
+    public void checkLock() {}
+
+    @Override
     public void begin(Batch batch, Task first) {}
 
     @Override
@@ -144,7 +147,7 @@ class BatchWriterTest {
 
   @BeforeAll
   static void loadLibrary() {
-    NativeLibrary.load();
+    NativeLibrary.load(Path.of("target"));
   }
 
   @BeforeEach

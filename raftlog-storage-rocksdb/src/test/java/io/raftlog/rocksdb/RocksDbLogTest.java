@@ -27,7 +27,7 @@ class RocksDbLogTest {
 
   @BeforeAll
   static void loadLibrary() {
-    NativeLibrary.load();
+    NativeLibrary.load(Path.of("target"));
   }
 
   @Test

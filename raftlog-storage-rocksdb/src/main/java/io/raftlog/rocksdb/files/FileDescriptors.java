@@ -1,9 +1,17 @@
 package io.raftlog.rocksdb.files;
 
+import io.raftlog.spi.StorageException;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
+import java.util.regex.Pattern;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -12,10 +20,20 @@ import org.slf4j.LoggerFactory;
  * again. A retry is safe and likely to succeed: an operation that could not open its file has
  * written nothing, and the application may close files and sockets at any moment. So attempts
  * continue for as long as the storage is open. Each storage has one instance. Thread-safe.
+ *
+ * <p>Java exposes no error number, and the C library translates its messages. So a shortage is
+ * recognized by its effect: {@code /dev/null} cannot be opened either. A shortage may end before
+ * that test, so every failed open is retried briefly. A failed write or sync is never retried.
  */
 public final class FileDescriptors {
-  /** The message of {@code strerror} for EMFILE, and the beginning of the one for ENFILE. */
-  private static final String SHORTAGE = "Too many open files";
+  /** How often in a row a failed open is retried although descriptors are available. */
+  static final int MAX_UNEXPLAINED_FAILURES = 10;
+
+  /** More descriptors than one operation needs. Opening RocksDB needs the most. */
+  private static final int ENOUGH_DESCRIPTORS = 32;
+
+  /** RocksDB's own words for a failed open, which are never translated. */
+  private static final Pattern ROCKS_OPEN = Pattern.compile("[Ww]h(ile|en) (re)?open");
 
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
   private static final long REPORT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -33,10 +51,20 @@ public final class FileDescriptors {
     this.node = node;
   }
 
-  /** Whether an operation failed because no file descriptor was left. */
-  public static boolean isShortage(@Nullable Throwable failure) {
+  /** Whether an operation could not open a file, for a reason that may be a lack of descriptors. */
+  public static boolean mayBeShortage(Throwable failure) {
+    if (failure instanceof StorageException storage && storage.isCorruption()) {
+      return false;
+    }
     for (Throwable e = failure; e != null; e = e.getCause()) {
-      if (String.valueOf(e.getMessage()).contains(SHORTAGE)) {
+      if (e instanceof RocksDBException rocks) {
+        Status status = rocks.getStatus();
+        return (status == null || status.getSubCode() == Status.SubCode.None)
+            && ROCKS_OPEN.matcher(String.valueOf(e.getMessage())).find();
+      }
+      // The subclasses of FileSystemException name other reasons. Writes and syncs throw neither
+      // type.
+      if (e instanceof FileNotFoundException || e.getClass() == FileSystemException.class) {
         return true;
       }
     }
@@ -44,17 +72,57 @@ public final class FileDescriptors {
   }
 
   /**
-   * Waits briefly if an operation failed because no file descriptor was available.
+   * Starts to count the attempts of one operation.
    *
-   * @param failure what the operation threw
    * @param purpose what the descriptor is for, for the log line
-   * @return whether the operation is worth another attempt; false for any other failure, when the
-   *     storage is being closed, and when the thread is interrupted
    */
-  public boolean awaitAfter(Throwable failure, String purpose) {
-    if (closing || !isShortage(failure)) {
-      return false;
+  public Retry retry(String purpose) {
+    return new Retry(purpose);
+  }
+
+  /** Decides whether one operation is attempted again. Owned by the operation's thread. */
+  public final class Retry {
+    private final String purpose;
+    private int unexplainedFailures;
+
+    private Retry(String purpose) {
+      this.purpose = purpose;
     }
+
+    /**
+     * Waits briefly if the operation may have failed because no file descriptor was available.
+     *
+     * @param failure what the operation threw
+     * @return whether the operation is worth another attempt; false for any other failure, when the
+     *     storage is being closed, and when the thread is interrupted
+     */
+    public boolean awaitAfter(Throwable failure) {
+      if (closing || !mayBeShortage(failure)) {
+        return false;
+      }
+      if (hasFewerFreeThan(ENOUGH_DESCRIPTORS)) {
+        unexplainedFailures = 0;
+        maybeWarn(failure, purpose);
+      } else if (++unexplainedFailures > MAX_UNEXPLAINED_FAILURES) {
+        return false;
+      }
+      LockSupport.parkNanos(PAUSE_NANOS);
+      return !closing && !Thread.currentThread().isInterrupted();
+    }
+  }
+
+  private static boolean hasFewerFreeThan(int count) {
+    try {
+      FileChannel probe = FileChannel.open(Path.of("/dev/null"));
+      try (probe) {
+        return count > 1 && hasFewerFreeThan(count - 1);
+      }
+    } catch (IOException e) {
+      return mayBeShortage(e);
+    }
+  }
+
+  private void maybeWarn(Throwable failure, String purpose) {
     long now = System.nanoTime();
     long next = nextReport.get();
     if (now - next >= 0 && nextReport.compareAndSet(next, now + REPORT_INTERVAL_NANOS)) {
@@ -65,8 +133,6 @@ public final class FileDescriptors {
           purpose,
           failure.getMessage());
     }
-    LockSupport.parkNanos(PAUSE_NANOS);
-    return !closing && !Thread.currentThread().isInterrupted();
   }
 
   /** Ends all waiting: the storage is being closed. */

@@ -47,13 +47,18 @@ public final class NativeLibrary {
 
   private NativeLibrary() {}
 
-  /** Loads the library, once in a JVM. Any thread may call this. */
-  public static void load() {
+  /**
+   * Loads the library, once for each class loader. Any thread may call this.
+   *
+   * @param dataDirectory where the library is unpacked if the temporary folder is read-only, full
+   *     or mounted {@code noexec}
+   */
+  public static void load(Path dataDirectory) {
     LOADING.lock();
     try {
       if (!loaded) {
         if (System.getenv(LIBRARY_DIR_VARIABLE) == null) {
-          unpackAndLoad();
+          unpackAndLoad(dataDirectory);
         }
         RocksDB.loadLibrary();
         loaded = true;
@@ -82,12 +87,24 @@ public final class NativeLibrary {
       return "cannot load RocksDB's native library, because the package %s was relocated to %s (exclude it from the relocations of your shaded jar)"
           .formatted(original, rocksPackage);
     }
-    return "cannot load RocksDB's native library, which is unpacked to %s (it must be writable and not mounted noexec)"
-        .formatted(System.getProperty("java.io.tmpdir"));
+    return "cannot load RocksDB's native library, which is unpacked to %s or else to the data directory (one of them must be writable and not mounted noexec; the environment variable %s selects another folder)"
+        .formatted(System.getProperty("java.io.tmpdir"), LIBRARY_DIR_VARIABLE);
   }
 
-  private static void unpackAndLoad() throws IOException {
-    Path directory = Files.createTempDirectory(PREFIX);
+  private static void unpackAndLoad(Path dataDirectory) throws IOException {
+    try {
+      loadThrough(Files.createTempDirectory(PREFIX));
+    } catch (IOException | RuntimeException | UnsatisfiedLinkError e) {
+      LOG.info(
+          "unpacking RocksDB's native library to {}, because loading it from the temporary folder failed: {}",
+          dataDirectory,
+          e.toString());
+      deleteLeftovers(dataDirectory);
+      loadThrough(Files.createTempDirectory(dataDirectory.toAbsolutePath(), PREFIX));
+    }
+  }
+
+  private static void loadThrough(Path directory) throws IOException {
     // The JVM deletes files at exit in reverse order of registration. Register the directory first,
     // so that it is deleted after the library file that RocksDB's loader registers.
     directory.toFile().deleteOnExit();

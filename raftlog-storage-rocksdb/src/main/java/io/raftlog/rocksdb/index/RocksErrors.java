@@ -6,6 +6,8 @@ import io.raftlog.rocksdb.files.Corruption;
 import io.raftlog.rocksdb.files.DiskFullException;
 import io.raftlog.rocksdb.files.HeldDirectory;
 import io.raftlog.spi.StorageException;
+import java.io.File;
+import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
@@ -19,15 +21,18 @@ public final class RocksErrors {
   public static final String ADVICE =
       "; check the disk and the limits of this process (ulimit -a), and start again";
 
+  /** The free space below which a disk counts as full: too little for one write buffer. */
+  private static final long FULL_BYTES = 1 << 20;
+
   private RocksErrors() {}
 
   /**
-   * Whether an error means that the disk is full. RocksDB's sub-code says so, but gets lost on some
-   * paths. The message is therefore checked too: the operating system's, or RocksDB's for a
-   * compaction whose output does not fit on the disk.
+   * Whether an error in the given directory means that the disk is full. RocksDB's sub-code says
+   * so, but gets lost on some paths, and Java's exceptions have no code. So the disk's free space
+   * decides too. The message is only a further hint, because the operating system may translate it.
    */
-  public static boolean isDiskFull(Throwable e) {
-    if (e instanceof DiskFullException) {
+  public static boolean isDiskFull(Throwable e, Path directory) {
+    if (e instanceof DiskFullException || (e instanceof IOException && hasNoSpace(directory))) {
       return true;
     }
     Status status = e instanceof RocksDBException rocks ? rocks.getStatus() : null;
@@ -37,6 +42,17 @@ public final class RocksErrors {
         || message.contains("There is not enough space on the disk")
         || message.contains("Disk quota exceeded")
         || message.contains("Compaction too large");
+  }
+
+  private static boolean hasNoSpace(Path directory) {
+    for (Path path = directory.toAbsolutePath(); path != null; path = path.getParent()) {
+      File file = path.toFile();
+      if (file.exists()) {
+        // Read-only and virtual file systems report no usable space either.
+        return file.canWrite() && file.getTotalSpace() > 0 && file.getUsableSpace() < FULL_BYTES;
+      }
+    }
+    return false;
   }
 
   /**
@@ -55,7 +71,7 @@ public final class RocksErrors {
     String message = HeldDirectory.readable(e.getMessage(), directory);
     Status status = e.getStatus();
     Status.Code code = status == null ? Status.Code.Undefined : status.getCode();
-    if (isDiskFull(e)) {
+    if (isDiskFull(e, directory)) {
       return new NodeStartException(
           Reason.DIRECTORY_UNUSABLE,
           "no space left for data directory %s: %s; free disk space and start again"

@@ -5,7 +5,6 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import com.sun.nio.file.ExtendedOpenOption;
 import io.raftlog.rocksdb.files.DurableFiles;
-import io.raftlog.rocksdb.files.FileDescriptors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -49,7 +48,7 @@ public final class BlockWriter implements AutoCloseable {
   /** The position in the file at which the buffer begins. */
   private long start;
 
-  private boolean bypassesCache = true;
+  private boolean hasLoggedFallback;
   private @Nullable FileChannel channel;
 
   /**
@@ -75,16 +74,16 @@ public final class BlockWriter implements AutoCloseable {
    * @param position where the next byte belongs; bytes from there on are overwritten
    */
   void open(Path file, long position) throws IOException {
-    if (bypassesCache && DurableFiles.isUnix(file)) {
+    if (DurableFiles.isUnix(file)) {
       try {
         open(file, position, Set.of(READ, WRITE, ExtendedOpenOption.DIRECT));
         return;
       } catch (IOException | RuntimeException | LinkageError e) {
-        if (FileDescriptors.isShortage(e)) {
-          throw e;
+        // The next file tries direct I/O again, because the cause may be a lack of descriptors.
+        if (!hasLoggedFallback) {
+          LOG.info("{} is written through the operating system's cache: {}", file, e.toString());
+          hasLoggedFallback = true;
         }
-        LOG.info("{} is written through the operating system's cache: {}", file, e.toString());
-        bypassesCache = false; // do not try direct I/O again for later files
       }
     }
     open(file, position, Set.of(READ, WRITE));

@@ -18,13 +18,13 @@ public final class EntryCounter {
    *
    * @return empty if the file may contain further entries that cannot be counted, because it is
    *     unreadable, or contains a corrupt record or the remains of a torn write
-   * @throws IOException if the process has no file descriptor left
+   * @throws IOException if the file cannot be opened, perhaps for lack of a file descriptor
    */
   public static OptionalLong count(WalDirectory directory, long number) throws IOException {
     try (WalFile file = WalFile.openReadOnly(directory.file(number))) {
       return file.header().fileNumber() == number ? count(file) : OptionalLong.empty();
     } catch (IOException | NodeStartException e) {
-      if (FileDescriptors.isShortage(e)) {
+      if (FileDescriptors.mayBeShortage(e)) {
         throw e;
       }
       return OptionalLong.empty();

@@ -3,17 +3,20 @@ package io.raftlog.rocksdb.files;
 import static io.raftlog.rocksdb.TestLog.entries;
 import static io.raftlog.rocksdb.TestLog.entry;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.raftlog.rocksdb.CrashImage;
 import io.raftlog.rocksdb.OpenFiles;
 import io.raftlog.rocksdb.RocksDbStorage;
 import io.raftlog.rocksdb.TestLog;
 import io.raftlog.rocksdb.TestProcess;
+import io.raftlog.spi.StorageException;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -28,6 +31,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 
 /** Tests that the storage survives a temporary shortage of file descriptors. */
 @Timeout(120)
@@ -51,8 +56,11 @@ class FileDescriptorsTest {
     public static void main(String[] args) throws Exception {
       Path directory = Path.of(args[0]);
       loadClasses(FileDescriptors.class);
+      loadClasses(StorageException.class);
       loadClasses(Hoarder.class);
       await(() -> true);
+      // The first error makes the C library load its translations, which needs a descriptor.
+      assertThatIOException().isThrownBy(() -> Files.readString(directory));
       Hoarder hoarder = new Hoarder();
       hoarder.hoard(directory);
       hoarder.release();
@@ -104,7 +112,7 @@ class FileDescriptorsTest {
           hoard.add(Files.newInputStream(file));
         }
       } catch (FileSystemException e) {
-        assertThat(FileDescriptors.isShortage(e)).isTrue();
+        assertThat(FileDescriptors.mayBeShortage(e)).isTrue();
       }
     }
 
@@ -171,7 +179,7 @@ class FileDescriptorsTest {
 
     private static boolean isWaiting(Thread thread) {
       return Arrays.stream(thread.getStackTrace())
-          .anyMatch(frame -> frame.getClassName().equals(FileDescriptors.class.getName()));
+          .anyMatch(frame -> frame.getClassName().equals(FileDescriptors.Retry.class.getName()));
     }
 
     private static void await(BooleanSupplier condition) {
@@ -189,14 +197,37 @@ class FileDescriptorsTest {
   }
 
   @Test
-  void shouldWaitOnlyAfterAFileDescriptorShortage() {
+  void shouldRetryOnlyAFailedOpen() {
     FileDescriptors descriptors = new FileDescriptors("n1");
-    IOException shortage = new FileNotFoundException("f (Too many open files in system)");
+    FileDescriptors.Retry retry = descriptors.retry("write");
+    IOException shortage = new FileNotFoundException("f (Zu viele offene Dateien)");
 
-    assertThat(descriptors.awaitAfter(new IOException("Input/output error"), "write")).isFalse();
-    assertThat(descriptors.awaitAfter(new IllegalStateException(shortage), "write")).isTrue();
+    assertThat(retry.awaitAfter(new IOException("Input/output error"))).isFalse();
+    assertThat(retry.awaitAfter(new NoSuchFileException("f"))).isFalse();
+    assertThat(retry.awaitAfter(StorageException.corrupted("f is missing", shortage))).isFalse();
+    assertThat(retry.awaitAfter(rocksError("While fsync: f: Ausgabefehler"))).isFalse();
+    assertThat(retry.awaitAfter(rocksError("While open a file for appending: f: Zu viele")))
+        .isTrue();
+    assertThat(retry.awaitAfter(new IllegalStateException(shortage))).isTrue();
 
     descriptors.close();
-    assertThat(descriptors.awaitAfter(shortage, "write")).isFalse();
+    assertThat(retry.awaitAfter(shortage)).isFalse();
+  }
+
+  private static RocksDBException rocksError(String message) {
+    return new RocksDBException(
+        message, new Status(Status.Code.IOError, Status.SubCode.None, message));
+  }
+
+  @Test
+  void shouldStopRetryingAFailedOpenWhileDescriptorsAreAvailable() {
+    FileDescriptors.Retry retry = new FileDescriptors("n1").retry("write");
+    IOException readOnly = new FileSystemException("f", null, "Read-only file system");
+
+    for (int i = 0; i < FileDescriptors.MAX_UNEXPLAINED_FAILURES; i++) {
+      assertThat(retry.awaitAfter(readOnly)).isTrue();
+    }
+
+    assertThat(retry.awaitAfter(readOnly)).isFalse();
   }
 }

@@ -12,7 +12,7 @@ import org.rocksdb.Status;
 class RocksErrorsTest {
   @BeforeAll
   static void load() {
-    NativeLibrary.load();
+    NativeLibrary.load(Path.of("target"));
   }
 
   @Test
@@ -37,7 +37,8 @@ class RocksErrorsTest {
 
   private static boolean isDiskFull(Status.SubCode subCode, String message) {
     return RocksErrors.isDiskFull(
-        new RocksDBException(message, new Status(Status.Code.IOError, subCode, message)));
+        new RocksDBException(message, new Status(Status.Code.IOError, subCode, message)),
+        Path.of("."));
   }
 
   private static StorageException whileReading(Status.Code code, String message) {
