@@ -14,6 +14,7 @@ module io.raftlog.transport.netty {
   requires transitive io.netty.handler;
   requires io.netty.transport;
   requires io.netty.transport.classes.epoll;
+  requires io.netty.transport.unix.common;
 
   exports io.raftlog.netty;
 }

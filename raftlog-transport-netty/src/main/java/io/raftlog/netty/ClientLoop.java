@@ -9,6 +9,7 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.util.concurrent.Future;
 import io.raftlog.NodeId;
 import io.raftlog.netty.loop.LoopThreads;
+import io.raftlog.netty.loop.TemporaryThread;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -38,12 +39,18 @@ final class ClientLoop implements Executor {
   private final LoopThreads threads;
   private final EventLoopGroup group;
 
-  ClientLoop(NodeId self) {
+  private ClientLoop(NodeId self) {
     NettyVersion.check();
     backend = IoBackend.best();
     threads = new LoopThreads("raftlog-" + self + "-clients-");
     group = backend.newLoops(1, threads);
     loop = group.next();
+    // Start the thread now, so that no later task has to wait for its creation.
+    loop.execute(() -> {});
+  }
+
+  static ClientLoop start(NodeId self) {
+    return TemporaryThread.call(() -> new ClientLoop(self));
   }
 
   /**
@@ -73,9 +80,12 @@ final class ClientLoop implements Executor {
 
   /** Sends what is queued, and closes all sockets. Blocks, unless called on the event loop. */
   void close() {
-    if (isClosed.getAndSet(true)) {
-      return;
+    if (!isClosed.getAndSet(true)) {
+      threads.runShutdown(this::release);
     }
+  }
+
+  private void release() {
     if (threads.findEnded().isPresent()) {
       closeForcibly(listening);
       connections.forEach(ClientConnection::closeForcibly);

@@ -17,6 +17,7 @@ import io.netty.channel.group.ChannelGroupFuture;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
+import io.raftlog.ModuleThreads;
 import io.raftlog.NodeClosedException;
 import io.raftlog.NodeId;
 import io.raftlog.NodeStartException;
@@ -26,12 +27,12 @@ import io.raftlog.netty.address.HostResolver;
 import io.raftlog.netty.address.ListenAddress;
 import io.raftlog.netty.loop.EventLoopExecutor;
 import io.raftlog.netty.loop.LoopThreads;
+import io.raftlog.netty.loop.TemporaryThread;
 import io.raftlog.spi.Frame;
 import io.raftlog.spi.PeerConnection;
 import io.raftlog.spi.TransportContext;
 import io.raftlog.spi.TransportListener;
 import io.raftlog.tls.Certificates;
-import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -168,7 +169,7 @@ final class RunningTransport {
             false);
     channels = new DefaultChannelGroup(loops.next(), true);
     resolver =
-        new HostResolver(settings.lookup(), HostResolver.daemons(prefix + "-dns-"), MAX_LOOKUPS);
+        new HostResolver(settings.lookup(), ModuleThreads.factory(prefix + "-dns"), MAX_LOOKUPS);
     Bootstrap dialing = outboundBootstrap();
     peers =
         new Peers(
@@ -198,9 +199,9 @@ final class RunningTransport {
       links.put(peer, new PeerChannels(peer, delivery, log));
     }
     LocalNode node = new LocalNode(identity, links, settings, delivery, log);
-    RunningTransport transport = new RunningTransport(settings, context, node);
+    RunningTransport transport =
+        TemporaryThread.call(() -> new RunningTransport(settings, context, node));
     try {
-      transport.reserveMemory();
       Tls tls = settings.tls();
       if (tls != null) {
         transport.renewals = tls.followRenewals(own);
@@ -211,11 +212,15 @@ final class RunningTransport {
                         "has a certificate that is not valid for its own host %s, so the other members cannot connect to it: %s. Add the host to the certificate's subject alternative names"
                             .formatted(own.host(), why)));
       }
-      transport.listen(own, addresses);
-      transport.dial(context.addresses());
+      TemporaryThread.run(
+          () -> {
+            transport.reserveMemory();
+            transport.listen(own, addresses);
+            transport.dial(context.addresses());
+          });
       return transport;
     } catch (Throwable e) {
-      transport.release();
+      TemporaryThread.run(transport::release);
       throw e;
     }
   }
@@ -344,34 +349,10 @@ final class RunningTransport {
                 });
     ChannelFuture bound = server.bind(local).awaitUninterruptibly();
     if (!bound.isSuccess()) {
-      throw cannotBind(wanted, bound.cause());
+      throw BindFailure.explain(node.identity().node(), wanted, backend, bound.cause());
     }
     channels.add(bound.channel());
     return (InetSocketAddress) bound.channel().localAddress();
-  }
-
-  private NodeStartException cannotBind(Address bind, Throwable cause) {
-    // Match on the operating system's message, because neither I/O backend has an exception type
-    // for each error.
-    String message = String.valueOf(cause.getMessage());
-    if (message.contains("ermission denied")) {
-      return new NodeStartException(
-          Reason.OTHER,
-          "not allowed to listen on " + bind + ": " + message + "; use a port above 1023",
-          cause);
-    }
-    String what = "node " + node.identity().node() + " cannot listen on " + bind + ": " + message;
-    if (!(cause instanceof BindException)
-        && !message.contains("ddress already in use")
-        && !message.contains("assign requested address")) {
-      return new NodeStartException(Reason.OTHER, what, cause);
-    }
-    return new NodeStartException(
-        Reason.ADDRESS_IN_USE,
-        what
-            + "; stop the process that uses the port or, if this host is behind NAT, set a bindAddress such as 0.0.0.0:"
-            + bind.port(),
-        cause);
   }
 
   private Bootstrap outboundBootstrap() {
@@ -469,7 +450,7 @@ final class RunningTransport {
   void close() {
     if (closing.compareAndSet(false, true)) {
       node.log().info("closing");
-      release();
+      threads.runShutdown(this::release);
     } else {
       // Already closing, so only wait. Closing the sockets again would wait forever if their event
       // loop has ended.

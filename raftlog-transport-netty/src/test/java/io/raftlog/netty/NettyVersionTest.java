@@ -33,7 +33,12 @@ final class NettyVersionTest {
   void shouldReportMixedNettyVersions() {
     assertThat(problemOf("4.1.137.Final", "4.2.18.Final"))
         .contains(
-            "netty-common 4.1.137.Final", "netty-handler 4.2.18.Final", "netty-bom", "4.2", "4.1.");
+            "netty-common 4.1.137.Final",
+            "netty-handler 4.2.18.Final",
+            "io.raftlog:raftlog ",
+            "netty-bom",
+            "4.2",
+            "4.1.");
   }
 
   @Test

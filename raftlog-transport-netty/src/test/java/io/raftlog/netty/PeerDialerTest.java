@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.group.DefaultChannelGroup;
+import io.raftlog.ModuleThreads;
 import io.raftlog.NodeId;
 import io.raftlog.netty.address.Address;
 import io.raftlog.netty.address.HostLookup;
@@ -37,7 +38,7 @@ final class PeerDialerTest {
   void shouldTryAgainWhenNoThreadCouldBeStartedToResolveAName() {
     // given
     AtomicInteger threads = new AtomicInteger();
-    ThreadFactory daemons = HostResolver.daemons("resolver-");
+    ThreadFactory daemons = ModuleThreads.factory("resolver");
     ThreadFactory noneAtFirst =
         task -> {
           if (threads.getAndIncrement() == 0) {

@@ -10,8 +10,19 @@ import org.jspecify.annotations.Nullable;
 
 /** Says why an attempt to connect failed, in words that an operator can act on. */
 public final class DialProblem {
-  /** Netty's epoll transport may give only the number of ECONNREFUSED, which is 111 on Linux. */
-  private static final Pattern REFUSED = Pattern.compile("refused|error\\(-111\\)");
+  /**
+   * Matches the messages of a {@link ConnectException} that is not a refusal. A refusal cannot be
+   * recognized by its own text, because the operating system translates that text.
+   *
+   * <ul>
+   *   <li>Netty's epoll transport gives an error number other than Linux's ECONNREFUSED, 111.
+   *   <li>An older epoll transport, which gives no number, fails before it has sent a packet.
+   *   <li>The operating system's timeout expires, which requires a very long {@code
+   *       connectTimeout}.
+   * </ul>
+   */
+  private static final Pattern OTHER_ERROR =
+      Pattern.compile("error\\(-(?!111\\))|^connect\\(\\.\\.\\) failed:|timed out");
 
   private DialProblem() {}
 
@@ -32,7 +43,7 @@ public final class DialProblem {
       return "no answer from " + where;
     }
     if (cause instanceof ConnectException
-        && REFUSED.matcher(String.valueOf(cause.getMessage())).find()) {
+        && !OTHER_ERROR.matcher(String.valueOf(cause.getMessage())).find()) {
       return "connection refused by " + where;
     }
     return "cannot connect to " + where + ": " + cause;

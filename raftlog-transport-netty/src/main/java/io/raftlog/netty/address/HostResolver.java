@@ -9,7 +9,6 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Resolves host names on threads of its own. Any thread may call it.
@@ -44,16 +43,6 @@ public final class HostResolver implements AutoCloseable {
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
             threadFactory);
-  }
-
-  /** Creates daemon threads whose names begin with {@code prefix}. */
-  public static ThreadFactory daemons(String prefix) {
-    AtomicInteger count = new AtomicInteger();
-    return task -> {
-      Thread thread = new Thread(task, prefix + count.getAndIncrement());
-      thread.setDaemon(true);
-      return thread;
-    };
   }
 
   /**

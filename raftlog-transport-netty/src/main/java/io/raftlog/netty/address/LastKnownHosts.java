@@ -38,19 +38,32 @@ public final class LastKnownHosts {
   /** Returns the host's addresses. The future fails only if the host has never been resolved. */
   public CompletableFuture<List<InetAddress>> resolve(String host) {
     List<InetAddress> last = known.get(host);
-    CompletableFuture<List<InetAddress>> fresh =
-        lookups.compute(
-            host,
-            (same, running) ->
-                running == null || running.isDone()
-                    ? CompletableFuture.supplyAsync(() -> lookUp(host), threads)
-                    : running);
+    CompletableFuture<List<InetAddress>> fresh = currentLookup(host);
     if (last == null) {
       return fresh;
     }
     CompletableFuture<List<InetAddress>> result = fresh.exceptionally(thrown -> last);
     afterTimeout.execute(() -> result.complete(last));
     return result;
+  }
+
+  /** Returns the host's running lookup, or starts a new one. */
+  private CompletableFuture<List<InetAddress>> currentLookup(String host) {
+    CompletableFuture<List<InetAddress>> next = new CompletableFuture<>();
+    CompletableFuture<List<InetAddress>> current =
+        lookups.compute(
+            host, (same, running) -> running == null || running.isDone() ? next : running);
+    if (!next.equals(current)) {
+      return current;
+    }
+    // The executor takes locks, so it must not be called under the monitor that compute holds.
+    try {
+      return next.completeAsync(() -> lookUp(host), threads);
+    } catch (RuntimeException | Error e) {
+      lookups.remove(host, next);
+      next.completeExceptionally(e);
+      throw e;
+    }
   }
 
   /**

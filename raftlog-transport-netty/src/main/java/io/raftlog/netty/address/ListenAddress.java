@@ -1,5 +1,6 @@
 package io.raftlog.netty.address;
 
+import io.raftlog.ModuleWaits;
 import io.raftlog.NodeId;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -39,7 +40,7 @@ public record ListenAddress(InetSocketAddress socket, @Nullable String warning) 
    * @throws java.util.concurrent.CompletionException when this node's address does not resolve
    */
   public static ListenAddress of(Address own, Map<NodeId, Address> others, HostResolver resolver) {
-    InetAddress address = resolver.resolve(own).join().get(0);
+    InetAddress address = ModuleWaits.join(resolver.resolve(own)).get(0);
     InetSocketAddress socket = new InetSocketAddress(address, own.port());
     List<NodeId> elsewhere =
         address.isLoopbackAddress() ? membersOnOtherHosts(own, others, resolver) : List.of();
@@ -92,8 +93,7 @@ public record ListenAddress(InetSocketAddress socket, @Nullable String warning) 
   private static boolean isLoopback(
       CompletableFuture<List<InetAddress>> lookup, long deadlineNanos) {
     try {
-      return lookup
-          .get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
+      return ModuleWaits.get(lookup, deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
           .get(0)
           .isLoopbackAddress();
     } catch (ExecutionException | TimeoutException unknown) {

@@ -10,11 +10,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the event loops' threads, and remembers them, so that {@link #join} can wait for them.
- * The threads are daemons, so a transport does not keep the process running. Any thread may call
- * it.
+ * The threads are daemons, so a transport does not keep the process running. They inherit no
+ * thread-local values, and use the context class loader that was current when this factory was
+ * created. Any thread may call it.
  */
 public final class LoopThreads implements ThreadFactory {
   private final String prefix;
+  private final @Nullable ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
   private final List<Thread> threads = new CopyOnWriteArrayList<>();
   private volatile @Nullable Thread ended;
   private volatile @Nullable Throwable cause;
@@ -25,7 +27,12 @@ public final class LoopThreads implements ThreadFactory {
 
   @Override
   public Thread newThread(Runnable task) {
-    Thread thread = new FastThreadLocalThread(() -> run(task), prefix + threads.size());
+    // Netty's thread class always inherits thread-local values, so create it on a thread that has
+    // none.
+    Thread thread =
+        TemporaryThread.call(
+            () -> new FastThreadLocalThread(() -> run(task), prefix + threads.size()));
+    thread.setContextClassLoader(classLoader);
     thread.setDaemon(true);
     threads.add(thread);
     return thread;
@@ -60,6 +67,18 @@ public final class LoopThreads implements ThreadFactory {
                         thrown == null
                             ? "see Netty's log for the cause, such as an OutOfMemoryError"
                             : thrown));
+  }
+
+  /**
+   * Runs the task that stops these threads on a {@link TemporaryThread}. If the caller is one of
+   * these threads, it runs the task itself, because the two threads would wait for each other.
+   */
+  public void runShutdown(Runnable task) {
+    if (isCurrent()) {
+      task.run();
+    } else {
+      TemporaryThread.run(task);
+    }
   }
 
   /** Whether the caller is one of these threads. */

@@ -3,6 +3,7 @@ package io.raftlog.netty.address;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlog.ModuleThreads;
 import io.raftlog.NodeId;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -26,7 +27,7 @@ final class ListenAddressTest {
           "localhost", "127.0.0.1");
 
   private final HostResolver resolver =
-      new HostResolver(ListenAddressTest::lookUp, HostResolver.daemons("resolver-"), 32);
+      new HostResolver(ListenAddressTest::lookUp, ModuleThreads.factory("resolver"), 32);
 
   private static InetAddress[] lookUp(String host) throws UnknownHostException {
     String address = Character.isDigit(host.charAt(0)) ? host : HOSTS.get(host);
