@@ -1,5 +1,13 @@
 package io.raftlog;
 
+import io.raftlog.internal.support.Futures;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+
 /**
  * Processes the records of a consumer group. It runs on one of raftlog's threads, and may block.
  *
@@ -9,11 +17,50 @@ package io.raftlog;
 public interface ConsumeHandler<T> {
   /**
    * Processes a record or a batch. The offset is committed afterwards, so the effect must be
-   * durable when this method returns.
+   * durable when this method returns. Wrap an asynchronous call in {@link #awaiting}.
    *
    * @param input the record or batch, which may have been delivered before, here or on another
    *     instance
    * @throws Exception if processing failed; the input is redelivered after a backoff
    */
   void handle(T input) throws Exception;
+
+  /**
+   * Adapts an asynchronous call, so that an offset is committed only after the call has succeeded.
+   * A plain lambda that returns a future compiles too, but its future is ignored, so failed records
+   * would be committed.
+   *
+   * <pre>{@code
+   * log.consume("mails", ConsumeHandler.awaiting(record -> mailer.sendAsync(record.text())));
+   * }</pre>
+   *
+   * <p>The handler blocks until the stage completes, and throws the stage's failure unwrapped, so
+   * {@link RetryLaterException} and {@link ConsumeOptions#withRetryIf} work as usual. An interrupt,
+   * as after a handler timeout, ends the wait but does not cancel the call, which may then overlap
+   * with its retry.
+   *
+   * @param <T> a record, or a list of records
+   * @param call starts the processing, and returns a stage that completes when the effect is
+   *     durable
+   * @return a handler that waits for each call
+   */
+  static <T> ConsumeHandler<T> awaiting(Function<? super T, ? extends CompletionStage<?>> call) {
+    Objects.requireNonNull(call, "call must not be null");
+    return input -> {
+      CompletionStage<?> stage =
+          Objects.requireNonNull(
+              call.apply(input),
+              "the asynchronous handler must return a CompletionStage, but returned null");
+      // A stage need not support toCompletableFuture.
+      CompletableFuture<Optional<Throwable>> outcome = new CompletableFuture<>();
+      stage.whenComplete((result, thrown) -> outcome.complete(Optional.ofNullable(thrown)));
+      Throwable failure = ModuleWaits.get(outcome).map(Futures::cause).orElse(null);
+      if (failure instanceof Error error) {
+        throw error;
+      }
+      if (failure != null) {
+        throw failure instanceof Exception exception ? exception : new ExecutionException(failure);
+      }
+    };
+  }
 }
