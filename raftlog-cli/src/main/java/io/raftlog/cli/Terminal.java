@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;
+import java.nio.ByteBuffer;
+import java.nio.channels.Pipe;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -130,8 +132,25 @@ final class Terminal {
 
   private static Failure unwritable(IOException e) {
     return new Failure(
-        "Broken pipe".equals(e.getMessage()) ? Exit.PIPE_CLOSED : Exit.FAILED,
+        isBrokenPipe(e) ? Exit.PIPE_CLOSED : Exit.FAILED,
         "cannot write the output: " + e.getMessage());
+  }
+
+  /**
+   * Whether a write failed because its reader has gone. Java reports only the system's message,
+   * which may be translated, so this method breaks a pipe of its own and compares the messages.
+   */
+  private static boolean isBrokenPipe(IOException failure) {
+    try {
+      Pipe pipe = Pipe.open();
+      try (Pipe.SinkChannel sink = pipe.sink()) {
+        pipe.source().close();
+        sink.write(ByteBuffer.allocate(1));
+      }
+      return false;
+    } catch (IOException brokenPipe) {
+      return Objects.equals(brokenPipe.getMessage(), failure.getMessage());
+    }
   }
 
   /** Prints a remark to standard error. */
