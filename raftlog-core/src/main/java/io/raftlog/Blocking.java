@@ -148,7 +148,7 @@ final class Blocking {
 
   private static <T> T outcome(CompletableFuture<T> future) throws InterruptedException {
     try {
-      return future.get();
+      return ModuleWaits.get(future);
     } catch (ExecutionException e) {
       if (e.getCause() instanceof RaftLogException failure) {
         throw failure.rethrown();

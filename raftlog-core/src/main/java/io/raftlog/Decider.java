@@ -134,7 +134,8 @@ public interface Decider<S> {
    * @throws BackpressureException if the keys were busy for too long; this call stored nothing
    * @throws IllegalArgumentException if the keys are not distinct, the events do not match the
    *     keys, or the events exceed the log's limits
-   * @throws IllegalStateException if called from a decision, or on a callback thread
+   * @throws IllegalStateException if called on a callback thread, or from a decision. A call from a
+   *     decision is not detected on a thread of a {@code ForkJoinPool}, such as the common pool
    * @throws InterruptedException if the thread is interrupted; the request may be stored
    */
   Outcome decide(

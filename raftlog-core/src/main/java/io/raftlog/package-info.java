@@ -42,7 +42,7 @@
  *   <li><b>Failures of state machines:</b> {@link CommandSkippedException}, {@link
  *       StateMachineStoppedException}, {@link UnreadableAnswerException}
  *   <li><b>Hooks for raftlog's own modules:</b> {@link ModuleHook}, {@link ExternalStore}, {@link
- *       Redeliveries}, {@link SkippedRecords}
+ *       Redeliveries}, {@link SkippedRecords}, {@link ModuleThreads}, {@link ModuleWaits}
  * </ul>
  */
 @NullMarked

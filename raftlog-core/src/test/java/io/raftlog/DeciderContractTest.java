@@ -22,6 +22,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -267,12 +269,19 @@ class DeciderContractTest {
         .isThrownBy(() -> bank.decide("m", List.of(), "", all -> List.of()));
     assertThatIllegalArgumentException()
         .isThrownBy(() -> bank.decide("m", List.of("a", "b"), "", all -> List.of(event("a", 1))));
-    assertThatIllegalStateException()
-        .isThrownBy(
-            () ->
-                bank.decide(
-                    "m", "a", "", none -> unchecked(() -> withdraw(bank, "n", "a", 0)).events()))
-        .withMessageContaining("must not call decide");
+    // JUnit runs this test in a ForkJoinPool, where a nested call is not detected.
+    together(
+        1,
+        onPlainThread ->
+            assertThatIllegalStateException()
+                .isThrownBy(
+                    () ->
+                        bank.decide(
+                            "m",
+                            "a",
+                            "",
+                            none -> unchecked(() -> withdraw(bank, "n", "a", 0)).events()))
+                .withMessageContaining("must not call decide"));
     assertThat(get(onAnotherThread(() -> transfer(bank, "m", "a", "b", 0))).isAppended()).isTrue();
   }
 
@@ -449,5 +458,33 @@ class DeciderContractTest {
 
     assertThat(thrown).hasSize(2).hasOnlyElementsOfType(IllegalStateException.class);
     assertThat(bank(0).state("a")).isEqualTo(100);
+  }
+
+  @Test
+  void shouldDecideAQueuedPoolTaskThatRunsInsideAWaitingDecision() throws Exception {
+    Decider<Long> bank = bank(0);
+    deposit(bank, "b", 1, 500);
+    ForkJoinPool pool = new ForkJoinPool(1);
+    try {
+      Future<Decider.Outcome> first =
+          pool.submit(
+              () -> {
+                return bank.decide(
+                    "first",
+                    "a",
+                    "",
+                    none -> {
+                      CompletableFuture.supplyAsync(
+                              () -> unchecked(() -> withdraw(bank, "second", "b", 100)), pool)
+                          .join();
+                      return List.of(event("a", 1));
+                    });
+              });
+
+      assertThat(first.get().isAppended()).isTrue();
+      assertThat(bank.state("b")).isEqualTo(400);
+    } finally {
+      pool.shutdownNow();
+    }
   }
 }

@@ -1,6 +1,7 @@
 package io.raftlog.admin;
 
 import com.sun.net.httpserver.HttpServer;
+import io.raftlog.ModuleWaits;
 import io.raftlog.RaftLogNode;
 import io.raftlog.admin.internal.protocol.Protocol;
 import io.raftlog.tls.Certificates;
@@ -73,7 +74,7 @@ public final class AdminServer implements AutoCloseable {
         new RequestHandler(node, access, hasConsole, workers, new Operations(node, own), callers));
     // Start the server from a worker thread. The server's own thread inherits the daemon flag from
     // the thread that starts it.
-    CompletableFuture.runAsync(http::start, workers).join();
+    ModuleWaits.join(CompletableFuture.runAsync(http::start, workers));
     if (relay != null) {
       relay.start(http.getAddress());
     }

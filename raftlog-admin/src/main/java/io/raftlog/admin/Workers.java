@@ -1,16 +1,18 @@
 package io.raftlog.admin;
 
+import io.raftlog.ModuleThreads;
 import io.raftlog.NodeId;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +33,10 @@ final class Workers implements Executor {
   private final Duration headerTimeout;
   private final ThreadPoolExecutor pool;
   private final ScheduledThreadPoolExecutor timer;
-  private final Map<Thread, ScheduledFuture<?>> deadlines = new ConcurrentHashMap<>();
+  private final ReentrantLock lock = new ReentrantLock();
+
+  /** Guarded by the lock. */
+  private final Map<Thread, ScheduledFuture<?>> deadlines = new HashMap<>();
 
   Workers(NodeId node, Duration headerTimeout) {
     this.headerTimeout = headerTimeout;
@@ -45,11 +50,7 @@ final class Workers implements Executor {
   }
 
   static ThreadFactory daemons(NodeId node) {
-    return task -> {
-      Thread thread = new Thread(task, "raftlog-" + node + "-admin");
-      thread.setDaemon(true);
-      return thread;
-    };
+    return ModuleThreads.factory("raftlog-" + node + "-admin");
   }
 
   Duration headerTimeout() {
@@ -69,7 +70,7 @@ final class Workers implements Executor {
             resetDeadline(headerTimeout);
             request.run();
           } finally {
-            cancel(deadlines.remove(Thread.currentThread()));
+            clearDeadline();
           }
         });
   }
@@ -77,13 +78,21 @@ final class Workers implements Executor {
   /** Moves the deadline of the calling thread's request to this long from now. */
   void resetDeadline(Duration time) {
     Thread thread = Thread.currentThread();
-    var unused =
-        deadlines.compute(
-            thread,
-            (same, previous) -> {
-              cancel(previous);
-              return schedule(time, () -> interruptIfLate(thread));
-            });
+    lock.lock();
+    try {
+      cancel(deadlines.put(thread, schedule(time, () -> interruptIfLate(thread))));
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void clearDeadline() {
+    lock.lock();
+    try {
+      cancel(deadlines.remove(Thread.currentThread()));
+    } finally {
+      lock.unlock();
+    }
   }
 
   /**
@@ -91,15 +100,15 @@ final class Workers implements Executor {
    * that the thread's next request is not interrupted.
    */
   private void interruptIfLate(Thread thread) {
-    var unused =
-        deadlines.computeIfPresent(
-            thread,
-            (same, deadline) -> {
-              if (deadline.getDelay(TimeUnit.NANOSECONDS) <= 0) {
-                thread.interrupt();
-              }
-              return deadline;
-            });
+    lock.lock();
+    try {
+      ScheduledFuture<?> deadline = deadlines.get(thread);
+      if (deadline != null && deadline.getDelay(TimeUnit.NANOSECONDS) <= 0) {
+        thread.interrupt();
+      }
+    } finally {
+      lock.unlock();
+    }
   }
 
   private static void cancel(@Nullable ScheduledFuture<?> deadline) {

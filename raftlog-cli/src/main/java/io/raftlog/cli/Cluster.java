@@ -1,5 +1,7 @@
 package io.raftlog.cli;
 
+import io.raftlog.ModuleThreads;
+import io.raftlog.ModuleWaits;
 import io.raftlog.admin.internal.protocol.NodeView;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -59,13 +61,14 @@ final class Cluster {
       calls.put(
           endpoint,
           CompletableFuture.supplyAsync(
-              () -> endpoint.status(log), task -> new Thread(task).start()));
+              () -> endpoint.status(log),
+              task -> ModuleThreads.factory("raftlog-survey").newThread(task).start()));
     }
     Survey survey = new Survey(new LinkedHashMap<>(), new LinkedHashMap<>());
     calls.forEach(
         (endpoint, call) -> {
           try {
-            survey.nodes().put(endpoint, call.join());
+            survey.nodes().put(endpoint, ModuleWaits.join(call));
           } catch (CompletionException e) {
             survey
                 .failures()

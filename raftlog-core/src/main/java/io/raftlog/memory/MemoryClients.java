@@ -1,5 +1,6 @@
 package io.raftlog.memory;
 
+import io.raftlog.ModuleThreads;
 import io.raftlog.NodeId;
 import io.raftlog.NodeStartException;
 import io.raftlog.spi.ClientAcceptor;
@@ -13,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -49,6 +51,7 @@ final class MemoryClients {
   private abstract static class Side {
     final Set<End> ends = ConcurrentHashMap.newKeySet();
     private final AtomicReference<@Nullable NodeId> id = new AtomicReference<>();
+    private final ThreadFactory threads = ModuleThreads.factory("raftlog-clients");
     private final ThreadPoolExecutor thread =
         new ThreadPoolExecutor(
             1,
@@ -68,8 +71,8 @@ final class MemoryClients {
     }
 
     private Thread newThread(Runnable task) {
-      Thread made = new Thread(task, "raftlog-" + id.get() + "-clients");
-      made.setDaemon(true);
+      Thread made = threads.newThread(task);
+      made.setName("raftlog-" + id.get() + "-clients");
       return made;
     }
 

@@ -1,6 +1,7 @@
 package io.raftlog.tls;
 
 import io.raftlog.CertificateStatus;
+import io.raftlog.ModuleThreads;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -259,12 +260,7 @@ public final class Certificates {
 
   private ScheduledExecutorService startChecks() {
     ScheduledExecutorService started =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> {
-              Thread thread = new Thread(task, "raftlog-certificates");
-              thread.setDaemon(true);
-              return thread;
-            });
+        Executors.newSingleThreadScheduledExecutor(ModuleThreads.factory("raftlog-certificates"));
     var unused =
         started.scheduleWithFixedDelay(
             this::checkAndLogErrors, 0, CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);

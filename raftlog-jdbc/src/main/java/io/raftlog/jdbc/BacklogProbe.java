@@ -1,10 +1,13 @@
 package io.raftlog.jdbc;
 
+import io.raftlog.ModuleThreads;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +35,8 @@ final class BacklogProbe {
 
   private final Connections connections;
   private final OutboxTable table;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final ThreadFactory threads = ModuleThreads.factory("raftlog-outbox-backlog");
   private volatile Reading last =
       new Reading(new OutboxTable.Backlog(0, Duration.ZERO), "", System.nanoTime());
   private @Nullable Count count;
@@ -56,15 +61,19 @@ final class BacklogProbe {
     return last;
   }
 
-  private synchronized Count startIfExpired() {
-    if (count == null || (count.done.isDone() && System.nanoTime() - last.expiryNanos >= 0)) {
-      count =
-          new Count(
-              CompletableFuture.runAsync(
-                  this::refresh, task -> Threads.daemon("raftlog-outbox-backlog", task).start()),
-              System.nanoTime());
+  private Count startIfExpired() {
+    lock.lock();
+    try {
+      if (count == null || (count.done.isDone() && System.nanoTime() - last.expiryNanos >= 0)) {
+        count =
+            new Count(
+                CompletableFuture.runAsync(this::refresh, task -> threads.newThread(task).start()),
+                System.nanoTime());
+      }
+      return count;
+    } finally {
+      lock.unlock();
     }
-    return count;
   }
 
   private void refresh() {

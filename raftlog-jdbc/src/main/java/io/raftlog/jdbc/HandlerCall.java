@@ -7,6 +7,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +26,7 @@ final class HandlerCall {
   /** Set before the call starts, if the consumer has a handler timeout. */
   @Nullable LockDeadline lockDeadline;
 
+  private final ReentrantLock lock = new ReentrantLock();
   private @Nullable Running running;
   private volatile Phase phase = Phase.BEFORE_HANDLER;
   private volatile boolean isAbandoned;
@@ -83,23 +85,38 @@ final class HandlerCall {
         thrown);
   }
 
-  private synchronized void enter(Connection connection) {
-    if (isAbandoned) {
-      throw Problems.blocked("the database did not respond in time");
+  private void enter(Connection connection) {
+    lock.lock();
+    try {
+      if (isAbandoned) {
+        throw Problems.blocked("the database did not respond in time");
+      }
+      running = new Running(connection, Thread.currentThread());
+      phase = Phase.IN_HANDLER;
+    } finally {
+      lock.unlock();
     }
-    running = new Running(connection, Thread.currentThread());
-    phase = Phase.IN_HANDLER;
   }
 
-  private synchronized void leave() {
-    running = null;
-    // Clear any pending interrupt, which would close H2's database file or make the next call to
-    // the connection pool fail.
-    Thread.interrupted();
+  private void leave() {
+    lock.lock();
+    try {
+      running = null;
+      // Clear any pending interrupt, which would close H2's database file or make the next call to
+      // the connection pool fail.
+      Thread.interrupted();
+    } finally {
+      lock.unlock();
+    }
   }
 
-  private synchronized boolean isRunning() {
-    return running != null && !isAbandoned;
+  private boolean isRunning() {
+    lock.lock();
+    try {
+      return running != null && !isAbandoned;
+    } finally {
+      lock.unlock();
+    }
   }
 
   boolean hasStarted() {
@@ -110,31 +127,41 @@ final class HandlerCall {
     return phase;
   }
 
-  synchronized boolean abandonIfNotStarted() {
-    isAbandoned |= !hasStarted();
-    return !hasStarted();
+  boolean abandonIfNotStarted() {
+    lock.lock();
+    try {
+      isAbandoned |= !hasStarted();
+      return !hasStarted();
+    } finally {
+      lock.unlock();
+    }
   }
 
   /**
    * Ends the transaction, which frees its locks even if the handler never returns. Returns whether
    * the handler was running.
    */
-  synchronized boolean abandon() {
-    boolean wasAbandoned = isAbandoned;
-    isAbandoned = true;
-    Running current = running;
-    if (current != null && !wasAbandoned) {
-      try {
-        if (Dialect.of(current.connection) == Dialect.POSTGRESQL) {
-          current.connection.abort(Runnable::run);
-        } else {
-          current.connection.rollback(); // Use a rollback, because H2 ignores Connection.abort.
+  boolean abandon() {
+    lock.lock();
+    try {
+      boolean wasAbandoned = isAbandoned;
+      isAbandoned = true;
+      Running current = running;
+      if (current != null && !wasAbandoned) {
+        try {
+          if (Dialect.of(current.connection) == Dialect.POSTGRESQL) {
+            current.connection.abort(Runnable::run);
+          } else {
+            current.connection.rollback(); // Use a rollback, because H2 ignores Connection.abort.
+          }
+        } catch (SQLException e) {
+          LOG.debug("cannot end the transaction of an abandoned handler", e);
         }
-      } catch (SQLException e) {
-        LOG.debug("cannot end the transaction of an abandoned handler", e);
+        current.thread.interrupt();
       }
-      current.thread.interrupt();
+      return current != null;
+    } finally {
+      lock.unlock();
     }
-    return current != null;
   }
 }

@@ -2,6 +2,7 @@ package io.raftlog.jdbc;
 
 import io.raftlog.ConsumeHandler;
 import io.raftlog.ConsumeOptions;
+import io.raftlog.ModuleWaits;
 import io.raftlog.RetryLaterException;
 import java.time.Duration;
 import java.util.Collections;
@@ -54,7 +55,7 @@ final class HandlerTimeout {
     }
     // Wait for the handler without a limit. If the handler ignores the interrupt, this thread stays
     // blocked, so raftlog detects a hung call and moves the slices to another instance.
-    Throwable thrown = failure.join().orElse(null);
+    Throwable thrown = ModuleWaits.join(failure).orElse(null);
     if (thrown instanceof Error error) {
       throw error;
     }

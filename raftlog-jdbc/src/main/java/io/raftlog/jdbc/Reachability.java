@@ -1,13 +1,15 @@
 package io.raftlog.jdbc;
 
+import io.raftlog.ModuleThreads;
 import io.raftlog.RetryLaterException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Tracks how long this instance has been unable to get any database connection. Thread-safe. */
 final class Reachability {
@@ -22,6 +24,11 @@ final class Reachability {
   private static final Duration RETRY_WAIT = Duration.ofSeconds(1);
 
   private final LongSupplier clockNanos;
+  private final ModuleThreads.Timer timer = ModuleThreads.timer("raftlog-jdbc-timer", 1);
+
+  /** Guards the fields below, and the state of each request. */
+  private final ReentrantLock lock = new ReentrantLock();
+
   private int connectionsInUse;
   private long lastSuccessNanos;
   private boolean isFailing;
@@ -33,27 +40,42 @@ final class Reachability {
   }
 
   /** Records the result of a request for a connection that began at the given time. */
-  synchronized void record(boolean succeeded, long startNanos) {
-    if (succeeded) {
-      lastSuccessNanos = clockNanos.getAsLong();
-    } else if (!isFailing) {
-      failingSinceNanos = startNanos - lastSuccessNanos > 0 ? startNanos : lastSuccessNanos;
+  void record(boolean succeeded, long startNanos) {
+    lock.lock();
+    try {
+      if (succeeded) {
+        lastSuccessNanos = clockNanos.getAsLong();
+      } else if (!isFailing) {
+        failingSinceNanos = startNanos - lastSuccessNanos > 0 ? startNanos : lastSuccessNanos;
+      }
+      isFailing = !succeeded;
+    } finally {
+      lock.unlock();
     }
-    isFailing = !succeeded;
   }
 
   /**
    * Whether this instance has had no connection for {@link #LIMIT}. Returns false while any
    * connection is in use, because this instance's own handlers may just have exhausted the pool.
    */
-  synchronized boolean isLost() {
-    return isFailing
-        && connectionsInUse == 0
-        && clockNanos.getAsLong() - failingSinceNanos >= LIMIT.toNanos();
+  boolean isLost() {
+    lock.lock();
+    try {
+      return isFailing
+          && connectionsInUse == 0
+          && clockNanos.getAsLong() - failingSinceNanos >= LIMIT.toNanos();
+    } finally {
+      lock.unlock();
+    }
   }
 
-  synchronized boolean isInUse() {
-    return connectionsInUse > 0;
+  boolean isInUse() {
+    lock.lock();
+    try {
+      return connectionsInUse > 0;
+    } finally {
+      lock.unlock();
+    }
   }
 
   /**
@@ -74,12 +96,7 @@ final class Reachability {
   Request request(boolean abandonsWait) {
     Request request = new Request();
     if (abandonsWait) {
-      var unused =
-          request
-              .timeout
-              .completeOnTimeout(
-                  true, (isLost() ? RETRY_WAIT : LIMIT).toNanos(), TimeUnit.NANOSECONDS)
-              .thenRun(request::interruptIfWaiting);
+      request.timeout = timer.schedule(request::interruptIfWaiting, isLost() ? RETRY_WAIT : LIMIT);
     }
     return request;
   }
@@ -88,15 +105,20 @@ final class Reachability {
   final class Request implements AutoCloseable {
     private final Thread thread = Thread.currentThread();
     private final long startNanos = clockNanos.getAsLong();
-    private final CompletableFuture<Boolean> timeout = new CompletableFuture<>();
+    private volatile @Nullable Future<?> timeout;
     private boolean isWaiting = true;
     private boolean isConnected;
     private boolean hasTimedOut;
 
-    private synchronized void interruptIfWaiting() {
-      if (isWaiting) {
-        hasTimedOut = true;
-        thread.interrupt();
+    private void interruptIfWaiting() {
+      lock.lock();
+      try {
+        if (isWaiting) {
+          hasTimedOut = true;
+          thread.interrupt();
+        }
+      } finally {
+        lock.unlock();
       }
     }
 
@@ -109,12 +131,15 @@ final class Reachability {
       connected();
     }
 
-    synchronized void connected() {
-      stopWaiting();
-      isConnected = true;
-      synchronized (Reachability.this) {
+    void connected() {
+      lock.lock();
+      try {
+        stopWaiting();
+        isConnected = true;
         connectionsInUse++;
         record(true, startNanos);
+      } finally {
+        lock.unlock();
       }
     }
 
@@ -122,14 +147,20 @@ final class Reachability {
      * Throws a timeout exception if the request failed because this class interrupted it. The
      * pool's own exception would report an interrupt, which would confuse an operator.
      */
-    synchronized void throwIfTimedOut(Exception failure) throws SQLException {
-      if (hasTimedOut && !isConnected) {
-        SQLException timedOut =
-            new SQLTransientConnectionException(
-                "the data source has provided no connection for %d s".formatted(LIMIT.toSeconds()),
-                "08001");
-        timedOut.addSuppressed(failure);
-        throw timedOut;
+    void throwIfTimedOut(Exception failure) throws SQLException {
+      lock.lock();
+      try {
+        if (hasTimedOut && !isConnected) {
+          SQLException timedOut =
+              new SQLTransientConnectionException(
+                  "the data source has provided no connection for %d s"
+                      .formatted(LIMIT.toSeconds()),
+                  "08001");
+          timedOut.addSuppressed(failure);
+          throw timedOut;
+        }
+      } finally {
+        lock.unlock();
       }
     }
 
@@ -138,13 +169,16 @@ final class Reachability {
         Thread.interrupted();
       }
       isWaiting = false;
-      timeout.complete(false);
+      if (timeout != null) {
+        timeout.cancel(false);
+      }
     }
 
     @Override
-    public synchronized void close() {
-      stopWaiting();
-      synchronized (Reachability.this) {
+    public void close() {
+      lock.lock();
+      try {
+        stopWaiting();
         if (isConnected) {
           connectionsInUse--;
           lastSuccessNanos = clockNanos.getAsLong();
@@ -152,6 +186,8 @@ final class Reachability {
         } else {
           record(false, startNanos);
         }
+      } finally {
+        lock.unlock();
       }
     }
   }

@@ -1,8 +1,9 @@
 package io.raftlog.jdbc;
 
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Tracks the progress of an outbox's {@link Relay}: the number of relayed rows, its mark (the log
@@ -14,53 +15,85 @@ final class RelayProgress {
 
   final AtomicLong relayed = new AtomicLong();
   volatile String warning = "";
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Condition changed = lock.newCondition();
   private long mark = OutboxTable.NO_MARK;
   private String failure = "";
   private String awaited = "";
   private long sinceNanos;
 
-  synchronized long mark() {
-    return mark;
+  long mark() {
+    lock.lock();
+    try {
+      return mark;
+    } finally {
+      lock.unlock();
+    }
   }
 
-  synchronized void setMark(long newMark) {
-    mark = newMark;
-    notifyAll();
+  void setMark(long newMark) {
+    lock.lock();
+    try {
+      mark = newMark;
+      changed.signalAll();
+    } finally {
+      lock.unlock();
+    }
   }
 
   /**
    * Waits up to {@link #SLOW} for the mark to pass an offset, and returns whether it has. Does not
    * wait while the relay is failing.
    */
-  synchronized boolean awaitMarkBeyond(long offset) throws InterruptedException {
-    long deadline = System.nanoTime() + SLOW.toNanos();
-    while (mark <= offset && failure.isEmpty() && deadline - System.nanoTime() > 0) {
-      TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
+  boolean awaitMarkBeyond(long offset) throws InterruptedException {
+    lock.lock();
+    try {
+      long remainingNanos = SLOW.toNanos();
+      while (mark <= offset && failure.isEmpty() && remainingNanos > 0) {
+        remainingNanos = changed.awaitNanos(remainingNanos);
+      }
+      return mark > offset;
+    } finally {
+      lock.unlock();
     }
-    return mark > offset;
   }
 
-  synchronized void waitFor(String what) {
-    awaited = what;
-    sinceNanos = System.nanoTime();
+  void waitFor(String what) {
+    lock.lock();
+    try {
+      awaited = what;
+      sinceNanos = System.nanoTime();
+    } finally {
+      lock.unlock();
+    }
   }
 
   /**
    * Records the result of a {@link Relay#step}: a description of its failure, or an empty string
    * for success. Returns whether the result differs from the previous step's.
    */
-  synchronized boolean finish(String newFailure) {
-    boolean hasChanged = !failure.equals(newFailure);
-    failure = newFailure;
-    awaited = "";
-    notifyAll();
-    return hasChanged;
+  boolean finish(String newFailure) {
+    lock.lock();
+    try {
+      boolean hasChanged = !failure.equals(newFailure);
+      failure = newFailure;
+      awaited = "";
+      changed.signalAll();
+      return hasChanged;
+    } finally {
+      lock.unlock();
+    }
   }
 
-  synchronized String problem() {
-    Duration waited = Duration.ofNanos(System.nanoTime() - sinceNanos);
-    return awaited.isEmpty() || waited.compareTo(SLOW) < 0
-        ? failure
-        : "the relay has been waiting %d s for %s".formatted(waited.toSeconds(), awaited);
+  String problem() {
+    lock.lock();
+    try {
+      Duration waited = Duration.ofNanos(System.nanoTime() - sinceNanos);
+      return awaited.isEmpty() || waited.compareTo(SLOW) < 0
+          ? failure
+          : "the relay has been waiting %d s for %s".formatted(waited.toSeconds(), awaited);
+    } finally {
+      lock.unlock();
+    }
   }
 }

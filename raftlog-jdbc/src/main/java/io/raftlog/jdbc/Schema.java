@@ -10,12 +10,14 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
 
 /** Applies the schema files. */
 final class Schema {
   /** The key of PostgreSQL's advisory lock: "raftlog" in ASCII. */
   private static final long LOCK_KEY = 0x726166746c6f67L;
 
+  private static final ReentrantLock H2_LOCK = new ReentrantLock();
   private static final int H2_ATTEMPTS = 5;
   private static final List<String> TABLES =
       List.of("raftlog_outbox", "raftlog_mark", "raftlog_position");
@@ -80,15 +82,20 @@ final class Schema {
    * Creates the tables in H2. H2 has no advisory locks, so a conflict with another process is
    * retried.
    */
-  private static synchronized int createInH2(Connection connection) throws SQLException {
-    for (int attempt = 1; ; attempt++) {
-      try {
-        return apply(connection, "schema-h2.sql");
-      } catch (SQLException e) {
-        if (attempt == H2_ATTEMPTS) {
-          throw e;
+  private static int createInH2(Connection connection) throws SQLException {
+    H2_LOCK.lock();
+    try {
+      for (int attempt = 1; ; attempt++) {
+        try {
+          return apply(connection, "schema-h2.sql");
+        } catch (SQLException e) {
+          if (attempt == H2_ATTEMPTS) {
+            throw e;
+          }
         }
       }
+    } finally {
+      H2_LOCK.unlock();
     }
   }
 

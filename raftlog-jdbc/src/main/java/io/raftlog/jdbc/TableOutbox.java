@@ -8,6 +8,7 @@ import io.raftlog.Failure;
 import io.raftlog.GroupStatus;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
+import io.raftlog.ModuleThreads;
 import io.raftlog.OnTrimmed;
 import io.raftlog.RetryLaterException;
 import io.raftlog.StartAt;
@@ -71,9 +72,11 @@ final class TableOutbox implements Outbox {
     this.relay = new Relay(connections, group, options.maxBatch(), progress, this::isOwner);
     this.feed = joinGroup();
     this.monitor = new OutboxMonitor(connections, group, options, () -> feed);
-    this.thread = Threads.daemon("raftlog-" + group.name(), this::run);
+    this.thread = ModuleThreads.factory("raftlog-" + group.name()).newThread(this::run);
     thread.start();
-    Threads.daemon("raftlog-monitor-" + group.name(), () -> monitor.runUntil(stopping)).start();
+    ModuleThreads.factory("raftlog-monitor-" + group.name())
+        .newThread(() -> monitor.runUntil(stopping))
+        .start();
   }
 
   private ConsumerFeed joinGroup() {

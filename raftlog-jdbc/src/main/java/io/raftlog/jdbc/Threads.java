@@ -1,5 +1,7 @@
 package io.raftlog.jdbc;
 
+import io.raftlog.ModuleThreads;
+import io.raftlog.ModuleWaits;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -9,26 +11,20 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Creates this module's threads, and waits for futures. */
+/** Creates this module's pools, and waits for futures. */
 final class Threads {
   private Threads() {}
-
-  static Thread daemon(String name, Runnable task) {
-    Thread thread = new Thread(task, name);
-    thread.setDaemon(true);
-    return thread;
-  }
 
   /** Returns a pool without a queue. It needs no shutdown, because idle threads end. */
   static Executor pool(String name, int maxThreads) {
     return new ThreadPoolExecutor(
-        0, maxThreads, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> daemon(name, task));
+        0, maxThreads, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), ModuleThreads.factory(name));
   }
 
   /** Waits for an operation of the log, and throws its exception unwrapped. */
   static <T> T await(Future<T> future) throws InterruptedException {
     try {
-      return future.get();
+      return ModuleWaits.get(future);
     } catch (ExecutionException e) {
       throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
     }
@@ -37,7 +33,7 @@ final class Threads {
   /** Returns whether the future succeeded or failed within the time. */
   static boolean awaitDone(Future<?> future, Duration limit) throws InterruptedException {
     try {
-      future.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+      ModuleWaits.get(future, limit.toNanos(), TimeUnit.NANOSECONDS);
       return true;
     } catch (ExecutionException | TimeoutException e) {
       return future.isDone();

@@ -6,6 +6,7 @@ import io.raftlog.Consistency;
 import io.raftlog.LogOptions;
 import io.raftlog.LogRecord;
 import io.raftlog.LogStatus;
+import io.raftlog.ModuleWaits;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.PeerStatus;
 import io.raftlog.RaftLog;
@@ -373,7 +374,7 @@ public final class TestCluster implements AutoCloseable {
    */
   public <T> T await(Future<T> future) {
     try {
-      return future.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+      return ModuleWaits.get(future, timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException e) {
       if (e.getCause() instanceof RuntimeException cause) {
         throw cause;

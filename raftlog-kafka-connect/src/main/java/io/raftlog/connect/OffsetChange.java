@@ -2,6 +2,7 @@ package io.raftlog.connect;
 
 import io.raftlog.Consistency;
 import io.raftlog.Failure;
+import io.raftlog.ModuleWaits;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogClient;
 import io.raftlog.StartAt;
@@ -9,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
@@ -57,11 +58,17 @@ final class OffsetChange {
       return;
     }
     try (RaftLogClient client = config.connect()) {
-      forEachLog(client, this::check)
-          .thenCompose(checked -> forEachLog(client, this::move))
-          .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-          .join();
-    } catch (CompletionException e) {
+      ModuleWaits.get(
+          forEachLog(client, this::check).thenCompose(checked -> forEachLog(client, this::move)),
+          TIMEOUT_SECONDS,
+          TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ConnectException(
+          "interrupted while moving subscription %s, so Connect's offsets are unchanged. Repeat the request"
+              .formatted(config.subscription()),
+          e);
+    } catch (ExecutionException | TimeoutException e) {
       Throwable cause = Failure.of(e).cause();
       throw cause instanceof ConnectException explained
           ? explained

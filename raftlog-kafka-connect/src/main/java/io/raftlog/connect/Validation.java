@@ -2,6 +2,7 @@ package io.raftlog.connect;
 
 import io.raftlog.AccessRefusedException;
 import io.raftlog.Failure;
+import io.raftlog.ModuleWaits;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.RaftLogClient;
 import io.raftlog.ReadOptions;
@@ -17,7 +18,9 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.Config;
@@ -130,7 +133,7 @@ final class Validation {
               log -> attempt(SourceConfig.LOGS, () -> reads.add(client.log(log).read(0, one))));
       for (CompletableFuture<ReadResult> read : reads) {
         try {
-          read.join();
+          ModuleWaits.join(read);
         } catch (CompletionException e) {
           readFailed(Failure.of(e).cause());
         }
@@ -146,18 +149,19 @@ final class Validation {
   private void checkSubscriptions(RaftLogClient client, SourceConfig config) {
     List<CompletableFuture<?>> checks = new ArrayList<>();
     for (String log : config.logs()) {
-      checks.add(
-          new ExportSubscription(client.log(log), config.subscription())
-              .checkPermission()
-              .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+      checks.add(new ExportSubscription(client.log(log), config.subscription()).checkPermission());
     }
+    long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
     for (CompletableFuture<?> check : checks) {
       try {
-        check.join();
-      } catch (CompletionException e) {
+        ModuleWaits.get(check, deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return;
+      } catch (ExecutionException | TimeoutException e) {
         // Report only a missing permission. Other failures, such as a timeout during an election,
         // do not mean that the settings are wrong.
-        if (Failure.of(e).cause() instanceof AccessRefusedException refused) {
+        if (e.getCause() instanceof AccessRefusedException refused) {
           reject(tokenKey(), String.valueOf(refused.getMessage()));
         }
       }

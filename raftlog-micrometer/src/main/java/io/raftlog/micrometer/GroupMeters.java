@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.Tags;
 import io.raftlog.Backlog;
 import io.raftlog.DeadLetter;
 import io.raftlog.GroupStatus;
+import io.raftlog.ModuleWaits;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.RaftLogs;
@@ -65,7 +66,7 @@ final class GroupMeters {
         // that a failed read does not clear an alert.
         lagTimes.show(Map.of());
       } else {
-        showBacklog(member, measurement.join());
+        showBacklog(member, ModuleWaits.join(measurement));
       }
       measurement = CompletableFuture.completedFuture(log.id()).thenCompose(member::backlog);
     }

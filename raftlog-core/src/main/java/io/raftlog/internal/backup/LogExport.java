@@ -1,6 +1,7 @@
 package io.raftlog.internal.backup;
 
 import io.raftlog.LogBackup;
+import io.raftlog.ModuleWaits;
 import io.raftlog.internal.cluster.catalog.StoredCatalog;
 import io.raftlog.internal.format.entry.MalformedEntryException;
 import io.raftlog.internal.replica.log.ImportState;
@@ -98,7 +99,7 @@ public final class LogExport {
       throws IOException {
     while (isRunning.getAsBoolean()) {
       try {
-        return answer.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
+        return ModuleWaits.get(answer, POLL_MILLIS, TimeUnit.MILLISECONDS);
       } catch (TimeoutException e) {
         // Poll again, since a replica that has stopped never completes the future.
       } catch (ExecutionException e) {

@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.raftlog.AppendOutcomeUnknownException;
 import io.raftlog.BackpressureException;
+import io.raftlog.ModuleWaits;
 import io.raftlog.NoLeaderException;
 import io.raftlog.RaftLogException;
 import io.raftlog.internal.support.TaskTimer;
@@ -70,7 +71,7 @@ final class CallDeadline {
   private <T> T await(CompletableFuture<T> future, Supplier<RaftLogException> late)
       throws InterruptedException {
     try {
-      return future.get(remainingNanos(), NANOSECONDS);
+      return ModuleWaits.get(future, remainingNanos(), NANOSECONDS);
     } catch (TimeoutException e) {
       throw late.get();
     } catch (ExecutionException e) {

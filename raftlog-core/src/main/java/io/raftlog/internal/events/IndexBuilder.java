@@ -1,6 +1,7 @@
 package io.raftlog.internal.events;
 
 import io.raftlog.LogRecord;
+import io.raftlog.ModuleWaits;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
@@ -79,7 +80,7 @@ final class IndexBuilder {
     page = null;
     Throwable failure = failureOf(read);
     if (failure == null) {
-      add(read.join());
+      add(ModuleWaits.join(read));
     } else if (!(failure instanceof OffsetTrimmedException)) {
       return failure;
     }
@@ -152,7 +153,7 @@ final class IndexBuilder {
     if (failure != null) {
       return failure;
     }
-    if (!check.join()) {
+    if (!ModuleWaits.join(check)) {
       throw new IndexFailure("its last record is no longer in the log");
     }
     isVerified = true;

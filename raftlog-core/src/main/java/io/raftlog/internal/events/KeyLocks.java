@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -32,6 +33,11 @@ final class KeyLocks {
   Runnable lock(String logId, List<String> keys, CallDeadline deadline)
       throws InterruptedException {
     if (HOLDS_LOCKS.get() != null) {
+      if (ForkJoinTask.inForkJoinPool()) {
+        // A decision that waits for a future runs the pool's queued tasks, so this call may be
+        // unrelated to the call that holds the locks. Waiting for more locks could deadlock.
+        return () -> {};
+      }
       throw new IllegalStateException(
           "a decision must not call decide, because it may run several times; pass all keys to one call");
     }

@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.raftlog.Codec;
 import io.raftlog.LogRecord;
+import io.raftlog.ModuleWaits;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.SequenceReusedException;
 import io.raftlog.internal.support.Futures;
@@ -69,7 +70,9 @@ record KeySnapshots<S>(
   private Newest<S> await(CompletableFuture<Optional<LogRecord>> lookup, long nanos)
       throws InterruptedException {
     try {
-      return lookup.get(nanos, NANOSECONDS).map(this::decode).orElse(new Newest<>(null, 0));
+      return ModuleWaits.get(lookup, nanos, NANOSECONDS)
+          .map(this::decode)
+          .orElse(new Newest<>(null, 0));
     } catch (TimeoutException e) {
       warn("read", "the snapshot log did not respond in time");
     } catch (ExecutionException e) {

@@ -1,5 +1,6 @@
 package io.raftlog.internal.machine;
 
+import io.raftlog.ModuleWaits;
 import io.raftlog.ProducerFencedException;
 import io.raftlog.internal.support.Completions;
 import io.raftlog.internal.support.Futures;
@@ -206,14 +207,17 @@ final class SnapshotWriter {
               .formatted(Duration.ofNanos(quietNanos)),
           null);
       signals.send(
-          Signal.ofText(Signal.Kind.SAVE_HANGS, saving.frozen.join().offset(), log.self().value()));
+          Signal.ofText(
+              Signal.Kind.SAVE_HANGS,
+              ModuleWaits.join(saving.frozen).offset(),
+              log.self().value()));
     }
   }
 
   private void finish(Job done, long nowNanos) {
     Throwable failure = Futures.failureOf(done.result);
     if (failure == null) {
-      done.calls.forEach(call -> completions.complete(call, done.result.join()));
+      done.calls.forEach(call -> completions.complete(call, ModuleWaits.join(done.result)));
       return;
     }
     if (failure instanceof ProducerFencedException) {
@@ -230,7 +234,8 @@ final class SnapshotWriter {
 
   private void report(Job failed, String text) {
     if (failed.frozen.isDone()) {
-      Signal signal = Signal.ofText(Signal.Kind.SAVE_FAILED, failed.frozen.join().offset(), text);
+      Signal signal =
+          Signal.ofText(Signal.Kind.SAVE_FAILED, ModuleWaits.join(failed.frozen).offset(), text);
       onSignal(signal);
       signals.send(signal);
     } else {

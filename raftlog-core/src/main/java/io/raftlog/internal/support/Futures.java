@@ -1,6 +1,7 @@
 package io.raftlog.internal.support;
 
 import io.raftlog.BackpressureException;
+import io.raftlog.ModuleWaits;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -52,7 +53,7 @@ public final class Futures {
   /** The failure of a future; null if it has none so far. */
   public static @Nullable Throwable failureOf(CompletableFuture<?> future) {
     return future.isCompletedExceptionally()
-        ? future.handle((value, thrown) -> thrown).join()
+        ? ModuleWaits.join(future.handle((value, thrown) -> thrown))
         : null;
   }
 

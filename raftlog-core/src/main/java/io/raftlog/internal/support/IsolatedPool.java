@@ -31,7 +31,11 @@ public class IsolatedPool extends ThreadPoolExecutor {
   private record Handover(Runnable task) implements Runnable {
     @Override
     public void run() {
-      HANDED_OVER.set(task);
+      try {
+        HANDED_OVER.set(task);
+      } catch (OutOfMemoryError e) {
+        task.run(); // A lost task would leave its subscription or its futures waiting forever.
+      }
     }
   }
 

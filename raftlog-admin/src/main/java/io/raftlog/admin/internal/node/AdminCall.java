@@ -1,6 +1,7 @@
 package io.raftlog.admin.internal.node;
 
 import io.raftlog.Consistency;
+import io.raftlog.ModuleWaits;
 import io.raftlog.RaftLog;
 import io.raftlog.admin.internal.protocol.Problem;
 import io.raftlog.admin.internal.protocol.ProblemException;
@@ -106,7 +107,7 @@ public class AdminCall {
   private <T> T await(CompletableFuture<T> call, Problem.Kind whenLate)
       throws InterruptedIOException {
     try {
-      return call.get(remaining().toNanos(), TimeUnit.NANOSECONDS);
+      return ModuleWaits.get(call, remaining().toNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException e) {
       throw e.getCause() instanceof RuntimeException cause
           ? cause

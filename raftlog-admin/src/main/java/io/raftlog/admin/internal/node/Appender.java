@@ -3,6 +3,7 @@ package io.raftlog.admin.internal.node;
 import io.raftlog.AppendResult;
 import io.raftlog.BackpressureException;
 import io.raftlog.Consistency;
+import io.raftlog.ModuleWaits;
 import io.raftlog.NodeId;
 import io.raftlog.Producer;
 import io.raftlog.RaftLog;
@@ -110,7 +111,8 @@ public final class Appender {
         call = CompletableFuture.failedFuture(e);
       }
       if (call.isCompletedExceptionally()) {
-        if (i == from || !call.handle((result, e) -> e instanceof BackpressureException).join()) {
+        if (i == from
+            || !ModuleWaits.join(call.handle((result, e) -> e instanceof BackpressureException))) {
           calls.add(call);
         }
         break;

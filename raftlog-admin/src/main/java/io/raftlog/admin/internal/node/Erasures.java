@@ -1,5 +1,6 @@
 package io.raftlog.admin.internal.node;
 
+import io.raftlog.ModuleWaits;
 import io.raftlog.RaftLogNode;
 import io.raftlog.admin.internal.protocol.ErasureView;
 import io.raftlog.admin.internal.protocol.Problem;
@@ -58,7 +59,7 @@ public final class Erasures {
   private ErasureView progress(Ticket ticket, AdminCall request) throws IOException {
     try {
       long waitMillis = Math.min(WAIT_MILLIS, request.remaining().toMillis());
-      ticket.outcome().get(waitMillis, TimeUnit.MILLISECONDS);
+      ModuleWaits.get(ticket.outcome(), waitMillis, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       OptionalLong bytes = node.remainingErasureBytes();
       return new ErasureView(

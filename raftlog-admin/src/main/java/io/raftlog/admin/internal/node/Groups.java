@@ -3,6 +3,7 @@ package io.raftlog.admin.internal.node;
 import io.raftlog.Backlog;
 import io.raftlog.DeadLetter;
 import io.raftlog.GroupStatus;
+import io.raftlog.ModuleWaits;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.Redeliveries;
@@ -90,7 +91,8 @@ public final class Groups {
   private static Optional<Backlog> await(CompletableFuture<Backlog> backlog, long deadlineNanos)
       throws IOException {
     try {
-      return Optional.of(backlog.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS));
+      return Optional.of(
+          ModuleWaits.get(backlog, deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS));
     } catch (ExecutionException | TimeoutException e) {
       return Optional.empty();
     } catch (InterruptedException e) {

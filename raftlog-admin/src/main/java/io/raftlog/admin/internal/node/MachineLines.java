@@ -1,6 +1,7 @@
 package io.raftlog.admin.internal.node;
 
 import io.raftlog.Consistency;
+import io.raftlog.ModuleWaits;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.ReadOptions;
@@ -59,7 +60,7 @@ public final class MachineLines {
   private static List<StatusLine> await(
       CompletableFuture<List<StatusLine>> query, long deadlineNanos) throws IOException {
     try {
-      return query.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+      return ModuleWaits.get(query, deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException | TimeoutException e) {
       // Name only the class, because an application's message can contain data.
       Throwable cause = e.getCause() == null ? e : e.getCause();

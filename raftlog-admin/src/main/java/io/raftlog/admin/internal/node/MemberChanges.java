@@ -1,6 +1,7 @@
 package io.raftlog.admin.internal.node;
 
 import io.raftlog.Members;
+import io.raftlog.ModuleWaits;
 import io.raftlog.RaftLogException;
 import io.raftlog.admin.internal.protocol.MembersView;
 import io.raftlog.admin.internal.protocol.Problem;
@@ -68,7 +69,7 @@ public final class MemberChanges {
                         Problem.Kind.OUTCOME_UNKNOWN,
                         "this node no longer tracks the membership change"));
     try {
-      ticket.outcome().get(WAIT_MILLIS, TimeUnit.MILLISECONDS);
+      ModuleWaits.get(ticket.outcome(), WAIT_MILLIS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       return new MembersView.Progress(id, false);
     } catch (ExecutionException e) {

@@ -2,6 +2,7 @@ package io.raftlog.admin.internal.node;
 
 import io.raftlog.ClusterStatus;
 import io.raftlog.MemberStatus;
+import io.raftlog.ModuleWaits;
 import io.raftlog.NodeId;
 import io.raftlog.RaftLogNode;
 import java.io.IOException;
@@ -31,7 +32,7 @@ public final class MemberProblems {
       throws IOException {
     long nanos = Math.min(MAX_WAIT_NANOS, request.remaining().toNanos() / 2);
     try {
-      return problemsIn(node.members().status().get(nanos, TimeUnit.NANOSECONDS))::get;
+      return problemsIn(ModuleWaits.get(node.members().status(), nanos, TimeUnit.NANOSECONDS))::get;
     } catch (ExecutionException | TimeoutException e) {
       return member -> "could not be checked by %s; query another member".formatted(node.id());
     } catch (InterruptedException e) {

@@ -2,11 +2,13 @@ package io.raftlog.internal.handles.subscription;
 
 import io.raftlog.NodeId;
 import io.raftlog.internal.support.Callbacks;
+import io.raftlog.internal.support.IsolatedPool;
 import io.raftlog.internal.support.TaskTimer;
 import io.raftlog.internal.support.threads.NodeThreads;
 import io.raftlog.internal.support.threads.NodeTimer;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -57,14 +59,8 @@ public final class PooledDeliveries implements DeliveryThreads {
     this.timer = timer;
     this.shortage = new Shortage(timer);
     this.pool =
-        new ThreadPoolExecutor(
-            0,
-            Integer.MAX_VALUE,
-            NodeThreads.IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new SynchronousQueue<>(),
-            threads,
-            (task, shutDown) -> task.run());
+        new IsolatedPool(
+            0, Integer.MAX_VALUE, NodeThreads.IDLE_SECONDS, new SynchronousQueue<>(), threads);
   }
 
   @Override
@@ -120,7 +116,11 @@ public final class PooledDeliveries implements DeliveryThreads {
   }
 
   private void startOrThrow(Runnable first) {
-    pool.execute(first);
+    try {
+      pool.execute(first);
+    } catch (RejectedExecutionException shutDown) {
+      first.run();
+    }
     lacksThreads.set(false);
   }
 

@@ -1,6 +1,7 @@
 package io.raftlog.internal.node.observe;
 
 import io.raftlog.Feed;
+import io.raftlog.ModuleThreads;
 import io.raftlog.NodeClosedException;
 import io.raftlog.NodeId;
 import io.raftlog.RaftLog;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +33,7 @@ public final class Observers {
   private final ReentrantLock lock = new ReentrantLock(true);
   private final Map<String, ObservedLog> logs = new ConcurrentHashMap<>();
   private final List<Observation> observations = new CopyOnWriteArrayList<>();
-  private final @Nullable ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
+  private final ThreadFactory threads;
   private boolean isClosed;
 
   /** The thread that refreshes the observers once a second; null while there are no observers. */
@@ -39,6 +41,7 @@ public final class Observers {
 
   public Observers(NodeId node) {
     this.node = node;
+    this.threads = ModuleThreads.factory("raftlog-" + node + "-observers");
     this.failures = new ObserverFailures(node, RateLimit.forWarnings());
   }
 
@@ -82,17 +85,9 @@ public final class Observers {
     observations.add(observation);
     logs.values().forEach(log -> log.add(observation, observation.observer));
     if (refresher == null) {
-      refresher = new RoundThread(this::newThread, this::refreshAll);
+      refresher = new RoundThread(threads, this::refreshAll);
       refresher.start(REFRESH_NANOS);
     }
-  }
-
-  /** Creates the refresh thread. Observers may block it, and it inherits no thread-local values. */
-  private Thread newThread(Runnable task) {
-    Thread thread = new Thread(null, task, "raftlog-" + node + "-observers", 0, false);
-    thread.setDaemon(true);
-    thread.setContextClassLoader(classLoader);
-    return thread;
   }
 
   private void end(Observation observation) {

@@ -1,5 +1,6 @@
 package io.raftlog.internal.replica.trim;
 
+import io.raftlog.ModuleWaits;
 import io.raftlog.NodeClosedException;
 import io.raftlog.Retention;
 import io.raftlog.internal.replica.log.ReplicaParts;
@@ -68,7 +69,7 @@ public final class TrimGuard {
     }
     running = null;
     try {
-      return result.join();
+      return ModuleWaits.join(result);
     } catch (CompletionException e) {
       Throwable cause = Futures.cause(e);
       if (!(cause instanceof NodeClosedException) && warnings.isDue(nowNanos)) {

@@ -1,7 +1,7 @@
 package io.raftlog.internal.support.threads;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.support.NonBlockingThread;
+import io.raftlog.internal.support.IsolatedThreads;
 import io.raftlog.internal.support.RateLimit;
 import io.raftlog.internal.support.TaskTimer;
 import java.util.Comparator;
@@ -81,7 +81,7 @@ public final class NodeTimer implements TaskTimer {
    * further thread can be started.
    */
   public NodeTimer(NodeId node) {
-    thread = new NonBlockingThread(this::run, "raftlog-" + node + "-timer");
+    thread = new IsolatedThreads().nonBlocking(this::run, "raftlog-" + node + "-timer");
     thread.start();
   }
 

@@ -1,6 +1,6 @@
 package io.raftlog.internal.support.threads;
 
-import io.raftlog.internal.support.NonBlockingThread;
+import io.raftlog.internal.support.IsolatedThreads;
 import io.raftlog.internal.support.Rounds;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -34,7 +34,7 @@ public final class RoundThread implements Rounds {
    * nanoseconds, which may be unlimited.
    */
   public RoundThread(String name, LongSupplier round) {
-    this(task -> new NonBlockingThread(task, name), round);
+    this(task -> new IsolatedThreads().nonBlocking(task, name), round);
   }
 
   /** Creates the thread with a custom factory. */

@@ -92,7 +92,7 @@ public final class EventMutants {
                   "the index of another log is kept",
                   "after a restore, keys have the versions of the earlier log",
                   BUILDER,
-                  "if (!check.join()) {",
+                  "if (!ModuleWaits.join(check)) {",
                   "if (false) {"),
               Mutant.of(
                   "a failed index counts as empty",

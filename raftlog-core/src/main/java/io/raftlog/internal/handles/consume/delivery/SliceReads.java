@@ -4,6 +4,7 @@ import io.raftlog.Batch;
 import io.raftlog.ConsumeOptions;
 import io.raftlog.DeadLetter;
 import io.raftlog.LogRecord;
+import io.raftlog.ModuleWaits;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
 import io.raftlog.internal.handles.consume.call.ConsumeCall;
@@ -301,7 +302,7 @@ public final class SliceReads {
     try {
       Throwable thrown = Futures.failureOf(read.result);
       if (thrown == null) {
-        distribute(read, read.result.join());
+        distribute(read, ModuleWaits.join(read.result));
         read.bytes = read.lease.heldBytes();
         heldBytes += read.bytes;
         lastLease = read.bytes > 0 ? read.lease : lastLease;

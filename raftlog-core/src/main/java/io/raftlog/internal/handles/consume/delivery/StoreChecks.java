@@ -2,6 +2,7 @@ package io.raftlog.internal.handles.consume.delivery;
 
 import io.raftlog.BackpressureException;
 import io.raftlog.ExternalStore;
+import io.raftlog.ModuleWaits;
 import io.raftlog.RetryLaterException;
 import io.raftlog.StoreTracking;
 import io.raftlog.UnfitInstanceException;
@@ -206,8 +207,8 @@ public final class StoreChecks {
     long waitNanos;
     if (thrown == null) {
       failure = null;
-      passed = check.join() ? attempted : passed;
-      waitNanos = check.join() ? Timings.STORE_CHECK_NANOS : Timings.RETRY_PAUSE_NANOS;
+      passed = ModuleWaits.join(check) ? attempted : passed;
+      waitNanos = ModuleWaits.join(check) ? Timings.STORE_CHECK_NANOS : Timings.RETRY_PAUSE_NANOS;
     } else if (later != null) {
       failure = later;
       passed = Set.of();
