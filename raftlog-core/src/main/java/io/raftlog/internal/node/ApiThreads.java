@@ -49,7 +49,6 @@ final class ApiThreads {
    * finally shuts down the threads.
    */
   void release(NodeClosedException cause, Runnable lastCalls) {
-    subscriptions.close(cause);
-    runtime.shutdown(lastCalls);
+    CloseSteps.runAll(() -> subscriptions.close(cause), () -> runtime.shutdown(lastCalls));
   }
 }

@@ -126,8 +126,10 @@ class SystemRuntime implements InstanceRuntime {
 
   @Override
   public void shutdown(Runnable lastCalls) {
-    deliveries.shutdown();
-    lastCalls.run();
+    CloseSteps.runAll(deliveries::shutdown, lastCalls, this::endCallbacksAndTimer);
+  }
+
+  private void endCallbacksAndTimer() {
     if (ownCallbacks == null) {
       timer.shutdown();
     } else {
