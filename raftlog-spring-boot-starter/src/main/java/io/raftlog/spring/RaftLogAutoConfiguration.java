@@ -97,9 +97,11 @@ public final class RaftLogAutoConfiguration {
         StartFailure.ofProperties(
             () ->
                 NodeBuilders.from(
-                    properties, environment.getProperty("spring.application.name"), bundles));
+                    properties,
+                    added.events().logs(),
+                    environment.getProperty("spring.application.name"),
+                    bundles));
     NodeBuilders.addTableLog(builder, added.table().log(), properties);
-    added.events().logs().forEach(builder::indexKeys);
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
     return StartFailure.ofProperties(builder::start);
   }

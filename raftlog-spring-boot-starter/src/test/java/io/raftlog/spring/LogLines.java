@@ -8,12 +8,17 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.LoggerFactory;
 
-/** Collects what the starter logs until it is closed. */
+/** Collects what the starter, or another package, logs until it is closed. */
 public final class LogLines implements AutoCloseable {
-  private final Logger logger = (Logger) LoggerFactory.getLogger("io.raftlog.spring");
+  private final Logger logger;
   private final ListAppender<ILoggingEvent> appender = new ListAppender<>();
 
   public LogLines() {
+    this("io.raftlog.spring");
+  }
+
+  public LogLines(String loggerName) {
+    logger = (Logger) LoggerFactory.getLogger(loggerName);
     appender.list = new CopyOnWriteArrayList<>();
     appender.start();
     logger.addAppender(appender);
