@@ -1,6 +1,7 @@
 package io.raftlog.table;
 
 import io.raftlog.Commands;
+import io.raftlog.ModuleThreads;
 import io.raftlog.NodeClosedException;
 import io.raftlog.RaftLogs;
 import io.raftlog.table.internal.Candidacy;
@@ -11,6 +12,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,6 +30,7 @@ public final class Election implements AutoCloseable {
   private final long leaseNanos;
   private final LeaderTask task;
   private final Candidacy candidacy;
+  private final ThreadFactory threads = ModuleThreads.factory("raftlog-election");
   private final Semaphore wakeUps = new Semaphore(0);
   private final CountDownLatch finished = new CountDownLatch(1);
   private volatile @Nullable Thread taskThread;
@@ -199,8 +202,8 @@ public final class Election implements AutoCloseable {
   }
 
   private Thread newThread(String role, Runnable work) {
-    Thread thread = new Thread(work, "raftlog-" + role + "-" + name);
-    thread.setDaemon(true);
+    Thread thread = threads.newThread(work);
+    thread.setName("raftlog-" + role + "-" + name);
     return thread;
   }
 }

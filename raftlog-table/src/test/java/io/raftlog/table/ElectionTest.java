@@ -8,15 +8,19 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ElectionTest {
   private static final Duration LEASE = Duration.ofSeconds(1);
+
+  private static final ThreadLocal<String> TENANT = new InheritableThreadLocal<>();
 
   private final TestCluster cluster = TestCluster.builder().log("shared").start();
   private final List<Term> terms = new CopyOnWriteArrayList<>();
@@ -128,5 +132,31 @@ class ElectionTest {
 
     // Waiting one lease for each election would take eight leases.
     assertThat(Duration.ofNanos(System.nanoTime() - beganNanos)).isLessThan(LEASE.multipliedBy(6));
+  }
+
+  @Test
+  @Tag("jdk")
+  void shouldRunTheTaskWithTheCallersClassLoaderButWithoutItsThreadLocals() {
+    ClassLoader original = Thread.currentThread().getContextClassLoader();
+    ClassLoader application = new ClassLoader(original) {};
+    CompletableFuture<String> tenant = new CompletableFuture<>();
+    CompletableFuture<ClassLoader> loader = new CompletableFuture<>();
+    LeaderTask task =
+        term -> {
+          tenant.complete(TENANT.get());
+          loader.complete(Thread.currentThread().getContextClassLoader());
+          lead(term);
+        };
+    TENANT.set("caller");
+    Thread.currentThread().setContextClassLoader(application);
+    try (Election election = Table.of(cluster.leader(), "shared").elect("job", LEASE, task)) {
+      cluster.await(election::isLeader);
+
+      assertThat(cluster.await(tenant)).isNull();
+      assertThat(cluster.await(loader)).isSameAs(application);
+    } finally {
+      TENANT.remove();
+      Thread.currentThread().setContextClassLoader(original);
+    }
   }
 }

@@ -3,6 +3,7 @@ package io.raftlog.table.internal;
 import io.raftlog.AccessRefusedException;
 import io.raftlog.Commands;
 import io.raftlog.Failure;
+import io.raftlog.ModuleWaits;
 import io.raftlog.NodeClosedException;
 import io.raftlog.ReadOptions;
 import io.raftlog.table.internal.Command.Change;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +55,7 @@ public final class Candidacy {
   private final Supplier<Commands> handles;
   private final LongSupplier nanoTime;
   private final Runnable wakeUp;
+  private final ReentrantLock lock = new ReentrantLock();
 
   /** Bound to one log. It fails if that log is deleted or restored, which reuses versions. */
   private @Nullable Commands handle;
@@ -105,25 +108,31 @@ public final class Candidacy {
   }
 
   /** Handles a response and sends the next call. Returns the nanoseconds until the next step. */
-  public synchronized long step() {
-    Call call = inFlight;
-    if (call != null && (call.response.isDone() || ageOf(call.sentNanos) >= self.leaseNanos())) {
-      inFlight = null;
-      finish(call);
-    }
-    if (inFlight == null && !isFinished()) {
-      Action action = nextAction();
-      boolean isUrgent =
-          (action == Action.CLAIM || action == Action.RELEASE) && callFailure == null;
-      if (isUrgent || ageOf(nextCallNanos) >= 0) {
-        send(action);
+  public long step() {
+    lock.lock();
+    try {
+      Call call = inFlight;
+      if (call != null && (call.response.isDone() || ageOf(call.sentNanos) >= self.leaseNanos())) {
+        inFlight = null;
+        finish(call);
       }
+      if (inFlight == null && !isFinished()) {
+        Action action = nextAction();
+        boolean isUrgent =
+            (action == Action.CLAIM || action == Action.RELEASE) && callFailure == null;
+        if (isUrgent || ageOf(nextCallNanos) >= 0) {
+          send(action);
+        }
+      }
+      long delay =
+          -ageOf(inFlight == null ? nextCallNanos : inFlight.sentNanos + self.leaseNanos());
+      if (lease != null && lease.isValid()) {
+        delay = Math.min(delay, -ageOf(lease.endNanos()));
+      }
+      return Math.max(1, delay);
+    } finally {
+      lock.unlock();
     }
-    long delay = -ageOf(inFlight == null ? nextCallNanos : inFlight.sentNanos + self.leaseNanos());
-    if (lease != null && lease.isValid()) {
-      delay = Math.min(delay, -ageOf(lease.endNanos()));
-    }
-    return Math.max(1, delay);
   }
 
   private Action nextAction() {
@@ -186,7 +195,7 @@ public final class Candidacy {
   private void finish(Call call) {
     try {
       if (call.response.isDone()) {
-        onOutcome(call, call.response.join());
+        onOutcome(call, ModuleWaits.join(call.response));
       } else {
         onFailure(call, Failure.of(new TimeoutException("no response within the lease")));
       }
@@ -274,33 +283,58 @@ public final class Candidacy {
   }
 
   /** Returns the lease for which the task must run, or null. It may already have expired. */
-  public synchronized @Nullable Lease lease() {
-    return lease;
+  public @Nullable Lease lease() {
+    lock.lock();
+    try {
+      return lease;
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** Ends the term because its task has returned, or has failed with the given exception. */
-  public synchronized void taskEnded(@Nullable Throwable failure) {
-    endTerm();
-    lease = null;
-    termFailure = failure == null ? null : "the task failed: " + failure;
-    postponeClaim(failure == null ? 0 : self.leaseNanos());
-    wakeUp.run();
+  public void taskEnded(@Nullable Throwable failure) {
+    lock.lock();
+    try {
+      endTerm();
+      lease = null;
+      termFailure = failure == null ? null : "the task failed: " + failure;
+      postponeClaim(failure == null ? 0 : self.leaseNanos());
+      wakeUp.run();
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** Ends the term, and stops claiming. The driver continues until {@link #isFinished}. */
-  public synchronized void close() {
-    isClosed = true;
-    endTerm();
-    wakeUp.run();
+  public void close() {
+    lock.lock();
+    try {
+      isClosed = true;
+      endTerm();
+      wakeUp.run();
+    } finally {
+      lock.unlock();
+    }
   }
 
-  public synchronized boolean isClosed() {
-    return isClosed;
+  public boolean isClosed() {
+    lock.lock();
+    try {
+      return isClosed;
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** Whether the candidate is closed, its task has returned, and it has nothing left to release. */
-  public synchronized boolean isFinished() {
-    return isClosed && lease == null && !mayBeOwner;
+  public boolean isFinished() {
+    lock.lock();
+    try {
+      return isClosed && lease == null && !mayBeOwner;
+    } finally {
+      lock.unlock();
+    }
   }
 
   /**
@@ -308,45 +342,65 @@ public final class Candidacy {
    * ends when the last lease that this candidate has written expires. If there is nothing to
    * release, returns a whole lease, because the driver is then about to finish.
    */
-  public synchronized long releaseMattersNanos() {
-    return self.leaseNanos() - (mayBeOwner ? ageOf(lastWriteNanos) : 0);
+  public long releaseMattersNanos() {
+    lock.lock();
+    try {
+      return self.leaseNanos() - (mayBeOwner ? ageOf(lastWriteNanos) : 0);
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** See {@code Election.leader}. */
-  public synchronized Optional<String> leader() {
-    if (lease != null && lease.isValid()) {
-      return Optional.of(self.instance());
+  public Optional<String> leader() {
+    lock.lock();
+    try {
+      if (lease != null && lease.isValid()) {
+        return Optional.of(self.instance());
+      }
+      return Optional.ofNullable(liveOwner())
+          .filter(owner -> !isClosed && !owner.equals(self))
+          .map(Owner::instance);
+    } finally {
+      lock.unlock();
     }
-    return Optional.ofNullable(liveOwner())
-        .filter(owner -> !isClosed && !owner.equals(self))
-        .map(Owner::instance);
   }
 
   /**
    * Whether the table's members may still be starting: this candidate is less than a minute old,
    * and has had no response yet.
    */
-  public synchronized boolean isStarting() {
-    return startNanos != null && ageOf(startNanos) < TimeUnit.MINUTES.toNanos(1);
+  public boolean isStarting() {
+    lock.lock();
+    try {
+      return startNanos != null && ageOf(startNanos) < TimeUnit.MINUTES.toNanos(1);
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** See {@code Election.problem}. */
-  public synchronized Optional<String> problem() {
-    if (isClosed) {
-      return Optional.of("the election, or its member or client, is closed");
+  public Optional<String> problem() {
+    lock.lock();
+    try {
+      if (isClosed) {
+        return Optional.of("the election, or its member or client, is closed");
+      }
+      if (callFailure != null) {
+        return Optional.of(callFailure);
+      }
+      if (inFlight != null && ageOf(inFlight.sentNanos) >= self.leaseNanos() / 2) {
+        return Optional.of(
+            "the table does not respond; check that this instance reaches a majority of the members, that they host the table, and that no callback of a raftlog future blocks");
+      }
+      if (lease != null && !lease.isValid()) {
+        return Optional.of(
+            "the lease could not be renewed in time; this instance becomes a candidate again when its task has returned");
+      }
+      return Optional.ofNullable(
+          claimFailure == null ? termFailure : "cannot claim the election: " + claimFailure);
+    } finally {
+      lock.unlock();
     }
-    if (callFailure != null) {
-      return Optional.of(callFailure);
-    }
-    if (inFlight != null && ageOf(inFlight.sentNanos) >= self.leaseNanos() / 2) {
-      return Optional.of(
-          "the table does not respond; check that this instance reaches a majority of the members, that they host the table, and that no callback of a raftlog future blocks");
-    }
-    if (lease != null && !lease.isValid()) {
-      return Optional.of(
-          "the lease could not be renewed in time; this instance becomes a candidate again when its task has returned");
-    }
-    return Optional.ofNullable(
-        claimFailure == null ? termFailure : "cannot claim the election: " + claimFailure);
   }
 }

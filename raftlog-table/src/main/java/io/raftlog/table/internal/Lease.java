@@ -1,5 +1,6 @@
 package io.raftlog.table.internal;
 
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
 /**
@@ -9,6 +10,7 @@ import java.util.function.LongSupplier;
 public final class Lease {
   private final long token;
   private final LongSupplier nanoTime;
+  private final ReentrantLock lock = new ReentrantLock();
   private long endNanos;
   private boolean hasEnded;
 
@@ -22,22 +24,42 @@ public final class Lease {
     return token;
   }
 
-  public synchronized boolean isValid() {
-    hasEnded |= nanoTime.getAsLong() - endNanos >= 0;
-    return !hasEnded;
-  }
-
-  synchronized long endNanos() {
-    return endNanos;
-  }
-
-  synchronized void extendTo(long nanos) {
-    if (isValid()) {
-      endNanos = nanos;
+  public boolean isValid() {
+    lock.lock();
+    try {
+      hasEnded |= nanoTime.getAsLong() - endNanos >= 0;
+      return !hasEnded;
+    } finally {
+      lock.unlock();
     }
   }
 
-  synchronized void end() {
-    hasEnded = true;
+  long endNanos() {
+    lock.lock();
+    try {
+      return endNanos;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  void extendTo(long nanos) {
+    lock.lock();
+    try {
+      if (isValid()) {
+        endNanos = nanos;
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  void end() {
+    lock.lock();
+    try {
+      hasEnded = true;
+    } finally {
+      lock.unlock();
+    }
   }
 }
