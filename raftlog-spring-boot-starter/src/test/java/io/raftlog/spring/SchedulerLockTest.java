@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlog.RaftLogs;
 import io.raftlog.spring.internal.node.ServedClients;
 import io.raftlog.table.Table;
 import io.raftlog.table.shedlock.TableLockProvider;
@@ -24,6 +25,8 @@ import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.ContextClosedEvent;
@@ -133,6 +136,20 @@ class SchedulerLockTest {
 
     Semaphore cleanedUp() {
       return cleanedUp;
+    }
+  }
+
+  static class WrappedProvider extends Interrupted {
+    @Bean
+    static LockProvider wrapped(Table table) {
+      return new TableLockProvider(table, "shop")::lock;
+    }
+  }
+
+  static class OwnTable extends Interrupted {
+    @Bean
+    static LockProvider onOwnTable(RaftLogs logs) {
+      return new TableLockProvider(Table.of(logs, "shared"), "shop")::lock;
     }
   }
 
@@ -246,10 +263,12 @@ class SchedulerLockTest {
     }
   }
 
-  @Test
-  void shouldReleaseALockOnlyWhenItsJobEndsDuringTheShutdown() throws Exception {
+  @ParameterizedTest
+  @ValueSource(classes = {Interrupted.class, WrappedProvider.class, OwnTable.class})
+  void shouldReleaseALockOnlyWhenItsJobEndsDuringTheShutdown(Class<?> application)
+      throws Exception {
     try (var member = member();
-        var leaving = client(addressOf(member), "leaving", Interrupted.class)) {
+        var leaving = client(addressOf(member), "leaving", application)) {
       Interrupted job = leaving.getBean(Interrupted.class);
       job.runs().acquire();
       CompletableFuture<Void> closed = CompletableFuture.runAsync(leaving::close);
