@@ -3,13 +3,16 @@ package io.raftlog.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlog.internal.support.NonBlockingThread;
 import io.raftlog.junit.RaftLogCluster;
 import io.raftlog.junit.TestCluster;
 import io.raftlog.spring.internal.RecurringWarnings;
 import io.raftlog.spring.internal.template.AppendFailures;
+import io.raftlog.spring.internal.template.LazyProducer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -71,10 +74,58 @@ class AppendFailuresTest {
   }
 
   @Test
+  @RaftLogCluster(nodes = 2)
+  void shouldRejectOnlyTheCallsThatArriveDuringAShutdown(TestCluster cluster) throws Exception {
+    cluster.kill(cluster.node("n2"));
+    try (var context = Contexts.on(cluster.node("n1"), new Object(), "shutdown-timeout=1m")) {
+      RaftLogTemplate template = context.getBean(RaftLogTemplate.class);
+      var accepted = template.send("test", "accepted");
+      Thread closing = new Thread(template::close);
+      closing.start();
+      cluster.await(() -> closing.getState() == Thread.State.TIMED_WAITING);
+
+      assertThat(template.send("test", "late")).isCompletedExceptionally();
+      assertThat(template.append("test", "late")).isCompletedExceptionally();
+      cluster.restart(cluster.node("n2"));
+      closing.join();
+
+      cluster.await(accepted);
+      assertThat(Application.texts(cluster.records())).containsExactly("accepted");
+      assertThat(template.failures().count()).isEqualTo(2);
+      assertThat(lines.warnings().toString()).contains("the RaftLogTemplate is closed");
+    }
+  }
+
+  @Test
+  @RaftLogCluster(nodes = 2)
+  void shouldSendInACallbackUntilTheQueueIsFull(TestCluster cluster) throws Exception {
+    cluster.kill(cluster.node("n2"));
+    try (var context = Contexts.on(cluster.node("n1"), new Object(), "shutdown-timeout=1ms")) {
+      RaftLogTemplate template = context.getBean(RaftLogTemplate.class);
+      NonBlockingThread.lend();
+      try {
+        assertThat(template.send("test", "fits")).isNotDone();
+        assertThatThrownBy(
+                () -> template.send("test", new byte[(int) LazyProducer.MAX_QUEUED_BYTES]))
+            .isInstanceOf(IllegalStateException.class);
+      } finally {
+        NonBlockingThread.takeBack();
+      }
+
+      assertThat(lines.warnings().toString()).contains("waiting for capacity");
+    }
+  }
+
+  @Test
   void shouldLogTheFirstEventImmediatelyAndSummarizeLaterEvents() {
     List<Runnable> timers = new ArrayList<>();
     List<Long> logged = new ArrayList<>();
-    RecurringWarnings warnings = new RecurringWarnings(timers::add);
+    RecurringWarnings warnings =
+        new RecurringWarnings(
+            (task, delay) -> {
+              timers.add(task);
+              return new CompletableFuture<>();
+            });
     for (int i = 0; i < 5; i++) {
       warnings.add("kind", logged::add);
     }

@@ -22,6 +22,7 @@ import io.raftlog.spring.internal.observation.Observations;
 import io.raftlog.spring.internal.payloads.JsonConverters;
 import io.raftlog.spring.internal.template.AppendFailures;
 import io.raftlog.spring.internal.template.LazyProducer;
+import io.raftlog.spring.internal.template.TemplateThreads;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -156,7 +157,12 @@ class RaftLogTemplateTest {
     RaftLogClient client = cluster.addClient();
     cluster.kill(cluster.node("n1"));
     LazyProducer producer =
-        new LazyProducer(client.log("test"), "shop", false, new AppendFailures(client.id()));
+        new LazyProducer(
+            client.log("test"),
+            "shop",
+            false,
+            new AppendFailures(client.id()),
+            new TemplateThreads(client.id()));
     var late = producer.append(List.of(Message.of(new byte[1])), Duration.ofMillis(20));
     assertThatThrownBy(() -> cluster.await(late)).isInstanceOf(NoLeaderException.class);
 

@@ -1,11 +1,13 @@
 package io.raftlog.spring.internal;
 
+import io.raftlog.ModuleThreads;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiFunction;
 import java.util.function.LongConsumer;
 
 /**
@@ -14,54 +16,80 @@ import java.util.function.LongConsumer;
  * interval. Thread-safe.
  */
 public final class RecurringWarnings {
-  private static final long INTERVAL_SECONDS = 10;
+  private static final Duration INTERVAL = Duration.ofSeconds(10);
 
   /**
-   * The number of events that are not logged yet, and the action that writes the log line for the
-   * latest of them.
+   * The events of one kind that are not logged yet.
+   *
+   * @param line writes the log line for the latest event
+   * @param timer ends the current interval
    */
-  private record Unlogged(long count, LongConsumer line) {}
+  private record Unlogged(long count, LongConsumer line, Future<?> timer) {}
 
-  private final Executor afterInterval;
+  private final BiFunction<Runnable, Duration, Future<?>> schedule;
+  private final ReentrantLock lock = new ReentrantLock();
 
-  /**
-   * The unlogged events of each kind. Holds only the kinds that were logged during the last
-   * interval.
-   */
-  private final Map<Object, Unlogged> kinds = new ConcurrentHashMap<>();
+  /** Holds only the kinds that were logged during the last interval. */
+  private final Map<Object, Unlogged> kinds = new HashMap<>();
 
   public RecurringWarnings() {
-    this(CompletableFuture.delayedExecutor(INTERVAL_SECONDS, TimeUnit.SECONDS));
+    this(ModuleThreads.timer("raftlog-warnings", 1)::schedule);
   }
 
-  public RecurringWarnings(Executor afterInterval) {
-    this.afterInterval = afterInterval;
+  public RecurringWarnings(BiFunction<Runnable, Duration, Future<?>> schedule) {
+    this.schedule = schedule;
   }
 
   /** Adds an event. {@code line} writes the log line, given the number of events that it covers. */
   public void add(Object kind, LongConsumer line) {
-    add(kind, 1, line);
-  }
-
-  private void add(Object kind, long count, LongConsumer line) {
-    Unlogged unlogged =
-        kinds.merge(
-            kind, new Unlogged(0, line), (old, first) -> new Unlogged(old.count() + count, line));
-    if (unlogged.count() == 0) {
-      line.accept(count);
-      afterInterval.execute(() -> flush(kind));
+    lock.lock();
+    try {
+      Unlogged old = kinds.get(kind);
+      if (old != null) {
+        kinds.put(kind, new Unlogged(old.count() + 1, line, old.timer()));
+        return;
+      }
+      beginInterval(kind, line);
+    } finally {
+      lock.unlock();
     }
+    line.accept(1);
   }
 
-  /** Logs the remaining events now, because the process may exit before the interval ends. */
+  private void beginInterval(Object kind, LongConsumer line) {
+    kinds.put(kind, new Unlogged(0, line, schedule.apply(() -> endInterval(kind), INTERVAL)));
+  }
+
+  private void endInterval(Object kind) {
+    Unlogged unlogged;
+    lock.lock();
+    try {
+      unlogged = kinds.remove(kind);
+      if (unlogged == null || unlogged.count() == 0) {
+        return;
+      }
+      beginInterval(kind, unlogged.line());
+    } finally {
+      lock.unlock();
+    }
+    unlogged.line().accept(unlogged.count());
+  }
+
+  /** Logs the remaining events at a shutdown, and cancels the timers so that their thread ends. */
   public void flush() {
-    List.copyOf(kinds.keySet()).forEach(this::flush);
-  }
-
-  private void flush(Object kind) {
-    Unlogged unlogged = kinds.remove(kind);
-    if (unlogged != null && unlogged.count() > 0) {
-      add(kind, unlogged.count(), unlogged.line());
+    List<Unlogged> remaining;
+    lock.lock();
+    try {
+      remaining = List.copyOf(kinds.values());
+      kinds.clear();
+    } finally {
+      lock.unlock();
+    }
+    for (Unlogged unlogged : remaining) {
+      unlogged.timer().cancel(false);
+      if (unlogged.count() > 0) {
+        unlogged.line().accept(unlogged.count());
+      }
     }
   }
 }

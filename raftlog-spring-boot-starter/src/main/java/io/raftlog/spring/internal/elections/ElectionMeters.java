@@ -3,13 +3,14 @@ package io.raftlog.spring.internal.elections;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
+import io.raftlog.ModuleThreads;
 import io.raftlog.table.Election;
 import io.raftlog.table.Table;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.DisposableBean;
@@ -22,11 +23,15 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 public final class ElectionMeters implements SmartInitializingSingleton, DisposableBean {
   private final BeanFactory beans;
   private final String member;
+  private final Executor afterASecond;
   private volatile boolean isClosed;
 
   public ElectionMeters(BeanFactory beans, String member) {
     this.beans = beans;
     this.member = member;
+    this.afterASecond =
+        ModuleThreads.timer("raftlog-" + member + "-election-meters", 1)
+            .after(Duration.ofSeconds(1));
   }
 
   @Override
@@ -54,8 +59,7 @@ public final class ElectionMeters implements SmartInitializingSingleton, Disposa
         });
     gauges.keySet().retainAll(names);
     names.forEach(name -> gauges.computeIfAbsent(name, added -> register(registry, table, added)));
-    CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run)
-        .execute(() -> watch(registry, table, gauges));
+    afterASecond.execute(() -> watch(registry, table, gauges));
   }
 
   private List<Gauge> register(MeterRegistry registry, Table table, String name) {

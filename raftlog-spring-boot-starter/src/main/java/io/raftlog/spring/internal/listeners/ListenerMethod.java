@@ -3,6 +3,7 @@ package io.raftlog.spring.internal.listeners;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftlog.ConsumeOptions;
+import io.raftlog.ModuleWaits;
 import io.raftlog.RetryLaterException;
 import io.raftlog.StartAt;
 import io.raftlog.spring.PayloadConverter;
@@ -253,7 +254,7 @@ public record ListenerMethod(
   void call(Object[] values) throws Exception {
     try {
       if (method.invoke(bean, values) instanceof CompletionStage<?> stage) {
-        stage.toCompletableFuture().get();
+        ModuleWaits.get(stage.toCompletableFuture());
       }
     } catch (InvocationTargetException | ExecutionException e) {
       ReflectionUtils.rethrowException(Objects.requireNonNullElse(e.getCause(), e));

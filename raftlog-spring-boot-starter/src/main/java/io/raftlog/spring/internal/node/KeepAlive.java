@@ -1,5 +1,6 @@
 package io.raftlog.spring.internal.node;
 
+import io.raftlog.ModuleThreads;
 import io.raftlog.RaftLogNode;
 import io.raftlog.RaftLogs;
 import java.util.concurrent.TimeUnit;
@@ -12,7 +13,8 @@ public final class KeepAlive implements AutoCloseable {
   private final Thread thread;
 
   public KeepAlive(RaftLogs node) {
-    thread = new Thread(() -> await(node), "raftlog-" + node.id() + "-keep-alive");
+    thread =
+        ModuleThreads.factory("raftlog-" + node.id() + "-keep-alive").newThread(() -> await(node));
     thread.setDaemon(false);
     thread.start();
   }

@@ -74,13 +74,17 @@ public final class RecordValues {
 
   /** With {@code SKIP}, the reader reports an unknown type without a listener's advice. */
   private PayloadReader readerOf(Class<?> type) {
-    return readers.computeIfAbsent(
-        type,
-        same ->
-            new PayloadReader(
-                type,
-                converter,
-                false,
-                new TypeRules(UnknownTypes.SKIP, false, new ConcurrentHashMap<>())));
+    PayloadReader reader = readers.get(type);
+    if (reader == null) {
+      // The converter may block, so it must not run inside the monitor of computeIfAbsent.
+      reader =
+          new PayloadReader(
+              type,
+              converter,
+              false,
+              new TypeRules(UnknownTypes.SKIP, false, new ConcurrentHashMap<>()));
+      readers.put(type, reader);
+    }
+    return reader;
   }
 }

@@ -4,6 +4,7 @@ import io.raftlog.AppendResult;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,7 @@ public final class FirstAppends {
 
   private record Key(String logId, String producerId, long sequence) {}
 
+  private final ReentrantLock lock = new ReentrantLock();
   private final Map<Key, CompletableFuture<AppendResult>> outcomes = new LinkedHashMap<>();
 
   void add(NumberedAppend append, CompletableFuture<AppendResult> outcome) {
@@ -26,17 +28,26 @@ public final class FirstAppends {
     }
   }
 
-  private synchronized void put(Key key, CompletableFuture<AppendResult> outcome) {
-    outcomes.remove(key);
-    outcomes.put(key, outcome);
-    if (outcomes.size() > MAX_OUTCOMES) {
-      outcomes.remove(outcomes.keySet().iterator().next());
+  private void put(Key key, CompletableFuture<AppendResult> outcome) {
+    lock.lock();
+    try {
+      outcomes.remove(key);
+      outcomes.put(key, outcome);
+      if (outcomes.size() > MAX_OUTCOMES) {
+        outcomes.remove(outcomes.keySet().iterator().next());
+      }
+    } finally {
+      lock.unlock();
     }
   }
 
   /** Returns the outcome of an earlier append of the same sender, or null if it is not known. */
-  synchronized @Nullable CompletableFuture<AppendResult> outcomeOf(
-      NumberedAppend later, long sequence) {
-    return outcomes.get(new Key(later.log().id(), later.producerId(), sequence));
+  @Nullable CompletableFuture<AppendResult> outcomeOf(NumberedAppend later, long sequence) {
+    lock.lock();
+    try {
+      return outcomes.get(new Key(later.log().id(), later.producerId(), sequence));
+    } finally {
+      lock.unlock();
+    }
   }
 }

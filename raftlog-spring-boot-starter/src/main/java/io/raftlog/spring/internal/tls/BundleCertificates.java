@@ -1,8 +1,9 @@
 package io.raftlog.spring.internal.tls;
 
 import io.raftlog.tls.Certificates;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.autoconfigure.ssl.SslProperties;
 import org.springframework.boot.io.ApplicationResourceLoader;
@@ -18,7 +19,8 @@ import org.springframework.util.Assert;
 public final class BundleCertificates {
   private final BeanFactory beans;
   private final ResourceLoader resources;
-  private final Map<String, Certificates> byBundle = new ConcurrentHashMap<>();
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Map<String, Certificates> byBundle = new HashMap<>();
 
   public BundleCertificates(BeanFactory beans, ResourceLoader resources) {
     this.beans = beans;
@@ -31,7 +33,12 @@ public final class BundleCertificates {
   }
 
   public Certificates of(String name) {
-    return byBundle.computeIfAbsent(name, this::watch);
+    lock.lock();
+    try {
+      return byBundle.computeIfAbsent(name, this::watch);
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** Returns the trust manager for a client, which has no certificate of its own. */
