@@ -32,20 +32,20 @@ class ReadmeProgramTest {
       public class Hello {
         public static void main(String[] args) throws Exception {
           README
-          nodes.forEach(RaftLogNode::close);
         }
       }
       """;
 
   @Test
   @Tag("slow")
-  void shouldStoreTheRetriedOrderOnceEvenAfterARestart(@TempDir Path directory) throws Exception {
+  void shouldStoreAndBillTheRetriedOrderOnceEvenAfterARestart(@TempDir Path directory)
+      throws Exception {
     // given
     String program = PROGRAM.replace("README", DocumentedCodeTest.blocks(README).get(0));
     write(directory, program, "127.0.0.1:7401", "127.0.0.1:7402", "127.0.0.1:7403");
 
     // when, then
-    assertThat(runHello(directory)).containsExactly("0: 3 teas");
+    assertThat(runHello(directory)).containsExactly("0: 3 teas", "billed 3 teas");
     assertThat(runHello(directory)).containsExactly("0: 3 teas");
   }
 
