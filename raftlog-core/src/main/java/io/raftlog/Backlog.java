@@ -2,14 +2,22 @@ package io.raftlog;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** The unfinished work in one log, as measured by {@link RaftLogNode#backlog}. Immutable. */
 public final class Backlog {
   private final Map<String, Duration> lagTimes;
   private final Map<String, Map<String, Long>> deadLetters;
+  private final Set<String> storedSources;
 
-  Backlog(Map<String, Duration> lagTimes, Map<String, Map<String, Long>> deadLetters) {
+  Backlog(
+      Map<String, Duration> lagTimes,
+      Map<String, Map<String, Long>> deadLetters,
+      Predicate<String> isStored) {
+    this.storedSources =
+        deadLetters.keySet().stream().filter(isStored).collect(Collectors.toUnmodifiableSet());
     this.lagTimes = Map.copyOf(lagTimes);
     this.deadLetters =
         deadLetters.entrySet().stream()
@@ -37,6 +45,15 @@ public final class Backlog {
    */
   public Map<String, Map<String, Long>> deadLetters() {
     return deadLetters;
+  }
+
+  /**
+   * {@return the source logs in {@link #deadLetters} that this node stores} They include logs that
+   * were removed from the builder, but no deleted logs.
+   */
+  @ModuleHook
+  public Set<String> storedSources() {
+    return storedSources;
   }
 
   @Override

@@ -51,8 +51,8 @@ public record Retention(Duration age, long bytes, long heldBytes, long maxBytes)
    * Keeps only the records that durable subscriptions have not committed, and a state machine's
    * newest snapshot with the commands after it. If the log has neither a durable subscription nor a
    * state machine, records are trimmed within a second: create the subscription or state machine
-   * before the first append. A dead-letter log without a consumer group of its own keeps each dead
-   * letter until it is replayed or discarded.
+   * before the first append. A dead-letter log keeps each dead letter until it is replayed or
+   * discarded, even if a consumer group has read it.
    */
   public static final Retention NEEDED = ofMinBytes(0);
 

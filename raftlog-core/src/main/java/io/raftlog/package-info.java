@@ -42,7 +42,8 @@
  *   <li><b>Failures of state machines:</b> {@link CommandSkippedException}, {@link
  *       StateMachineStoppedException}, {@link UnreadableAnswerException}
  *   <li><b>Hooks for raftlog's own modules:</b> {@link ModuleHook}, {@link ExternalStore}, {@link
- *       Redeliveries}, {@link SkippedRecords}, {@link ModuleThreads}, {@link ModuleWaits}
+ *       Redeliveries}, {@link SkippedRecords}, {@link DeadLetterSource}, {@link ModuleThreads},
+ *       {@link ModuleWaits}
  * </ul>
  */
 @NullMarked

@@ -28,18 +28,20 @@ class BacklogTest {
                 "dead-letters-" + slice + "/orders/a/b", 0, Collections.nCopies(500, letter))
             .join();
       }
+      // A replay copies a forwarded dead letter, but not the copy that another replay has made.
       node.log("failed").append("forwarder", 0, letter).join();
+      node.log("failed").append("raftlog-replay-1", 0, letter).join();
     }
 
     try (RaftLogNode node = start()) {
-      assertPending(node, 10_000);
+      assertPending(node, 10_001);
       node.log("failed").trimBefore(4_100).join();
-      assertPending(node, 5_900);
+      assertPending(node, 5_901);
       node.log("failed")
           .subscription("replay/orders/a/b", StartAt.offset(9_000), SubscribeOptions.DEFAULT)
           .join()
           .close();
-      assertPending(node, 1_000);
+      assertPending(node, 1_001);
     }
   }
 

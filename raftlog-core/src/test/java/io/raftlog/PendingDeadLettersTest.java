@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Execution(ExecutionMode.CONCURRENT)
 class PendingDeadLettersTest {
   private static final String BOOKMARK = "replay/orders/billing";
+  private static final String IDLE_BOOKMARK = "replay/orders/mails";
   private static final int RECORDS = 4;
   private static final ConsumeHandler<LogRecord> FAILING =
       record -> {
@@ -82,6 +83,7 @@ class PendingDeadLettersTest {
 
     failAllRecords(isClient ? client(BILLING) : node, failed);
 
+    soon(() -> names(failed).contains(BOOKMARK));
     assertThat(failed.subscriptions())
         .containsExactly(new SubscriptionStatus(BOOKMARK, 0, RECORDS));
     get(get(failed.subscription(BOOKMARK)).commit(RECORDS));
@@ -93,25 +95,107 @@ class PendingDeadLettersTest {
         Retention.FOREVER, Retention.ofAge(Duration.ofDays(1)), Retention.ofMinBytes(1 << 20));
   }
 
-  @ParameterizedTest
-  @MethodSource("explicitRetentions")
-  void shouldLeaveALogWithAnAgeOrAMinimumSizeToItsRetention(Retention retention) {
-    RaftLog failed = deadLetterLog(retention);
-
-    failAllRecords(client(BILLING), failed);
-
-    assertThat(names(failed)).isEmpty();
+  static Stream<Retention> expiringRetentions() {
+    return Stream.of(
+        Retention.ofAge(Duration.ofMillis(1)),
+        Retention.ofAge(Duration.ofMillis(1)).withHeldBytes(0),
+        Retention.ofMinBytes(1));
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void shouldLeaveALogWithAGroupOfItsOwnToThatGroup(boolean isClient) {
+  @MethodSource("expiringRetentions")
+  void shouldExpireDeadLettersWithoutCreatingABookmark(Retention retention) {
+    RaftLog failed = deadLetterLog(retention);
+    get(failed.subscription(IDLE_BOOKMARK)).close();
+
+    failAllRecords(node, failed);
+
+    soon(() -> failed.status().startOffset() == RECORDS);
+    assertThat(failed.subscriptions())
+        .containsExactly(new SubscriptionStatus(IDLE_BOOKMARK, RECORDS, 0));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {BOOKMARK, "replay/@1/orders/billing"})
+  void shouldExpireDeadLettersAfterAReplay(String progress) {
+    RaftLog failed = deadLetterLog(Retention.FOREVER);
+    failAllRecords(node, failed);
+    get(get(failed.subscription(progress)).commit(1));
+
+    get(failed.changeRetention(Retention.ofAge(Duration.ofMillis(1))));
+
+    soon(() -> failed.status().startOffset() == RECORDS);
+    assertThat(failed.subscriptions())
+        .containsExactly(new SubscriptionStatus(BOOKMARK, RECORDS, 0));
+  }
+
+  @Test
+  void shouldKeepDeadLettersThatAnAlertingGroupHasCommitted() {
     RaftLog failed = deadLetterLog(Retention.NEEDED);
-    get(failed.subscription("retry")).close();
+    Subscription alerts = get(failed.subscription("alerts"));
+    failAllRecords(node, withFirstRecord(failed));
 
-    failAllRecords(isClient ? client(BILLING) : node, failed);
+    get(alerts.commit(1 + RECORDS));
 
-    assertThat(names(failed)).containsExactly("retry");
+    assertAllKept(failed);
+  }
+
+  static Stream<Retention> lossyRetentions() {
+    return Stream.of(Retention.FOREVER, Retention.ofMaxBytes(1), Retention.NEEDED.withHeldBytes(0));
+  }
+
+  @ParameterizedTest
+  @MethodSource("lossyRetentions")
+  void shouldLeaveOnlyTheBookmarkOfALossBeforeTheStart(Retention retention) {
+    RaftLog failed = withFirstRecord(deadLetterLog(Retention.FOREVER));
+    get(failed.subscription(IDLE_BOOKMARK)).close();
+    failAllRecords(node, failed);
+
+    if (retention.equals(Retention.FOREVER)) {
+      get(failed.trimBefore(1 + RECORDS));
+    } else {
+      get(failed.changeRetention(retention));
+    }
+
+    soon(() -> failed.status().startOffset() == 1 + RECORDS);
+    assertThat(failed.subscriptions())
+        .containsExactly(
+            new SubscriptionStatus(BOOKMARK, 1, RECORDS),
+            new SubscriptionStatus(IDLE_BOOKMARK, 1 + RECORDS, 0));
+  }
+
+  @Test
+  void shouldNotMoveTheBookmarkDuringAReplay() {
+    RaftLog failed = withFirstRecord(deadLetterLog(Retention.FOREVER));
+    failAllRecords(node, failed);
+    Subscription window = get(failed.subscription("replay-end/orders/billing"));
+    get(failed.subscription(BOOKMARK)).close();
+    get(failed.subscription(IDLE_BOOKMARK)).close();
+
+    get(failed.changeRetention(Retention.NEEDED));
+
+    soon(
+        () ->
+            failed.subscriptions().contains(new SubscriptionStatus(IDLE_BOOKMARK, 1 + RECORDS, 0)));
+    assertThat(failed.subscriptions()).contains(new SubscriptionStatus(BOOKMARK, 0, 1 + RECORDS));
+    get(window.remove());
+    assertAllKept(failed);
+  }
+
+  @Test
+  void shouldKeepDeadLettersWithoutABookmarkAtTheLimitOfSubscriptions() {
+    RaftLog failed = withFirstRecord(deadLetterLog(Retention.FOREVER));
+    failAllRecords(node, failed);
+    IntStream.range(0, 500)
+        .mapToObj(
+            i -> failed.subscription("reader-" + i, StartAt.latest(), SubscribeOptions.DEFAULT))
+        .toList()
+        .forEach(claim -> get(claim).close());
+
+    get(failed.changeRetention(Retention.NEEDED));
+
+    assertAllKept(failed);
+    assertThat(names(failed)).doesNotContain(BOOKMARK);
   }
 
   @Test
@@ -173,9 +257,11 @@ class PendingDeadLettersTest {
     get(failed.changeRetention(Retention.NEEDED));
     assertAllKept(failed);
 
+    get(failed.subscription("replay-end/temporary/billing")).close();
     get(node.deleteLog("temporary"));
 
     soon(() -> failed.status().startOffset() == 1 + RECORDS);
+    assertThat(failed.subscriptions()).allMatch(each -> each.lag() == 0);
   }
 
   private static RaftLogNode startAlone(MemoryStorage storage, String logId, Retention retention) {
@@ -202,9 +288,8 @@ class PendingDeadLettersTest {
   }
 
   @Test
-  void shouldWriteAndKeepDeadLettersEvenIfAQuotaRejectsTheBookmark() {
+  void shouldWriteAndKeepDeadLettersWithAQuotaOfOneSubscription() {
     RaftLog failed = deadLetterLog(Retention.NEEDED);
-    Subscription other = get(failed.subscription("replay/orders/mails"));
     withFirstRecord(failed);
     ConsumeOptions options = ConsumeOptions.DEFAULT.withAttempts(1).withDeadLetters("failed");
     get(node.log(LOG).append("shop", 0, new byte[1]));
@@ -214,12 +299,8 @@ class PendingDeadLettersTest {
         client(BILLING.withMaxSubscriptions(1)).log(LOG).consume("billing", options, FAILING);
 
     soon(() -> feed.status().deadLetters() == 1);
-    assertThat(names(failed)).doesNotContain(BOOKMARK);
-    get(other.commit(2));
+    soon(() -> names(failed).contains(BOOKMARK));
     assertAllKept(failed);
-
-    // A bookmark that a replay has created leaves the quota to the retention hold.
-    get(failed.subscription(BOOKMARK)).close();
     get(node.log(LOG).append("shop", 1, new byte[1]));
     soon(() -> feed.status().deadLetters() == 2);
   }
@@ -231,6 +312,7 @@ class PendingDeadLettersTest {
     deadLetterLog(Retention.NEEDED);
     RaftLogs client = client(BILLING);
 
+    get(client.log("failed").subscription(BOOKMARK)).close();
     assertThat(thrownBy(client.log("failed").subscription(name)))
         .isInstanceOf(AccessRefusedException.class);
     assertThat(thrownBy(client.log(LOG).subscription(BOOKMARK)))

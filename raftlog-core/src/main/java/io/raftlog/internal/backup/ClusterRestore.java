@@ -1,11 +1,11 @@
 package io.raftlog.internal.backup;
 
 import io.raftlog.ClusterBackup;
+import io.raftlog.DeadLetterSource;
 import io.raftlog.internal.cluster.catalog.CatalogState;
 import io.raftlog.internal.cluster.catalog.CreatedLog;
 import io.raftlog.internal.cluster.catalog.LogTemplate;
 import io.raftlog.internal.cluster.catalog.StoredCatalog;
-import io.raftlog.internal.handles.consume.deadletters.DeadLetters;
 import io.raftlog.internal.replica.log.ImportState;
 import io.raftlog.internal.replica.log.ReplicatedTables;
 import io.raftlog.internal.replica.log.ShiftedStorage;
@@ -161,6 +161,8 @@ public final class ClusterRestore {
    */
   private static void dropDeadLetterHolds(ReplicatedTables tables) {
     PositionTable positions = tables.positions();
-    positions.ids().stream().filter(DeadLetters::isHold).forEach(positions::drop);
+    positions.ids().stream()
+        .filter(id -> DeadLetterSource.Name.WRITER.matches(id.toString()))
+        .forEach(positions::drop);
   }
 }

@@ -3,6 +3,7 @@ package io.raftlog.internal.node;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.raftlog.DeadLetter;
+import io.raftlog.DeadLetterSource.Name;
 import io.raftlog.Feed;
 import io.raftlog.LogRecord;
 import io.raftlog.OffsetTrimmedException;
@@ -11,6 +12,7 @@ import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
 import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.internal.handles.ReplicaBackend;
+import io.raftlog.internal.replica.tables.PositionTable;
 import io.raftlog.internal.support.Futures;
 import java.time.Duration;
 import java.util.HashMap;
@@ -34,15 +36,13 @@ public final class BacklogScanner {
   /**
    * See {@link io.raftlog.Backlog}.
    *
-   * @param firstPendingOffsets for each source log, the offset of its oldest dead letter that no
-   *     bookmark has passed
    * @param endOffset the offset up to which the log was examined
    */
   public record Result(
-      Map<String, Duration> lagTimes,
-      Map<String, Map<String, Long>> deadLetters,
-      Map<String, Long> firstPendingOffsets,
-      long endOffset) {}
+      Map<String, Duration> lagTimes, Map<String, Map<String, Long>> deadLetters, long endOffset) {}
+
+  /** Identifies the state of the subscriptions' owners. A checkpoint replaces the table. */
+  private record Owners(PositionTable table, long changes) {}
 
   private final RaftLog api;
   private final ReplicaBackend log;
@@ -57,14 +57,42 @@ public final class BacklogScanner {
    */
   private final Map<Long, Long> timestamps = new HashMap<>();
 
-  private boolean isDeadLetterLog;
-  private long checkedOwnerChanges = -1;
-  private long indexedOffset;
+  private volatile boolean isDeadLetterLog;
+  private volatile @Nullable Owners checkedOwners;
+  private volatile long indexedOffset;
 
   BacklogScanner(RaftLog api, ReplicaBackend log, LongSupplier wallClock) {
     this.wallClock = wallClock;
     this.api = api;
     this.log = log;
+  }
+
+  boolean isDeadLetterLog() {
+    return isDeadLetterLog;
+  }
+
+  DeadLetterIndex index() {
+    return index;
+  }
+
+  /**
+   * Updates the index, and returns the offset that it covers. Completes immediately if the index is
+   * current.
+   */
+  CompletableFuture<Long> scan(Executor executor) {
+    long end = log.endOffset();
+    // Read the owners first, because a measurement sets them after isDeadLetterLog.
+    boolean isOrdinary = owners().equals(checkedOwners) && !isDeadLetterLog;
+    return isOrdinary || indexedOffset >= end
+        ? completedFuture(end)
+        : completedFuture(executor)
+            .thenComposeAsync(this::measure, executor)
+            .thenApply(Result::endOffset);
+  }
+
+  private Owners owners() {
+    PositionTable table = log.positions();
+    return new Owners(table, table.ownerChanges());
   }
 
   /** Starts a measurement, or joins the running one. */
@@ -81,15 +109,11 @@ public final class BacklogScanner {
             .thenCompose(done -> indexUpTo(endOffset, executor))
             .thenCompose(done -> lagTimes())
             .thenApply(
-                times -> {
-                  long start = log.startOffset();
-                  Map<String, Long> positions = log.positions().groupPositions();
-                  return new Result(
-                      times,
-                      index.pending(start, positions),
-                      index.firstPendingOffsets(start, positions),
-                      endOffset);
-                })
+                times ->
+                    new Result(
+                        times,
+                        index.pending(log.startOffset(), log.positions().groupPositions()),
+                        endOffset))
             .whenComplete(
                 (measured, thrown) -> {
                   running.set(null);
@@ -110,19 +134,19 @@ public final class BacklogScanner {
    * owner has changed.
    */
   private CompletableFuture<Void> detectDeadLetters(long end, Executor executor) {
-    long changes = log.positions().ownerChanges();
-    if (isDeadLetterLog || changes == checkedOwnerChanges || end <= log.startOffset()) {
+    Owners owners = owners();
+    if (isDeadLetterLog || owners.equals(checkedOwners) || end <= log.startOffset()) {
       return completedFuture(null);
     }
     return producers()
         .thenApplyAsync(
-            ids -> ids.stream().map(Object::toString).anyMatch(DeadLetterIndex::isWriter), executor)
+            ids -> ids.stream().map(Object::toString).anyMatch(Name.WRITER::matches), executor)
         .thenCompose(found -> found ? completedFuture(true) : isDeadLetter(log.startOffset()))
         .thenCompose(found -> found ? completedFuture(true) : isDeadLetter(end - 1))
         .thenAccept(
             found -> {
               isDeadLetterLog = found;
-              checkedOwnerChanges = changes;
+              checkedOwners = owners;
             });
   }
 
@@ -143,9 +167,7 @@ public final class BacklogScanner {
     return read(offset, 1)
         .thenApply(
             page ->
-                page.records().stream()
-                    .map(LogRecord::producerId)
-                    .anyMatch(DeadLetterIndex::isWriter));
+                page.records().stream().map(LogRecord::producerId).anyMatch(Name.WRITER::matches));
   }
 
   private CompletableFuture<Void> indexUpTo(long end, Executor executor) {

@@ -1,6 +1,8 @@
 package io.raftlog.admin.internal.advice;
 
 import io.raftlog.ConsumerStatus;
+import io.raftlog.DeadLetterSource;
+import io.raftlog.DeadLetterSource.Name;
 import io.raftlog.ProblemKind;
 import io.raftlog.SubscriptionStatus;
 import io.raftlog.admin.internal.protocol.Finding;
@@ -177,7 +179,8 @@ public final class Blockages {
     List<String> problems = new ArrayList<>();
     for (NodeView.Log letters : node.logs()) {
       for (SubscriptionStatus each : letters.subscriptions()) {
-        ReservedNames.parseHold(each.name())
+        Name.WRITER
+            .parse(each.name())
             .filter(hold -> letters.consumers() != null && !hasConsumer(node, hold))
             .ifPresent(hold -> problems.add(describe(letters, each.name(), hold)));
       }
@@ -185,14 +188,14 @@ public final class Blockages {
     return problems;
   }
 
-  private static boolean hasConsumer(NodeView node, ReservedNames.Owner hold) {
+  private static boolean hasConsumer(NodeView node, DeadLetterSource hold) {
     return node.logs().stream()
         .filter(log -> log.log().equals(hold.log()))
         .flatMap(log -> consumers(log).stream())
         .anyMatch(consumer -> consumer.name().equals(hold.group()));
   }
 
-  private static String describe(NodeView.Log letters, String name, ReservedNames.Owner hold) {
+  private static String describe(NodeView.Log letters, String name, DeadLetterSource hold) {
     return "consumer %s of log %s stopped while writing a dead letter, which prevents trimming of %s. Restart the consumer, or accept that this dead letter may be written twice: raftlog subscriptions remove %s %s --yes"
         .formatted(
             hold.group(), hold.log(), letters.log(), Words.word(letters.log()), Words.word(name));

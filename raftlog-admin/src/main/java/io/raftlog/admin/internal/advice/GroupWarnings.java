@@ -1,6 +1,7 @@
 package io.raftlog.admin.internal.advice;
 
 import io.raftlog.ConsumerStatus;
+import io.raftlog.DeadLetterSource.Name;
 import io.raftlog.ProblemKind;
 import io.raftlog.SubscriptionStatus;
 import io.raftlog.admin.internal.protocol.Finding;
@@ -47,7 +48,7 @@ final class GroupWarnings {
     warnings.addAll(Trims.deadLetterLosses(nodes));
     for (GroupsView.Group group : view.groups()) {
       List<NodeView.Log> replicas = logs.get(group.log());
-      if (replicas != null && ReservedNames.parseHold(group.name()).isEmpty()) {
+      if (replicas != null && !Name.WRITER.matches(group.name())) {
         idleWarning(group, replicas)
             .map(text -> Finding.ofGroup(group.log(), group.name(), text))
             .map(
@@ -133,25 +134,33 @@ final class GroupWarnings {
                     group.log().equals(letters.deadLetterLog())
                         && ReservedNames.processesRecords(group.name()))
             .toList();
+    String discard =
+        "`raftlog subscriptions discard %s --before %s`".formatted(operands, letters.endOffset());
     String remedy;
     String consoleRemedy;
-    if (!readers.isEmpty()) {
+    if (letters.sourceRemoved()) {
+      consoleRemedy =
+          "Log %s is no longer configured. Configure it again to replay them, or discard them"
+              .formatted(letters.log());
+      remedy = consoleRemedy + " with " + discard;
+    } else if (!readers.isEmpty()) {
       remedy =
           readers.stream()
-              .map(reader -> remedyWithReader(letters, reader, operands))
-              .collect(Collectors.joining(". "));
+                  .map(reader -> remedyWithReader(letters, reader, operands))
+                  .collect(Collectors.joining(". "))
+              + ". To delete retried dead letters automatically, give log %s an age"
+                  .formatted(letters.deadLetterLog());
       consoleRemedy =
           "Another group reads %s. If it retries them, a replay would handle them twice"
               .formatted(letters.deadLetterLog());
     } else if (source.stream().anyMatch(log -> log.stateMachine() != null)) {
-      remedy =
-          "A log with a state machine accepts no replay, so handle them yourself and then trim "
-              + Words.word(letters.deadLetterLog());
-      consoleRemedy = remedy;
+      consoleRemedy =
+          "A log with a state machine accepts no replay, so handle them yourself and then discard them";
+      remedy = consoleRemedy + " with " + discard;
     } else {
       remedy =
-          "Fix the cause, then run `raftlog subscriptions replay %s`; to discard them instead, run `raftlog subscriptions discard %s --before %s`"
-              .formatted(operands, operands, letters.endOffset());
+          "Fix the cause, then run `raftlog subscriptions replay %s`; to discard them instead, run %s"
+              .formatted(operands, discard);
       consoleRemedy = "Fix the cause, then replay them, or discard them";
     }
     String fact =

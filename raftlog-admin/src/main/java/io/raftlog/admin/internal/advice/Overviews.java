@@ -1,11 +1,11 @@
 package io.raftlog.admin.internal.advice;
 
+import io.raftlog.DeadLetterSource.Name;
 import io.raftlog.DiskSpace;
 import io.raftlog.admin.internal.protocol.GroupsView;
 import io.raftlog.admin.internal.protocol.MachineLine;
 import io.raftlog.admin.internal.protocol.NodeView;
 import io.raftlog.admin.internal.protocol.Overview;
-import io.raftlog.admin.internal.protocol.ReservedNames;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -87,7 +87,7 @@ public final class Overviews {
     Map<String, List<NodeView.Consumer>> consumers =
         node.logs().stream().collect(Collectors.toMap(NodeView.Log::log, Blockages::consumers));
     return view.groups().stream()
-        .filter(group -> ReservedNames.parseHold(group.name()).isEmpty())
+        .filter(group -> !Name.WRITER.matches(group.name()))
         .map(
             group ->
                 new Overview.Group(

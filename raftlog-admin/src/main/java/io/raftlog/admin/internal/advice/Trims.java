@@ -1,5 +1,7 @@
 package io.raftlog.admin.internal.advice;
 
+import io.raftlog.DeadLetterSource;
+import io.raftlog.DeadLetterSource.Name;
 import io.raftlog.SubscriptionStatus;
 import io.raftlog.admin.internal.protocol.Finding;
 import io.raftlog.admin.internal.protocol.GroupsView;
@@ -68,13 +70,13 @@ final class Trims {
 
   /**
    * Warns of each replay bookmark that a trim has passed. The trimmed records can no longer be
-   * examined, and some may have belonged to other groups, so the loss is not certain.
+   * examined, and some may have belonged to other groups, so the count is an upper bound.
    */
   static List<Finding> deadLetterLosses(Collection<NodeView> nodes) {
     List<Finding> losses = new ArrayList<>();
     for (NodeView.Log log : newestReplicas(nodes).values()) {
       for (SubscriptionStatus bookmark : log.subscriptions()) {
-        ReservedNames.Owner owner = ReservedNames.parseBookmark(bookmark.name()).orElse(null);
+        DeadLetterSource owner = Name.BOOKMARK.parse(bookmark.name()).orElse(null);
         if (bookmark.position() < log.startOffset() && owner != null) {
           losses.add(
               Finding.of(

@@ -2,6 +2,7 @@ package io.raftlog.admin.internal.deadletters;
 
 import io.raftlog.Consistency;
 import io.raftlog.DeadLetter;
+import io.raftlog.DeadLetterSource;
 import io.raftlog.GroupStatus;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
@@ -16,8 +17,6 @@ import io.raftlog.admin.internal.protocol.NodeView;
 import io.raftlog.admin.internal.protocol.Preview;
 import io.raftlog.admin.internal.protocol.ProblemException;
 import io.raftlog.admin.internal.protocol.RecordView;
-import io.raftlog.admin.internal.protocol.ReservedNames;
-import io.raftlog.admin.internal.protocol.ReservedNames.Owner;
 import io.raftlog.admin.internal.protocol.Route;
 import io.raftlog.admin.internal.protocol.Words;
 import java.io.IOException;
@@ -26,6 +25,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lists a consumer group's dead letters, and previews their replay or discard. Owned by a request's
@@ -36,26 +36,29 @@ public final class DeadLetterQueries {
   private static final int MAX_CAUSES = 100;
 
   private final RaftLogNode node;
-  private final RaftLog log;
+
+  /** The source log, or null if this node does not have it. */
+  private final @Nullable RaftLog log;
+
   private final RaftLog deadLetterLog;
   private final AdminCall request;
-  private final Owner source;
+  private final DeadLetterSource source;
 
   public DeadLetterQueries(
-      RaftLogNode node, RaftLog log, RaftLog deadLetterLog, AdminCall request) {
+      RaftLogNode node, DeadLetterSource source, RaftLog deadLetterLog, AdminCall request) {
     this.node = node;
-    this.log = log;
+    this.log = node.findLog(source.log()).orElse(null);
     this.deadLetterLog = deadLetterLog;
     this.request = request;
-    source = new Owner(log.id(), request.required("name"));
+    this.source = source;
   }
 
   public DeadLetterView.Page list() throws IOException {
     long end = request.endOffset(deadLetterLog);
-    long logEnd = request.endOffset(log);
+    long logEnd = log == null ? 0 : request.endOffset(log);
     boolean all = request.flag("all");
     ReplayProgress progress = ReplayProgress.of(deadLetterLog, source, request);
-    Redeliveries seeks = Groups.redeliveries(node, log, source.group());
+    Redeliveries seeks = log == null ? null : Groups.redeliveries(node, log, source.group());
     List<GroupStatus> readers = Groups.processing(deadLetterLog);
     long from =
         Math.max(
@@ -126,12 +129,12 @@ public final class DeadLetterQueries {
   }
 
   private DeadLetterView.State pendingState(
-      StoredDeadLetter letter, long logEnd, Redeliveries seeks, List<String> committedBy)
+      StoredDeadLetter letter, long logEnd, @Nullable Redeliveries seeks, List<String> committedBy)
       throws IOException {
     if (!committedBy.isEmpty()) {
       return DeadLetterView.State.CONSUMED;
     }
-    if (letter.isStray(log, logEnd, request)) {
+    if (log == null || seeks == null || letter.isStray(log, logEnd, request)) {
       return DeadLetterView.State.SOURCE_MISSING;
     }
     return seeks.count(letter.description()) > 0
@@ -139,7 +142,7 @@ public final class DeadLetterQueries {
         : DeadLetterView.State.PENDING;
   }
 
-  public Preview previewReplay() throws IOException {
+  public Preview previewReplay(RaftLog log) throws IOException {
     request.await(deadLetterLog.endOffset(Consistency.LINEARIZABLE));
     request.await(log.endOffset(Consistency.LINEARIZABLE));
     NodeView.Log letters = NodeView.Log.of(node, deadLetterLog, false);
@@ -157,7 +160,7 @@ public final class DeadLetterQueries {
             letters,
             ReplayPlanner.Options.DEFAULT,
             (from, until) ->
-                new Replay(deadLetterLog, log, Replay.Audience.FAILED_GROUP, until, request)
+                new Replay(deadLetterLog, source, log, Replay.Audience.FAILED_GROUP, until, request)
                     .plan(from, seeks));
     return request.optional("offset").isPresent()
         ? planner.one(request.offset("offset"))
@@ -179,7 +182,7 @@ public final class DeadLetterQueries {
             ? pending(offset, offset + 1, progress).next()
             : null;
     if (letter == null) {
-      throw ProblemException.ofNotPending(log.id(), source.group(), deadLetterLog.id(), offset);
+      throw ProblemException.ofNotPending(source.log(), source.group(), deadLetterLog.id(), offset);
     }
     return new Preview(
         discardText("the dead letter at offset %s (%s)".formatted(offset, letter.rootCause())),
@@ -194,9 +197,12 @@ public final class DeadLetterQueries {
       count++;
     }
     if (count == 0 && !hasUnfinishedChange()) {
+      if (log == null) {
+        return nothingTo("discard before offset " + until);
+      }
       request.await(log.endOffset(Consistency.LINEARIZABLE));
       if (log.groups().stream().noneMatch(group -> group.name().equals(source.group()))) {
-        throw ProblemException.ofUnknownGroup(log.id(), source.group());
+        throw ProblemException.ofUnknownGroup(source.log(), source.group());
       }
       return nothingTo("discard before offset " + until);
     }
@@ -218,7 +224,7 @@ public final class DeadLetterQueries {
   private String discardText(String what) {
     String text =
         "this permanently discards %s for group %s of log %s. A discarded dead letter cannot be replayed, but stays readable in %s until it is trimmed"
-            .formatted(what, source.group(), log.id(), deadLetterLog.id());
+            .formatted(what, source.group(), source.log(), deadLetterLog.id());
     return hasUnfinishedChange()
         ? text
             + ". Warning: another replay or discard is running or was interrupted. Copies that it has appended are still delivered"
@@ -228,7 +234,7 @@ public final class DeadLetterQueries {
   private boolean hasUnfinishedChange() {
     return deadLetterLog.subscriptions().stream()
         .map(SubscriptionStatus::name)
-        .anyMatch(name -> ReservedNames.isUnfinishedChange(name, source));
+        .anyMatch(source::isUnfinishedChange);
   }
 
   private Preview nothingTo(String action) {

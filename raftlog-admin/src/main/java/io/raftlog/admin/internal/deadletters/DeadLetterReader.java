@@ -1,9 +1,10 @@
 package io.raftlog.admin.internal.deadletters;
 
+import io.raftlog.DeadLetter;
+import io.raftlog.DeadLetterSource;
 import io.raftlog.LogRecord;
 import io.raftlog.RaftLog;
 import io.raftlog.admin.internal.node.AdminCall;
-import io.raftlog.admin.internal.protocol.ReservedNames.Owner;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -53,16 +54,12 @@ final class DeadLetterReader {
   @Nullable StoredDeadLetter nextIncludingCopies() throws IOException {
     for (LogRecord record = peek(); record != null && record.offset() < to; record = peek()) {
       page.removeFirst();
-      // Skip records that consist of only the dead-letter headers. A dead letter that is too large
-      // for these headers is followed by such a record, and that dead letter may have been trimmed
-      // or lie before this range. A dead letter that really is empty looks the same, so it is
-      // skipped too.
-      if (isOnlyHeaders(record)) {
-        continue;
-      }
       LogRecord following = peek();
-      LogRecord described = following != null && describes(following, record) ? following : record;
-      Optional<Owner> source = StoredDeadLetter.sourceOf(described);
+      LogRecord described = DeadLetterSource.description(record, following);
+      Optional<DeadLetterSource> source =
+          DeadLetter.isReplay(record)
+              ? DeadLetterSource.namedBy(record)
+              : DeadLetterSource.of(record, following);
       if (source.isPresent()) {
         StoredDeadLetter letter = new StoredDeadLetter(record, described, source.get());
         if (filter.test(letter)) {
@@ -84,24 +81,5 @@ final class DeadLetterReader {
       nextOffset = result.nextOffset();
     }
     return page.peekFirst();
-  }
-
-  private static boolean isOnlyHeaders(LogRecord record) {
-    return !record.payload().hasRemaining()
-        && record.key() == null
-        && record.headers().stream()
-            .allMatch(header -> StoredDeadLetter.ADDED_HEADERS.contains(header.name()));
-  }
-
-  /**
-   * Whether {@code following} is the extra record that holds the dead-letter headers of {@code
-   * copy}, a dead letter that was too large to carry them. If {@code copy} still has headers from
-   * an earlier failure, they name a different log or consumer group.
-   */
-  private static boolean describes(LogRecord following, LogRecord copy) {
-    return isOnlyHeaders(following)
-        && following.offset() == copy.offset() + 1
-        && following.producerId().equals(copy.producerId())
-        && !StoredDeadLetter.sourceOf(following).equals(StoredDeadLetter.sourceOf(copy));
   }
 }

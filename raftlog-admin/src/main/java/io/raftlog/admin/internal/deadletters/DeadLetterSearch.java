@@ -1,5 +1,6 @@
 package io.raftlog.admin.internal.deadletters;
 
+import io.raftlog.DeadLetterSource;
 import io.raftlog.GroupStatus;
 import io.raftlog.LogRecord;
 import io.raftlog.RaftLog;
@@ -8,7 +9,6 @@ import io.raftlog.Redeliveries;
 import io.raftlog.admin.internal.node.AdminCall;
 import io.raftlog.admin.internal.node.Groups;
 import io.raftlog.admin.internal.node.ScanBudget;
-import io.raftlog.admin.internal.protocol.ReservedNames.Owner;
 import io.raftlog.admin.internal.protocol.TraceView;
 import io.raftlog.admin.internal.protocol.Words;
 import java.io.IOException;
@@ -144,7 +144,7 @@ public final class DeadLetterSearch {
     }
     long to = Math.min(end, from + ScanBudget.MAX_OFFSETS);
     ScanBudget budget = new ScanBudget(request);
-    Map<Owner, ReplayProgress> progress = new HashMap<>();
+    Map<DeadLetterSource, ReplayProgress> progress = new HashMap<>();
     List<GroupStatus> readers = Groups.processing(deadLetterLog);
     DeadLetterReader reader = new DeadLetterReader(deadLetterLog, from, to, request, any -> true);
     List<StoredDeadLetter> letters = new ArrayList<>();

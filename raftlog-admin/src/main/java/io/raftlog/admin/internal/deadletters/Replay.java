@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.raftlog.AppendResult;
 import io.raftlog.Consistency;
 import io.raftlog.DeadLetter;
+import io.raftlog.DeadLetterSource;
 import io.raftlog.GroupStatus;
 import io.raftlog.Header;
 import io.raftlog.LogRecord;
@@ -24,8 +25,6 @@ import io.raftlog.admin.internal.protocol.NodeView;
 import io.raftlog.admin.internal.protocol.ProblemException;
 import io.raftlog.admin.internal.protocol.Protocol;
 import io.raftlog.admin.internal.protocol.ReplayPlan;
-import io.raftlog.admin.internal.protocol.ReservedNames;
-import io.raftlog.admin.internal.protocol.ReservedNames.Owner;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -91,16 +90,16 @@ public final class Replay {
    */
   private static final int WINDOW = 100;
 
-  static final String PRODUCER_PREFIX = "raftlog-replay-";
+  private static final String PRODUCER_PREFIX = "raftlog-replay-";
 
   private static final List<String> REPLAY_HEADERS =
       List.of(DeadLetter.REPLAY_OFFSET, DeadLetter.REPLAY_LOG, DeadLetter.REPLAY_SUBSCRIPTION);
 
   private final Audience audience;
   private final RaftLog deadLetterLog;
-  private final RaftLog log;
+  private final @Nullable RaftLog log;
   private final AdminCall request;
-  private final Owner source;
+  private final DeadLetterSource source;
   private final String cursorName;
   private final String endName;
   private final SingleReplays singleReplays;
@@ -111,22 +110,32 @@ public final class Replay {
    */
   private final long until;
 
+  /** Prepares a request. The source {@code log} may be null for a discard. */
   public Replay(
-      RaftLog deadLetterLog, RaftLog log, Audience audience, long until, AdminCall request) {
-    if (deadLetterLog.id().equals(log.id())) {
+      RaftLog deadLetterLog,
+      DeadLetterSource source,
+      @Nullable RaftLog log,
+      Audience audience,
+      long until,
+      AdminCall request) {
+    if (deadLetterLog.id().equals(source.log())) {
       throw new IllegalArgumentException(
           "log %s cannot be its own dead-letter log; specify the log that holds the dead letters"
-              .formatted(log.id()));
+              .formatted(source.log()));
     }
     this.audience = audience;
     this.deadLetterLog = deadLetterLog;
     this.log = log;
     this.request = request;
-    source = new Owner(log.id(), request.required("name"));
-    cursorName = ReservedNames.bookmark(source);
-    endName = ReservedNames.windowEnd(source);
+    this.source = source;
+    cursorName = source.bookmark();
+    endName = source.windowEnd();
     this.until = until;
     singleReplays = new SingleReplays(deadLetterLog, source, request);
+  }
+
+  private RaftLog sourceLog() {
+    return Objects.requireNonNull(log);
   }
 
   /** Lists one page of the pending dead letters, and changes nothing. */
@@ -134,13 +143,13 @@ public final class Replay {
     long from = Math.max(position(), first);
     long to = Math.min(until, from + Protocol.MAX_RECORDS);
     DeadLetterReader reader = reader(from, to);
-    long logEnd = request.await(log.endOffset(Consistency.LINEARIZABLE));
+    long logEnd = request.await(sourceLog().endOffset(Consistency.LINEARIZABLE));
     List<ReplayPlan.Pending> pending = new ArrayList<>();
     List<GroupStatus> readers = Groups.processing(deadLetterLog);
     long strays = 0;
     long straysEnd = 0;
     for (StoredDeadLetter letter = reader.next(); letter != null; letter = reader.next()) {
-      boolean isStray = letter.isStray(log, logEnd, request);
+      boolean isStray = letter.isStray(sourceLog(), logEnd, request);
       pending.add(
           new ReplayPlan.Pending(
               letter.content().offset(),
@@ -235,7 +244,7 @@ public final class Replay {
       if (!tryReserve(offset, reservation)) {
         return new NodeView.Replayed(0, 0, until);
       }
-      AppendResult result = request.awaitChange(appendSingle(letter));
+      AppendResult result = request.awaitChange(appendSingle(letter, Audience.FAILED_GROUP));
       singleReplays.finish(offset, reservation);
       tryPassFinishedMarks();
       return new NodeView.Replayed(
@@ -439,11 +448,16 @@ public final class Replay {
       if (letter.isReplayedCopy() && letter.offset() == to - 1) {
         break; // See windowEnd.
       }
-      AppendResult result =
-          request.awaitChange(
-              reserved.contains(letter.content().offset())
-                  ? appendSingle(letter)
-                  : appendCopy(producer, sequence++, letter, audience));
+      CompletableFuture<AppendResult> copy;
+      if (reserved.contains(letter.offset())) {
+        copy = appendSingle(letter, Audience.FAILED_GROUP);
+      } else if (letter.isEmpty()) {
+        // Older versions omit an empty record, so it must not use one of the window's sequences.
+        copy = appendSingle(letter, audience);
+      } else {
+        copy = appendCopy(producer, sequence++, letter, audience);
+      }
+      AppendResult result = request.awaitChange(copy);
       count++;
       if (result.outcome() == AppendResult.Outcome.DUPLICATE) {
         duplicates++;
@@ -452,9 +466,9 @@ public final class Replay {
     return new NodeView.Replayed(count, duplicates, Math.max(from, to));
   }
 
-  private CompletableFuture<AppendResult> appendSingle(StoredDeadLetter letter) {
-    String producer = producer("@" + letter.content().offset(), Audience.FAILED_GROUP);
-    return appendCopy(producer, 0, letter, Audience.FAILED_GROUP);
+  private CompletableFuture<AppendResult> appendSingle(
+      StoredDeadLetter letter, Audience receivers) {
+    return appendCopy(producer("@" + letter.offset(), receivers), 0, letter, receivers);
   }
 
   /**
@@ -478,12 +492,12 @@ public final class Replay {
         for (Map.Entry<String, String> header : headers) {
           copy = copy.withHeader(header.getKey(), header.getValue().getBytes(UTF_8));
         }
-        return log.append(producer, sequence, copy);
+        return sourceLog().append(producer, sequence, copy);
       } catch (IllegalArgumentException tooLarge) {
         headers.remove(headers.size() - 1);
       }
     }
-    return log.append(producer, sequence, original);
+    return sourceLog().append(producer, sequence, original);
   }
 
   /**

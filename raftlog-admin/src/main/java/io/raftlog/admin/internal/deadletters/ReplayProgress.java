@@ -1,10 +1,9 @@
 package io.raftlog.admin.internal.deadletters;
 
+import io.raftlog.DeadLetterSource;
 import io.raftlog.RaftLog;
 import io.raftlog.SubscriptionStatus;
 import io.raftlog.admin.internal.node.AdminCall;
-import io.raftlog.admin.internal.protocol.ReservedNames;
-import io.raftlog.admin.internal.protocol.ReservedNames.Owner;
 import java.util.Set;
 
 /**
@@ -15,12 +14,12 @@ import java.util.Set;
  * @param done the offsets that were replayed or discarded individually
  */
 record ReplayProgress(long firstOffset, Set<Long> done) {
-  static ReplayProgress of(RaftLog deadLetterLog, Owner source, AdminCall request) {
+  static ReplayProgress of(RaftLog deadLetterLog, DeadLetterSource source, AdminCall request) {
     // Read the markers of individually replayed records before the bookmark, which stores the
     // progress of bulk replays. A replay first moves the bookmark and then removes the markers, so
     // the other order could report a replayed record as pending.
     Set<Long> done = new SingleReplays(deadLetterLog, source, request).done();
-    String bookmark = ReservedNames.bookmark(source);
+    String bookmark = source.bookmark();
     long first =
         deadLetterLog.subscriptions().stream()
             .filter(each -> each.name().equals(bookmark))

@@ -1,17 +1,18 @@
 package io.raftlog.admin.internal.deadletters;
 
+import io.raftlog.DeadLetterSource;
+import io.raftlog.DeadLetterSource.Name;
 import io.raftlog.RaftLog;
 import io.raftlog.StartAt;
 import io.raftlog.SubscribeOptions;
 import io.raftlog.Subscription;
 import io.raftlog.SubscriptionStatus;
 import io.raftlog.admin.internal.node.AdminCall;
-import io.raftlog.admin.internal.protocol.ReservedNames.Mark;
-import io.raftlog.admin.internal.protocol.ReservedNames.Owner;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Tracks the dead-letter records that are replayed or discarded individually, before the group's
@@ -46,10 +47,10 @@ final class SingleReplays {
   private static final int MAX_MARKS = 200;
 
   private final RaftLog deadLetterLog;
-  private final Owner source;
+  private final DeadLetterSource source;
   private final AdminCall request;
 
-  SingleReplays(RaftLog deadLetterLog, Owner source, AdminCall request) {
+  SingleReplays(RaftLog deadLetterLog, DeadLetterSource source, AdminCall request) {
     this.deadLetterLog = deadLetterLog;
     this.source = source;
     this.request = request;
@@ -57,18 +58,18 @@ final class SingleReplays {
 
   /** The offsets whose replay or discard is complete. */
   Set<Long> done() {
-    return offsets(Mark.DONE);
+    return offsets(Name.MARK);
   }
 
   /** Whether the replay or discard of a record before an offset is running or was interrupted. */
   boolean hasReservationBefore(long until) {
-    return offsets(Mark.RESERVED).stream().anyMatch(offset -> offset < until);
+    return offsets(Name.RESERVATION).stream().anyMatch(offset -> offset < until);
   }
 
   /** Whether the dead-letter log has no capacity for another mark. */
   boolean isFull() {
     return deadLetterLog.subscriptions().stream()
-            .filter(each -> Mark.DONE.matches(each.name()))
+            .filter(each -> Name.MARK.matches(each.name()))
             .count()
         >= MAX_MARKS;
   }
@@ -84,12 +85,12 @@ final class SingleReplays {
 
   /** Begins the replay of one record by claiming its reservation (step 1). */
   Subscription begin(long offset) throws IOException {
-    return claim(Mark.RESERVED, offset);
+    return claim(Name.RESERVATION, offset);
   }
 
   /** Marks a record as replayed or discarded, and removes its reservation (step 5). */
   void finish(long offset, Subscription reservation) throws IOException {
-    claim(Mark.DONE, offset).close();
+    claim(Name.MARK, offset).close();
     request.awaitChange(reservation.remove());
   }
 
@@ -100,9 +101,9 @@ final class SingleReplays {
    */
   Set<Long> fence(long from, long to) throws IOException {
     Set<Long> reserved = new HashSet<>();
-    for (long offset : offsets(Mark.RESERVED)) {
+    for (long offset : offsets(Name.RESERVATION)) {
       if (offset >= from && offset < to) {
-        try (Subscription mark = claim(Mark.RESERVED, offset)) {
+        try (Subscription mark = claim(Name.RESERVATION, offset)) {
           if (mark.position() > offset) {
             reserved.add(offset);
           }
@@ -114,7 +115,7 @@ final class SingleReplays {
 
   /** Removes the marks that the bookmark has passed. */
   void removeBefore(long bookmark) throws IOException {
-    for (Mark kind : List.of(Mark.RESERVED, Mark.DONE)) {
+    for (Name kind : List.of(Name.RESERVATION, Name.MARK)) {
       for (long offset : offsets(kind)) {
         if (offset < bookmark) {
           try (Subscription mark = claim(kind, offset)) {
@@ -125,14 +126,17 @@ final class SingleReplays {
     }
   }
 
-  private Subscription claim(Mark kind, long offset) throws IOException {
+  private Subscription claim(Name kind, long offset) throws IOException {
     return request.awaitChange(
         deadLetterLog.subscription(
-            kind.nameFor(source, offset), StartAt.offset(offset), SubscribeOptions.DEFAULT));
+            kind.at(source, offset), StartAt.offset(offset), SubscribeOptions.DEFAULT));
   }
 
-  private Set<Long> offsets(Mark kind) {
-    return kind.offsetsIn(
-        deadLetterLog.subscriptions().stream().map(SubscriptionStatus::name), source);
+  private Set<Long> offsets(Name kind) {
+    return deadLetterLog.subscriptions().stream()
+        .map(SubscriptionStatus::name)
+        .filter(name -> kind.parse(name).filter(source::equals).isPresent())
+        .map(kind::offsetIn)
+        .collect(Collectors.toSet());
   }
 }

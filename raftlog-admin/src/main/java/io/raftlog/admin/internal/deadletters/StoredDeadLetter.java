@@ -3,12 +3,12 @@ package io.raftlog.admin.internal.deadletters;
 import io.raftlog.Batch;
 import io.raftlog.CorruptedLogException;
 import io.raftlog.DeadLetter;
+import io.raftlog.DeadLetterSource;
 import io.raftlog.GroupStatus;
 import io.raftlog.LogRecord;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.RaftLog;
 import io.raftlog.admin.internal.node.AdminCall;
-import io.raftlog.admin.internal.protocol.ReservedNames.Owner;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +18,7 @@ import java.util.Optional;
  * description}). They are the same record unless the dead letter was too large to carry those
  * headers, in which case the next record carries them.
  */
-public record StoredDeadLetter(LogRecord content, LogRecord description, Owner source) {
+public record StoredDeadLetter(LogRecord content, LogRecord description, DeadLetterSource source) {
   static final List<String> ADDED_HEADERS =
       List.of(
           DeadLetter.LOG,
@@ -27,15 +27,6 @@ public record StoredDeadLetter(LogRecord content, LogRecord description, Owner s
           DeadLetter.EXCEPTION,
           DeadLetter.ROOT_CAUSE,
           DeadLetter.INSTANCE);
-
-  /** Returns the log and the consumer group in which a record failed, if its headers name them. */
-  static Optional<Owner> sourceOf(LogRecord letter) {
-    return DeadLetter.header(letter, DeadLetter.LOG)
-        .flatMap(
-            log ->
-                DeadLetter.header(letter, DeadLetter.SUBSCRIPTION)
-                    .map(name -> new Owner(log, name)));
-  }
 
   long offset() {
     return content.offset();
@@ -46,7 +37,14 @@ public record StoredDeadLetter(LogRecord content, LogRecord description, Owner s
    * group. Such a copy keeps the headers of the first dead letter, but is not a new failure.
    */
   boolean isReplayedCopy() {
-    return content.producerId().startsWith(Replay.PRODUCER_PREFIX);
+    return DeadLetter.isReplay(content);
+  }
+
+  /** Whether the failed record had no payload, key or headers. */
+  boolean isEmpty() {
+    return !content.payload().hasRemaining()
+        && content.key() == null
+        && content.headers().stream().allMatch(header -> ADDED_HEADERS.contains(header.name()));
   }
 
   Optional<Long> sourceOffset() {

@@ -116,8 +116,13 @@ public final class Groups {
                     (name, count) ->
                         all.add(
                             new GroupsView.DeadLetters(
-                                source, name, deadLetterLog.id(), count, end))));
-    all.removeIf(each -> node.findLog(each.log()).isEmpty());
+                                source,
+                                name,
+                                deadLetterLog.id(),
+                                count,
+                                end,
+                                node.findLog(source).isEmpty()))));
+    all.removeIf(each -> !backlog.storedSources().contains(each.log()));
     return all;
   }
 

@@ -1,6 +1,8 @@
 package io.raftlog.admin.internal.node;
 
 import io.raftlog.Consistency;
+import io.raftlog.DeadLetterSource;
+import io.raftlog.DeadLetterSource.Name;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.Replicated;
@@ -9,7 +11,6 @@ import io.raftlog.StartAt;
 import io.raftlog.SubscriptionStatus;
 import io.raftlog.admin.internal.protocol.NodeView;
 import io.raftlog.admin.internal.protocol.Protocol;
-import io.raftlog.admin.internal.protocol.ReservedNames;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
@@ -41,35 +42,13 @@ public final class Repairs {
     return new NodeView.RetentionChange(before, NodeView.Limits.of(changed(before, request)));
   }
 
-  public static NodeView.RetentionChange changeRetention(
-      RaftLogNode node, RaftLog log, AdminCall request) throws IOException {
+  public static NodeView.RetentionChange changeRetention(RaftLog log, AdminCall request)
+      throws IOException {
     request.await(log.endOffset(Consistency.LINEARIZABLE));
     NodeView.Limits before = NodeView.Limits.of(log.retention());
     Retention after = changed(before, request);
-    if (after.age().isZero() && after.minBytes() == 0 && Groups.processing(log).isEmpty()) {
-      keepPendingDeadLetters(node, log, request);
-    }
     request.awaitChange(log.changeRetention(after));
     return new NodeView.RetentionChange(before, NodeView.Limits.of(after));
-  }
-
-  /**
-   * Creates the missing replay bookmarks of the groups that have pending dead letters in a log. An
-   * older leader needs them to retain the dead letters, and the status needs them to report a trim
-   * past those dead letters.
-   */
-  private static void keepPendingDeadLetters(RaftLogNode node, RaftLog log, AdminCall request)
-      throws IOException {
-    for (var source : request.await(node.backlog(log.id())).deadLetters().entrySet()) {
-      for (var group : source.getValue().entrySet()) {
-        String bookmark =
-            ReservedNames.bookmark(new ReservedNames.Owner(source.getKey(), group.getKey()));
-        if (group.getValue() > 0
-            && log.subscriptions().stream().noneMatch(each -> each.name().equals(bookmark))) {
-          request.await(log.subscription(bookmark)).close();
-        }
-      }
-    }
   }
 
   /**
@@ -113,8 +92,7 @@ public final class Repairs {
           case "remove" ->
               remove(log, name)
                   .thenCompose(
-                      removed ->
-                          removeHolds(node, new ReservedNames.Owner(log.id(), name)::equals));
+                      removed -> removeHolds(node, new DeadLetterSource(log.id(), name)::equals));
           default -> throw new IllegalArgumentException("action must be skip, seek or remove");
         };
     return done(log, call, request);
@@ -141,13 +119,12 @@ public final class Repairs {
   }
 
   /**
-   * Removes the {@linkplain ReservedNames#parseHold retention holds} that deleted logs or consumer
-   * groups have left in dead-letter logs. A leftover hold would keep its dead-letter log from being
-   * trimmed. It would also make a new group with the same name skip the record at the last dead
-   * letter's source offset.
+   * Removes the retention holds that deleted logs or consumer groups have left in dead-letter logs.
+   * A leftover hold would keep its dead-letter log from being trimmed. It would also make a new
+   * group with the same name skip the record at the last dead letter's source offset.
    */
   public static CompletableFuture<Void> removeHolds(
-      RaftLogNode node, Predicate<ReservedNames.Owner> isGone) {
+      RaftLogNode node, Predicate<DeadLetterSource> isGone) {
     return CompletableFuture.allOf(
         node.logs().stream()
             .flatMap(name -> node.findLog(name).stream())
@@ -155,7 +132,7 @@ public final class Repairs {
                 deadLetterLog ->
                     deadLetterLog.subscriptions().stream()
                         .map(SubscriptionStatus::name)
-                        .filter(name -> ReservedNames.parseHold(name).filter(isGone).isPresent())
+                        .filter(name -> Name.WRITER.parse(name).filter(isGone).isPresent())
                         .map(deadLetterLog::removeSubscription))
             .toArray(CompletableFuture<?>[]::new));
   }

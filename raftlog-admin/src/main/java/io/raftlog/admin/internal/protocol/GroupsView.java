@@ -23,9 +23,17 @@ public record GroupsView(
   /** A slice's committed offset, and its distance from the end of the log. */
   public record Slice(int slice, long position, long lag) {}
 
-  /** The pending records of one group in one dead-letter log, all before {@code endOffset}. */
+  /**
+   * The pending records of one group in one dead-letter log, all before {@code endOffset}. {@code
+   * sourceRemoved} means that the source log was removed from the node's builder.
+   */
   public record DeadLetters(
-      String log, String name, String deadLetterLog, long count, long endOffset) {}
+      String log,
+      String name,
+      String deadLetterLog,
+      long count,
+      long endOffset,
+      boolean sourceRemoved) {}
 
   public Optional<Group> group(String log, String name) {
     return groups.stream()

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.Consistency;
 import io.raftlog.DeadLetter;
+import io.raftlog.DeadLetterSource;
 import io.raftlog.LogOptions;
 import io.raftlog.Message;
 import io.raftlog.RaftLog;
@@ -16,7 +17,6 @@ import io.raftlog.admin.internal.node.AdminCall;
 import io.raftlog.admin.internal.protocol.NodeView;
 import io.raftlog.admin.internal.protocol.Problem;
 import io.raftlog.admin.internal.protocol.ProblemException;
-import io.raftlog.admin.internal.protocol.ReservedNames;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
 import java.io.IOException;
@@ -112,7 +112,7 @@ class ReplayTest {
               .containsExactlyInAnyOrderElementsOf(expected);
           assertThat(group.progress())
               .as("after a failure at wait %s", wait)
-              .containsExactly(ReservedNames.bookmark(group.owner));
+              .containsExactly(group.owner.bookmark());
         });
   }
 
@@ -147,18 +147,15 @@ class ReplayTest {
 
   /** A new consumer group with pending dead letters, whose payloads are "0" to "3". */
   private final class Group {
-    private final ReservedNames.Owner owner;
+    private final DeadLetterSource owner;
     private final long firstDeadLetter = failed.endOffset(Consistency.LINEARIZABLE).join();
     private final long firstCopy = orders.endOffset(Consistency.LINEARIZABLE).join();
 
     Group(String name) {
-      owner = new ReservedNames.Owner("orders", name);
+      owner = new DeadLetterSource("orders", name);
       // Start the bookmark here, because the earlier records belong to other groups.
       failed
-          .subscription(
-              ReservedNames.bookmark(owner),
-              StartAt.offset(firstDeadLetter),
-              SubscribeOptions.DEFAULT)
+          .subscription(owner.bookmark(), StartAt.offset(firstDeadLetter), SubscribeOptions.DEFAULT)
           .join()
           .close();
       for (int i = 0; i < DEAD_LETTERS; i++) {
@@ -175,7 +172,8 @@ class ReplayTest {
       FailingCall call = new FailingCall(owner.group(), failingWait);
       long until = firstDeadLetter + operation.until;
       try {
-        Replay replay = new Replay(failed, orders, Replay.Audience.FAILED_GROUP, until, call);
+        Replay replay =
+            new Replay(failed, owner, orders, Replay.Audience.FAILED_GROUP, until, call);
         assertThat(operation.request.send(replay).nextOffset()).isGreaterThanOrEqualTo(until);
       } catch (ProblemException e) {
         if (!call.hasFailed) {
@@ -198,7 +196,7 @@ class ReplayTest {
     List<String> progress() {
       return failed.subscriptions().stream()
           .map(SubscriptionStatus::name)
-          .filter(name -> ReservedNames.isReplayProgress(name, owner))
+          .filter(name -> DeadLetterSource.ofProgress(name).filter(owner::equals).isPresent())
           .toList();
     }
   }

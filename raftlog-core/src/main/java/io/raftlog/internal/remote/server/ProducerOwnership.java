@@ -2,8 +2,8 @@ package io.raftlog.internal.remote.server;
 
 import io.raftlog.ClientRights;
 import io.raftlog.ClientRights.Action;
+import io.raftlog.DeadLetterSource;
 import io.raftlog.internal.format.entry.ProducerId;
-import io.raftlog.internal.handles.consume.deadletters.DeadLetters;
 import java.util.List;
 
 /**
@@ -42,8 +42,9 @@ final class ProducerOwnership {
    */
   private int specificity(ClientRights rights, String producer) {
     int ofGroup =
-        DeadLetters.sourceOf(
-                producer, (log, group) -> rights.specificity(Action.SUBSCRIBE, log, group))
+        DeadLetterSource.Name.WRITER
+            .parse(producer)
+            .map(source -> rights.specificity(Action.SUBSCRIBE, source.log(), source.group()))
             .orElse(-1);
     return Math.max(ofGroup, rights.specificity(Action.APPEND, logId, producer));
   }

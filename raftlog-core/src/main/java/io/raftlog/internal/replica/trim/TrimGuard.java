@@ -3,35 +3,77 @@ package io.raftlog.internal.replica.trim;
 import io.raftlog.ModuleWaits;
 import io.raftlog.NodeClosedException;
 import io.raftlog.Retention;
+import io.raftlog.internal.replica.append.Admission;
 import io.raftlog.internal.replica.log.ReplicaParts;
+import io.raftlog.internal.replica.tables.PositionTable;
 import io.raftlog.internal.support.Futures;
 import io.raftlog.internal.support.RateLimit;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the node examine records before the leader's retention trims them. Until the node's check
- * has passed them, the records are retained as if a subscription had not committed them. Each trim
- * gets a new check. Owned by the loop thread.
+ * Lets the node examine records, and change subscriptions, before the leader trims. The changes
+ * precede the trim in the log. Each trim gets a new check. Owned by the loop thread.
  */
 public final class TrimGuard {
-  /** Decides how far the retention may trim. It is called on the loop, and must not block. */
+  /** Starts to examine the records. It is called on the loop, and must not block. */
   public interface Check {
-    /**
-     * Starts the check.
-     *
-     * @param groups the names of the application's subscriptions, including uncommitted changes
-     * @return the offset before which records may be trimmed
-     */
-    CompletableFuture<Long> start(Retention retention, Set<String> groups);
+    CompletableFuture<Result> start(Trim trim);
+
+    /** Whether the log is already known to have records that the check protects. */
+    default boolean isEssential(Trim trim) {
+      return false;
+    }
   }
+
+  /** Applies a finished check to the trim that is due now. It is called on the loop. */
+  public interface Result {
+    Limits applyTo(Trim trim);
+  }
+
+  /**
+   * How far a trim may go.
+   *
+   * @param neededOffset the retention treats this offset like a subscription's committed offset
+   * @param checkedOffset no trim may pass this offset, even for a size limit or a request
+   */
+  public record Limits(long neededOffset, long checkedOffset) {
+    public static final Limits NONE = new Limits(Long.MAX_VALUE, Long.MAX_VALUE);
+    private static final Limits WAITING = new Limits(0, 0);
+    private static final Limits UNKNOWN = new Limits(0, Long.MAX_VALUE);
+  }
+
+  /**
+   * A trim that the leader is about to append. Its state includes the uncommitted entries.
+   *
+   * @param expiredOffset the offset before which the age and the minimum size retain nothing
+   * @param wantedOffset the new start offset, if no subscription holds it back
+   */
+  public record Trim(
+      Admission admission,
+      Retention retention,
+      long expiredOffset,
+      long wantedOffset,
+      Consumer<String> warnings) {
+    public long startOffset() {
+      return admission.tables().trim().startOffset();
+    }
+
+    public PositionTable positions() {
+      return admission.tables().positions();
+    }
+  }
+
+  private static final long MAX_GROWTH_BYTES = 32L << 20;
 
   private final ReplicaParts parts;
   private final RateLimit warnings = RateLimit.forWarnings();
-  private Check check = (retention, groups) -> CompletableFuture.completedFuture(Long.MAX_VALUE);
-  private @Nullable CompletableFuture<Long> running;
+  private Check check = trim -> CompletableFuture.completedFuture(due -> Limits.NONE);
+  private @Nullable CompletableFuture<Result> running;
+  private long startedBytes;
+  private long startedNanos;
 
   TrimGuard(ReplicaParts parts) {
     this.parts = parts;
@@ -42,12 +84,12 @@ public final class TrimGuard {
     this.check = check;
   }
 
-  /** Whether a check has ended, and {@link #limit} has not returned its result yet. */
+  /** Whether a check has ended, and its result has not been dropped yet. */
   boolean hasResult() {
     return running != null && running.isDone();
   }
 
-  /** Forgets a check whose trim is no longer due. A check that is still running continues. */
+  /** Forgets the result of a check. A check that is still running continues. */
   void dropResult() {
     if (hasResult()) {
       running = null;
@@ -55,27 +97,44 @@ public final class TrimGuard {
   }
 
   /**
-   * Returns the offset before which the retention may trim now, and starts a check if necessary.
-   * Returns 0 while the check is running, and if it has failed.
+   * Returns how far a trim may go now, and starts a check if necessary. Size limits and requests
+   * proceed without a result if the check has failed or is overdue.
    */
-  long limit(Retention retention, Set<String> groups, long nowNanos) {
-    CompletableFuture<Long> result = running == null ? check.start(retention, groups) : running;
+  Limits prepare(Trim trim, long nowNanos) {
+    CompletableFuture<Result> result = running == null ? check.start(trim) : running;
     if (!result.isDone()) {
       if (running == null) {
         running = result;
-        var unused = result.whenComplete((offset, thrown) -> parts.loop().wakeUp());
+        startedBytes = parts.applier().appliedBytes();
+        startedNanos = nowNanos;
+        var unused = result.whenComplete((done, thrown) -> parts.loop().wakeUp());
       }
-      return 0;
+      return isOverdue(trim, nowNanos) ? Limits.UNKNOWN : Limits.WAITING;
     }
-    running = null;
     try {
-      return ModuleWaits.join(result);
+      return ModuleWaits.join(result).applyTo(trim);
     } catch (CompletionException e) {
       Throwable cause = Futures.cause(e);
-      if (!(cause instanceof NodeClosedException) && warnings.isDue(nowNanos)) {
-        parts.log().warn("delays a trim, because the check of its records failed: " + cause);
+      if (cause instanceof NodeClosedException) {
+        return Limits.WAITING;
       }
-      return 0;
+      if (warnings.isDue(nowNanos)) {
+        parts
+            .log()
+            .warn(
+                "trims only for size limits and requests, because the check for pending dead letters failed: "
+                    + cause);
+      }
+      return Limits.UNKNOWN;
     }
+  }
+
+  /**
+   * A hung read must neither block the trims of an ordinary log, nor let any log fill the disks.
+   */
+  private boolean isOverdue(Trim trim, long nowNanos) {
+    return parts.applier().appliedBytes() - startedBytes >= MAX_GROWTH_BYTES
+        || (nowNanos - startedNanos >= parts.core().config().electionTimeoutNanos()
+            && !check.isEssential(trim));
   }
 }
