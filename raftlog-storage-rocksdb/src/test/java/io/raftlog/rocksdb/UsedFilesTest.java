@@ -66,6 +66,7 @@ class UsedFilesTest {
 
   private static void assertRejected(CrashImage image) {
     assertThatThrownBy(() -> openLogs(image))
+        .hasMessageNotContaining("/proc/")
         .isInstanceOfSatisfying(
             NodeStartException.class,
             e -> assertThat(e.reason()).as(e.getMessage()).isEqualTo(Reason.CORRUPTED));
