@@ -15,6 +15,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -184,7 +185,8 @@ class DeciderSnapshotContractTest {
                 () -> 0L,
                 (balance, event) -> {
                   if (balance == 0) {
-                    await().pollDelay(timeout).until(() -> true);
+                    Instant timedOut = Instant.now().plus(timeout);
+                    await().atMost(SOON).until(() -> Instant.now().isAfter(timedOut));
                   }
                   return Bank.apply(balance, event);
                 })

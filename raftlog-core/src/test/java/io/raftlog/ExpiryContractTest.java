@@ -10,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftlog.AppendResult.Outcome;
 import java.time.Duration;
+import java.time.Instant;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -77,7 +78,7 @@ class ExpiryContractTest {
         get(producer.append(bytes("0")));
       }
     }
-    await().pollDelay(LONGER_THAN_EXPIRY).atMost(SOON).until(() -> true);
+    awaitExpiry();
     // when, then
     for (String id : cluster.others(leader)) {
       Producer again = repeated(() -> cluster.log(id).producer("at " + id));
@@ -88,6 +89,12 @@ class ExpiryContractTest {
     assertThat(atLeader.lastSequence()).isEqualTo(-1);
   }
 
+  /** Only the clock shows the expiry, because any call to the log would record the time. */
+  private static void awaitExpiry() {
+    Instant expired = Instant.now().plus(LONGER_THAN_EXPIRY);
+    await().atMost(SOON).until(() -> Instant.now().isAfter(expired));
+  }
+
   @Test
   void shouldRestartAtSequenceZeroAfterExpiringInAnIdleLog() {
     // given: plain ids that are past their expiry, but no later entry has recorded the time
@@ -96,7 +103,7 @@ class ExpiryContractTest {
       repeated(() -> cluster.log(id).append("at " + id, 0, bytes("before")));
       get(cluster.log(id).append("at " + id, 1, bytes("before")));
     }
-    await().pollDelay(LONGER_THAN_EXPIRY).atMost(SOON).until(() -> true);
+    awaitExpiry();
     for (String id : cluster.members()) {
       RaftLog log = cluster.log(id);
       failure(log.append("at " + id, 2, bytes("next")), UnknownProducerException.class);

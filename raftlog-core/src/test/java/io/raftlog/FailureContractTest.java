@@ -14,6 +14,7 @@ import io.raftlog.spi.StoredEntry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -270,7 +271,10 @@ class FailureContractTest {
     long before = cluster.network.bytes();
     long start = System.nanoTime();
     // when
-    await().pollDelay(Duration.ofSeconds(2)).atMost(SOON).until(() -> true);
+    await()
+        .during(Duration.ofSeconds(2))
+        .atMost(SOON)
+        .until(() -> appends.stream().noneMatch(CompletableFuture::isDone));
     double seconds = (System.nanoTime() - start) / 1e9;
     double perSecond = (cluster.network.bytes() - before) / seconds;
     // then: the follower does not resend everything after each rejection
@@ -291,7 +295,19 @@ class FailureContractTest {
     for (int i = 0; i < 3; i++) {
       String isolated = cluster.members().get(i);
       cluster.network.isolate(isolated);
-      await().pollDelay(Duration.ofMillis(700)).atMost(SOON).until(() -> true);
+      await()
+          .atMost(SOON)
+          .until(
+              () ->
+                  cluster.log(isolated).status().leader().isEmpty()
+                      && cluster.others(isolated).stream()
+                          .anyMatch(
+                              id ->
+                                  cluster
+                                      .log(id)
+                                      .status()
+                                      .leader()
+                                      .equals(Optional.of(new NodeId(id)))));
       cluster.network.heal();
       cluster.network.unreliable(i, 0.03, 0.05, Duration.ofMillis(4));
     }

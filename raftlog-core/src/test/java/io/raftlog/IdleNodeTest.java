@@ -47,7 +47,10 @@ class IdleNodeTest {
       // when
       Map<String, Long> before = cpuNanos();
       long start = System.nanoTime();
-      await().pollDelay(Duration.ofSeconds(1)).atMost(SOON).until(() -> true);
+      await()
+          .during(Duration.ofSeconds(1))
+          .atMost(SOON)
+          .until(() -> polls.stream().noneMatch(CompletableFuture::isDone));
       long elapsed = System.nanoTime() - start;
       // then: no thread spins, which would use far more than 10% of a CPU
       assertThat(cpuNanos())

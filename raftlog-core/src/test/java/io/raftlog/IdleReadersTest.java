@@ -35,7 +35,10 @@ class IdleReadersTest {
       // when: some seconds pass
       long cpuBefore = cpuNanos();
       long start = System.nanoTime();
-      await().pollDelay(Duration.ofSeconds(3)).atMost(SOON).until(() -> true);
+      await()
+          .during(Duration.ofSeconds(3))
+          .atMost(SOON)
+          .until(() -> reads.stream().noneMatch(CompletableFuture::isDone));
       double share = (double) (cpuNanos() - cpuBefore) / (System.nanoTime() - start);
       // then
       System.out.printf(

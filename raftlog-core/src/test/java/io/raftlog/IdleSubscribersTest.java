@@ -38,7 +38,7 @@ class IdleSubscribersTest {
       long bytesEach = (IdleReadersTest.usedMemory() - memoryBefore) / SUBSCRIBERS;
       long cpuBefore = IdleReadersTest.cpuNanos();
       long start = System.nanoTime();
-      await().pollDelay(Duration.ofSeconds(2)).atMost(SOON).until(() -> true);
+      await().during(Duration.ofSeconds(2)).atMost(SOON).until(() -> deliveryThreads() == 0);
       double share =
           (double) (IdleReadersTest.cpuNanos() - cpuBefore) / (System.nanoTime() - start);
       assertThat(deliveryThreads()).isZero();

@@ -289,8 +289,10 @@ class ProducerContractTest {
     for (int i = 1; i <= 100; i++) {
       appends.add(producer.append(bytes("" + i)));
     }
-    await().pollDelay(Duration.ofSeconds(2)).atMost(SOON).until(() -> true);
-    appends.forEach(append -> assertThat(append).isNotDone());
+    await()
+        .during(Duration.ofSeconds(2))
+        .atMost(SOON)
+        .until(() -> appends.stream().noneMatch(CompletableFuture::isDone));
     cluster.others(home).forEach(id -> cluster.stored(id).resume());
     // then
     for (int i = 1; i <= 100; i++) {

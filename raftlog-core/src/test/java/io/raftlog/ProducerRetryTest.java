@@ -82,7 +82,10 @@ class ProducerRetryTest {
     // when
     long begin = System.nanoTime();
     int before = tasks.get();
-    await().pollDelay(Duration.ofSeconds(2)).atMost(SOON).until(() -> true);
+    await()
+        .during(Duration.ofSeconds(2))
+        .atMost(SOON)
+        .until(() -> appends.stream().noneMatch(CompletableFuture::isDone));
     double count = tasks.get() - before;
     double seconds = (System.nanoTime() - begin) / 1e9;
     // then: the only tasks are 20 retries per second, and 100 timeouts every 400 ms

@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlog.spi.StorageException;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -59,7 +58,8 @@ class SubscriptionContractTest {
     // given
     cluster = TestCluster.started(1);
     append(0, 20);
-    await().pollDelay(Duration.ofMillis(5)).until(() -> true);
+    long last = get(log("n1").read(19, 1)).records().get(0).timestamp();
+    await().atMost(SOON).until(() -> System.currentTimeMillis() > last);
     Instant time = Instant.now().truncatedTo(ChronoUnit.MILLIS);
     append(20, 30);
     // when

@@ -164,7 +164,7 @@ class PooledDeliveriesTest {
     // when
     long before = cpuNanos(threads);
     long start = System.nanoTime();
-    await().pollDelay(Duration.ofMillis(500)).atMost(SOON).until(() -> true);
+    await().during(Duration.ofMillis(500)).atMost(SOON).until(() -> done.get() == 50 * 5 * MAX);
     // then
     double share = (double) (cpuNanos(threads) - before) / (System.nanoTime() - start);
     assertThat(share).isLessThan(0.1);
