@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
  * <p>For a longer run, set {@code -Draftlog.core.seeds=20000} and optionally {@code
  * -Draftlog.core.firstSeed}. A failure reports its seed.
  */
-@Tag("slow")
+@Tag("long")
 final class RandomScheduleTest {
   private static final long FIRST_SEED = Long.getLong("raftlog.core.firstSeed", 1);
   private static final long SEEDS =

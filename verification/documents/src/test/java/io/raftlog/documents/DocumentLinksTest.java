@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  * must exist.
  */
 class DocumentLinksTest {
-  private static final Path PROJECT = Path.of("..", "..").toAbsolutePath().normalize();
+  static final Path PROJECT = Path.of("..", "..").toAbsolutePath().normalize();
 
   /** Folders without documentation pages, such as build output and sources with page fragments. */
   private static final Set<String> SKIPPED = Set.of("target", "src", ".git", "node_modules");
@@ -224,8 +224,7 @@ class DocumentLinksTest {
     return files(PROJECT, SKIPPED, Pattern.compile(".*\\.md"));
   }
 
-  private static List<Path> files(Path folder, Set<String> skipped, Pattern names)
-      throws IOException {
+  static List<Path> files(Path folder, Set<String> skipped, Pattern names) throws IOException {
     List<Path> files = new ArrayList<>();
     try (Stream<Path> children = Files.list(folder)) {
       for (Path child : children.sorted().toList()) {

@@ -16,7 +16,8 @@ class ClientTrialTest {
   @Tag("scaled")
   @Test
   void shouldKeepGuaranteesWithMoreSeeds() {
-    assertSeedsPass(ClientScenarios.COUNT + 1L, Effort.choose(3, 48, 1_000));
+    int skipped = Effort.skippedSeeds(3);
+    assertSeedsPass(ClientScenarios.COUNT + 1L + skipped, Effort.choose(3, 48, 1_000) - skipped);
   }
 
   @Test

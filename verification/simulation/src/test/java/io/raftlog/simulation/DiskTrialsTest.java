@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs each case of the trials that swap and restore disks, with three and with five members. */
+@Tag("scaled")
 class DiskTrialsTest {
   private static final int ROUNDS = Effort.choose(1, 2, 20);
 
@@ -45,7 +47,8 @@ class DiskTrialsTest {
 
   private static Map<String, Long> runEach(Enum<?>[] cases, LongFunction<SeededRun> trial) {
     Map<String, Long> counts = new TreeMap<>();
-    for (long seed = 1; seed <= 2L * cases.length * ROUNDS; seed++) {
+    int round = 2 * cases.length;
+    for (long seed = 1L + Effort.skippedSeeds(round); seed <= (long) round * ROUNDS; seed++) {
       SimulationResult result = trial.apply(seed).run();
       assertThat(result.violation()).as(result::report).isNull();
       result.counts().forEach((what, count) -> counts.merge(what, count, Long::sum));

@@ -7,6 +7,11 @@ package io.raftlog.simulation;
 public final class Effort {
   private Effort() {}
 
+  /** Returns how many seeds to skip: in CI, the default build has already run its own seeds. */
+  public static int skippedSeeds(int byDefault) {
+    return choose(0, byDefault, 0);
+  }
+
   /** Returns the value for the effort of this build. */
   public static int choose(int byDefault, int ci, int full) {
     String effort = System.getProperty("effort", "");

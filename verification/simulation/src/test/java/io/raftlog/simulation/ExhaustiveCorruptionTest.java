@@ -19,11 +19,11 @@ import org.junit.jupiter.api.Test;
  * Tries the 4,096 ways to corrupt the copies of four entries on three nodes. A corrupt record must
  * never be served, and no record may be lost silently.
  *
- * <p>A replica with a corrupt entry refuses to start here, so the cluster recovers only if two
- * nodes are intact. Repairing single entries from peers could recover all 2,401 combinations in
- * which every entry has an intact copy.
+ * <p>The entries follow the last checkpoint, so a replica needs them to start, and refuses to start
+ * if one is corrupt. The cluster therefore recovers only if two nodes are intact. {@code
+ * DamagedEntryTest} covers the repair of older entries from other members.
  */
-@Tag("slow")
+@Tag("long")
 class ExhaustiveCorruptionTest {
   private static final long SECOND = 1_000_000_000L;
   private static final int ENTRIES = 4;
@@ -33,18 +33,12 @@ class ExhaustiveCorruptionTest {
   /** Either all nodes are intact, or one of the three has any of 15 corruption patterns. */
   private static final int WITH_TWO_INTACT_NODES = 1 + 3 * 15;
 
-  /** The default build tries only every eleventh of the combinations that cannot recover. */
-  private static final int STRIDE = Effort.choose(11, 1, 1);
-
   @Test
   void shouldNeverServeACorruptedEntryNorLoseOneSilently() {
     int everyEntryIntactSomewhere = 0;
     int recovered = 0;
     for (int damage = 0; damage < 1 << (ENTRIES * NODES); damage++) {
       everyEntryIntactSomewhere += isIntactSomewhere(damage) ? 1 : 0;
-      if (intact(damage) < 2 && damage % STRIDE != 0) {
-        continue;
-      }
       boolean recovers = recovers(damage);
       recovered += recovers ? 1 : 0;
       assertThat(recovers).as("%s", Integer.toBinaryString(damage)).isEqualTo(intact(damage) >= 2);

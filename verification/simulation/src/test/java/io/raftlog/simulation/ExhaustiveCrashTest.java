@@ -24,16 +24,13 @@ import org.junit.jupiter.api.Test;
  * this test tries every such prefix. Torn and reordered writes need no cases here: a storage
  * discards a torn write and all later writes, which the storage's own tests verify byte by byte.
  */
-@Tag("slow")
+@Tag("long")
 class ExhaustiveCrashTest {
   private static final long MILLI = 1_000_000;
   private static final long CUT_OFF_NANOS = 150 * MILLI;
   private static final long HEALED_NANOS = 420 * MILLI;
   private static final long END_NANOS = 550 * MILLI;
   private static final long SEED = 11;
-
-  /** The default build tries only every fifth write. */
-  private static final int STRIDE = Effort.choose(5, 1, 1);
 
   /** Which nodes crash, and whether the messages of the current loop round are still sent. */
   private enum Mode {
@@ -62,7 +59,7 @@ class ExhaustiveCrashTest {
     assertThat(world.counters.of("disk.checkpoints")).isPositive();
 
     AtomicInteger crashes = new AtomicInteger();
-    for (long at = 1; at <= operations; at += STRIDE) {
+    for (long at = 1; at <= operations; at++) {
       for (Mode mode : Mode.values()) {
         unsyncedAtCrash = 0;
         for (int kept = 0; kept <= unsyncedAtCrash; kept++) {
@@ -73,7 +70,7 @@ class ExhaustiveCrashTest {
     }
 
     System.out.println(crashes + " crashes at " + operations + " storage operations");
-    assertThat(crashes.get()).isGreaterThan(2 * 3 * (int) operations / STRIDE);
+    assertThat(crashes.get()).isGreaterThan(2 * 3 * (int) operations);
   }
 
   private static World newWorld() {

@@ -16,7 +16,8 @@ class ProgressTrialTest {
   @Tag("scaled")
   @Test
   void shouldMakeProgressWithMoreSeeds() {
-    assertSeedsPass(ProgressScenarios.COUNT + 1L, Effort.choose(3, 64, 1_000));
+    int skipped = Effort.skippedSeeds(3);
+    assertSeedsPass(ProgressScenarios.COUNT + 1L + skipped, Effort.choose(3, 64, 1_000) - skipped);
   }
 
   @Test

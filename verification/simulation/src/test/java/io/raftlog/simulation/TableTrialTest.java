@@ -11,10 +11,11 @@ class TableTrialTest {
   private static final int SEEDS = Effort.choose(3, 20, 100);
   private static final long SECONDS = 20;
 
+  @Tag("scaled")
   @Test
   void shouldMatchTheModelAndElectOneLeaderUnderFaults() {
     Counters total = new Counters();
-    for (long seed = 1; seed <= SEEDS; seed++) {
+    for (long seed = 1L + Effort.skippedSeeds(3); seed <= SEEDS; seed++) {
       SimulationResult result = new TableTrial(seed, SECONDS, null).run();
       assertThat(result.violation()).as(result::report).isNull();
       total.addAll(result.counters());

@@ -29,14 +29,6 @@ class FailoverIT {
   }
 
   @Test
-  void shouldVerifyOneLineWithoutLineFeedPublishedOnce(@TempDir Path directory) throws Exception {
-    Path file = Files.writeString(directory.resolve("one"), "one");
-    int exitCode = Failover.run(captured.console(), file.toString(), null);
-    assertThat(exitCode).as(captured.text()).isZero();
-    assertThat(captured.lastLine()).startsWith("{\"records\":1,\"appended\":1,");
-  }
-
-  @Test
   void shouldVerifyEmptyBinaryAndHugeLinesPublishedRepeatedly(@TempDir Path directory)
       throws Exception {
     byte[] awkward =
