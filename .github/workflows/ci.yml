@@ -19,7 +19,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [scripts, lint, release, site, console, model, threads, test, long, simulation, kafka, programs, containers]
+        stage: [scripts, lint, release, site, console, model, threads, test, long, simulation, kafka, programs, hosts, containers]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
@@ -34,13 +34,14 @@ jobs:
           distribution: temurin
           java-version: |
             25
+            21
             17
           cache: maven
       # .ci/run does not run as root here, so it cannot install these packages itself.
       - name: Install packages
         run: |
           sudo apt-get update -qq
-          sudo apt-get install -qq --no-install-recommends postgresql kcat faketime busybox-static
+          sudo apt-get install -qq --no-install-recommends postgresql kcat faketime busybox-static locales language-pack-de
       - name: Install actionlint
         if: matrix.stage == 'scripts'
         run: |
