@@ -141,7 +141,8 @@ public record AddedProperties(
    * Logs that are used as event stores.
    *
    * @param logs Logs whose keys this member indexes, so that it can serve Events. Set it on all
-   *     members. It does not create the logs.
+   *     members. It does not create the logs. A log without a retention of its own ignores the
+   *     default retention.
    */
   public record Events(@DefaultValue List<String> logs) {}
 }
