@@ -5,9 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.opentelemetry.api.trace.Span;
+import io.opentelemetry.api.trace.SpanContext;
+import io.opentelemetry.api.trace.TraceFlags;
+import io.opentelemetry.api.trace.TraceId;
+import io.opentelemetry.api.trace.TraceState;
+import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
+import io.opentelemetry.context.Context;
+import io.opentelemetry.context.propagation.TextMapGetter;
 import io.raftlog.Consistency;
+import io.raftlog.ConsumeHandler;
 import io.raftlog.ConsumeOptions;
 import io.raftlog.ConsumerFeed;
+import io.raftlog.Header;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
 import io.raftlog.RaftLog;
@@ -22,9 +32,13 @@ import io.raftlog.SubscriptionStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,6 +52,8 @@ class ConsumingPageTest {
   private static final int RECORDS = 30;
 
   private final List<Long> billed = new CopyOnWriteArrayList<>();
+  private final List<String> sent = new CopyOnWriteArrayList<>();
+  private final List<String> traceIds = new CopyOnWriteArrayList<>();
   private RaftLogNode node;
   private RaftLog log;
 
@@ -175,4 +191,77 @@ class ConsumingPageTest {
     assertThatThrownBy(() -> log.read(0, tooMuch).join())
         .hasCauseInstanceOf(StaleReadException.class);
   }
+
+  @Test
+  void shouldRetryARecordWhoseAsynchronousCallFails() {
+    // snippet awaiting
+    ConsumerFeed texts =
+        log.consume("texts", ConsumeHandler.awaiting(record -> sendAsync(record.text())));
+    // end
+    await().until(() -> sent.size() > RECORDS);
+    texts.close();
+
+    assertThat(sent).startsWith("order 0", "order 0", "order 1");
+  }
+
+  private CompletionStage<?> sendAsync(String text) {
+    sent.add(text);
+    return sent.size() == 1
+        ? new CompletableFuture<>().orTimeout(10, TimeUnit.MILLISECONDS)
+        : CompletableFuture.completedFuture("sent");
+  }
+
+  @Test
+  void shouldContinueATraceInTheHandler() {
+    String traceId = "0123456789abcdef".repeat(2);
+    Span request =
+        Span.wrap(
+            SpanContext.create(
+                traceId, "0123456789abcdef", TraceFlags.getSampled(), TraceState.getDefault()));
+
+    Context.root().with(request).wrap(this::consumeAndAppend).run();
+
+    await().until(() -> traceIds.size() > RECORDS);
+    assertThat(traceIds.subList(0, RECORDS)).containsOnly(TraceId.getInvalid());
+    assertThat(traceIds).endsWith(traceId);
+  }
+
+  private void consumeAndAppend() {
+    // snippet tracedCalls
+    log.consume("shipping", record -> traceOf(record).wrap(() -> ship(record)).run());
+    log.producer("shop").join().append(traced(Message.ofText("2 cups"))).join();
+    // end
+  }
+
+  private void ship(LogRecord unused) {
+    traceIds.add(Span.current().getSpanContext().getTraceId());
+  }
+
+  // snippet traceHeaders
+  Message traced(Message message) {
+    Map<String, String> trace = new HashMap<>();
+    W3CTraceContextPropagator.getInstance().inject(Context.current(), trace, Map::put);
+    for (var header : trace.entrySet()) {
+      message = message.withTextHeader(header.getKey(), header.getValue());
+    }
+    return message;
+  }
+
+  static class RecordHeaders implements TextMapGetter<LogRecord> {
+    @Override
+    public Iterable<String> keys(LogRecord record) {
+      return record.headers().stream().map(Header::name).toList();
+    }
+
+    @Override
+    public String get(LogRecord record, String name) {
+      return record.header(name).map(Header::text).orElse(null);
+    }
+  }
+
+  Context traceOf(LogRecord record) {
+    return W3CTraceContextPropagator.getInstance()
+        .extract(Context.root(), record, new RecordHeaders());
+  }
+  // end
 }
