@@ -19,6 +19,9 @@ public final class BatchWriterRaces {
 
   private static final class NoDisk implements Committer {
     @Override
+    public void checkLock() {}
+
+    @Override
     public void begin(Batch batch, Task first) {}
 
     @Override
