@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>These properties select the kind of run: {@code forgetting} ({@link ForgettingTrial}), {@code
  * restoring} ({@link RestoredDiskTrial}), {@code machines} ({@link MachineTrial}), {@code
- * operations} ({@link OperationsTrial}), {@code queues} ({@link QueueTrial}), {@code progress}
- * ({@link ProgressTrial}), {@code clients} ({@link ClientTrial}), {@code events} ({@link
- * EventsTrial}) and {@code tables} ({@link TableTrial}). By default, consecutive seeds alternate
- * between {@link Simulation} and {@link OperationsTrial}.
+ * operations} ({@link OperationsTrial}), {@code queues} ({@link QueueTrial}), {@code deadLetters}
+ * ({@link DeadLetterTrial}), {@code progress} ({@link ProgressTrial}), {@code clients} ({@link
+ * ClientTrial}), {@code events} ({@link EventsTrial}) and {@code tables} ({@link TableTrial}). By
+ * default, consecutive seeds alternate between {@link Simulation} and {@link OperationsTrial}.
  *
  * <p>The property {@code disks} selects {@link BootstrapTrial} with the value {@code bootstrap},
  * {@link OlderCopyTrial} with {@code copies}, and {@link TwoHistoriesTrial} with {@code histories}.
@@ -87,6 +87,9 @@ public final class SimulateMain {
     }
     if (System.getProperty("tables") != null) {
       return new TableTrial(seed, seconds, trace);
+    }
+    if (System.getProperty("deadLetters") != null) {
+      return new DeadLetterTrial(seed, seconds, trace);
     }
     if (System.getProperty("queues") != null) {
       return new QueueTrial(seed, seconds, trace);

@@ -99,6 +99,11 @@ public record Mutant(String name, String bug, boolean slow, String run, List<Edi
     return new Mutant(name, bug, slow, "QueueTrial", edits);
   }
 
+  /** Returns this mutant for {@code DeadLetterTrial}, which trims a dead-letter log. */
+  Mutant andTrimsDeadLetters() {
+    return new Mutant(name, bug, slow, "DeadLetterTrial", edits);
+  }
+
   /** Returns this mutant for {@code ProgressTrial}, which keeps a partial fault in place. */
   Mutant andChecksProgress() {
     return new Mutant(name, bug, slow, "ProgressTrial", edits);

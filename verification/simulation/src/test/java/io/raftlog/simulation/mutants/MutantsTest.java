@@ -43,7 +43,8 @@ class MutantsTest {
               TableMutants.ALL,
               EventMutants.ALL,
               HistoryMutants.ALL,
-              LifecycleMutants.ALL)
+              LifecycleMutants.ALL,
+              DeadLetterMutants.ALL)
           .flatMap(List::stream)
           .toList();
 
