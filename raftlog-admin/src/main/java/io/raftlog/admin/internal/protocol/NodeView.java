@@ -254,7 +254,12 @@ public record NodeView(
    * The response to a change, with the new committed offset, start offset or snapshot offset, if
    * any.
    */
-  public record Done(String log, @Nullable Long offset) {}
+  public record Done(String log, @Nullable Long offset) {
+    /** Describes the result of a change, which may be an offset. */
+    public static Done of(String log, @Nullable Object result) {
+      return new Done(log, result instanceof Long offset ? offset : null);
+    }
+  }
 
   /**
    * Counts the dead letters that a replay has copied, or would copy, from one range of the

@@ -1,0 +1,58 @@
+package io.raftlog.admin.internal.node;
+
+import io.raftlog.Consistency;
+import io.raftlog.RaftLog;
+import io.raftlog.Retention;
+import io.raftlog.admin.internal.protocol.NodeView;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Objects;
+
+/** Executes the requests that preview or change a log's retention. Thread-safe. */
+public final class RetentionChanges {
+  private static final long UNLIMITED = Long.MAX_VALUE;
+
+  private RetentionChanges() {}
+
+  /** Computes the changed retention, without storing it. */
+  public static NodeView.RetentionChange preview(RaftLog log, AdminCall request)
+      throws IOException {
+    request.await(log.endOffset(Consistency.LINEARIZABLE));
+    NodeView.Limits before = NodeView.Limits.of(log.retention());
+    return new NodeView.RetentionChange(before, NodeView.Limits.of(changed(before, request)));
+  }
+
+  public static NodeView.RetentionChange change(RaftLog log, AdminCall request) throws IOException {
+    request.await(log.endOffset(Consistency.LINEARIZABLE));
+    NodeView.Limits before = NodeView.Limits.of(log.retention());
+    Retention after = changed(before, request);
+    request.awaitChange(log.changeRetention(after));
+    return new NodeView.RetentionChange(before, NodeView.Limits.of(after));
+  }
+
+  /**
+   * Applies the request's options to a retention; omitted options keep their values. There is one
+   * exception. A log that keeps every record has no limit on the bytes retained for lagging
+   * subscriptions ({@code heldBytes}), so it gets the default limit when a retention age is first
+   * set.
+   */
+  private static Retention changed(NodeView.Limits old, AdminCall request) {
+    long millis =
+        request
+            .number("keepMillis", 0, UNLIMITED)
+            .orElse(Objects.requireNonNullElse(old.keepMillis(), UNLIMITED));
+    long minBytes = request.number("minBytes", 0, UNLIMITED).orElse(old.minBytes());
+    boolean isFirstAge = old.keepMillis() == null && millis != UNLIMITED;
+    return new Retention(
+        millis == UNLIMITED ? Retention.FOREVER.age() : Duration.ofMillis(millis),
+        millis == UNLIMITED && minBytes == 0 ? UNLIMITED : minBytes,
+        request
+            .number("heldBytes", 0, UNLIMITED)
+            .orElse(
+                Objects.requireNonNullElse(
+                    old.heldBytes(), isFirstAge ? Retention.DEFAULT_HELD_BYTES : UNLIMITED)),
+        request
+            .number("maxBytes", 1, UNLIMITED)
+            .orElse(Objects.requireNonNullElse(old.maxBytes(), UNLIMITED)));
+  }
+}
