@@ -449,8 +449,11 @@ final class RunningTransport {
    */
   void close() {
     if (closing.compareAndSet(false, true)) {
-      node.log().info("closing");
-      threads.runShutdown(this::release);
+      try {
+        node.log().info("closing");
+      } finally {
+        threads.runShutdown(this::release);
+      }
     } else {
       // Already closing, so only wait. Closing the sockets again would wait forever if their event
       // loop has ended.
