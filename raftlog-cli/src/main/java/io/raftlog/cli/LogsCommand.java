@@ -96,8 +96,8 @@ final class LogsCommand {
                           ? null
                           : positive("--max-size", Values.limit("--max-size", maxSize))),
               terminal);
-      NodeView.Kept kept = done.retention();
-      if (maxSize != null && kept == null) {
+      NodeView.RetentionLimits limits = done.retention();
+      if (maxSize != null && limits == null) {
         throw new Failure(
             Exit.FAILED,
             "log %s exists now, but the node runs an older version and has ignored --max-size; update all nodes, then set it with `raftlog retention`"
@@ -108,7 +108,7 @@ final class LogsCommand {
               .formatted(
                   done.log(),
                   done.existed() ? " exists already, and keeps its options." : " is created.",
-                  kept == null ? "" : " " + describe(kept)));
+                  limits == null ? "" : " " + describe(limits)));
       return Exit.OK;
     }
   }
@@ -136,10 +136,10 @@ final class LogsCommand {
     return value;
   }
 
-  private static String describe(NodeView.Kept kept) {
-    Long millis = kept.keepMillis();
-    Long minBytes = kept.minBytes();
-    Long maxBytes = kept.maxBytes();
+  private static String describe(NodeView.RetentionLimits limits) {
+    Long millis = limits.keepMillis();
+    Long minBytes = limits.minBytes();
+    Long maxBytes = limits.maxBytes();
     List<String> parts = new ArrayList<>();
     if (millis != null && millis > 0) {
       parts.add("records for " + Values.text(Duration.ofMillis(millis)));

@@ -369,18 +369,19 @@ public record NodeView(
    * the log before. {@code retention} is null after a deletion, or if the node runs an earlier
    * version that does not support a maximum size.
    */
-  public record LogChange(String log, boolean existed, @Nullable Kept retention) {}
+  public record LogChange(String log, boolean existed, @Nullable RetentionLimits retention) {}
 
   /**
    * A {@link Retention}. {@code keepMillis} and {@code minBytes} are null if the log keeps all
    * records up to its maximum size, and {@code maxBytes} is null if it has no maximum size.
    */
-  public record Kept(@Nullable Long keepMillis, @Nullable Long minBytes, @Nullable Long maxBytes) {
-    public static Kept of(Retention retention) {
+  public record RetentionLimits(
+      @Nullable Long keepMillis, @Nullable Long minBytes, @Nullable Long maxBytes) {
+    public static RetentionLimits of(Retention retention) {
       Long maxBytes = retention.hasMaxBytes() ? retention.maxBytes() : null;
       return retention.minBytes() == Long.MAX_VALUE
-          ? new Kept(null, null, maxBytes)
-          : new Kept(retention.age().toMillis(), retention.minBytes(), maxBytes);
+          ? new RetentionLimits(null, null, maxBytes)
+          : new RetentionLimits(retention.age().toMillis(), retention.minBytes(), maxBytes);
     }
   }
 }
