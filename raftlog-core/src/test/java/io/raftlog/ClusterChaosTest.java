@@ -34,7 +34,7 @@ class ClusterChaosTest {
   @Test
   void shouldKeepEveryRecordAndFinishEveryChange() {
     try (cluster) {
-      cluster.form("a", "b", "c");
+      cluster.bootstrap("a", "b", "c");
       for (int round = 0; round < Integer.getInteger("chaos.rounds", 5); round++) {
         runRound("n" + round);
       }

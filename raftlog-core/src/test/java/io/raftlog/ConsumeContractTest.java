@@ -86,7 +86,7 @@ class ConsumeContractTest {
 
   @Test
   void shouldRunOnOneInstanceAndHandOverAtACloseOfItsFeedOrNode() {
-    cluster.form("a", "b", "c");
+    cluster.bootstrap("a", "b", "c");
     append("a", 10);
     ConsumerFeed first = consume("a", ORDERLY);
     awaitPosition("a", 10);
@@ -114,7 +114,7 @@ class ConsumeContractTest {
 
   @Test
   void shouldNotWaitForTheLeaseOfALeaderThatClosedGracefully() {
-    cluster.form("a", "b", "c");
+    cluster.bootstrap("a", "b", "c");
     soon(() -> cluster.log("a").status().leader().isPresent());
     String leader = cluster.log("a").status().leader().orElseThrow().value();
     String other = leader.equals("a") ? "b" : "a";
@@ -131,7 +131,7 @@ class ConsumeContractTest {
 
   @Test
   void shouldNotWaitForTheLeaseOfALeaderThatClosedAfterItsLastConsumer() {
-    cluster.form("a", "b", "c");
+    cluster.bootstrap("a", "b", "c");
     soon(() -> cluster.log("a").status().leader().isPresent());
     String leader = cluster.log("a").status().leader().orElseThrow().value();
     String other = leader.equals("a") ? "b" : "a";
@@ -150,7 +150,7 @@ class ConsumeContractTest {
 
   @Test
   void shouldRebalanceSlicesWhileRecordsFlow() {
-    cluster.form("a", "b", "c");
+    cluster.bootstrap("a", "b", "c");
     List<ConsumerFeed> feeds = new ArrayList<>();
     for (String node : NODES) {
       append("a", 2_000);
@@ -171,7 +171,7 @@ class ConsumeContractTest {
 
   @Test
   void shouldSpreadSimilarKeysOverAllSlices() {
-    cluster.form("a");
+    cluster.bootstrap("a");
     RaftLog log = cluster.log("a");
     get(
         log.appendMessages(
@@ -192,7 +192,7 @@ class ConsumeContractTest {
 
   @Test
   void shouldFailOverWhenTheOwnerIsPartitioned() {
-    cluster.form("a", "b", "c");
+    cluster.bootstrap("a", "b", "c");
     ConsumeOptions options = QUICK.withLease(Duration.ofSeconds(1));
     append("a", 5);
     ConsumerFeed cutOff = consume("a", options, 3);
@@ -208,7 +208,7 @@ class ConsumeContractTest {
 
   @Test
   void shouldReportABlockedRecordOnEveryNodeAndSkipOnlyThatRecord() {
-    cluster.form("a", "b", "c");
+    cluster.bootstrap("a", "b", "c");
     append("a", 3_000);
     consume("a", QUICK.withSlices(4), 7);
     soon(
@@ -230,7 +230,7 @@ class ConsumeContractTest {
 
   @Test
   void shouldSeekInBothDirectionsWhileARecordIsRetried() {
-    cluster.form("a");
+    cluster.bootstrap("a");
     append("a", 10);
     consume("a", QUICK.withBackoff(Duration.ofHours(1), Duration.ofHours(1)), 2);
     awaitPosition("a", 2);
@@ -250,7 +250,7 @@ class ConsumeContractTest {
 
   @Test
   void shouldKeepTheCommittedOffsetAcrossASliceCountChangeAndARestart() {
-    cluster.form("a");
+    cluster.bootstrap("a");
     for (int slices : new int[] {1, 8, 3, 1}) {
       append("a", 100);
       consume("a", ORDERLY.withSlices(slices));
@@ -264,7 +264,7 @@ class ConsumeContractTest {
 
   @Test
   void shouldDuplicateNoRecordOrDeadLetterWhenTheSliceCountChanges() {
-    cluster.form("a");
+    cluster.bootstrap("a");
     RaftLog dead = cluster.create("a", "dead");
     append("a", 200);
     ConsumeOptions options = ORDERLY.withDeadLetters("dead").withRetryIf(failure -> false);
@@ -300,7 +300,7 @@ class ConsumeContractTest {
 
   @Test
   void shouldMoveOnlyTheBadRecordOfABatchToTheDeadLetters() {
-    cluster.form("a");
+    cluster.bootstrap("a");
     append("a", 100);
     ConsumerFeed feed =
         cluster
@@ -329,7 +329,7 @@ class ConsumeContractTest {
 
   @Test
   void shouldNotRetryAFailureThatTheRetryPredicateRejects() {
-    cluster.form("a");
+    cluster.bootstrap("a");
     cluster.create("a", "dead");
     append("a", 3);
 
@@ -345,7 +345,7 @@ class ConsumeContractTest {
 
   @Test
   void shouldBlockAtATrimmedRecordUntilASeek() {
-    cluster.form("a");
+    cluster.bootstrap("a");
     append("a", 10);
     get(cluster.log("a").subscription("g")).close();
     get(cluster.log("a").trimBefore(6));
@@ -360,7 +360,7 @@ class ConsumeContractTest {
 
   @Test
   void shouldEndWithItsLog() {
-    cluster.form("a");
+    cluster.bootstrap("a");
     ConsumerFeed feed = cluster.create("a", "t").consume("g", record -> {});
 
     get(cluster.node("a").deleteLog("t"));
@@ -372,7 +372,7 @@ class ConsumeContractTest {
 
   @Test
   void shouldRejectSlicesBeyondTheSubscriptionLimitUntilAGroupIsRemoved() {
-    cluster.form("a");
+    cluster.bootstrap("a");
     RaftLog log = cluster.log("a");
     ConsumeOptions wide = QUICK.withSlices(ConsumeOptions.MAX_SLICES);
     for (String name : NODES) {
@@ -395,7 +395,7 @@ class ConsumeContractTest {
 
   @Test
   void shouldRejectCallsBeyondItsLimits() {
-    cluster.form("a");
+    cluster.bootstrap("a");
     RaftLog log = cluster.log("a");
     assertThatThrownBy(() -> QUICK.withSlices(257)).hasMessageContaining("from 1 to 256");
     assertThatThrownBy(() -> log.consume("n".repeat(241), QUICK.withSlices(2), record -> {}))

@@ -25,7 +25,7 @@ class CreatedLogsTest {
 
   @Test
   void shouldGiveConcurrentCallersOneLogWithOneSetOfOptions() {
-    cluster.form("a", "b", "c");
+    cluster.bootstrap("a", "b", "c");
     var first =
         cluster
             .node("a")
@@ -49,7 +49,7 @@ class CreatedLogsTest {
 
   @Test
   void shouldNeedOnlyAMajorityEvenForTheFirstLog() {
-    cluster.form("a", "b", "c");
+    cluster.bootstrap("a", "b", "c");
     cluster.stop("c");
     get(cluster.create("a", "t").append("p", 0, bytes("x")));
     cluster.stop("a");
@@ -62,7 +62,7 @@ class CreatedLogsTest {
 
   @Test
   void shouldRecreateADeletedLogEvenOnANodeThatWasDown() {
-    cluster.form("a", "b", "c");
+    cluster.bootstrap("a", "b", "c");
     get(cluster.create("c", "t").append("p", 0, bytes("old")));
     RaftLog old = cluster.create("b", "t");
     Feed feed = old.subscribe(StartAt.earliest(), record -> {});
@@ -92,7 +92,7 @@ class CreatedLogsTest {
   @Test
   void shouldReopenCreatedLogsAtStartupAndRecoverThemAfterADiskWipe() {
     cluster.logs = List.of();
-    cluster.form("a", "b", "c");
+    cluster.bootstrap("a", "b", "c");
     String longest = "x".repeat(64);
     get(cluster.create("c", longest).append("p", 0, bytes("x")));
 
@@ -122,7 +122,7 @@ class CreatedLogsTest {
 
   @Test
   void shouldRejectAStartWhoseBuilderNamesACreatedLog() {
-    cluster.form("a");
+    cluster.bootstrap("a");
     cluster.create("a", "t");
     cluster.stop("a");
     cluster.logs = List.of("orders", "t");

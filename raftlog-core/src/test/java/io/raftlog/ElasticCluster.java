@@ -43,7 +43,7 @@ final class ElasticCluster implements AutoCloseable {
 
   private final Map<String, RaftLogClient> clients = new ConcurrentHashMap<>();
 
-  void form(String... ids) {
+  void bootstrap(String... ids) {
     for (String id : ids) {
       startEmpty(id, ids);
     }

@@ -255,7 +255,7 @@ class ErasureTest {
   @Test
   void shouldDropALogThatWasDeletedWhileTheMemberWasDown() {
     try (ElasticCluster cluster = new ElasticCluster()) {
-      cluster.form("n1", "n2", "n3");
+      cluster.bootstrap("n1", "n2", "n3");
       cluster.create("n1", "tenant");
       soon(() -> cluster.node("n3").findLog("tenant").isPresent());
       cluster.stop("n3");
@@ -271,7 +271,7 @@ class ErasureTest {
   @Test
   void shouldNotConfirmOnARemovedMember() {
     try (ElasticCluster cluster = new ElasticCluster()) {
-      cluster.form("n1", "n2", "n3");
+      cluster.bootstrap("n1", "n2", "n3");
       cluster.create("n1", "tenant");
       get(cluster.members("n1").remove("n3"));
       soon(() -> cluster.members("n3").isRemoved());

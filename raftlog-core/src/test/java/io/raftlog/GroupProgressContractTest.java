@@ -37,7 +37,7 @@ class GroupProgressContractTest {
   }
 
   private RaftLog logWith(int records) {
-    cluster.form("a");
+    cluster.bootstrap("a");
     RaftLog log = cluster.log("a");
     get(log.append("p", 0, Collections.nCopies(records, new byte[2_000])));
     return log;
@@ -423,7 +423,7 @@ class GroupProgressContractTest {
 
   @Test
   void shouldSpreadGroupsWithOneSliceOverTheInstances() {
-    cluster.form("a", "b");
+    cluster.bootstrap("a", "b");
     List<ConsumerFeed> first =
         IntStream.range(0, 12)
             .mapToObj(i -> cluster.log("a").consume("g" + i, QUICK, this::handle))

@@ -94,7 +94,7 @@ class HandlerTimeoutTest {
   }
 
   private RaftLog logWithOneRecord() {
-    cluster.form("a");
+    cluster.bootstrap("a");
     RaftLog log = cluster.log("a");
     get(log.append("p", 0, new byte[1]));
     return log;

@@ -24,7 +24,7 @@ class MembersTest {
 
   @Test
   void shouldGrowToFiveAndShrinkToOneWithoutAFailedAppend() {
-    cluster.form("a");
+    cluster.bootstrap("a");
     List<RaftLog> logs = List.of(cluster.log("a"), cluster.create("a", "t"));
     List<String> others = List.of("b", "c", "d", "e");
     CompletableFuture<Void> changes =
@@ -52,7 +52,7 @@ class MembersTest {
 
   @Test
   void shouldLetTheOnlyVoterReplaceItself() {
-    cluster.form("a");
+    cluster.bootstrap("a");
     get(cluster.create("a", "t").append("p", 0, bytes("x")));
     cluster.startEmpty("b", "a");
 
@@ -69,7 +69,7 @@ class MembersTest {
 
   @Test
   void shouldKeepTheQuorumWhileAnAddressDoesNotAnswer() {
-    cluster.form("a");
+    cluster.bootstrap("a");
     Members members = cluster.members("a");
     var adding = members.add("b", "nowhere");
     cluster.awaitWaitingFor("a", "node b does not respond at nowhere");
@@ -89,7 +89,7 @@ class MembersTest {
 
   @Test
   void shouldNotRemoveAVoterThatTheQuorumNeeds() {
-    cluster.form("a", "b", "c");
+    cluster.bootstrap("a", "b", "c");
     cluster.stop("c");
     var removing = cluster.members("a").remove("b");
     cluster.awaitWaitingFor("a", "a majority of [a, c]");
@@ -103,7 +103,7 @@ class MembersTest {
 
   @Test
   void shouldWaitForANodeThatLacksAStaticallyConfiguredLog() {
-    cluster.form("a");
+    cluster.bootstrap("a");
     cluster.logs = List.of();
     cluster.startEmpty("b", "a");
     var adding = cluster.members("a").add("b", "at-b");
@@ -118,7 +118,7 @@ class MembersTest {
 
   @Test
   void shouldServeOnALearnerAndNeverWaitForIt() {
-    cluster.form("a");
+    cluster.bootstrap("a");
     cluster.startEmpty("far", "a");
     get(cluster.members("a").addLearner("far", "at-far"));
     cluster.awaitReady();
@@ -139,7 +139,7 @@ class MembersTest {
 
   @Test
   void shouldFindANodeThatWasDownWhileAllOthersWereReplaced() {
-    cluster.form("a", "b", "c");
+    cluster.bootstrap("a", "b", "c");
     cluster.stop("c");
     cluster.startEmpty("d", "a");
     get(cluster.members("b").replace("a", "d", "at-d"));
@@ -155,7 +155,7 @@ class MembersTest {
 
   @Test
   void shouldNotifyANodeThatWasRemovedWhileDownAndAllowReusingItsId() {
-    cluster.form("a", "b", "c");
+    cluster.bootstrap("a", "b", "c");
     cluster.stop("c");
     get(cluster.members("a").remove("c"));
 
@@ -169,7 +169,7 @@ class MembersTest {
 
   @Test
   void shouldReportAnUnknownOutcomeForAMembershipChangePendingAtClose() {
-    cluster.form("a");
+    cluster.bootstrap("a");
     var adding = cluster.members("a").add("b", "nowhere");
     cluster.awaitWaitingFor("a", "node b does not respond at nowhere");
 

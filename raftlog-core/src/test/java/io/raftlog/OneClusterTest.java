@@ -35,7 +35,7 @@ class OneClusterTest {
   }
 
   private void growFromOneToThree() {
-    cluster.form("a");
+    cluster.bootstrap("a");
     get(cluster.log("a").append("p", 0, bytes("x")));
     cluster.add("b", "a");
     cluster.add("c", "a");
@@ -49,7 +49,7 @@ class OneClusterTest {
 
   @Test
   void shouldNotBootstrapALogAgainThatALearnerStillHas() {
-    cluster.form("a");
+    cluster.bootstrap("a");
     get(cluster.log("a").append("p", 0, bytes("x")));
     cluster.startEmpty("far", "a");
     get(cluster.members("a").addLearner("far", "at-far"));
@@ -82,7 +82,7 @@ class OneClusterTest {
   void shouldBootstrapItsLogWhenNoExistingClusterIsFound() {
     cluster.isNetwork = true;
 
-    cluster.form("a");
+    cluster.bootstrap("a");
 
     assertThat(get(cluster.log("a").append("p", 0, bytes("x"))).offset()).isZero();
   }
@@ -105,10 +105,10 @@ class OneClusterTest {
 
   @Test
   void shouldStopASecondClusterOfTwoWipedNodesWhenTheFirstConnects() {
-    cluster.form("a", "b");
+    cluster.bootstrap("a", "b");
     cluster.add("c", "a");
     List.of("a", "b", "c").forEach(cluster::stop);
-    cluster.form("a", "b");
+    cluster.bootstrap("a", "b");
 
     cluster.start("c");
 
@@ -133,7 +133,7 @@ class OneClusterTest {
   @Test
   void shouldNotBeReadyWithAnEmptyDiskWhileAnotherMemberHasALogThatItLacks() {
     cluster.logs = WITH_TOPIC;
-    cluster.form("a", "b", "c");
+    cluster.bootstrap("a", "b", "c");
     cluster.logs = List.of(TestCluster.LOG);
     cluster.stop("c");
     restart("b");
@@ -153,7 +153,7 @@ class OneClusterTest {
   @Test
   void shouldRejectCreatingALogThatOtherNodesConfigureStatically() {
     cluster.logs = WITH_TOPIC;
-    cluster.form("a", "b", "c");
+    cluster.bootstrap("a", "b", "c");
     cluster.logs = List.of(TestCluster.LOG);
     restart("a");
 
@@ -165,7 +165,7 @@ class OneClusterTest {
 
   @Test
   void shouldKeepAStaticLogWhoseNameWasCreatedWhileTheNodeWasDown() {
-    cluster.form("a", "b", "c");
+    cluster.bootstrap("a", "b", "c");
     cluster.create("a", "first");
     cluster.stop("c");
     cluster.create("a", "topic");
@@ -181,7 +181,7 @@ class OneClusterTest {
 
   @Test
   void shouldLetAWipedNodeReplayTheDeletionOfALogThatIsNowStatic() {
-    cluster.form("a", "b", "c");
+    cluster.bootstrap("a", "b", "c");
     cluster.create("a", "topic");
     get(cluster.node("a").deleteLog("topic"));
     cluster.stop("c");
@@ -194,7 +194,7 @@ class OneClusterTest {
 
   @Test
   void shouldCreateALogOnANodeThatMissedTheNewDisksOfMostVoters() {
-    cluster.form("a", "b", "c");
+    cluster.bootstrap("a", "b", "c");
     cluster.startEmpty("far", "a", "b", "c");
     get(cluster.members("a").addLearner("far", "at-far"));
     cluster.stop("far");
@@ -211,7 +211,7 @@ class OneClusterTest {
 
   @Test
   void shouldReplaceALostNodeWhoseVersionTheOthersHaveForgotten() {
-    cluster.form("a", "b", "c");
+    cluster.bootstrap("a", "b", "c");
     List.of("a", "b", "c").forEach(cluster::stop);
     cluster.startWithoutLevels("a");
     cluster.startWithoutLevels("b");
@@ -226,7 +226,7 @@ class OneClusterTest {
 
   @Test
   void shouldRemoveTwoLostNodesWhoseVersionsTheOthersHaveForgotten() {
-    cluster.form("a", "b", "c", "d", "e");
+    cluster.bootstrap("a", "b", "c", "d", "e");
     List.of("a", "b", "c", "d", "e").forEach(cluster::stop);
     List.of("a", "b", "c").forEach(cluster::startWithoutLevels);
 
@@ -238,7 +238,7 @@ class OneClusterTest {
 
   @Test
   void shouldReplaceALostNodeByOneThatListsNoOtherMember() {
-    cluster.form("a", "b", "c");
+    cluster.bootstrap("a", "b", "c");
     cluster.stop("c");
     cluster.startEmpty("d", "c");
 
@@ -249,7 +249,7 @@ class OneClusterTest {
 
   @Test
   void shouldBootstrapTheCatalogEvenIfTheFirstConfiguredLogCannotBootstrap() {
-    cluster.form("a", "b", "c");
+    cluster.bootstrap("a", "b", "c");
     cluster.stop("c");
     cluster.logs = List.of("audit", TestCluster.LOG);
     restart("a");
@@ -262,7 +262,7 @@ class OneClusterTest {
 
   @Test
   void shouldReplaceANodeThatWasLostWhileAReleaseAddedALog() {
-    cluster.form("a", "b", "c");
+    cluster.bootstrap("a", "b", "c");
     cluster.create("a", "first");
     cluster.stop("c");
     cluster.logs = WITH_TOPIC;

@@ -17,7 +17,7 @@ class ReluctantMemberTest {
   void shouldLeadOnlyIfThePreferredNodeIsDownOrOnRequest() {
     try (ElasticCluster cluster = new ElasticCluster()) {
       cluster.reluctant = Set.of("a", "b");
-      cluster.form("a", "b", "c");
+      cluster.bootstrap("a", "b", "c");
       List<RaftLog> logs = List.of(cluster.log("a"), cluster.create("a", "created"));
       soon(() -> areLedBy(NEAR, logs));
 

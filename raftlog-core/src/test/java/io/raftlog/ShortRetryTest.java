@@ -28,7 +28,7 @@ class ShortRetryTest {
 
   @BeforeEach
   void appendOneRecord() {
-    cluster.form("a");
+    cluster.bootstrap("a");
     log = cluster.log("a");
     get(log.append("p", 0, new byte[1]));
   }

@@ -80,7 +80,7 @@ class StateRebuildTest {
   @Test
   void shouldNotWaitForTheVersionOfALostMember() {
     try (ElasticCluster cluster = new ElasticCluster()) { // its transport reports connections
-      cluster.form("a", "b", "c");
+      cluster.bootstrap("a", "b", "c");
       get(cluster.node("a").replicated(TestCluster.LOG, () -> new Ledger(event -> {})).snapshot());
       List.of("a", "b", "c").forEach(cluster::stop);
       cluster.startWithoutLevels("b");

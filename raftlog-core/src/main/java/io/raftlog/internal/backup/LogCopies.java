@@ -67,7 +67,7 @@ final class LogCopies {
     long formations =
         copies.stream()
             .map(copy -> ImportState.hardState(copy.stored()))
-            .filter(HardState::isFormed)
+            .filter(HardState::isBootstrapped)
             .map(HardState::formation)
             .distinct()
             .count();

@@ -49,7 +49,7 @@ final class ChangeDriver {
    * this node. True once the change has lasted long enough to conclude that such a log is not
    * bootstrapped on any other node either.
    */
-  private boolean passesUnformed;
+  private boolean skipsUnbootstrapped;
 
   ChangeDriver(ClusterContext node, CatalogLog catalog, Gossip gossip) {
     this.node = node;
@@ -62,7 +62,7 @@ final class ChangeDriver {
     Roster roster = local.roster();
     changingNanos = isChanging ? changingNanos : nowNanos;
     isChanging = roster.phase() != Roster.Phase.SETTLED;
-    passesUnformed = nowNanos - changingNanos >= node.bootstrapDiscoveryNanos();
+    skipsUnbootstrapped = nowNanos - changingNanos >= node.bootstrapDiscoveryNanos();
     if (roster.phase() == Roster.Phase.SETTLED) {
       progress.restart(nowNanos);
     } else if (progress.isDue(nowNanos)) {
@@ -136,7 +136,7 @@ final class ChangeDriver {
         && hidden(local).isEmpty()
         && node.logs()
             .replicas()
-            .filter(replica -> !isUnformed(replica))
+            .filter(replica -> !isUnbootstrapped(replica))
             .map(Replica::status)
             .allMatch(status -> status.formed() && status.caughtUp());
   }
@@ -146,8 +146,8 @@ final class ChangeDriver {
    * bootstrapped yet. Bootstrapping needs all voters, so waiting for it would block the removal of
    * a lost voter. No log is bootstrapped during a change; the new voters bootstrap it afterwards.
    */
-  private boolean isUnformed(Replica replica) {
-    return passesUnformed
+  private boolean isUnbootstrapped(Replica replica) {
+    return skipsUnbootstrapped
         && node.builderLogs().containsKey(replica.config().logId())
         && !replica.status().formed();
   }
@@ -187,7 +187,7 @@ final class ChangeDriver {
     List<String> late =
         node.logs()
             .replicas()
-            .filter(replica -> !(hasVoted && isUnformed(replica)))
+            .filter(replica -> !(hasVoted && isUnbootstrapped(replica)))
             .filter(
                 replica -> {
                   Membership committed = replica.members().committed();

@@ -12,10 +12,10 @@ import java.util.List;
  *
  * @param departing removed nodes that still receive entries while they close their logs
  * @param isRemoved whether this node was removed
- * @param mayForm whether this node may help to bootstrap a log; see {@link #mayForm}
+ * @param mayBootstrap whether this node may help to bootstrap a log; see {@link #mayBootstrap}
  */
 record DesiredState(
-    CatalogState catalog, List<NodeId> departing, boolean isRemoved, boolean mayForm) {
+    CatalogState catalog, List<NodeId> departing, boolean isRemoved, boolean mayBootstrap) {
   /**
    * Whether this node may help to bootstrap a log. If the node has received a roster (the agreed
    * member list), then the cluster already exists, and its logs may be bootstrapped. A node with a
@@ -26,7 +26,7 @@ record DesiredState(
    * @param isListening whether this node, if it has no roster, is still waiting for an existing
    *     cluster to send one
    */
-  static boolean mayForm(Roster roster, Member self, boolean isListening) {
+  static boolean mayBootstrap(Roster roster, Member self, boolean isListening) {
     return roster.isAgreed()
         ? roster
             .member(self.node())
@@ -41,7 +41,7 @@ record DesiredState(
 
   MemberPlan plan() {
     MemberPlan plan = roster().plan(departing);
-    return mayForm ? plan : plan.unsettled();
+    return mayBootstrap ? plan : plan.unsettled();
   }
 
   /**

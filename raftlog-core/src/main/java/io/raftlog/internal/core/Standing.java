@@ -3,7 +3,7 @@ package io.raftlog.internal.core;
 /** Whether a replica has a vote. */
 public enum Standing {
   /** The log has not been bootstrapped yet, as far as this replica knows. */
-  UNFORMED,
+  UNBOOTSTRAPPED,
   /** The replica votes and counts towards a quorum. */
   VOTER,
   /**

@@ -32,7 +32,7 @@ final class UnreadyReason {
                     logs.replicas()
                         .filter(replica -> !replica.status().formed())
                         .min(Comparator.comparing(replica -> replica.config().logId()))
-                        .map(UnreadyReason::ofUnformed))
+                        .map(UnreadyReason::ofUnbootstrapped))
             .orElse(
                 "it is waiting to become a voter, or to catch up with the cluster's list of logs and members");
     return reason + absentMembers(transport);
@@ -76,9 +76,9 @@ final class UnreadyReason {
         .orElse("is waiting for its state machine to restore its state or to catch up");
   }
 
-  private static String ofUnformed(Replica replica) {
+  private static String ofUnbootstrapped(Replica replica) {
     String problem =
-        replica.members().hasHeardOfFormation()
+        replica.members().hasHeardOfBootstrap()
             ? "has not been copied from the other members yet"
             : "is not bootstrapped yet. A first start needs all members, and a node that joins a running cluster must be added with `raftlog members add`";
     return "log \"%s\" %s".formatted(replica.config().logId(), problem);

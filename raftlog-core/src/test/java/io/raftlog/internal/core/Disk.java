@@ -96,7 +96,7 @@ final class Disk {
         "the durable vote changed within a term",
         state);
     check(
-        !hardState.isFormed() || state.formation().equals(hardState.formation()),
+        !hardState.isBootstrapped() || state.formation().equals(hardState.formation()),
         "the durable formation changed",
         state);
     hardState = state;

@@ -93,7 +93,7 @@ final class FollowerLogTest {
   @Test
   @DisplayName("§5.3: an empty log rejects a gap, and points to index 1")
   void shouldRejectWhenLogIsEmpty() {
-    LoneCore lone = LoneCore.unformed(3);
+    LoneCore lone = LoneCore.unbootstrapped(3);
 
     lone.receive("n2", lone.append(4, 7, 3, 3, 0, "4"));
 

@@ -45,7 +45,7 @@ final class ForgottenEntriesTest {
 
   @Test
   void shouldStopWhenEverythingIsForgottenButTheIncarnation() {
-    LoneCore lone = LoneCore.unformed(3);
+    LoneCore lone = LoneCore.unbootstrapped(3);
 
     assertStops(lone, heartbeat(2, 3, 2, 3));
   }

@@ -36,7 +36,7 @@ final class LoneCore {
   }
 
   /** Starts n1 with an empty disk. */
-  static LoneCore unformed(int nodes) {
+  static LoneCore unbootstrapped(int nodes) {
     return new LoneCore(CoreCluster.of(nodes));
   }
 
@@ -72,8 +72,8 @@ final class LoneCore {
   }
 
   /** Delivers a message from a peer that has not been bootstrapped. */
-  void receiveUnformed(String from, RaftMessage message) {
-    receive(envelope(from, Envelope.UNFORMED, 1, 1, message));
+  void receiveUnbootstrapped(String from, RaftMessage message) {
+    receive(envelope(from, Envelope.UNBOOTSTRAPPED, 1, 1, message));
   }
 
   void receive(Envelope envelope) {

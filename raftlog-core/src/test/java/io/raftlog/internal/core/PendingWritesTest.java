@@ -19,7 +19,7 @@ final class PendingWritesTest {
         new Envelope(
             new NodeId("n1"),
             new NodeId("n2"),
-            Envelope.UNFORMED,
+            Envelope.UNBOOTSTRAPPED,
             Envelope.NO_INCARNATION,
             Envelope.NO_INCARNATION,
             new VoteResponse(term, true)));

@@ -104,8 +104,8 @@ final class SingleNodeTest {
     CoreCluster other = CoreCluster.of(1, 99).start();
     other.run(10);
 
-    assertThat(first.isFormed()).isTrue();
-    assertThat(other.server("n1").core().hardState().isFormed()).isTrue();
+    assertThat(first.isBootstrapped()).isTrue();
+    assertThat(other.server("n1").core().hardState().isBootstrapped()).isTrue();
     assertThat(other.server("n1").core().hardState().formation()).isNotEqualTo(first.formation());
   }
 }

@@ -57,7 +57,7 @@ final class Trace {
                     recovered.hardState().votedFor() == null
                         ? "-"
                         : recovered.hardState().votedFor(),
-                    recovered.hardState().isFormed() ? "formed" : "unformed",
+                    recovered.hardState().isBootstrapped() ? "formed" : "unformed",
                     recovered.lastIndex(),
                     recovered.commitIndex()));
   }
@@ -94,7 +94,7 @@ final class Trace {
                     write.writeId(),
                     state.term(),
                     state.votedFor() == null ? "-" : state.votedFor(),
-                    state.isFormed() ? "formed" : "unformed",
+                    state.isBootstrapped() ? "formed" : "unformed",
                     truncation,
                     entries));
   }

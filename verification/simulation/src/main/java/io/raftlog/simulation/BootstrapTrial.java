@@ -232,7 +232,7 @@ public final class BootstrapTrial implements SeededRun {
   private long formations() {
     return scenario.nodes.stream()
         .map(node -> core(node).hardState())
-        .filter(HardState::isFormed)
+        .filter(HardState::isBootstrapped)
         .map(HardState::formation)
         .distinct()
         .count();
@@ -244,10 +244,10 @@ public final class BootstrapTrial implements SeededRun {
     UUID winner = core(unchanged).hardState().formation();
     for (SimulatedNode node : scenario.nodes) {
       HardState state = core(node).hardState();
-      if (state.isFormed() && !state.formation().equals(winner)) {
+      if (state.isBootstrapped() && !state.formation().equals(winner)) {
         Violation.unless(
             changed.containsKey(node) && !DiskScenario.isReady(node),
-            "FormedOnce",
+            "BootstrappedOnce",
             () -> node.id() + " has joined a second bootstrap" + scenario.describe());
         scenario.world.counters.add("disks.losingBootstraps");
         wipe(node);

@@ -7,8 +7,8 @@ import io.raftlog.internal.format.entry.Membership;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.clients.LogClients;
 import io.raftlog.simulation.cluster.Cluster;
-import io.raftlog.simulation.cluster.Life;
 import io.raftlog.simulation.cluster.LogImage;
+import io.raftlog.simulation.cluster.ReplicaProcess;
 import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.Settings;
 import io.raftlog.simulation.cluster.Settings.DiskSettings;
@@ -135,7 +135,7 @@ final class DiskScenario {
 
   /** Checks the liveness of the repaired cluster, and then the history of the clients. */
   void checkClients() {
-    new Recuperation(world, cluster, List.of(clients)).run();
+    new LivenessCheck(world, cluster, List.of(clients)).run();
     clients.check(cluster.committed(LOG));
   }
 
@@ -247,24 +247,24 @@ final class DiskScenario {
   }
 
   static boolean isRunning(SimulatedNode node) {
-    Life life = node.life();
-    return life != null && !life.hasFailed();
+    ReplicaProcess process = node.process();
+    return process != null && !process.hasFailed();
   }
 
   static boolean isReady(SimulatedNode node) {
     return isRunning(node) && status(node).isReady();
   }
 
-  static Life life(SimulatedNode node) {
-    return Objects.requireNonNull(node.life(), () -> node.id() + " is down");
+  static ReplicaProcess process(SimulatedNode node) {
+    return Objects.requireNonNull(node.process(), () -> node.id() + " is down");
   }
 
   static RaftCore core(SimulatedNode node) {
-    return life(node).core(LOG);
+    return process(node).core(LOG);
   }
 
   static LogStatus status(SimulatedNode node) {
-    return life(node).replica(LOG).status();
+    return process(node).replica(LOG).status();
   }
 
   static LogImage durable(SimulatedNode node) {
@@ -277,7 +277,7 @@ final class DiskScenario {
   }
 
   private static String describe(SimulatedNode node) {
-    if (node.life() == null) {
+    if (node.process() == null) {
       return node.id() + " is down";
     }
     RaftCore core = core(node);

@@ -8,7 +8,7 @@ import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.clients.LogClients;
 import io.raftlog.simulation.clients.Probe;
 import io.raftlog.simulation.cluster.Cluster;
-import io.raftlog.simulation.cluster.Life;
+import io.raftlog.simulation.cluster.ReplicaProcess;
 import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.Settings;
 import io.raftlog.simulation.cluster.Settings.DiskSettings;
@@ -135,22 +135,23 @@ final class ElectionTrial {
    * simultaneously. The script of the thesis also forced such a broadcast.
    */
   private static void broadcast(SimulatedNode node) {
-    Life life = node.life();
-    if (life != null) {
+    ReplicaProcess process = node.process();
+    if (process != null) {
       var unused =
-          life.replica(LOG)
+          process
+              .replica(LOG)
               .reader()
               .read(
                   0,
                   ReadOptions.DEFAULT.withConsistency(Consistency.LINEARIZABLE),
-                  life.nowNanos());
+                  process.nowNanos());
     }
   }
 
   private void append(SimulatedNode node, int number) {
-    Life life = node.life();
-    if (life != null) {
-      new Probe(world, clients, life, new RecordKey("p" + number, 0, 0)).call();
+    ReplicaProcess process = node.process();
+    if (process != null) {
+      new Probe(world, clients, process, new RecordKey("p" + number, 0, 0)).call();
     }
   }
 
@@ -168,21 +169,22 @@ final class ElectionTrial {
 
   private boolean isSettled(SimulatedNode leader) {
     return leads(leader)
-        && cluster.isFormed()
+        && cluster.isBootstrapped()
         && cluster.nodes().stream()
-            .allMatch(node -> node == leader || follows(node.life(), leader.life()));
+            .allMatch(node -> node == leader || follows(node.process(), leader.process()));
   }
 
-  private static boolean follows(@Nullable Life life, @Nullable Life leader) {
-    return life != null
+  private static boolean follows(
+      @Nullable ReplicaProcess process, @Nullable ReplicaProcess leader) {
+    return process != null
         && leader != null
-        && life.replica(LOG).status().role() == LogStatus.Role.FOLLOWER
-        && life.core(LOG).term() == leader.core(LOG).term();
+        && process.replica(LOG).status().role() == LogStatus.Role.FOLLOWER
+        && process.core(LOG).term() == leader.core(LOG).term();
   }
 
   private static boolean leads(SimulatedNode node) {
-    Life life = node.life();
-    return life != null && life.leads();
+    ReplicaProcess process = node.process();
+    return process != null && process.leads();
   }
 
   private void run(long nanos) {

@@ -89,7 +89,7 @@ final class ExpiryTrial {
 
   private List<SimulatedNode> leaders() {
     return cluster.nodes().stream()
-        .filter(node -> node.life() != null && node.life().leads())
+        .filter(node -> node.process() != null && node.process().leads())
         .toList();
   }
 

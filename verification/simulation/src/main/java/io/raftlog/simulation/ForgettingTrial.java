@@ -11,7 +11,7 @@ import io.raftlog.simulation.clients.LogClients;
 import io.raftlog.simulation.clients.RestlessProducer;
 import io.raftlog.simulation.cluster.Cluster;
 import io.raftlog.simulation.cluster.Faults;
-import io.raftlog.simulation.cluster.Life;
+import io.raftlog.simulation.cluster.ReplicaProcess;
 import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.Settings;
 import io.raftlog.simulation.cluster.Settings.DiskSettings;
@@ -56,7 +56,7 @@ public final class ForgettingTrial implements SeededRun {
   private final Cluster cluster;
   private final Faults faults;
   private final LogClients log;
-  private final Recuperation recuperation;
+  private final LivenessCheck livenessCheck;
   private final EvictedProducer pod;
   private final List<RestlessProducer> producers = new ArrayList<>();
 
@@ -76,7 +76,7 @@ public final class ForgettingTrial implements SeededRun {
     this.cluster = new Cluster(world);
     this.faults = new Faults(world, cluster);
     this.log = new LogClients(world, LOG, cluster.nodes());
-    this.recuperation = new Recuperation(world, cluster, List.of(log));
+    this.livenessCheck = new LivenessCheck(world, cluster, List.of(log));
     for (int i = 0; i < PRODUCERS; i++) {
       producers.add(new RestlessProducer(world, log, random.fork(), "p" + i));
     }
@@ -157,12 +157,12 @@ public final class ForgettingTrial implements SeededRun {
     faults.end();
     producers.forEach(RestlessProducer::stop);
     pod.stop();
-    recuperation.run();
+    livenessCheck.run();
     world.queue.runUntil(world.now() + 2 * APPEND_TIMEOUT_NANOS);
     for (SimulatedNode node : cluster.nodes()) {
-      Life life = node.life();
-      if (life != null && !node.isPaused()) {
-        producers.forEach(producer -> producer.checkNobodyWaits(life));
+      ReplicaProcess process = node.process();
+      if (process != null && !node.isPaused()) {
+        producers.forEach(producer -> producer.checkNobodyWaits(process));
       }
     }
   }
@@ -182,9 +182,12 @@ public final class ForgettingTrial implements SeededRun {
   }
 
   private static void transferLeadership(SimulatedNode node) {
-    Life life = node.life();
-    if (life != null && life.leads()) {
-      life.replica(LOG).tasks().execute(() -> life.core(LOG).transferLeadership(life.nowNanos()));
+    ReplicaProcess process = node.process();
+    if (process != null && process.leads()) {
+      process
+          .replica(LOG)
+          .tasks()
+          .execute(() -> process.core(LOG).transferLeadership(process.nowNanos()));
     }
   }
 

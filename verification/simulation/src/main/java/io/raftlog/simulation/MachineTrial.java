@@ -101,7 +101,7 @@ public final class MachineTrial implements SeededRun {
       faults.start();
       workload.runUntil(seconds * SECOND);
       faults.end();
-      new Recuperation(world, cluster, List.of()).healAll();
+      new LivenessCheck(world, cluster, List.of()).healAll();
       workload.settleAndCheck();
       cluster.invariants().values().forEach(Invariants::atEnd);
       world.counters.add(Simulation.CHECKED);

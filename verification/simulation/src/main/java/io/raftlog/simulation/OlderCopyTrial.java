@@ -232,7 +232,7 @@ public final class OlderCopyTrial implements SeededRun {
 
   /** Waits until each intact member's status names exactly the copies and the absent voters. */
   private void awaitReports(List<SimulatedNode> copies) {
-    List<SimulatedNode> absent = scenario.nodes.stream().filter(n -> n.life() == null).toList();
+    List<SimulatedNode> absent = scenario.nodes.stream().filter(n -> n.process() == null).toList();
     List<SimulatedNode> intact = scenario.except(DiskScenario.join(copies, absent));
     scenario.await(
         "OlderCopyIsReported",

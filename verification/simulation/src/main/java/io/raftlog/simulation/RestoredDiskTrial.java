@@ -3,8 +3,8 @@ package io.raftlog.simulation;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.clients.LogClients;
 import io.raftlog.simulation.cluster.Cluster;
-import io.raftlog.simulation.cluster.Life;
 import io.raftlog.simulation.cluster.Links;
+import io.raftlog.simulation.cluster.ReplicaProcess;
 import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.Settings;
 import io.raftlog.simulation.cluster.Settings.DiskSettings;
@@ -41,7 +41,7 @@ public final class RestoredDiskTrial implements SeededRun {
   private final SeededRandom random;
   private final Cluster cluster;
   private final LogClients log;
-  private final Recuperation recuperation;
+  private final LivenessCheck livenessCheck;
 
   /**
    * Creates a run, which {@link #run} starts.
@@ -58,7 +58,7 @@ public final class RestoredDiskTrial implements SeededRun {
     this.random = world.newRandom();
     this.cluster = new Cluster(world);
     this.log = new LogClients(world, LOG, cluster.nodes());
-    this.recuperation = new Recuperation(world, cluster, List.of(log));
+    this.livenessCheck = new LivenessCheck(world, cluster, List.of(log));
   }
 
   private static Settings settings(SeededRandom random) {
@@ -105,7 +105,7 @@ public final class RestoredDiskTrial implements SeededRun {
           restoreOne();
         }
       }
-      recuperation.run();
+      livenessCheck.run();
       log.check(cluster.committed(LOG));
       world.counters.add(Simulation.CHECKED);
     } catch (Violation e) {
@@ -155,8 +155,8 @@ public final class RestoredDiskTrial implements SeededRun {
    * replaces the disk by an empty one, as the replica's message tells the operator to.
    */
   private void repair(SimulatedNode node) {
-    Life life = node.life();
-    if (life != null && life.hasFailed()) {
+    ReplicaProcess process = node.process();
+    if (process != null && process.hasFailed()) {
       world.counters.add("restored.stopped");
       node.crash();
       node.start();
@@ -172,14 +172,14 @@ public final class RestoredDiskTrial implements SeededRun {
 
   private @Nullable SimulatedNode leader() {
     return cluster.nodes().stream()
-        .filter(node -> node.life() != null && node.life().leads())
+        .filter(node -> node.process() != null && node.process().leads())
         .findFirst()
         .orElse(null);
   }
 
   private static long term(SimulatedNode node) {
-    Life life = node.life();
-    return life == null ? -1 : life.core(LOG).term();
+    ReplicaProcess process = node.process();
+    return process == null ? -1 : process.core(LOG).term();
   }
 
   private static long durableTerm(SimulatedNode node) {

@@ -44,7 +44,7 @@ public final class TableTrial implements SeededRun {
       faults.start();
       workload.runUntil(seconds * SECOND);
       faults.end();
-      new Recuperation(world, cluster, List.of()).healAll();
+      new LivenessCheck(world, cluster, List.of()).healAll();
       workload.checkProgress();
       cluster.invariants().values().forEach(Invariants::atEnd);
       world.counters.add(Simulation.CHECKED);

@@ -4,14 +4,14 @@ import static io.raftlog.simulation.DiskScenario.ELECTION_TIMEOUT;
 import static io.raftlog.simulation.DiskScenario.LOG;
 import static io.raftlog.simulation.DiskScenario.core;
 import static io.raftlog.simulation.DiskScenario.durable;
-import static io.raftlog.simulation.DiskScenario.life;
+import static io.raftlog.simulation.DiskScenario.process;
 import static io.raftlog.simulation.DiskScenario.status;
 
 import io.raftlog.internal.format.entry.EntryLayout;
 import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.simulation.checkers.RecordKey;
 import io.raftlog.simulation.checkers.Violation;
-import io.raftlog.simulation.cluster.Life;
+import io.raftlog.simulation.cluster.ReplicaProcess;
 import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.SimulatedDisk;
 import io.raftlog.simulation.cluster.SimulatedNode;
@@ -233,7 +233,9 @@ public final class TwoHistoriesTrial implements SeededRun {
   }
 
   private List<SimulatedNode> stopped() {
-    return scenario.nodes.stream().filter(n -> n.life() != null && life(n).hasFailed()).toList();
+    return scenario.nodes.stream()
+        .filter(n -> n.process() != null && process(n).hasFailed())
+        .toList();
   }
 
   private void rememberEntries(SimulatedNode node) {
@@ -334,7 +336,7 @@ public final class TwoHistoriesTrial implements SeededRun {
       int count = workload == Workload.BATCHES_OF_RANDOM_SIZE ? (int) random.between(1, 3) : 1;
       appends++;
       complete(
-          life(scenario.awaitLeader())
+          process(scenario.awaitLeader())
               .replica(LOG)
               .appends()
               .append(
@@ -348,7 +350,7 @@ public final class TwoHistoriesTrial implements SeededRun {
 
   /** Trims the log, and waits until the writers have had the time to delete the entries. */
   private void trim(long beforeOffset) {
-    Life leader = life(scenario.awaitLeader());
+    ReplicaProcess leader = process(scenario.awaitLeader());
     complete(leader.replica(LOG).trims().trimBefore(beforeOffset, leader.nowNanos()));
     append(1);
     scenario.pass(4 * ELECTION_TIMEOUT);
@@ -380,7 +382,7 @@ public final class TwoHistoriesTrial implements SeededRun {
   }
 
   private static long startOffset(SimulatedNode node) {
-    return life(node).replica(LOG).reader().startOffset();
+    return process(node).replica(LOG).reader().startOffset();
   }
 
   private long endOffset() {

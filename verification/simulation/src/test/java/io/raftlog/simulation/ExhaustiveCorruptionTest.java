@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlog.simulation.clients.LogClients;
 import io.raftlog.simulation.clients.ReadBack;
 import io.raftlog.simulation.cluster.Cluster;
-import io.raftlog.simulation.cluster.Life;
+import io.raftlog.simulation.cluster.ReplicaProcess;
 import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.SimulatedNode;
 import io.raftlog.simulation.cluster.Trace;
@@ -98,12 +98,12 @@ class ExhaustiveCorruptionTest {
       node.start();
     }
     world.queue.runUntil(world.now() + SECOND / 2);
-    List<Life> running = running(cluster);
-    running.forEach(life -> new ReadBack(world, clients, life).read());
+    List<ReplicaProcess> running = running(cluster);
+    running.forEach(process -> new ReadBack(world, clients, process).read());
     world.queue.runUntil(world.now() + SECOND / 10);
     world.check();
     clients.check(cluster.committed("log0"));
-    boolean leads = running.stream().anyMatch(Life::leads);
+    boolean leads = running.stream().anyMatch(ReplicaProcess::leads);
     long served = world.counters.of("client.reads.records");
     assertThat(served).isLessThanOrEqualTo((long) (ENTRIES - 1) * running.size());
     if (leads) {
@@ -129,7 +129,7 @@ class ExhaustiveCorruptionTest {
     }
   }
 
-  private static List<Life> running(Cluster cluster) {
-    return cluster.nodes().stream().map(SimulatedNode::life).filter(Objects::nonNull).toList();
+  private static List<ReplicaProcess> running(Cluster cluster) {
+    return cluster.nodes().stream().map(SimulatedNode::process).filter(Objects::nonNull).toList();
   }
 }

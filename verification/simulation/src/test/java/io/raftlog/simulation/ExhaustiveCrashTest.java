@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.clients.LogClients;
 import io.raftlog.simulation.cluster.Cluster;
-import io.raftlog.simulation.cluster.Life;
+import io.raftlog.simulation.cluster.ReplicaProcess;
 import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.SimulatedNode;
 import io.raftlog.simulation.cluster.Trace;
@@ -92,7 +92,7 @@ class ExhaustiveCrashTest {
     try {
       world.check();
       if (!crash.equals(Crash.NONE)) {
-        new Recuperation(world, cluster, List.of(clients)).run();
+        new LivenessCheck(world, cluster, List.of(clients)).run();
         clients.check(cluster.committed("log0"));
       }
       world.check();
@@ -103,8 +103,8 @@ class ExhaustiveCrashTest {
 
   private void cutOffLeader() {
     for (SimulatedNode node : cluster.nodes()) {
-      Life life = node.life();
-      if (life != null && life.leads()) {
+      ReplicaProcess process = node.process();
+      if (process != null && process.leads()) {
         int leader = node.number();
         cluster.network().links().cutWhere((from, to) -> from == leader || to == leader);
         return;
@@ -113,13 +113,13 @@ class ExhaustiveCrashTest {
   }
 
   private void crashIfDue(SimulatedNode node, Crash crash) {
-    Life life = node.life();
-    if (world.counters.of("disk.writes") != crash.at() || life == null) {
+    ReplicaProcess process = node.process();
+    if (world.counters.of("disk.writes") != crash.at() || process == null) {
       return;
     }
     world.counters.add("crashes");
     if (crash.mode() != Mode.NODE_AFTER_ITS_SENDS) {
-      life.end();
+      process.end();
     }
     world.queue.after(
         0,

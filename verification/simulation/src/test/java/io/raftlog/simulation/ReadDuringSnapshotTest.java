@@ -6,8 +6,8 @@ import io.raftlog.Consistency;
 import io.raftlog.ReadOptions;
 import io.raftlog.simulation.clients.LogClients;
 import io.raftlog.simulation.cluster.Cluster;
-import io.raftlog.simulation.cluster.Life;
 import io.raftlog.simulation.cluster.Links;
+import io.raftlog.simulation.cluster.ReplicaProcess;
 import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.SimulatedNode;
 import io.raftlog.simulation.cluster.Trace;
@@ -28,9 +28,9 @@ class ReadDuringSnapshotTest {
   void shouldDelayALinearizableReadUntilTheSnapshotIsRestored() {
     cluster.nodes().forEach(SimulatedNode::start);
     runTimeouts(10);
-    Life first = cluster.nodes().get(0).life();
-    int behind = cluster.nodes().get(1).life().leads() ? 2 : 1;
-    Life follower = cluster.nodes().get(behind).life();
+    ReplicaProcess first = cluster.nodes().get(0).process();
+    int behind = cluster.nodes().get(1).process().leads() ? 2 : 1;
+    ReplicaProcess follower = cluster.nodes().get(behind).process();
     Links links = cluster.network().links();
     links.starve(behind);
     clients.appendOne("a");

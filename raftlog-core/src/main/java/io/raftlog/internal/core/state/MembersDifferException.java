@@ -12,10 +12,10 @@ import java.util.List;
 public final class MembersDifferException extends IllegalStateException {
   private static final long serialVersionUID = 1;
 
-  private MembersDifferException(List<NodeId> formedWith, List<NodeId> configured) {
+  private MembersDifferException(List<NodeId> bootstrappedWith, List<NodeId> configured) {
     super(
         "the log was formed with the members "
-            + formedWith
+            + bootstrappedWith
             + ", but this node is configured with "
             + configured
             + "; configure the same members, and change them with `raftlog members` or with"

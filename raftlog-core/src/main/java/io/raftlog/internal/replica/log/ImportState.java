@@ -49,13 +49,13 @@ public final class ImportState {
     }
     return stored.lastIndex() == 0
         && stored.checkpoint() == null
-        && (hardState == null || !HardStateCodec.decode(hardState).hardState().isFormed());
+        && (hardState == null || !HardStateCodec.decode(hardState).hardState().isBootstrapped());
   }
 
   /** Whether the log is a complete or interrupted import that has never been bootstrapped. */
   public static boolean isUnused(StoredState stored) {
     return incomplete().equals(stored.hardState())
-        || (!hardState(stored).isFormed()
+        || (!hardState(stored).isBootstrapped()
             && !hardState(stored).formation().equals(HardState.EMPTY.formation()));
   }
 

@@ -17,7 +17,7 @@ class FormationMarkGoldenTest {
 
   @Test
   void shouldNotPackTheCommitsOfAnEarlierLog() {
-    HardState state = HardState.EMPTY.formedAs(new UUID(0x524c7638_12345678L, 1));
+    HardState state = HardState.EMPTY.bootstrappedAs(new UUID(0x524c7638_12345678L, 1));
 
     assertThat(state.mayCompress()).isTrue();
     assertThat(state.mayPackCommits()).isFalse();

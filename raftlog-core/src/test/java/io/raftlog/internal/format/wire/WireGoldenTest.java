@@ -88,22 +88,22 @@ class WireGoldenTest {
   void shouldWriteAndReadTheGoldenBytesOfReluctance() {
     assertGolden(
         "wire/append_response_reluctant",
-        formed(AppendResponse.matched(7, 300, 1010, false, false, true)));
-    assertGolden("wire/timeout_now_named", formed(new TimeoutNow(7, true)));
+        bootstrapped(AppendResponse.matched(7, 300, 1010, false, false, true)));
+    assertGolden("wire/timeout_now_named", bootstrapped(new TimeoutNow(7, true)));
   }
 
   @Test
   void shouldWriteAndReadTheGoldenBytesOfAMaximumRetainedSize() {
     TrimState wanted = new TrimState(500, 3, new Retention(Duration.ofNanos(4), 5, 6, 7));
     RaftMessage request = new TrimRequest(7, wanted);
-    assertGolden("wire/trim_request_ceiling", formed(request).with(request, 6));
+    assertGolden("wire/trim_request_ceiling", bootstrapped(request).with(request, 6));
   }
 
   @Test
   void shouldWriteAndReadTheGoldenBytesOfTheLeadersLastIndex() {
     RaftMessage response =
         new ForwardResponse(7, 8, 12, ForwardResponse.Status.ACCEPTED, List.of(), 0, 0, 1010);
-    assertGolden("wire/forward_response_last_index", formed(response).with(response, 14));
+    assertGolden("wire/forward_response_last_index", bootstrapped(response).with(response, 14));
   }
 
   @ParameterizedTest
@@ -139,13 +139,14 @@ class WireGoldenTest {
 
   private static Envelope sample(RaftMessage.Kind kind) {
     return switch (kind) {
-      case PRE_VOTE_REQUEST -> unformed(new PreVoteRequest(1, 0, 0, List.of(N1, N2, N3)));
-      case PRE_VOTE_RESPONSE -> formed(new PreVoteResponse(6, 7, true));
-      case VOTE_REQUEST -> formed(new VoteRequest(7, 1000, 6, true, List.of(N1, N2, N3)));
-      case VOTE_RESPONSE -> formed(new VoteResponse(7, true));
-      case APPEND_REQUEST -> formed(new AppendRequest(7, 300, 1000, 6, 999, false, List.of()));
+      case PRE_VOTE_REQUEST -> unbootstrapped(new PreVoteRequest(1, 0, 0, List.of(N1, N2, N3)));
+      case PRE_VOTE_RESPONSE -> bootstrapped(new PreVoteResponse(6, 7, true));
+      case VOTE_REQUEST -> bootstrapped(new VoteRequest(7, 1000, 6, true, List.of(N1, N2, N3)));
+      case VOTE_RESPONSE -> bootstrapped(new VoteResponse(7, true));
+      case APPEND_REQUEST ->
+          bootstrapped(new AppendRequest(7, 300, 1000, 6, 999, false, List.of()));
       case APPEND_RESPONSE ->
-          formed(new AppendResponse(7, 300, true, 1010, 1005, 1004, 5, 990, true, false));
+          bootstrapped(new AppendResponse(7, 300, true, 1010, 1005, 1004, 5, 990, true, false));
       case TRIM_REQUEST ->
           ofLevelTwo(
               new TrimRequest(7, new TrimState(500, 3, new Retention(Duration.ofNanos(4), 5, 6))));
@@ -153,10 +154,10 @@ class WireGoldenTest {
       case SNAPSHOT_RESPONSE -> ofLevelTwo(new SnapshotResponse(7, 12, 100));
       case REPAIR_REQUEST -> ofLevelTwo(new RepairRequest(7, 12));
       case REPAIR_RESPONSE -> ofLevelTwo(new RepairResponse(7, 12));
-      case TIMEOUT_NOW -> formed(new TimeoutNow(7));
-      case FORWARD_REQUEST -> formed(new ForwardRequest(7, 1_700_000_000_000L, 12, 34));
+      case TIMEOUT_NOW -> bootstrapped(new TimeoutNow(7));
+      case FORWARD_REQUEST -> bootstrapped(new ForwardRequest(7, 1_700_000_000_000L, 12, 34));
       case FORWARD_RESPONSE ->
-          formed(
+          bootstrapped(
               new ForwardResponse(
                   7,
                   1_700_000_000_000L,
@@ -169,21 +170,22 @@ class WireGoldenTest {
                   200,
                   203,
                   0));
-      case READ_INDEX_REQUEST -> formed(new ReadIndexRequest(7, 1_700_000_000_000L, 13));
+      case READ_INDEX_REQUEST -> bootstrapped(new ReadIndexRequest(7, 1_700_000_000_000L, 13));
       case READ_INDEX_RESPONSE ->
-          formed(new ReadIndexResponse(7, 1_700_000_000_000L, 13, Long.MAX_VALUE));
+          bootstrapped(new ReadIndexResponse(7, 1_700_000_000_000L, 13, Long.MAX_VALUE));
     };
   }
 
   private static Envelope ofLevelTwo(RaftMessage message) {
-    return formed(message).with(message, 2);
+    return bootstrapped(message).with(message, 2);
   }
 
-  private static Envelope formed(RaftMessage message) {
+  private static Envelope bootstrapped(RaftMessage message) {
     return new Envelope(N1, N2, FORMATION, INCARNATION_1, INCARNATION_2, message);
   }
 
-  private static Envelope unformed(RaftMessage message) {
-    return new Envelope(N1, N2, Envelope.UNFORMED, INCARNATION_1, Envelope.NO_INCARNATION, message);
+  private static Envelope unbootstrapped(RaftMessage message) {
+    return new Envelope(
+        N1, N2, Envelope.UNBOOTSTRAPPED, INCARNATION_1, Envelope.NO_INCARNATION, message);
   }
 }

@@ -7,7 +7,7 @@ import io.raftlog.internal.format.entry.RunCursor;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.simulation.checkers.RecordKey;
 import io.raftlog.simulation.checkers.Violation;
-import io.raftlog.simulation.cluster.Life;
+import io.raftlog.simulation.cluster.ReplicaProcess;
 import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.World;
 
@@ -48,11 +48,11 @@ public final class EvictedProducer {
   }
 
   private void step() {
-    Life life = log.anyLife(random);
-    if (life == null || !life.isAlive()) {
+    ReplicaProcess process = log.anyProcess(random);
+    if (process == null || !process.isAlive()) {
       return;
     }
-    Replica replica = life.replica(log.logId());
+    Replica replica = process.replica(log.logId());
     long registration = replica.registration(ID);
     long next = replica.producers().lastSequence(ID) + 1;
     calls++;

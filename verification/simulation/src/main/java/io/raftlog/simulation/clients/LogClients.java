@@ -13,7 +13,7 @@ import io.raftlog.simulation.checkers.HistoryChecker;
 import io.raftlog.simulation.checkers.HistoryCheckers;
 import io.raftlog.simulation.checkers.RecordKey;
 import io.raftlog.simulation.checkers.Violation;
-import io.raftlog.simulation.cluster.Life;
+import io.raftlog.simulation.cluster.ReplicaProcess;
 import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.Settings;
 import io.raftlog.simulation.cluster.SimulatedNode;
@@ -151,9 +151,9 @@ public final class LogClients {
 
   /** Appends the first record of a new producer through the first node. */
   public void appendOne(String producer) {
-    Life life = nodes.get(0).life();
-    if (life != null) {
-      new Probe(world, this, life, new RecordKey(producer, 0, 0)).call();
+    ReplicaProcess process = nodes.get(0).process();
+    if (process != null) {
+      new Probe(world, this, process, new RecordKey(producer, 0, 0)).call();
     }
   }
 
@@ -161,15 +161,15 @@ public final class LogClients {
    * Picks a random running process, or returns null if it finds none. Non-members are picked only
    * rarely.
    */
-  @Nullable Life anyLife(SeededRandom random) {
-    List<Life> running = new ArrayList<>();
-    List<Life> leaders = new ArrayList<>();
+  @Nullable ReplicaProcess anyProcess(SeededRandom random) {
+    List<ReplicaProcess> running = new ArrayList<>();
+    List<ReplicaProcess> leaders = new ArrayList<>();
     for (SimulatedNode node : nodes) {
-      Life life = node.life();
-      if (life != null && (node.isMember() || random.chance(0.1))) {
-        running.add(life);
-        if (life.leads()) {
-          leaders.add(life);
+      ReplicaProcess process = node.process();
+      if (process != null && (node.isMember() || random.chance(0.1))) {
+        running.add(process);
+        if (process.leads()) {
+          leaders.add(process);
         }
       }
     }
@@ -180,8 +180,8 @@ public final class LogClients {
   }
 
   /** Lets each subscriber continue on one of the processes, and request all records. */
-  public void followToTheEnd(SeededRandom random, List<Life> lives) {
-    subscribers.forEach(subscriber -> subscriber.takeAll(random.pick(lives)));
+  public void followToTheEnd(SeededRandom random, List<ReplicaProcess> processes) {
+    subscribers.forEach(subscriber -> subscriber.takeAll(random.pick(processes)));
   }
 
   /** Whether each subscriber has received all records before an offset, and no others. */
@@ -193,18 +193,19 @@ public final class LogClients {
    * Checks, after a process was closed, that each of its calls has an outcome, and that all of its
    * subscriptions have ended.
    */
-  public void closed(Life life) {
-    if (waitsFor(life) || subscribers.stream().anyMatch(s -> s.waitsFor(life))) {
-      world.report(new Violation("CloseCompletesEverything", "a call waits on " + life.session()));
+  public void closed(ReplicaProcess process) {
+    if (waitsFor(process) || subscribers.stream().anyMatch(s -> s.waitsFor(process))) {
+      world.report(
+          new Violation("CloseCompletesEverything", "a call waits on " + process.session()));
     }
   }
 
   /** Whether a call on this process has no outcome yet. */
-  public boolean waitsFor(Life life) {
-    return producers.stream().anyMatch(producer -> producer.waitsFor(life))
-        || trimmer.waitsFor(life)
-        || readers.stream().anyMatch(reader -> reader.waitsFor(life))
-        || positioned.stream().anyMatch(client -> client.waitsFor(life));
+  public boolean waitsFor(ReplicaProcess process) {
+    return producers.stream().anyMatch(producer -> producer.waitsFor(process))
+        || trimmer.waitsFor(process)
+        || readers.stream().anyMatch(reader -> reader.waitsFor(process))
+        || positioned.stream().anyMatch(client -> client.waitsFor(process));
   }
 
   /** Checks the history of the clients against the committed log. */

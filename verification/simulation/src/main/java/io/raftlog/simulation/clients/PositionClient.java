@@ -9,7 +9,7 @@ import io.raftlog.internal.replica.log.ControlOutcome;
 import io.raftlog.internal.replica.tables.Subscribed;
 import io.raftlog.simulation.checkers.Append;
 import io.raftlog.simulation.checkers.Violation;
-import io.raftlog.simulation.cluster.Life;
+import io.raftlog.simulation.cluster.ReplicaProcess;
 import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.World;
 import java.util.ArrayList;
@@ -54,10 +54,10 @@ final class PositionClient {
   private final Shared shared;
   private final double claims;
 
-  private @Nullable Life home;
+  private @Nullable ReplicaProcess home;
   private long generation;
   private long position;
-  private final Map<Life, Integer> waiting = new HashMap<>();
+  private final Map<ReplicaProcess, Integer> waiting = new HashMap<>();
   private boolean stopped;
   private final List<ControlRun.Position> withResults = new ArrayList<>();
   private long highestSent;
@@ -84,11 +84,11 @@ final class PositionClient {
   }
 
   /**
-   * Whether this client has a call in flight on {@code life}, which is one run of a node from its
-   * start to its stop or crash.
+   * Whether this client has a call in flight on {@code process}, which is one run of a node from
+   * its start to its stop or crash.
    */
-  boolean waitsFor(Life life) {
-    return waiting.containsKey(life);
+  boolean waitsFor(ReplicaProcess process) {
+    return waiting.containsKey(process);
   }
 
   /** All commits with results that this client has sent. */
@@ -100,11 +100,11 @@ final class PositionClient {
     if (stopped) {
       return;
     }
-    Life current = home;
+    ReplicaProcess current = home;
     if (generation == 0 || current == null || !current.isAlive() || random.chance(claims)) {
-      Life life = log.anyLife(random);
-      if (life != null) {
-        claim(life);
+      ReplicaProcess process = log.anyProcess(random);
+      if (process != null) {
+        claim(process);
       }
     } else if (random.chance(shared.removes)) {
       call(current, new ControlRun.Removal(shared.id, generation));
@@ -118,8 +118,8 @@ final class PositionClient {
     start();
   }
 
-  private void commit(Life life) {
-    long end = life.replica(log.logId()).reader().endOffset();
+  private void commit(ReplicaProcess process) {
+    long end = process.replica(log.logId()).reader().endOffset();
     long to = random.between(Math.min(position, end), end);
     ControlRun.Position run = new ControlRun.Position(shared.id, generation, to);
     if (to > Math.max(position, highestSent) && random.chance(0.3)) {
@@ -130,42 +130,44 @@ final class PositionClient {
       withResults.add(run);
     }
     highestSent = Math.max(highestSent, to);
-    call(life, run);
+    call(process, run);
   }
 
-  private void claim(Life life) {
-    Replica replica = life.replica(log.logId());
+  private void claim(ReplicaProcess process) {
+    Replica replica = process.replica(log.logId());
     Subscribed known = replica.positions().get(shared.id);
     long replaces = known == null ? 0 : known.generation();
     long nonce = 1 + (random.nextLong() >>> 1);
     call(
-        life,
+        process,
         new ControlRun.Claim(
             shared.id, replaces, nonce, random.between(0, replica.reader().endOffset())));
   }
 
-  private void call(Life life, ControlRun.OfSubscription run) {
+  private void call(ReplicaProcess process, ControlRun.OfSubscription run) {
     world.counters.add("client.positions." + run.kind());
-    world.trace("position", life.session(), generation, run::toString);
-    waiting.merge(life, 1, Integer::sum);
+    world.trace("position", process.session(), generation, run::toString);
+    waiting.merge(process, 1, Integer::sum);
     long committedBefore = shared.committed;
     Append results =
         run instanceof ControlRun.Position moved && moved.count() > 0
-            ? log.history().invoke(life.session(), Payloads.firstResult(moved), moved.count())
+            ? log.history().invoke(process.session(), Payloads.firstResult(moved), moved.count())
             : null;
     var unused =
-        life.replica(log.logId())
+        process
+            .replica(log.logId())
             .appends()
             .append(run)
             .whenComplete(
                 (outcome, failure) ->
                     world.watch(
                         () -> {
-                          waiting.merge(life, -1, (all, one) -> all + one == 0 ? null : all + one);
+                          waiting.merge(
+                              process, -1, (all, one) -> all + one == 0 ? null : all + one);
                           if (results != null) {
                             recordOutcome(results, outcome, failure);
                           }
-                          completed(life, run, outcome, failure, committedBefore);
+                          completed(process, run, outcome, failure, committedBefore);
                         }));
   }
 
@@ -182,19 +184,19 @@ final class PositionClient {
   }
 
   private void completed(
-      Life life,
+      ReplicaProcess process,
       ControlRun.OfSubscription run,
       @Nullable ControlOutcome outcome,
       @Nullable Throwable failure,
       long committedBefore) {
-    world.trace("positioned", life.session(), generation, () -> run + " " + outcome);
+    world.trace("positioned", process.session(), generation, () -> run + " " + outcome);
     if (outcome == null) {
       world.counters.add("client.positions.failed");
       Violation.unless(
           failure instanceof RaftLogException,
           "Unexpected",
-          () -> run + " on " + life.session() + " failed with " + failure);
-      if (failure instanceof LogFailedException && home == life) {
+          () -> run + " on " + process.session() + " failed with " + failure);
+      if (failure instanceof LogFailedException && home == process) {
         generation = 0;
       }
       return;
@@ -213,7 +215,7 @@ final class PositionClient {
           outcome.next() >= committedBefore,
           "CommittedPositionIsSeen",
           () -> run + " " + outcome + " was called after " + committedBefore + " was committed");
-      home = life;
+      home = process;
       generation = outcome.currentEpoch();
       position = outcome.next();
     } else if (run instanceof ControlRun.Position moved) {

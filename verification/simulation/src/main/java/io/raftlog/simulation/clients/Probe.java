@@ -5,7 +5,7 @@ import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.simulation.checkers.Append;
 import io.raftlog.simulation.checkers.RecordKey;
 import io.raftlog.simulation.checkers.Violation;
-import io.raftlog.simulation.cluster.Life;
+import io.raftlog.simulation.cluster.ReplicaProcess;
 import io.raftlog.simulation.cluster.World;
 
 /** Appends one record through one process, and retries until it is acknowledged. */
@@ -14,24 +14,25 @@ public final class Probe {
 
   private final World world;
   private final LogClients log;
-  private final Life life;
+  private final ReplicaProcess process;
   private final RecordKey key;
   private final ProducerId producer;
   private boolean done;
   private Runnable onDone = () -> {};
 
-  public Probe(World world, LogClients log, Life life, RecordKey key) {
+  public Probe(World world, LogClients log, ReplicaProcess process, RecordKey key) {
     this.world = world;
     this.log = log;
-    this.life = life;
+    this.process = process;
     this.key = key;
     this.producer = ProducerId.of(key.producer());
   }
 
   public void call() {
-    Append append = log.history().invoke(life.session(), key, 1);
+    Append append = log.history().invoke(process.session(), key, 1);
     var unused =
-        life.replica(log.logId())
+        process
+            .replica(log.logId())
             .appends()
             .append(producer, 0, 0, log.payloads().of(key, 1))
             .whenComplete(
@@ -59,7 +60,7 @@ public final class Probe {
 
   /** Reads the log as soon as the record is acknowledged, before a retention trims it. */
   public void thenRead() {
-    onDone = new ReadBack(world, log, life)::read;
+    onDone = new ReadBack(world, log, process)::read;
   }
 
   public boolean isDone() {

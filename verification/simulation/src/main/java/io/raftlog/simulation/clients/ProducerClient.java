@@ -13,7 +13,7 @@ import io.raftlog.internal.replica.log.ControlOutcome;
 import io.raftlog.simulation.checkers.Append;
 import io.raftlog.simulation.checkers.RecordKey;
 import io.raftlog.simulation.checkers.Violation;
-import io.raftlog.simulation.cluster.Life;
+import io.raftlog.simulation.cluster.ReplicaProcess;
 import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.Settings;
 import io.raftlog.simulation.cluster.World;
@@ -33,7 +33,8 @@ final class ProducerClient {
    * A call. When it was made, all records with sequences below {@code provenBefore} were proven to
    * be in the log.
    */
-  private record Attempt(Append append, Life life, long registration, long provenBefore) {}
+  private record Attempt(
+      Append append, ReplicaProcess process, long registration, long provenBefore) {}
 
   private final World world;
   private final LogClients log;
@@ -61,14 +62,14 @@ final class ProducerClient {
   private long newestRegistration;
 
   /** The process on which a registration has no outcome yet. */
-  private @Nullable Life registeringOn;
+  private @Nullable ReplicaProcess registeringOn;
 
   /** All records with lower sequences are proven to be in the log. */
   private long proven;
 
   private long next;
   private boolean mustRewind;
-  private @Nullable Life through;
+  private @Nullable ReplicaProcess through;
   private boolean stopped;
 
   ProducerClient(World world, LogClients log, String name) {
@@ -100,18 +101,18 @@ final class ProducerClient {
       next = proven;
       through = null;
     }
-    Life life = through;
-    if (life == null || !life.isAlive() || random.chance(0.02)) {
-      life = log.anyLife(random);
-      through = life;
+    ReplicaProcess process = through;
+    if (process == null || !process.isAlive() || random.chance(0.02)) {
+      process = log.anyProcess(random);
+      through = process;
     }
-    if (life != null && registeringOn == null && registrar.chance(registers)) {
-      register(life);
+    if (process != null && registeringOn == null && registrar.chance(registers)) {
+      register(process);
     }
-    if (!mustRewind && life != null) {
+    if (!mustRewind && process != null) {
       int burst = (int) random.between(1, settings.window());
       while (burst-- > 0 && next < proven + settings.window() && !mustRewind) {
-        send(life);
+        send(process);
       }
     }
     start();
@@ -119,14 +120,14 @@ final class ProducerClient {
 
   private void dropCallsOfDeadProcesses() {
     int before = outstanding.size();
-    outstanding.removeIf(attempt -> !attempt.life().isAlive());
+    outstanding.removeIf(attempt -> !attempt.process().isAlive());
     if (registeringOn != null && !registeringOn.isAlive()) {
       registeringOn = null;
     }
     mustRewind |= outstanding.size() < before;
   }
 
-  private void send(Life life) {
+  private void send(ReplicaProcess process) {
     if (random.chance(settings.gaps())) {
       next += random.between(1, 3);
       world.counters.add("client.gaps");
@@ -140,10 +141,10 @@ final class ProducerClient {
     RecordKey first = new RecordKey(name, next, version);
     if (random.chance(0.01)) {
       // Makes the same call twice, like a double click.
-      call(life, first, count);
+      call(process, first, count);
     }
     next += count;
-    call(life, first, count);
+    call(process, first, count);
   }
 
   /**
@@ -161,30 +162,32 @@ final class ProducerClient {
     return version;
   }
 
-  private void call(Life life, RecordKey first, int count) {
-    Append append = log.history().invoke(life.session(), first, count);
+  private void call(ReplicaProcess process, RecordKey first, int count) {
+    Append append = log.history().invoke(process.session(), first, count);
     for (int i = 0; i < count; i++) {
       possible.merge(first.sequence() + i, 1, Integer::sum);
     }
-    Attempt attempt = new Attempt(append, life, registration, proven);
+    Attempt attempt = new Attempt(append, process, registration, proven);
     outstanding.add(attempt);
     world.counters.add("client.appends");
-    world.trace("append", life.session(), append.invoked, append::toString);
+    world.trace("append", process.session(), append.invoked, append::toString);
     var unused =
-        life.replica(log.logId())
+        process
+            .replica(log.logId())
             .appends()
             .append(id, registration, first.sequence(), log.payloads().of(first, count))
             .whenComplete(
                 (result, failure) -> world.watch(() -> completed(attempt, result, failure)));
   }
 
-  private void register(Life life) {
+  private void register(ReplicaProcess process) {
     world.counters.add("client.registrations");
-    world.trace("register", life.session(), newestRegistration, () -> name);
-    registeringOn = life;
+    world.trace("register", process.session(), newestRegistration, () -> name);
+    registeringOn = process;
     long provenBefore = proven;
     var unused =
-        life.replica(log.logId())
+        process
+            .replica(log.logId())
             .appends()
             .append(
                 new ControlRun.Registration(
@@ -193,15 +196,16 @@ final class ProducerClient {
                 (outcome, failure) ->
                     world.watch(
                         () -> {
-                          if (life == registeringOn) {
+                          if (process == registeringOn) {
                             registeringOn = null;
                           }
-                          registered(life, outcome, provenBefore);
+                          registered(process, outcome, provenBefore);
                         }));
   }
 
-  private void registered(Life life, @Nullable ControlOutcome outcome, long provenBefore) {
-    world.trace("registered", life.session(), newestRegistration, () -> name + " " + outcome);
+  private void registered(
+      ReplicaProcess process, @Nullable ControlOutcome outcome, long provenBefore) {
+    world.trace("registered", process.session(), newestRegistration, () -> name + " " + outcome);
     if (outcome == null) {
       return; // the registration may still take effect
     }
@@ -289,8 +293,8 @@ final class ProducerClient {
   }
 
   /** Whether a call on this process has no outcome yet. */
-  boolean waitsFor(Life life) {
-    return registeringOn == life
-        || outstanding.stream().anyMatch(attempt -> attempt.life() == life);
+  boolean waitsFor(ReplicaProcess process) {
+    return registeringOn == process
+        || outstanding.stream().anyMatch(attempt -> attempt.process() == process);
   }
 }

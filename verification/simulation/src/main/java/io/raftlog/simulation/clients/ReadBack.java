@@ -5,7 +5,7 @@ import io.raftlog.OffsetTrimmedException;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
 import io.raftlog.simulation.checkers.Violation;
-import io.raftlog.simulation.cluster.Life;
+import io.raftlog.simulation.cluster.ReplicaProcess;
 import io.raftlog.simulation.cluster.World;
 import org.jspecify.annotations.Nullable;
 
@@ -16,23 +16,24 @@ public final class ReadBack {
   private final World world;
   private final ReaderClient reader;
   private final LogClients log;
-  private final Life life;
+  private final ReplicaProcess process;
   private long offset;
   private boolean done;
 
-  public ReadBack(World world, LogClients log, Life life) {
+  public ReadBack(World world, LogClients log, ReplicaProcess process) {
     this.world = world;
     this.log = log;
-    this.life = life;
+    this.process = process;
     this.reader = new ReaderClient(world, log);
   }
 
   public void read() {
-    ReaderClient.Call call = reader.call(life, false, offset);
+    ReaderClient.Call call = reader.call(process, false, offset);
     var unused =
-        life.replica(log.logId())
+        process
+            .replica(log.logId())
             .reader()
-            .read(offset, OPTIONS, life.nowNanos())
+            .read(offset, OPTIONS, process.nowNanos())
             .whenComplete((result, failure) -> world.watch(() -> next(call, result, failure)));
   }
 

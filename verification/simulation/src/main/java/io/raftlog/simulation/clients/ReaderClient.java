@@ -9,7 +9,7 @@ import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
 import io.raftlog.simulation.checkers.RecordKey;
 import io.raftlog.simulation.checkers.Violation;
-import io.raftlog.simulation.cluster.Life;
+import io.raftlog.simulation.cluster.ReplicaProcess;
 import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.World;
 import java.time.Duration;
@@ -20,14 +20,19 @@ import org.jspecify.annotations.Nullable;
 
 /** Issues local and linearizable reads on random nodes, from random offsets. */
 final class ReaderClient {
-  record Call(Life life, boolean linearizable, long offset, long invoked, long committedIndex) {
+  record Call(
+      ReplicaProcess process,
+      boolean linearizable,
+      long offset,
+      long invoked,
+      long committedIndex) {
     @Override
     public String toString() {
       return (linearizable ? "linearizable" : "local")
           + " read of "
           + offset
           + " on "
-          + life.session()
+          + process.session()
           + " from "
           + invoked;
     }
@@ -61,15 +66,15 @@ final class ReaderClient {
     if (stopped) {
       return;
     }
-    Life life = log.anyLife(random);
-    if (life != null) {
-      read(life);
+    ReplicaProcess process = log.anyProcess(random);
+    if (process != null) {
+      read(process);
     }
     start();
   }
 
-  private long offset(Life life) {
-    long start = life.replica(log.logId()).reader().startOffset();
+  private long offset(ReplicaProcess process) {
+    long start = process.replica(log.logId()).reader().startOffset();
     long offset = anyOffset();
     // A read of a trimmed offset tells nothing about the log's end, so most reads avoid it.
     return offset < start && random.chance(0.8) ? start : offset;
@@ -88,23 +93,24 @@ final class ReaderClient {
         : random.between(knownStart, knownEnd);
   }
 
-  Call call(Life life, boolean linearizable, long offset) {
+  Call call(ReplicaProcess process, boolean linearizable, long offset) {
     Call call =
-        new Call(life, linearizable, offset, log.history().tick(), log.committed().lastIndex());
+        new Call(process, linearizable, offset, log.history().tick(), log.committed().lastIndex());
     outstanding.add(call);
     return call;
   }
 
-  private void read(Life life) {
+  private void read(ReplicaProcess process) {
     boolean linearizable = random.chance(0.5);
-    Call call = call(life, linearizable, offset(life));
+    Call call = call(process, linearizable, offset(process));
     ReadOptions options = options(linearizable);
     world.counters.add(linearizable ? "client.reads.linearizable" : "client.reads.local");
-    world.trace("read", life.session(), call.offset, () -> options.toString() + call.offset);
+    world.trace("read", process.session(), call.offset, () -> options.toString() + call.offset);
     var unused =
-        life.replica(log.logId())
+        process
+            .replica(log.logId())
             .reader()
-            .read(call.offset, options, life.nowNanos())
+            .read(call.offset, options, process.nowNanos())
             .whenComplete((result, failure) -> world.watch(() -> completed(call, result, failure)));
   }
 
@@ -137,7 +143,7 @@ final class ReaderClient {
       // A node relies on a linearizable read to bring its tables up to date before it looks up a
       // producer or a subscription.
       Violation.unless(
-          call.life().tablesIndex(log.logId()) >= call.committedIndex(),
+          call.process().tablesIndex(log.logId()) >= call.committedIndex(),
           "ConfirmedTablesAreCurrent",
           () -> call + " returned before the tables had entry " + call.committedIndex());
     }
@@ -186,17 +192,17 @@ final class ReaderClient {
     knownEnd = Math.max(knownEnd, endOffset);
     log.history()
         .read(
-            call.life().session(),
+            call.process().session(),
             call.linearizable(),
             call.offset(),
             keys,
             endOffset,
             call.invoked());
-    world.trace("readEnd", call.life().session(), endOffset, () -> call + " end " + endOffset);
+    world.trace("readEnd", call.process().session(), endOffset, () -> call + " end " + endOffset);
   }
 
   /** Whether a call on this process has no outcome yet. */
-  boolean waitsFor(Life life) {
-    return outstanding.stream().anyMatch(call -> call.life() == life);
+  boolean waitsFor(ReplicaProcess process) {
+    return outstanding.stream().anyMatch(call -> call.process() == process);
   }
 }

@@ -6,7 +6,7 @@ import io.raftlog.UnknownProducerException;
 import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.simulation.checkers.RecordKey;
 import io.raftlog.simulation.checkers.Violation;
-import io.raftlog.simulation.cluster.Life;
+import io.raftlog.simulation.cluster.ReplicaProcess;
 import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.World;
 import java.util.ArrayList;
@@ -27,13 +27,13 @@ public final class RestlessProducer {
   /** A call and its outcome. */
   private static final class Call {
     final RecordKey key;
-    final Life life;
+    final ReplicaProcess process;
     @Nullable AppendResult result;
     @Nullable Throwable failure;
 
-    Call(RecordKey key, Life life) {
+    Call(RecordKey key, ReplicaProcess process) {
       this.key = key;
-      this.life = life;
+      this.process = process;
     }
   }
 
@@ -50,7 +50,7 @@ public final class RestlessProducer {
   private boolean stopped;
 
   /** The process that the producer must keep using after a restart at sequence 0, or null. */
-  private @Nullable Life home;
+  private @Nullable ReplicaProcess home;
 
   public RestlessProducer(World world, LogClients log, SeededRandom random, String name) {
     this.world = world;
@@ -77,22 +77,23 @@ public final class RestlessProducer {
   }
 
   private void step() {
-    Life life = home == null ? log.anyLife(random) : home;
-    if (life == null) {
+    ReplicaProcess process = home == null ? log.anyProcess(random) : home;
+    if (process == null) {
       return;
     }
-    if (!life.isAlive() || random.chance(0.01)) {
+    if (!process.isAlive() || random.chance(0.01)) {
       takeNewId();
       return;
     }
-    Call call = new Call(new RecordKey(id, next, version++), life);
+    Call call = new Call(new RecordKey(id, next, version++), process);
     calls.add(call);
     next++;
     var unused =
-        life.replica(log.logId())
+        process
+            .replica(log.logId())
             .appends()
             .append(ProducerId.of(id), 0, call.key.sequence(), log.payloads().of(call.key, 1))
-            .whenComplete((told, thrown) -> world.watch(() -> told(call, life, told, thrown)));
+            .whenComplete((told, thrown) -> world.watch(() -> told(call, process, told, thrown)));
   }
 
   private void takeNewId() {
@@ -103,7 +104,10 @@ public final class RestlessProducer {
   }
 
   private void told(
-      Call call, Life life, @Nullable AppendResult result, @Nullable Throwable failure) {
+      Call call,
+      ReplicaProcess process,
+      @Nullable AppendResult result,
+      @Nullable Throwable failure) {
     call.result = result;
     call.failure = failure;
     if (result != null) {
@@ -111,7 +115,7 @@ public final class RestlessProducer {
     } else if (failure instanceof UnknownProducerException
         && call.key.producer().equals(id)
         && home == null) {
-      home = life;
+      home = process;
       next = 0;
       world.counters.add("restless.begun.again");
     } else if (call.key.producer().equals(id)) {
@@ -120,10 +124,10 @@ public final class RestlessProducer {
   }
 
   /** Checks that each call on a running process has an outcome. */
-  public void checkNobodyWaits(Life life) {
+  public void checkNobodyWaits(ReplicaProcess process) {
     for (Call call : calls) {
       Violation.unless(
-          call.life != life || call.result != null || call.failure != null,
+          call.process != process || call.result != null || call.failure != null,
           "Liveness",
           () -> call.key + " has no outcome");
     }

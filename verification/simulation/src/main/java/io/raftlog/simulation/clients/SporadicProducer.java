@@ -13,7 +13,7 @@ import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.internal.format.entry.RecordBodies;
 import io.raftlog.internal.replica.log.ControlOutcome;
 import io.raftlog.simulation.checkers.Violation;
-import io.raftlog.simulation.cluster.Life;
+import io.raftlog.simulation.cluster.ReplicaProcess;
 import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.World;
 import java.util.List;
@@ -37,7 +37,7 @@ public final class SporadicProducer {
   /**
    * The process with a call in flight, or null. If the process crashes, the call never completes.
    */
-  private @Nullable Life busyOn;
+  private @Nullable ReplicaProcess busyOn;
 
   public SporadicProducer(
       World world, LogClients log, SeededRandom random, String name, long pauseNanos) {
@@ -53,23 +53,24 @@ public final class SporadicProducer {
   }
 
   private void step() {
-    Life life = log.anyLife(random);
+    ReplicaProcess process = log.anyProcess(random);
     boolean busy = busyOn != null && busyOn.isAlive();
-    if (life != null && !busy) {
-      busyOn = life;
+    if (process != null && !busy) {
+      busyOn = process;
       if (registration == 0) {
-        register(life);
+        register(process);
       } else {
-        append(life);
+        append(process);
       }
     }
     start();
   }
 
-  private void register(Life life) {
+  private void register(ReplicaProcess process) {
     long nonce = 1 + (random.nextLong() >>> 1);
     var unused =
-        life.replica(log.logId())
+        process
+            .replica(log.logId())
             .appends()
             .append(new ControlRun.Registration(id, newestRegistration, nonce))
             .whenComplete((outcome, failure) -> world.watch(() -> registered(outcome)));
@@ -88,10 +89,11 @@ public final class SporadicProducer {
     }
   }
 
-  private void append(Life life) {
+  private void append(ReplicaProcess process) {
     RecordBodies record = RecordBodies.of(List.of(new byte[] {1, 2, 3}));
     var unused =
-        life.replica(log.logId())
+        process
+            .replica(log.logId())
             .appends()
             .append(id, registration, next, record)
             .whenComplete((result, failure) -> world.watch(() -> appended(result, failure)));

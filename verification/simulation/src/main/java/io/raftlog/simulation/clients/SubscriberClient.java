@@ -14,7 +14,7 @@ import io.raftlog.internal.handles.subscription.RecordSource;
 import io.raftlog.internal.replica.memory.ReadLease;
 import io.raftlog.internal.replica.read.LogReader;
 import io.raftlog.simulation.checkers.Violation;
-import io.raftlog.simulation.cluster.Life;
+import io.raftlog.simulation.cluster.ReplicaProcess;
 import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.World;
 import io.raftlog.simulation.invariants.CommittedLog;
@@ -73,9 +73,9 @@ final class SubscriberClient {
     }
     NodeSubscriber current = nodeSubscriber;
     if (current == null || current.isOver() || random.chance(0.05)) {
-      Life life = log.anyLife(random);
-      if (life != null) {
-        moveTo(life);
+      ReplicaProcess process = log.anyProcess(random);
+      if (process != null) {
+        moveTo(process);
       }
     } else {
       current.request(random.between(1, 30));
@@ -84,28 +84,28 @@ final class SubscriberClient {
   }
 
   /** Cancels the current subscription, and subscribes on another process. */
-  private NodeSubscriber moveTo(Life life) {
+  private NodeSubscriber moveTo(ReplicaProcess process) {
     NodeSubscriber left = nodeSubscriber;
     if (left != null && !left.isOver()) {
       left.cancel();
     }
-    NodeSubscriber entered = new NodeSubscriber(life);
+    NodeSubscriber entered = new NodeSubscriber(process);
     nodeSubscriber = entered;
     world.counters.add("client.subscriptions");
-    world.trace("subscribe", life.session(), next, () -> name + " at " + next);
+    world.trace("subscribe", process.session(), next, () -> name + " at " + next);
     new LogPublisher(
-            "node=" + life.session() + " log=" + log.logId(),
-            new FromNext(life.replica(log.logId()).reader(), life),
+            "node=" + process.session() + " log=" + log.logId(),
+            new FromNext(process.replica(log.logId()).reader(), process),
             options.withGapListener((from, to) -> world.watch(() -> entered.skipped(from, to))),
-            life.subscriptions())
+            process.subscriptions())
         .subscribe(entered);
     return entered;
   }
 
   /** Subscribes on a process, and requests all records, including future ones. */
-  void takeAll(Life life) {
+  void takeAll(ReplicaProcess process) {
     takesAll = true;
-    moveTo(life).request(Long.MAX_VALUE);
+    moveTo(process).request(Long.MAX_VALUE);
   }
 
   /** Whether the client has received every record before an offset, and no other. */
@@ -114,9 +114,9 @@ final class SubscriberClient {
   }
 
   /** Whether a subscription on this process has not been ended yet. */
-  boolean waitsFor(Life life) {
+  boolean waitsFor(ReplicaProcess process) {
     NodeSubscriber current = nodeSubscriber;
-    return current != null && current.life == life && !current.over;
+    return current != null && current.process == process && !current.over;
   }
 
   /**
@@ -125,11 +125,11 @@ final class SubscriberClient {
    */
   private final class FromNext implements RecordSource {
     private final LogReader reader;
-    private final Life life;
+    private final ReplicaProcess process;
 
-    FromNext(LogReader reader, Life life) {
+    FromNext(LogReader reader, ReplicaProcess process) {
       this.reader = reader;
-      this.life = life;
+      this.process = process;
     }
 
     @Override
@@ -148,23 +148,23 @@ final class SubscriberClient {
     @Override
     public CompletableFuture<ReadResult> read(
         long offset, ReadOptions readOptions, ReadLease lease) {
-      return reader.read(offset, readOptions, life.nowNanos(), lease);
+      return reader.read(offset, readOptions, process.nowNanos(), lease);
     }
   }
 
   /** One subscription, on one process. */
   private final class NodeSubscriber implements Flow.Subscriber<LogRecord> {
-    private final Life life;
+    private final ReplicaProcess process;
     private Flow.@Nullable Subscription subscription;
     private long wanted;
     private boolean over;
 
-    NodeSubscriber(Life life) {
-      this.life = life;
+    NodeSubscriber(ReplicaProcess process) {
+      this.process = process;
     }
 
     boolean isOver() {
-      return over || !life.isAlive();
+      return over || !process.isAlive();
     }
 
     void request(long count) {
@@ -213,7 +213,7 @@ final class SubscriberClient {
               log.payloads().keyOf(record.payload(), record.producerId(), record.sequence()));
       next = record.offset() + 1;
       world.counters.add("client.subscriptions.records");
-      world.trace("deliver", life.session(), record.offset(), () -> name);
+      world.trace("deliver", process.session(), record.offset(), () -> name);
       if (random.chance(0.1)) {
         request(random.between(1, 10));
       }
@@ -224,7 +224,7 @@ final class SubscriberClient {
 
     void skipped(long from, long to) {
       CommittedLog committed = log.committed();
-      LogReader reader = life.replica(log.logId()).reader();
+      LogReader reader = process.replica(log.logId()).reader();
       boolean endsRight =
           switch (options.onTrimmed()) {
             case FAIL -> false;
@@ -254,13 +254,13 @@ final class SubscriberClient {
           !over, "SubscriptionIsOver", () -> name + " was told " + thrown + " afterwards");
       over = true;
       world.counters.add("client.subscriptions." + thrown.getClass().getSimpleName());
-      world.trace("ended", life.session(), next, () -> name + " " + thrown);
+      world.trace("ended", process.session(), next, () -> name + " " + thrown);
       if (thrown instanceof OffsetTrimmedException trimmed
           && options.onTrimmed() == OnTrimmed.FAIL) {
         log.checkTrimmed(next, trimmed);
         continueAt(trimmed.startOffset());
         if (takesAll) {
-          takeAll(life);
+          takeAll(process);
         }
         return;
       }
@@ -271,7 +271,7 @@ final class SubscriberClient {
               || thrown instanceof LogFailedException
               || thrown instanceof CorruptedLogException,
           "Unexpected",
-          () -> name + " at " + next + " on " + life.session() + " ended with " + thrown);
+          () -> name + " at " + next + " on " + process.session() + " ended with " + thrown);
     }
 
     @Override

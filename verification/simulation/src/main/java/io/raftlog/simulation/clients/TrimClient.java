@@ -4,8 +4,8 @@ import io.raftlog.RaftLogException;
 import io.raftlog.Retention;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.simulation.checkers.Violation;
-import io.raftlog.simulation.cluster.Life;
 import io.raftlog.simulation.cluster.LogImage;
+import io.raftlog.simulation.cluster.ReplicaProcess;
 import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.TrimSettings;
 import io.raftlog.simulation.cluster.World;
@@ -23,7 +23,7 @@ final class TrimClient {
   private final LogClients log;
   private final SeededRandom random;
   private final Trims model;
-  private final List<Life> waiting = new ArrayList<>();
+  private final List<ReplicaProcess> waiting = new ArrayList<>();
   private boolean stopped;
 
   TrimClient(World world, LogClients log, SeededRandom random, Trims model) {
@@ -44,8 +44,8 @@ final class TrimClient {
   }
 
   /** Whether a call on this process has no outcome yet. */
-  boolean waitsFor(Life life) {
-    return waiting.contains(life);
+  boolean waitsFor(ReplicaProcess process) {
+    return waiting.contains(process);
   }
 
   private void stepAfter(long nanos) {
@@ -56,27 +56,27 @@ final class TrimClient {
     if (stopped) {
       return;
     }
-    Life life = log.anyLife(random);
-    if (life != null && random.chance(0.6)) {
-      trim(life);
-    } else if (life != null) {
-      changeRetention(life);
+    ReplicaProcess process = log.anyProcess(random);
+    if (process != null && random.chance(0.6)) {
+      trim(process);
+    } else if (process != null) {
+      changeRetention(process);
     }
     stepAfter(random.exponential(world.settings.trims().callIntervalNanos()));
   }
 
-  private void trim(Life life) {
-    Replica replica = life.replica(log.logId());
+  private void trim(ReplicaProcess process) {
+    Replica replica = process.replica(log.logId());
     long end = replica.reader().endOffset();
     long offset =
         random.chance(0.2)
             ? end
             : random.between(Math.max(0, replica.reader().startOffset() - 2), end);
     model.called(offset);
-    world.trace("trim", life.session(), offset, () -> log.logId() + " before " + offset);
+    world.trace("trim", process.session(), offset, () -> log.logId() + " before " + offset);
     await(
-        life,
-        replica.trims().trimBefore(offset, life.nowNanos()),
+        process,
+        replica.trims().trimBefore(offset, process.nowNanos()),
         start -> {
           Violation.unless(
               start >= offset
@@ -86,26 +86,27 @@ final class TrimClient {
               () -> "a trim before " + offset + " returned " + start);
           // Only sometimes, because a waiting erasure hastens the checkpoint.
           if (offset % 4 == 0) {
-            awaitDeletion(life, offset);
+            awaitDeletion(process, offset);
           }
         });
   }
 
   /** Waits as an erasure does before it lets the storage rewrite its files. */
-  private void awaitDeletion(Life life, long offset) {
-    waiting.add(life);
+  private void awaitDeletion(ReplicaProcess process, long offset) {
+    waiting.add(process);
     var unused =
-        life.replica(log.logId())
+        process
+            .replica(log.logId())
             .trims()
             .deletions()
-            .await(offset, life.nowNanos())
+            .await(offset, process.nowNanos())
             .whenComplete(
                 (first, failure) -> {
-                  waiting.remove(life);
+                  waiting.remove(process);
                   world.counters.add(
                       first == null ? "client.deletions.failed" : "client.deletions.done");
                   if (first != null) {
-                    world.watch(() -> checkDeleted(life, offset));
+                    world.watch(() -> checkDeleted(process, offset));
                   } else if (!isObstacle(failure)) {
                     world.report(new Violation("Unexpected", "a deletion failed with " + failure));
                   }
@@ -118,8 +119,8 @@ final class TrimClient {
         || String.valueOf(failure.getMessage()).contains("share an entry");
   }
 
-  private void checkDeleted(Life life, long offset) {
-    LogImage disk = life.durable(log.logId());
+  private void checkDeleted(ReplicaProcess process, long offset) {
+    LogImage disk = process.durable(log.logId());
     long firstStored = 1;
     while (firstStored <= disk.lastIndex() && disk.storedBytesAt(firstStored) == null) {
       firstStored++;
@@ -128,17 +129,17 @@ final class TrimClient {
     Violation.unless(
         firstOffset >= offset,
         "ConfirmedDeletionIsDurable",
-        () -> life.session() + " confirmed offset " + offset + ", but stores " + firstOffset);
+        () -> process.session() + " confirmed offset " + offset + ", but stores " + firstOffset);
   }
 
-  private void changeRetention(Life life) {
+  private void changeRetention(ReplicaProcess process) {
     Retention retention =
         random.chance(0.1) ? Retention.FOREVER : TrimSettings.drawRetention(random);
     model.called(retention);
-    world.trace("retain", life.session(), retention.minBytes(), retention::toString);
+    world.trace("retain", process.session(), retention.minBytes(), retention::toString);
     await(
-        life,
-        life.replica(log.logId()).trims().changeRetention(retention, life.nowNanos()),
+        process,
+        process.replica(log.logId()).trims().changeRetention(retention, process.nowNanos()),
         start ->
             Violation.unless(
                 log.committed().hasRetained(retention),
@@ -146,12 +147,12 @@ final class TrimClient {
                 () -> retention + " is not in the log"));
   }
 
-  private void await(Life life, CompletableFuture<Long> call, LongConsumer check) {
-    waiting.add(life);
+  private void await(ReplicaProcess process, CompletableFuture<Long> call, LongConsumer check) {
+    waiting.add(process);
     var unused =
         call.whenComplete(
             (start, failure) -> {
-              waiting.remove(life);
+              waiting.remove(process);
               world.counters.add(start == null ? "client.trims.failed" : "client.trims.done");
               if (start != null) {
                 world.watch(() -> check.accept(start));

@@ -135,7 +135,7 @@ public final class Cluster {
   }
 
   /** Whether every log's first membership is committed. */
-  public boolean isFormed() {
+  public boolean isBootstrapped() {
     return invariants.values().stream().allMatch(rules -> rules.committed().lastIndex() > 0);
   }
 
@@ -145,7 +145,7 @@ public final class Cluster {
    */
   public boolean mayLose(SimulatedNode node) {
     List<SimulatedNode> others = new ArrayList<>(whole());
-    return isFormed() && others.remove(node) && isQuorum(others);
+    return isBootstrapped() && others.remove(node) && isQuorum(others);
   }
 
   /** Whether the nodes with intact disks would still form a quorum if any one of them lost data. */
@@ -168,15 +168,15 @@ public final class Cluster {
   }
 
   private boolean isReadmitted(SimulatedNode node) {
-    Life life = node.life();
-    if (life == null || node.disk().isDamaged()) {
+    ReplicaProcess process = node.process();
+    if (process == null || node.disk().isDamaged()) {
       return false;
     }
     if (voterSets.stream().noneMatch(voters -> voters.contains(node.id()))) {
       return true; // no quorum counts on its old disk
     }
     for (String logId : invariants.keySet()) {
-      RaftCore core = life.core(logId);
+      RaftCore core = process.core(logId);
       Membership membership = core.membership();
       boolean settled = membership != null && !membership.isJoint();
       if (!settled

@@ -82,14 +82,14 @@ public final class Faults {
   }
 
   private boolean isBootstrapping() {
-    return !waitsForBootstrap && !cluster.isFormed();
+    return !waitsForBootstrap && !cluster.isBootstrapped();
   }
 
   private void strike() {
     if (ended) {
       return;
     }
-    if (!waitsForBootstrap || cluster.isFormed()) {
+    if (!waitsForBootstrap || cluster.isBootstrapped()) {
       strike(random.pick(List.copyOf(kinds)));
     }
     scheduleNextFault();
@@ -155,7 +155,7 @@ public final class Faults {
   }
 
   boolean crash(SimulatedNode node) {
-    if (node.life() == null) {
+    if (node.process() == null) {
       return false;
     }
     node.crash();
@@ -168,15 +168,15 @@ public final class Faults {
    * that waited for the sync.
    */
   private boolean crashAfterSync(SimulatedNode node) {
-    Life life = node.life();
-    if (life == null) {
+    ReplicaProcess process = node.process();
+    if (process == null) {
       return false;
     }
     node.disk()
         .afterSyncs(
             (int) random.between(1, 5),
             () -> {
-              if (node.life() == life && !ended) {
+              if (node.process() == process && !ended) {
                 crash(node);
               }
             });
@@ -194,17 +194,17 @@ public final class Faults {
   }
 
   private boolean restartInOrder(SimulatedNode node) {
-    Life life = node.life();
-    if (life == null) {
+    ReplicaProcess process = node.process();
+    if (process == null) {
       return false;
     }
-    life.beginClose();
+    process.beginClose();
     later(node::start);
     return true;
   }
 
   private boolean pause(SimulatedNode node) {
-    if (node.life() == null || node.isPaused()) {
+    if (node.process() == null || node.isPaused()) {
       return false;
     }
     node.pause(true);
@@ -318,11 +318,11 @@ public final class Faults {
     world.atNextMilestone(
         (id, leads) -> {
           SimulatedNode node = node(id);
-          Life life = node.life();
+          ReplicaProcess process = node.process();
           unlessEnded(
               random.nextLong(2 * moment),
               () -> {
-                if (life != null && life == node.life()) {
+                if (process != null && process == node.process()) {
                   node.crash();
                   unlessEnded(random.logUniform(SECOND / 1_000, SECOND / 5), node::start);
                 }
@@ -345,7 +345,7 @@ public final class Faults {
             crashDuringBootstrap();
             return;
           }
-          world.counters.add("fault.CRASH_WHILE_FORMING");
+          world.counters.add("fault.CRASH_DURING_BOOTSTRAP");
           SimulatedNode node = node(id);
           node.disk().hang(true);
           Links links = cluster.network().links();
@@ -416,7 +416,7 @@ public final class Faults {
   }
 
   private boolean failDisk(SimulatedNode node, Fault kind) {
-    if (node.life() == null || node.disk().isFailed()) {
+    if (node.process() == null || node.disk().isFailed()) {
       return false;
     }
     node.disk().failNext(kind);
@@ -471,11 +471,11 @@ public final class Faults {
   }
 
   private void repair(SimulatedNode node) {
-    Life life = node.life();
-    if (life != null && life.hasFailed()) {
+    ReplicaProcess process = node.process();
+    if (process != null && process.hasFailed()) {
       node.crash();
       later(node::start);
-    } else if (life == null && node.hasRefusedToStart()) {
+    } else if (process == null && node.hasRefusedToStart()) {
       node.wipe();
       later(node::start);
     }

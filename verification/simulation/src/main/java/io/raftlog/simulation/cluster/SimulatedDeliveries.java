@@ -13,14 +13,14 @@ final class SimulatedDeliveries implements DeliveryThreads, TaskTimer {
   private static final long MAX_DELAY_NANOS = 500_000;
 
   private final World world;
-  private final Life life;
+  private final ReplicaProcess process;
   private final SeededRandom random;
   private final List<Runnable> waiting = new ArrayList<>();
   private boolean draining;
 
-  SimulatedDeliveries(World world, Life life, SeededRandom random) {
+  SimulatedDeliveries(World world, ReplicaProcess process, SeededRandom random) {
     this.world = world;
-    this.life = life;
+    this.process = process;
     this.random = random;
   }
 
@@ -34,7 +34,7 @@ final class SimulatedDeliveries implements DeliveryThreads, TaskTimer {
     world.queue.after(
         random.nextLong(MAX_DELAY_NANOS),
         () -> {
-          if (life.isAlive() && waiting.remove(task)) {
+          if (process.isAlive() && waiting.remove(task)) {
             world.watch(task);
           }
         });
@@ -45,7 +45,7 @@ final class SimulatedDeliveries implements DeliveryThreads, TaskTimer {
     world.queue.after(
         delayNanos,
         () -> {
-          if (life.isAlive()) {
+          if (process.isAlive()) {
             world.watch(task);
           }
         });

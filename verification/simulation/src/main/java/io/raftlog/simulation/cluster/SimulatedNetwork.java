@@ -109,7 +109,7 @@ public final class SimulatedNetwork {
     due.forEach(world::watch);
   }
 
-  void send(Life sender, NodeId to, Frame frame) {
+  void send(ReplicaProcess sender, NodeId to, Frame frame) {
     if (to.equals(ABSENT)) {
       return;
     }
@@ -150,7 +150,7 @@ public final class SimulatedNetwork {
   }
 
   private void deliverLater(
-      Life sender, Direction direction, SimulatedNode receiver, Frame frame, long crc) {
+      ReplicaProcess sender, Direction direction, SimulatedNode receiver, Frame frame, long crc) {
     Settings.NetworkSettings net = world.settings.network();
     long delay = direction.distance() * net.delayNanos() + random.exponential(net.jitterNanos());
     long departure = direction.departure(frame, world.now());
@@ -191,15 +191,15 @@ public final class SimulatedNetwork {
     if (crc(frame) != crc) {
       world.report(new Violation("FramesAreImmutable", "a frame of " + from.id() + " was changed"));
     }
-    Life life = receiver.life();
-    if (life == null) {
+    ReplicaProcess process = receiver.process();
+    if (process == null) {
       return;
     }
     try {
       Addressed addressed = codec.decode(copy(frame.header()));
       Envelope envelope = addressed.envelope();
       world.trace("deliver", from.id() + ">" + receiver.id(), crc, () -> describe(addressed));
-      life.receive(addressed.logId(), envelope, List.of(joined(frame)));
+      process.receive(addressed.logId(), envelope, List.of(joined(frame)));
     } catch (MalformedFrameException | MalformedEntryException e) {
       world.report(new Violation("FramesAreUnderstood", from.id() + " sent a frame: " + e));
     }
@@ -231,9 +231,9 @@ public final class SimulatedNetwork {
         world.queue.after(
             random.exponential(world.settings.network().delayNanos()),
             () -> {
-              Life life = other.life();
-              if (life != null) {
-                life.disconnected(node.id());
+              ReplicaProcess process = other.process();
+              if (process != null) {
+                process.disconnected(node.id());
               }
             });
       }

@@ -25,11 +25,11 @@ public final class SimulatedNode {
   private SimulatedDisk disk;
   private final List<SimulatedDisk> replacedDisks = new ArrayList<>();
   private @Nullable SimulatedNetwork network;
-  private @Nullable Life life;
-  private int lives;
+  private @Nullable ReplicaProcess process;
+  private int starts;
   private boolean paused;
   private boolean refused;
-  private Consumer<Life> afterClose = closed -> {};
+  private Consumer<ReplicaProcess> afterClose = closed -> {};
   private Runnable afterWipe = () -> {};
   private MemberPlan plan;
   private boolean isMember;
@@ -64,7 +64,7 @@ public final class SimulatedNode {
   }
 
   /** Sets the listener that is called after a process has shut down cleanly. */
-  public void afterClose(Consumer<Life> listener) {
+  public void afterClose(Consumer<ReplicaProcess> listener) {
     afterClose = listener;
   }
 
@@ -89,8 +89,8 @@ public final class SimulatedNode {
     if (next.isAgreed()) {
       plan = next;
     }
-    if (life != null) {
-      life.plan(next);
+    if (process != null) {
+      process.plan(next);
     }
   }
 
@@ -105,7 +105,7 @@ public final class SimulatedNode {
 
   /** Whether a process runs and leads one of the logs, as far as it knows. */
   public boolean leads() {
-    return life != null && life.leads();
+    return process != null && process.leads();
   }
 
   public Map<String, Invariants> invariants() {
@@ -145,8 +145,8 @@ public final class SimulatedNode {
   }
 
   /** The running process, or null. */
-  public @Nullable Life life() {
-    return life;
+  public @Nullable ReplicaProcess process() {
+    return process;
   }
 
   public boolean isPaused() {
@@ -158,26 +158,26 @@ public final class SimulatedNode {
    * disk.
    */
   public void start() {
-    if (life != null) {
+    if (process != null) {
       return;
     }
     paused = false;
     refused = false;
-    lives++;
-    Life started = new Life(world, this, lives);
-    life = started;
-    world.trace("start", id.value(), lives, () -> "life " + lives);
+    starts++;
+    ReplicaProcess started = new ReplicaProcess(world, this, starts);
+    process = started;
+    world.trace("start", id.value(), starts, () -> "life " + starts);
     try {
       started.open();
       Violation.unless(
           !disk.mustRefuse(), "RefusesCorruption", () -> id + " started from a corrupted disk");
     } catch (NodeStartException e) {
-      life = null;
+      process = null;
       refused = true;
       started.end();
       disk.crash();
       world.counters.add("node.refusedStart");
-      world.trace("refuses", id.value(), lives, () -> String.valueOf(e.getMessage()));
+      world.trace("refuses", id.value(), starts, () -> String.valueOf(e.getMessage()));
       Violation.unless(disk.justifiesStop(), "StartsAfterCrash", () -> id + ": " + e.getMessage());
     }
   }
@@ -197,11 +197,11 @@ public final class SimulatedNode {
 
   /** Simulates a power failure. The other nodes may notice that their connections broke. */
   public void crash() {
-    if (life != null) {
-      life.end();
-      life = null;
+    if (process != null) {
+      process.end();
+      process = null;
       world.counters.add("node.crashes");
-      world.trace("crash", id.value(), lives, () -> "");
+      world.trace("crash", id.value(), starts, () -> "");
       if (network != null) {
         network.disconnected(this);
       }
@@ -211,7 +211,7 @@ public final class SimulatedNode {
 
   /** Replaces the disk by an empty one. The process must be down. */
   public void wipe() {
-    world.trace("wipe", id.value(), lives, () -> "");
+    world.trace("wipe", id.value(), starts, () -> "");
     replacedDisks.add(disk);
     disk = new SimulatedDisk(world, id.value());
     refused = false;
@@ -227,7 +227,7 @@ public final class SimulatedNode {
 
   /** Replaces the disk by one that this node has used before. The process must be down. */
   public void swapIn(SimulatedDisk other) {
-    world.trace("restore", id.value(), lives, () -> "");
+    world.trace("restore", id.value(), starts, () -> "");
     replacedDisks.add(disk);
     disk = other;
   }
@@ -235,17 +235,17 @@ public final class SimulatedNode {
   /** Pauses or resumes the process. Its clocks continue meanwhile. */
   public void pause(boolean pauses) {
     paused = pauses;
-    world.trace(pauses ? "pause" : "resume", id.value(), lives, () -> "");
-    if (!pauses && life != null) {
-      life.wakeUp();
+    world.trace(pauses ? "pause" : "resume", id.value(), starts, () -> "");
+    if (!pauses && process != null) {
+      process.wakeUp();
     }
   }
 
   /** Called by a process that has shut down cleanly. */
-  public void closed(Life closed) {
+  public void closed(ReplicaProcess closed) {
     disk.close();
-    life = null;
-    world.trace("closed", id.value(), lives, () -> "");
+    process = null;
+    world.trace("closed", id.value(), starts, () -> "");
     afterClose.accept(closed);
   }
 

@@ -127,7 +127,7 @@ final class Defects {
     }
     String what = "machine.defects." + defect.step() + "." + defect.effect();
     world.counters.add(what);
-    world.trace("strike", host.life.session(), 0, () -> what);
+    world.trace("strike", host.process.session(), 0, () -> what);
     switch (defect.effect()) {
       case THROWS -> throw new IllegalStateException(HashChain.POISON);
       case HANGS -> host.threads.hang(random.logUniform(200 * MILLI, 8 * SECOND));

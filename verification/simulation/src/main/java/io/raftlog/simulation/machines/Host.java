@@ -8,7 +8,7 @@ import io.raftlog.internal.machine.RequestHeap;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.support.Callbacks;
 import io.raftlog.simulation.checkers.Violation;
-import io.raftlog.simulation.cluster.Life;
+import io.raftlog.simulation.cluster.ReplicaProcess;
 import io.raftlog.simulation.cluster.SimulatedNode;
 import io.raftlog.simulation.cluster.SimulatedThreads;
 import io.raftlog.simulation.cluster.World;
@@ -32,7 +32,7 @@ final class Host {
   private record Stop(long offset, long nanos, long endOffset) {}
 
   final SimulatedNode node;
-  final Life life;
+  final ReplicaProcess process;
   final Replica replica;
   final HashChain.Release release;
   final SimulatedThreads threads;
@@ -63,9 +63,9 @@ final class Host {
     this.hosts = hosts;
     this.node = node;
     this.release = release;
-    life = Objects.requireNonNull(node.life());
-    replica = life.replica(MachineWorkload.LOG);
-    threads = new SimulatedThreads(world, life, () -> hosts.defects.mayHangRound(node));
+    process = Objects.requireNonNull(node.process());
+    replica = process.replica(MachineWorkload.LOG);
+    threads = new SimulatedThreads(world, process, () -> hosts.defects.mayHangRound(node));
     MachineLog machineLog =
         new MachineLog(
             replica,
@@ -124,8 +124,8 @@ final class Host {
     }
     world.counters.add("machine.phase." + phase + ".to." + status.phase());
     phase = status.phase();
-    phaseNanos = life.nowNanos();
-    world.trace("machine", life.session(), status.nextOffset(), status::toString);
+    phaseNanos = process.nowNanos();
+    world.trace("machine", process.session(), status.nextOffset(), status::toString);
     if (phase == StateStatus.Phase.STOPPED) {
       stops.add(new Stop(status.nextOffset(), world.now(), log.endOffset()));
       Violation.unless(
@@ -157,7 +157,7 @@ final class Host {
 
   private void checkNotReadySince(long busyNanos) {
     Violation.unless(
-        life.nowNanos() - busyNanos < StateStatus.MAX_DELAY.toNanos()
+        process.nowNanos() - busyNanos < StateStatus.MAX_DELAY.toNanos()
             || !machine.status().isReady(),
         "ReadyMachineKeepsUp",
         this::toString);
@@ -229,7 +229,7 @@ final class Host {
                       + (thrown == null ? "done" : thrown.getClass().getSimpleName()));
               world.trace(
                   kind,
-                  life.session(),
+                  process.session(),
                   thrown == null ? 1 : 0,
                   () -> name + ": " + (thrown == null ? result : thrown));
               world.watch(
@@ -260,6 +260,6 @@ final class Host {
 
   @Override
   public String toString() {
-    return life.session() + " " + machine.status() + " open calls " + openCalls;
+    return process.session() + " " + machine.status() + " open calls " + openCalls;
   }
 }

@@ -4,8 +4,8 @@ import io.raftlog.StateOptions;
 import io.raftlog.StateStatus;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.cluster.Cluster;
-import io.raftlog.simulation.cluster.Life;
 import io.raftlog.simulation.cluster.Links;
+import io.raftlog.simulation.cluster.ReplicaProcess;
 import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.SimulatedNode;
 import io.raftlog.simulation.cluster.World;
@@ -72,9 +72,9 @@ final class Hosts {
     nodes.forEach(node -> node.afterClose(this::close));
   }
 
-  private void close(Life life) {
+  private void close(ReplicaProcess process) {
     for (Host host : all) {
-      if (host.life == life) {
+      if (host.process == process) {
         host.close();
         Violation.unless(!host.hasOpenCalls(), "EveryCallCompletes", () -> "closed: " + host);
       }
@@ -84,7 +84,7 @@ final class Hosts {
   /** Removes the state machines of ended processes, and starts one in each new process. */
   void refresh() {
     for (Host host : List.copyOf(all)) {
-      if (!host.life.isAlive()) {
+      if (!host.process.isAlive()) {
         world.counters.add("machine.killed." + host.phase());
         host.unwind();
         all.remove(host);
@@ -92,7 +92,7 @@ final class Hosts {
       }
     }
     for (SimulatedNode node : nodes) {
-      if (node.life() != null && !current.containsKey(node.number())) {
+      if (node.process() != null && !current.containsKey(node.number())) {
         start(node, Code.FAULTY);
       }
     }
@@ -189,7 +189,7 @@ final class Hosts {
     world.queue.after(
         random.logUniform(MILLI / 10, 200 * MILLI),
         () -> {
-          if (faultShare > 0 && node.life() != null) {
+          if (faultShare > 0 && node.process() != null) {
             world.counters.add("machine.crashes." + occasion);
             node.crash();
             world.queue.after(
@@ -243,7 +243,7 @@ final class Hosts {
   /** The state machines that a client can call now. */
   List<Host> callable() {
     return current.values().stream()
-        .filter(host -> host.life.isAlive() && !host.node.isPaused())
+        .filter(host -> host.process.isAlive() && !host.node.isPaused())
         .toList();
   }
 

@@ -113,7 +113,7 @@ final class MachineClients {
     Observations.Submit call =
         new Observations.Submit(host, command, repeats, log.endOffset(), world.now());
     observations.submits.add(call);
-    world.trace("command", host.life.session(), command.number(), command::toString);
+    world.trace("command", host.process.session(), command.number(), command::toString);
     CompletableFuture<Answer> future;
     if (repeats) {
       future = host.machine.submitUntilAnswered(command.encode());
@@ -144,8 +144,8 @@ final class MachineClients {
   private boolean mayGiveUp(Host host, Throwable thrown) {
     boolean hasEnded =
         host.machine.status().phase() == StateStatus.Phase.CLOSED
-            || host.life.isClosing()
-            || host.life.hasFailed();
+            || host.process.isClosing()
+            || host.process.hasFailed();
     if (hasEnded
         || thrown instanceof StateMachineStoppedException
         || thrown instanceof CommandSkippedException) {
@@ -200,7 +200,7 @@ final class MachineClients {
     long offset = log.endOffset() + random.nextInt(5);
     Duration limit = timeout();
     long calledNanos = world.now();
-    long steadyNanos = host.life.nowNanos();
+    long steadyNanos = host.process.nowNanos();
     host.track(
         "await",
         host.machine.await(
@@ -210,7 +210,7 @@ final class MachineClients {
         result -> {
           result.ifPresent(hash -> saw(host, "await", calledNanos, hash, offset + 1));
           Violation.unless(
-              result.isPresent() || host.life.nowNanos() - steadyNanos >= limit.toNanos(),
+              result.isPresent() || host.process.nowNanos() - steadyNanos >= limit.toNanos(),
               "AwaitWaits",
               () -> "empty before " + limit + " on " + host);
         });
@@ -222,7 +222,7 @@ final class MachineClients {
         random.between(reader.startOffset(), Math.max(reader.startOffset(), reader.endOffset()));
     host.track(
         "read",
-        reader.read(from, ReadOptions.DEFAULT, host.life.nowNanos()),
+        reader.read(from, ReadOptions.DEFAULT, host.process.nowNanos()),
         result -> observations.atEnd.add(() -> checkRead(from, result)));
   }
 

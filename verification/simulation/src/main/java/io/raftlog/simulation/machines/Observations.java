@@ -52,7 +52,7 @@ final class Observations {
 
     @Override
     public String toString() {
-      return command + " on " + host.life.session() + " at " + calledNanos + " ns: " + outcome;
+      return command + " on " + host.process.session() + " at " + calledNanos + " ns: " + outcome;
     }
   }
 
@@ -60,7 +60,7 @@ final class Observations {
   record Seen(String kind, Host host, long calledNanos, long hash, long atLeast) {
     @Override
     public String toString() {
-      return kind + " on " + host.life.session() + " saw " + hash + ", at least " + atLeast;
+      return kind + " on " + host.process.session() + " saw " + hash + ", at least " + atLeast;
     }
   }
 

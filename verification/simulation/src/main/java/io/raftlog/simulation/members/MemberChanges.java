@@ -104,7 +104,7 @@ public final class MemberChanges {
   }
 
   private void maybeFound() {
-    if (cluster.isFormed() || random.chance(0.2)) {
+    if (cluster.isBootstrapped() || random.chance(0.2)) {
       boolean isFirstStep = catalog.plan().version() == 0 && random.chance(0.7);
       found(isFirstStep ? MemberPlan.FOUNDING : MemberPlan.FIRST_AGREED);
     }
@@ -127,7 +127,7 @@ public final class MemberChanges {
         possible.add(new Goal(kind.name(), plan));
       }
     }
-    if (cluster.isFormed() && !possible.isEmpty()) {
+    if (cluster.isBootstrapped() && !possible.isEmpty()) {
       goal = random.pick(possible);
       world.counters.add("members.begun." + goal.name());
       publish(settled.version(), settled.voters(), goal.plan());

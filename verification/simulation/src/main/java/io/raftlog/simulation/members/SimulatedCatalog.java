@@ -74,7 +74,7 @@ final class SimulatedCatalog {
   }
 
   private void tell(SimulatedNode node, int position) {
-    if (node.life() != null && position >= next[node.number()]) {
+    if (node.process() != null && position >= next[node.number()]) {
       next[node.number()] = position + 1;
       node.learn(plans.get(position));
     }

@@ -11,7 +11,7 @@ public final class AgentMutants {
                   "empty voters form a log beside a learner",
                   "a second cluster acknowledged offset 0 again",
                   "cluster/DesiredState.java",
-                  "return mayForm ? plan : plan.unsettled();",
+                  "return mayBootstrap ? plan : plan.unsettled();",
                   "return plan;"),
               Mutant.of(
                       "a log is created under a name that a builder has",

@@ -26,7 +26,7 @@ public final class HistoryMutants {
               "the log never started after the only disk with the first entry was lost",
               ELECTIONS,
               "votedForIncarnation = envelope.fromIncarnation();",
-              "votedForIncarnation = envelope.fromIncarnation(); if (PeerRecognition.isFormed(envelope)) { state.setHardState(state.hardState().formedAs(envelope.formation())); }"),
+              "votedForIncarnation = envelope.fromIncarnation(); if (PeerRecognition.isBootstrapped(envelope)) { state.setHardState(state.hardState().bootstrappedAs(envelope.formation())); }"),
           Mutant.of(
               "an empty replica's vote counts after a skipped term",
               "a returning disk hid the records of a second bootstrap",

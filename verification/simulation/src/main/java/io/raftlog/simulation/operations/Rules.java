@@ -61,7 +61,7 @@ final class Rules {
         UUID formation = status.formationId().get();
         Violation.unless(
             formationByStorageId.computeIfAbsent(storageId, id -> formation).equals(formation),
-            "FormedOnce",
+            "BootstrappedOnce",
             () -> server.id + " has formed " + storageId + " a second time" + site);
       }
     }

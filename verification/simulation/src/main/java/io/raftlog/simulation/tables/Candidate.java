@@ -100,7 +100,7 @@ final class Candidate {
     world.counters.add("table.terms");
     world.trace(
         "term",
-        host.life.session(),
+        host.process.session(),
         lease.token(),
         () -> terms.name + " lease=" + leaseNanos + " clockRate=" + clockRate);
     terms.begin(host, lease);

@@ -37,7 +37,7 @@ final class MapClient {
     Commands commands = new FaultyCommands(world, workload, host);
     calls =
         new TableCalls(
-            () -> commands, host.life::nowNanos, retry -> host.after(BACKOFF_NANOS, retry));
+            () -> commands, host.process::nowNanos, retry -> host.after(BACKOFF_NANOS, retry));
   }
 
   void scheduleCall() {
@@ -99,7 +99,7 @@ final class MapClient {
               String outcome =
                   thrown == null ? "done" : Failure.of(thrown).cause().getClass().getSimpleName();
               world.counters.add("table." + kind + "." + outcome);
-              world.trace(kind, host.life.session(), thrown == null ? 1 : 0, () -> outcome);
+              world.trace(kind, host.process.session(), thrown == null ? 1 : 0, () -> outcome);
               world.watch(
                   thrown == null
                       ? () -> check.accept(result)

@@ -7,7 +7,7 @@ import io.raftlog.internal.machine.RequestHeap;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.support.Callbacks;
 import io.raftlog.simulation.checkers.Violation;
-import io.raftlog.simulation.cluster.Life;
+import io.raftlog.simulation.cluster.ReplicaProcess;
 import io.raftlog.simulation.cluster.SimulatedNode;
 import io.raftlog.simulation.cluster.SimulatedThreads;
 import io.raftlog.simulation.cluster.World;
@@ -21,7 +21,7 @@ final class TableHost {
   private static final long PAUSE_POLL_NANOS = 20_000_000;
 
   final SimulatedNode node;
-  final Life life;
+  final ReplicaProcess process;
   final SimulatedThreads threads;
   final ReplicatedMachine<TableMachine> stateMachine;
 
@@ -30,9 +30,9 @@ final class TableHost {
   TableHost(World world, SimulatedNode node, long snapshotBytes) {
     this.world = world;
     this.node = node;
-    life = Objects.requireNonNull(node.life());
-    threads = new SimulatedThreads(world, life, () -> false);
-    Replica replica = life.replica(LOG);
+    process = Objects.requireNonNull(node.process());
+    threads = new SimulatedThreads(world, process, () -> false);
+    Replica replica = process.replica(LOG);
     MachineLog log =
         new MachineLog(
             replica,
@@ -67,9 +67,9 @@ final class TableHost {
     world.queue.after(
         nanos,
         () -> {
-          if (life.isAlive() && life.isPaused()) {
+          if (process.isAlive() && process.isPaused()) {
             after(PAUSE_POLL_NANOS, action);
-          } else if (life.isAlive()) {
+          } else if (process.isAlive()) {
             world.watch(action);
           }
         });

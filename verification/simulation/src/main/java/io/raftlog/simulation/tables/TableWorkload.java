@@ -54,10 +54,10 @@ public final class TableWorkload implements AutoCloseable {
   }
 
   private void step() {
-    hosts.stream().filter(host -> !host.life.isAlive()).forEach(host -> host.threads.unwind());
-    hosts.removeIf(host -> !host.life.isAlive());
+    hosts.stream().filter(host -> !host.process.isAlive()).forEach(host -> host.threads.unwind());
+    hosts.removeIf(host -> !host.process.isAlive());
     for (SimulatedNode node : cluster.nodes()) {
-      if (node.life() != null && hosts.stream().noneMatch(host -> host.node == node)) {
+      if (node.process() != null && hosts.stream().noneMatch(host -> host.node == node)) {
         TableHost host = new TableHost(world, node, snapshotBytes);
         hosts.add(host);
         new MapClient(world, this, host).scheduleCall();

@@ -42,7 +42,7 @@ final class Terms {
                 .formatted(
                     name,
                     term.lease.token(),
-                    term.host.life.session(),
+                    term.host.process.session(),
                     recent.getLast().lease.token()));
       }
     }

@@ -33,7 +33,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** One process of a simulated node, from its start to its end, with a replica of each log. */
-public final class Life implements SimulatedProcess {
+public final class ReplicaProcess implements SimulatedProcess {
   private static final int MAX_WAITING_READS = 1_000;
   private static final int MAX_OVERDUE_ROUNDS = 1_000;
 
@@ -57,7 +57,7 @@ public final class Life implements SimulatedProcess {
   private int overdueRounds;
   private long nextWork = Long.MAX_VALUE;
 
-  Life(World world, SimulatedNode node, int count) {
+  ReplicaProcess(World world, SimulatedNode node, int count) {
     this.world = world;
     this.node = node;
     this.disk = node.disk();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Tests the bootstrap election, which must give a log exactly one formation id. */
-final class FormationTest {
+final class BootstrapTest {
   private static boolean hasEntries(Envelope envelope) {
     return envelope.message() instanceof AppendRequest request && !request.entries().isEmpty();
   }
@@ -44,7 +44,7 @@ final class FormationTest {
   void shouldBootstrapWhenTheFirstLeaderCrashesBeforeItsWriteIsDurable() {
     CoreCluster cluster = elected();
     cluster.network().clear();
-    cluster.network().drop(FormationTest::hasEntries);
+    cluster.network().drop(BootstrapTest::hasEntries);
     cluster.run(300);
 
     cluster.crash("n1");
@@ -83,9 +83,9 @@ final class FormationTest {
 
   @Test
   @DisplayName("a member that missed the bootstrap joins despite its higher term")
-  void shouldJoinWhenItsTermIsHigherThanTheFormedClusters() {
+  void shouldJoinWhenItsTermIsHigherThanTheBootstrappedClusters() {
     CoreCluster cluster = CoreCluster.withLogs("1", "1", "1");
-    HardState ahead = new HardState(5, new NodeId("n3"), Envelope.UNFORMED);
+    HardState ahead = new HardState(5, new NodeId("n3"), Envelope.UNBOOTSTRAPPED);
     cluster.server("n3").disk().preset(ahead, List.of(), 0);
     cluster.isolate("n3");
     cluster.start().awaitLeader();
@@ -99,7 +99,7 @@ final class FormationTest {
   @Test
   @DisplayName("a node that campaigns just after the bootstrap is not reported as wiped")
   void shouldNotReportAWipedDiskWhenClusterHasJustBootstrapped() {
-    LoneCore lone = LoneCore.unformed(3);
+    LoneCore lone = LoneCore.unbootstrapped(3);
     lone.server().expireTimer();
 
     lone.receive("n2", new PreVoteResponse(1, 1, false));
@@ -111,7 +111,7 @@ final class FormationTest {
   @Test
   @DisplayName("a wiped disk is reported once, when a peer addresses the old incarnation")
   void shouldReportAWipedDiskWhenVoterKnowsAnotherIncarnation() {
-    LoneCore lone = LoneCore.unformed(3);
+    LoneCore lone = LoneCore.unbootstrapped(3);
     PreVoteRequest request = new PreVoteRequest(2, 1, 1, List.of());
 
     lone.receive(LoneCore.envelope("n2", CoreCluster.FORMATION, 1, 9, request));
@@ -126,12 +126,12 @@ final class FormationTest {
   @Test
   @DisplayName("a request to an earlier incarnation does not set the formation id")
   void shouldNotRememberFormationOfRequestForEarlierIncarnation() {
-    LoneCore lone = LoneCore.unformed(3);
+    LoneCore lone = LoneCore.unbootstrapped(3);
 
     lone.receive(
         LoneCore.envelope("n2", CoreCluster.FORMATION, 1, 9, lone.append(7, 3, 5, 6, 5, "7")));
 
-    assertThat(lone.server().core().hardState().isFormed()).isFalse();
+    assertThat(lone.server().core().hardState().isBootstrapped()).isFalse();
     lone.advance(1);
     AppendResponse answer = lone.only(AppendResponse.class);
     assertThat(answer.success()).isFalse();
@@ -168,7 +168,7 @@ final class FormationTest {
     cluster.restart("n2");
     cluster.run(20_000);
     assertThat(cluster.leader()).isNull();
-    assertThat(cluster.running()).noneMatch(s -> s.core().hardState().isFormed());
+    assertThat(cluster.running()).noneMatch(s -> s.core().hardState().isBootstrapped());
 
     cluster.restart("n3");
 
@@ -257,7 +257,7 @@ final class FormationTest {
     votes.forEach(n1::receive);
     cluster.run(50);
     assertThat(cluster.elect("n1")).isFalse();
-    assertThat(n2.core().hardState().isFormed()).isFalse();
+    assertThat(n2.core().hardState().isBootstrapped()).isFalse();
     // n1 loses its disk, and then receives the delayed request.
     cluster.wipe("n1").holdTimer();
     cluster.network().heal();
@@ -293,7 +293,7 @@ final class FormationTest {
   @Test
   void shouldBootstrapAgainWhenOnlyHeartbeatsLeftTheLostDisk() {
     CoreCluster cluster = elected();
-    cluster.network().drop(FormationTest::hasEntries);
+    cluster.network().drop(BootstrapTest::hasEntries);
     cluster.server("n1").disk().resume();
     cluster.run(300);
 
@@ -416,9 +416,9 @@ final class FormationTest {
   void shouldIgnoreMessagesThatNodesCannotSendBeforeBootstrap() {
     LoneCore lone = LoneCore.voter(3, 1, "1");
 
-    lone.receiveUnformed("n2", new AppendRequest(99, 1, 0, 0, 0, false, List.of()));
-    lone.receiveUnformed("n2", new TimeoutNow(1));
-    lone.receiveUnformed("n2", new VoteRequest(99, 99, 99, true, List.of()));
+    lone.receiveUnbootstrapped("n2", new AppendRequest(99, 1, 0, 0, 0, false, List.of()));
+    lone.receiveUnbootstrapped("n2", new TimeoutNow(1));
+    lone.receiveUnbootstrapped("n2", new VoteRequest(99, 99, 99, true, List.of()));
     lone.advance(1);
 
     assertThat(lone.core().term()).isEqualTo(1);
@@ -428,17 +428,17 @@ final class FormationTest {
   @Test
   @DisplayName("a bootstrap election counts only votes of nodes without a formation id")
   void shouldNotCountBootstrappedNodesDuringBootstrap() {
-    LoneCore lone = LoneCore.unformed(3);
+    LoneCore lone = LoneCore.unbootstrapped(3);
     lone.server().expireTimer();
 
-    lone.receiveUnformed("n2", new PreVoteResponse(0, 1, true));
+    lone.receiveUnbootstrapped("n2", new PreVoteResponse(0, 1, true));
     lone.receive("n3", new PreVoteResponse(0, 1, true));
     assertThat(lone.role()).isEqualTo(Role.Kind.PRE_CANDIDATE);
 
-    lone.receiveUnformed("n3", new PreVoteResponse(0, 1, true));
+    lone.receiveUnbootstrapped("n3", new PreVoteResponse(0, 1, true));
     assertThat(lone.role()).isEqualTo(Role.Kind.CANDIDATE);
     lone.advance(1);
-    lone.receiveUnformed("n2", new VoteResponse(1, true));
+    lone.receiveUnbootstrapped("n2", new VoteResponse(1, true));
     lone.receive("n3", new VoteResponse(1, true));
     assertThat(lone.role()).isEqualTo(Role.Kind.CANDIDATE);
   }
@@ -460,21 +460,23 @@ final class FormationTest {
   @Test
   @DisplayName("the last vote and a newer term arrive in one round, before the first entry")
   void shouldNotBootstrapWhenDeposedBeforeItsFirstEntry() {
-    LoneCore lone = LoneCore.unformed(3);
+    LoneCore lone = LoneCore.unbootstrapped(3);
     lone.server().expireTimer();
-    lone.receiveUnformed("n2", new PreVoteResponse(0, 1, true));
-    lone.receiveUnformed("n3", new PreVoteResponse(0, 1, true));
+    lone.receiveUnbootstrapped("n2", new PreVoteResponse(0, 1, true));
+    lone.receiveUnbootstrapped("n3", new PreVoteResponse(0, 1, true));
     lone.advance(1);
-    lone.receiveUnformed("n2", new VoteResponse(1, true));
+    lone.receiveUnbootstrapped("n2", new VoteResponse(1, true));
     RaftCore core = lone.core();
 
-    core.receive(LoneCore.envelope("n3", Envelope.UNFORMED, 1, 1, new VoteResponse(1, true)), 0);
+    core.receive(
+        LoneCore.envelope("n3", Envelope.UNBOOTSTRAPPED, 1, 1, new VoteResponse(1, true)), 0);
     assertThat(lone.role()).isEqualTo(Role.Kind.LEADER);
-    lone.receiveUnformed("n3", new PreVoteResponse(2, 2, false));
+    lone.receiveUnbootstrapped("n3", new PreVoteResponse(2, 2, false));
     lone.advance(1);
 
-    assertThat(core.standing()).isEqualTo(Standing.UNFORMED);
-    lone.receiveUnformed("n3", new VoteRequest(2, 0, 0, false, core.config().plan().voters()));
+    assertThat(core.standing()).isEqualTo(Standing.UNBOOTSTRAPPED);
+    lone.receiveUnbootstrapped(
+        "n3", new VoteRequest(2, 0, 0, false, core.config().plan().voters()));
     lone.advance(1);
     assertThat(lone.only(VoteResponse.class).granted()).isTrue();
   }

@@ -9,8 +9,8 @@ import io.raftlog.simulation.clients.LogClients;
 import io.raftlog.simulation.clients.Probe;
 import io.raftlog.simulation.clients.ReadBack;
 import io.raftlog.simulation.cluster.Cluster;
-import io.raftlog.simulation.cluster.Life;
 import io.raftlog.simulation.cluster.Links;
+import io.raftlog.simulation.cluster.ReplicaProcess;
 import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.SimulatedNode;
 import io.raftlog.simulation.cluster.TrimSettings;
@@ -26,7 +26,7 @@ import java.util.List;
  * complete all calls. In a run that trims, the other nodes are then repaired too, and must catch
  * up.
  */
-final class Recuperation {
+final class LivenessCheck {
   private static final String RULE = "Liveness";
   private static final long SECOND = 1_000_000_000L;
 
@@ -46,7 +46,7 @@ final class Recuperation {
   private final SeededRandom random;
   private List<SimulatedNode> core = List.of();
 
-  Recuperation(World world, Cluster cluster, List<LogClients> clients) {
+  LivenessCheck(World world, Cluster cluster, List<LogClients> clients) {
     this.world = world;
     this.cluster = cluster;
     this.clients = clients;
@@ -90,11 +90,11 @@ final class Recuperation {
   }
 
   private boolean knowsItsPeers(SimulatedNode node) {
-    Life life = node.life();
+    ReplicaProcess process = node.process();
     List<NodeId> others =
         core.stream().filter(other -> other != node).map(SimulatedNode::id).toList();
-    return life != null
-        && clients.stream().allMatch(log -> life.core(log.logId()).peers().equals(others));
+    return process != null
+        && clients.stream().allMatch(log -> process.core(log.logId()).peers().equals(others));
   }
 
   private void finish() {
@@ -104,13 +104,15 @@ final class Recuperation {
 
   private void healMajority() {
     List<SimulatedNode> whole = new ArrayList<>(cluster.whole());
-    if (!cluster.isFormed()) {
+    if (!cluster.isBootstrapped()) {
       whole = new ArrayList<>(cluster.nodes());
     }
     whole.retainAll(cluster.members());
     Violation.unless(cluster.isQuorum(whole), "Faults", () -> "too much was destroyed");
     int size =
-        cluster.isFormed() ? (int) random.between(cluster.majority(), whole.size()) : whole.size();
+        cluster.isBootstrapped()
+            ? (int) random.between(cluster.majority(), whole.size())
+            : whole.size();
     for (int surplus = whole.size() - size; surplus > 0; surplus--) {
       SimulatedNode left = whole.remove(random.nextInt(whole.size()));
       if (!cluster.isQuorum(whole)) {
@@ -168,8 +170,8 @@ final class Recuperation {
     for (LogClients log : clients) {
       long committed = cluster.committed(log.logId()).lastIndex();
       for (SimulatedNode node : core) {
-        Life life = node.life();
-        long last = life == null ? 0 : life.core(log.logId()).nextIndex() - 1;
+        ReplicaProcess process = node.process();
+        long last = process == null ? 0 : process.core(log.logId()).nextIndex() - 1;
         most = Math.max(most, committed - last);
       }
     }
@@ -184,8 +186,9 @@ final class Recuperation {
       }
       node.disk().hang(false);
       node.disk().slowDown(1);
-      Life life = node.life();
-      if (life != null && (life.hasFailed() || node.disk().isFailed() || life.isClosing())) {
+      ReplicaProcess process = node.process();
+      if (process != null
+          && (process.hasFailed() || node.disk().isFailed() || process.isClosing())) {
         node.crash();
       }
       if (node.hasRefusedToStart()) {
@@ -244,18 +247,18 @@ final class Recuperation {
   }
 
   private static boolean leads(SimulatedNode node, LogClients log) {
-    Life life = node.life();
-    return life != null && life.replica(log.logId()).status().role() == LogStatus.Role.LEADER;
+    ReplicaProcess process = node.process();
+    return process != null && process.replica(log.logId()).status().role() == LogStatus.Role.LEADER;
   }
 
   private List<Probe> probe() {
     List<Probe> probes = new ArrayList<>();
     for (LogClients log : clients) {
       for (SimulatedNode node : core) {
-        Life life = node.life();
-        if (life != null) {
+        ReplicaProcess process = node.process();
+        if (process != null) {
           RecordKey key = new RecordKey("probe-" + node.id(), 0, 0);
-          probes.add(new Probe(world, log, life, key));
+          probes.add(new Probe(world, log, process, key));
         }
       }
     }
@@ -270,9 +273,9 @@ final class Recuperation {
     List<ReadBack> reads = new ArrayList<>();
     for (LogClients log : clients) {
       for (SimulatedNode node : core) {
-        Life life = node.life();
-        if (life != null) {
-          reads.add(new ReadBack(world, log, life));
+        ReplicaProcess process = node.process();
+        if (process != null) {
+          reads.add(new ReadBack(world, log, process));
         }
       }
     }
@@ -285,29 +288,30 @@ final class Recuperation {
    * have received the whole log.
    */
   private Condition follow() {
-    List<Life> lives = new ArrayList<>();
+    List<ReplicaProcess> processes = new ArrayList<>();
     for (SimulatedNode node : core) {
-      Life life = node.life();
-      if (life != null) {
-        lives.add(life);
+      ReplicaProcess process = node.process();
+      if (process != null) {
+        processes.add(process);
       }
     }
-    clients.forEach(log -> log.followToTheEnd(random, lives));
+    clients.forEach(log -> log.followToTheEnd(random, processes));
     return () ->
         clients.stream()
             .allMatch(
-                log -> log.haveFollowedTo(lives.get(0).replica(log.logId()).reader().endOffset()));
+                log ->
+                    log.haveFollowedTo(processes.get(0).replica(log.logId()).reader().endOffset()));
   }
 
   private boolean agrees() {
     for (LogClients log : clients) {
       long commit = -1;
       for (SimulatedNode node : core) {
-        Life life = node.life();
-        if (life == null) {
+        ReplicaProcess process = node.process();
+        if (process == null) {
           return false;
         }
-        RaftCore raft = life.core(log.logId());
+        RaftCore raft = process.core(log.logId());
         if (commit >= 0 && raft.commitIndex() != commit) {
           return false;
         }
@@ -322,8 +326,8 @@ final class Recuperation {
 
   private boolean noCallWaits() {
     for (SimulatedNode node : core) {
-      Life life = node.life();
-      if (life != null && clients.stream().anyMatch(log -> log.waitsFor(life))) {
+      ReplicaProcess process = node.process();
+      if (process != null && clients.stream().anyMatch(log -> log.waitsFor(process))) {
         return false;
       }
     }
@@ -333,12 +337,12 @@ final class Recuperation {
   private String describe() {
     StringBuilder text = new StringBuilder();
     for (SimulatedNode node : cluster.nodes()) {
-      Life life = node.life();
+      ReplicaProcess process = node.process();
       text.append(node.id()).append(core.contains(node) ? " (core)" : "").append(' ');
       for (LogClients log : clients) {
-        if (life != null) {
-          text.append(life.replica(log.logId()).status()).append(" commit ");
-          text.append(life.core(log.logId()).commitIndex()).append("; ");
+        if (process != null) {
+          text.append(process.replica(log.logId()).status()).append(" commit ");
+          text.append(process.core(log.logId()).commitIndex()).append("; ");
         }
       }
     }
