@@ -17,6 +17,7 @@ import io.raftlog.SubscribeOptions;
 import io.raftlog.Subscription;
 import io.raftlog.junit.RaftLogCluster;
 import io.raftlog.junit.TestCluster;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -109,7 +110,8 @@ class DeadLettersTest {
   void shouldRetainADeadLetterUntilItsSourceOffsetIsCommitted(TestCluster cluster) {
     cluster.await(cluster.log("dead").append("other", 0, new byte[100_000]));
     crashInSecondRecord(cluster, 3);
-    cluster.await(cluster.log("dead").changeRetention(Retention.NEEDED));
+    // Under an age, only the retention hold protects the dead letter.
+    cluster.await(cluster.log("dead").changeRetention(Retention.ofAge(Duration.ofMillis(1))));
     cluster.await(() -> cluster.log("dead").status().startOffset() > 0);
 
     consume(cluster, 3);
