@@ -220,7 +220,7 @@ class AdminServerTest {
   }
 
   @Test
-  void shouldServeStatusRequestsButNoTracesWhileTooManyReadsArePending() throws Exception {
+  void shouldServeStatusAndRepairsButNoRecordsWhileTooManyReadsArePending() throws Exception {
     ExecutorService threads = Executors.newCachedThreadPool();
     try {
       var reads = new ExecutorCompletionService<String>(threads);
@@ -228,9 +228,24 @@ class AdminServerTest {
         var unused = reads.submit(() -> get("records?log=orders&wait=true&timeoutMillis=60000"));
       }
       assertThat(reads.take().get()).contains("limit of 8 concurrent");
-      assertThat(get("trace?log=orders&key=k")).contains("limit of 8 concurrent");
-      assertThat(get("trace/offset?log=orders&offset=0")).contains("limit of 8 concurrent");
+      for (String route :
+          List.of(
+              "POST /v1/records",
+              "GET /v1/trace",
+              "GET /v1/trace/offset",
+              "GET /v1/dead-letters",
+              "POST /v1/dead-letters/discard",
+              "POST /v1/replay/group",
+              "GET /v1/export",
+              "GET /v1/backup")) {
+        assertThat(call(server, TOKEN, route + "?log=orders", ""))
+            .as(route)
+            .contains("limit of 8 concurrent");
+      }
       assertThat(get("status")).startsWith("HTTP/1.1 200");
+      assertThat(get("groups?log=orders")).startsWith("HTTP/1.1 200");
+      assertThat(call(server, TOKEN, "POST /v1/trim?log=orders&before=0", ""))
+          .startsWith("HTTP/1.1 200");
     } finally {
       threads.shutdown();
     }

@@ -22,18 +22,4 @@ class RouteTest {
                 .distinct())
         .containsExactlyInAnyOrderElementsOf(Route.all().stream().map(Route::toString).toList());
   }
-
-  @Test
-  void shouldLimitExactlyTheRoutesThatReadOrAppendRecords() {
-    assertThat(Route.all())
-        .allSatisfy(
-            route ->
-                assertThat(route.isLimited())
-                    .as("%s", route)
-                    .isEqualTo(
-                        route
-                            .path()
-                            .matches(
-                                "/v1/(records|trace|replay|dead-letters|export|backup)(/.*)?")));
-  }
 }
