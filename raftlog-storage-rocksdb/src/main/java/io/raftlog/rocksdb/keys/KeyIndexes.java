@@ -96,7 +96,7 @@ public final class KeyIndexes implements AutoCloseable {
     }
   }
 
-  /** Opens or creates a log's index. An index of another formation is replaced. */
+  /** Opens or creates a log's index. An index with another formation id is replaced. */
   public KeyIndex open(String logId, UUID formation) {
     lock.lock();
     try {
