@@ -25,15 +25,15 @@ public final class Member implements AutoCloseable {
   private final String id;
   private final Path directory;
   private final Map<String, String> addresses;
-  private volatile Life life;
+  private volatile Session session;
 
-  private record Life(RaftLogNode node, FaultyTransport transport, KillSwitch killSwitch) {}
+  private record Session(RaftLogNode node, FaultyTransport transport, KillSwitch killSwitch) {}
 
   private Member(String id, Path directory, Map<String, String> addresses) {
     this.id = id;
     this.directory = directory;
     this.addresses = addresses;
-    this.life = begin();
+    this.session = begin();
   }
 
   /**
@@ -60,14 +60,14 @@ public final class Member implements AutoCloseable {
         .log(LOG_ID);
   }
 
-  private Life begin() {
+  private Session begin() {
     KillSwitch killSwitch = new KillSwitch();
     FaultyTransport transport = new FaultyTransport(NettyTransport.builder().build(), killSwitch);
     FaultyStorage storage = new FaultyStorage(RocksDbStorage.at(directory), killSwitch);
     RaftLogNode.Builder builder = RaftLogNode.builder(id).cluster(CLUSTER_ID);
     addresses.forEach(builder::member);
     RaftLogNode node = builder.transport(transport).storage(storage).log(LOG_ID).start();
-    return new Life(node, transport, killSwitch);
+    return new Session(node, transport, killSwitch);
   }
 
   public String id() {
@@ -80,7 +80,7 @@ public final class Member implements AutoCloseable {
 
   /** Returns the log of the most recently started node, even if that node was cut off. */
   public RaftLog log() {
-    return life.node.log(LOG_ID);
+    return session.node.log(LOG_ID);
   }
 
   public LogStatus status() {
@@ -88,7 +88,7 @@ public final class Member implements AutoCloseable {
   }
 
   public boolean isDead() {
-    return life.killSwitch.isFlipped();
+    return session.killSwitch.isFlipped();
   }
 
   /**
@@ -96,22 +96,22 @@ public final class Member implements AutoCloseable {
    * describes how closely that resembles a crash.
    */
   public void cutOff() {
-    life.killSwitch.flip();
+    session.killSwitch.flip();
   }
 
   /** Closes the sockets of a node that was cut off, as an operating system does for a process. */
   public void closeSockets() {
-    life.transport.close();
+    session.transport.close();
   }
 
   /** Waits until the threads of the node have ended, and starts it again from its directory. */
   public void restart() {
-    life.node.close();
-    life = begin();
+    session.node.close();
+    session = begin();
   }
 
   @Override
   public void close() {
-    life.node.close();
+    session.node.close();
   }
 }
