@@ -141,7 +141,11 @@ class PendingDeadLettersTest {
   }
 
   static Stream<Retention> lossyRetentions() {
-    return Stream.of(Retention.FOREVER, Retention.ofMaxBytes(1), Retention.NEEDED.withHeldBytes(0));
+    return Stream.of(
+        Retention.FOREVER,
+        Retention.ofMaxBytes(1),
+        Retention.ofAge(Duration.ofDays(1)).withMaxBytes(1),
+        Retention.NEEDED.withHeldBytes(0));
   }
 
   @ParameterizedTest
@@ -162,6 +166,19 @@ class PendingDeadLettersTest {
         .containsExactly(
             new SubscriptionStatus(BOOKMARK, 1, RECORDS),
             new SubscriptionStatus(IDLE_BOOKMARK, 1 + RECORDS, 0));
+  }
+
+  @ParameterizedTest
+  @MethodSource("explicitRetentions")
+  void shouldReportATrimOfDeadLettersThatHaveNotExpired(Retention retention) {
+    RaftLog failed = deadLetterLog(retention);
+    failAllRecords(node, failed);
+    assertThat(names(failed)).isEmpty();
+
+    get(failed.trimBefore(RECORDS));
+
+    assertThat(failed.subscriptions())
+        .containsExactly(new SubscriptionStatus(BOOKMARK, 0, RECORDS));
   }
 
   @Test
