@@ -53,7 +53,7 @@ public final class LastKnownHosts {
     CompletableFuture<List<InetAddress>> current =
         lookups.compute(
             host, (same, running) -> running == null || running.isDone() ? next : running);
-    if (!next.equals(current)) {
+    if (current != next) {
       return current;
     }
     // The executor takes locks, so it must not be called under the monitor that compute holds.

@@ -36,13 +36,21 @@ class ReservedNamesPageTest {
       Set.of(
           "raftlog-callbacks",
           "raftlog-certificates",
+          "raftlog-clients",
+          "raftlog-connect-backoff",
           "raftlog-connect-retention",
+          "raftlog-election",
           "raftlog-index",
           "raftlog-jdbc-",
           "raftlog-jdbc-refresh",
+          "raftlog-jdbc-timer",
+          "raftlog-listener",
           "raftlog-monitor-",
+          "raftlog-netty-lifecycle",
           "raftlog-outbox-backlog",
-          "raftlog-rocksdb");
+          "raftlog-rocksdb",
+          "raftlog-survey",
+          "raftlog-warnings");
 
   @Test
   void shouldListExactlyTheNamesThatTheModulesUse() throws IOException {

@@ -62,7 +62,7 @@ public final class TemplateThreads {
   /** Runs the action that completes a future, on the current thread if that is allowed. */
   void complete(CompletableFuture<?> future, Runnable completion) {
     CompletableFuture<?> own = OWN_FUTURE.get();
-    if (own == null || own.equals(future)) {
+    if (own == null || own == future) {
       completion.run();
     } else {
       var unused = callbacks.schedule(completion, Duration.ZERO);
