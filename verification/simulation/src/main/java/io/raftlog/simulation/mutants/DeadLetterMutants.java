@@ -44,8 +44,8 @@ public final class DeadLetterMutants {
                   "a bookmark ignores the log's age",
                   "one replay keeps all later dead letters from expiring",
                   BOOKMARKS,
-                  "trim.expiredOffset()",
-                  "0"),
+                  ": trim.expiredOffset()",
+                  ": 0"),
               Mutant.of(
                   "a requested trim does not wait for the bookmarks",
                   "a trim deletes dead letters silently",
