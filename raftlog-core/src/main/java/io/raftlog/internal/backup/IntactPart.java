@@ -2,6 +2,7 @@ package io.raftlog.internal.backup;
 
 import io.raftlog.internal.format.entry.MalformedEntryException;
 import io.raftlog.internal.replica.log.Checkpoint;
+import io.raftlog.internal.replica.log.LogEntry;
 import io.raftlog.internal.replica.log.Rewind;
 import io.raftlog.spi.StorageException;
 import java.io.InterruptedIOException;
@@ -9,7 +10,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a stored log that precedes its first unreadable entry.
+ * The part of a stored log that precedes its first entry that is unreadable or does not continue
+ * the log.
  *
  * @param header describes that part as if it were the whole log
  * @param omission describes for an operator what is left out, or null if nothing is
@@ -27,13 +29,17 @@ record IntactPart(BackupHeader header, @Nullable String omission) {
             ? Checkpoint.decode(whole.checkpoint())
             : Checkpoint.empty();
     Rewind rewind = new Rewind(stored);
+    LogReplay replay = new LogReplay(whole.checkpoint());
     try {
       while (rewind.last().index() < whole.lastIndex()) {
         if (Thread.currentThread().isInterrupted()) {
           throw new InterruptedIOException(
               "the export of log %s was interrupted".formatted(whole.logId()));
         }
-        log.read(rewind.last().index() + 1, whole.lastIndex()).forEach(rewind::add);
+        for (LogEntry entry : log.read(rewind.last().index() + 1, whole.lastIndex())) {
+          replay.add(entry);
+          rewind.add(entry);
+        }
       }
     } catch (StorageException | MalformedEntryException e) {
       if (rewind.last().index() == stored.marks().base().index()) {
