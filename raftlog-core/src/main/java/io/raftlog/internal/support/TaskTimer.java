@@ -1,5 +1,11 @@
 package io.raftlog.internal.support;
 
+import io.raftlog.ModuleWaits;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
 /**
  * The monotonic clock and the timer of a node or client. The simulator replaces both. Thread-safe.
  */
@@ -20,4 +26,10 @@ public interface TaskTimer {
    * @return an action that cancels the task
    */
   Runnable repeat(Runnable task, long intervalNanos);
+
+  /** Waits for a future's result, with a timeout on this clock. Blocks the calling thread. */
+  default <T> T await(CompletableFuture<T> future, long timeoutNanos)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    return ModuleWaits.get(future, timeoutNanos, TimeUnit.NANOSECONDS);
+  }
 }
