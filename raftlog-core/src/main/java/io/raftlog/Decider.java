@@ -25,6 +25,10 @@ import java.util.function.Supplier;
  * state, so your functions may modify the state that they receive. Concurrent decisions on one key
  * wait for each other within a member or client, so only different instances can conflict.
  *
+ * <p>A decider stores only events that it can apply. It first tries them on a second copy of the
+ * state, with provisional offsets and timestamps, and treats an exception like one from the
+ * decision.
+ *
  * <p>You may call a decider from a consumer's handler or a subscriber, but not from a future's
  * callback: raftlog's own callback threads reject the call with {@link IllegalStateException}, and
  * on a callback executor that you supplied, the call may wait for its own thread until it times
@@ -71,6 +75,7 @@ public interface Decider<S> {
    *
    * <p>Snapshots are only a cache. If a snapshot is trimmed, cannot be read or saved, or no longer
    * matches the events after a restore, the call reads the whole history and has the same result.
+   * Calls stop waiting for an unavailable snapshot log until it responds again.
    *
    * @param logId the log for the snapshots, whose keys the members must {@linkplain
    *     RaftLogNode.Builder#indexKeys index}. Several deciders may share this log
@@ -78,7 +83,9 @@ public interface Decider<S> {
    *     event log and format use each other's snapshots, so each kind of state needs its own
    *     format. Change it whenever the state's class, its initial value or the function that
    *     applies events changes
-   * @param codec converts a state to bytes and back
+   * @param codec converts a state to bytes and back, without losing anything. If the state
+   *     implements {@code equals}, a snapshot that decodes to a different state is not saved, and a
+   *     warning is logged
    * @return the new decider
    * @throws IllegalArgumentException if {@code logId} is invalid, or is the log with the events
    */
@@ -118,6 +125,11 @@ public interface Decider<S> {
    * and whatever its own decision returns or throws. Events may therefore contain the current time
    * or a trace id. A refusal is not stored, so its retry is decided again.
    *
+   * <p>Refuse a request only because of the states. If the clock or another service declines it,
+   * return an event that records this; otherwise an attempt that timed out can be stored after its
+   * retry was refused. Pass every key that the decision depends on, because a key that it reads
+   * with {@link #state} can change before the append.
+   *
    * @param id identifies the request across retries; 1 to 255 bytes of UTF-8
    * @param keys distinct keys, in the same order in every retry
    * @param request describes what is asked for, such as "transfer 600", in a text that is equal in
@@ -155,7 +167,8 @@ public interface Decider<S> {
     List<Message> events();
 
     /**
-     * Tells a success from a refusal.
+     * Tells a stored request from a refusal. If your decision records a declined request as an
+     * event, read {@link #events} instead.
      *
      * @return whether the request's events are in the log, through this call or an earlier call
      */

@@ -67,7 +67,10 @@ public interface RaftLogs extends AutoCloseable {
    * @param initial creates the state of a key without events. If the state is mutable, each call
    *     must return a new object
    * @param apply returns the state after an event, and may modify the state that it receives. If it
-   *     throws, the call fails with its exception
+   *     throws, the call fails with its exception. It also receives each new event before the
+   *     append, with a provisional offset, timestamp and sequence number; if it throws then,
+   *     nothing is stored. It runs several times for an event, so it must have no other side
+   *     effects
    * @return the decider, which holds no resources
    * @throws IllegalArgumentException on a member, if the log does not exist
    */

@@ -81,6 +81,60 @@ class DeciderContractTest {
   }
 
   @Test
+  void shouldStoreNothingIfOneEventCannotBeApplied() throws Exception {
+    deposit(bank(0), "a", 1, 10);
+    List<Message> malformed = List.of(event("a", 1), Message.ofText("10.50 x").withTextKey("b"));
+
+    assertThatThrownBy(() -> bank(0).decide("id", List.of("a", "b"), "", balances -> malformed))
+        .isInstanceOf(NumberFormatException.class);
+    assertThatThrownBy(() -> deposit(bank(0), "a", 2, -6)).hasMessageContaining("overdrawn");
+
+    assertThat(bank(0).state("a")).isEqualTo(10);
+    assertThat(bank(0).state("b")).isZero();
+  }
+
+  @Test
+  void shouldReturnAStoredRequestWhoseEventCannotBeAppliedTwice() throws Exception {
+    deposit(bank(0), "a", 1, 10);
+    Decider.Outcome first = bank(0).decide("id", "a", "", balance -> List.of(event("a", -10)));
+
+    Decider.Outcome retry = bank(1).decide("id", "a", "", balance -> List.of(event("a", -10)));
+
+    assertThat(describe(retry)).hasSize(1).isEqualTo(describe(first));
+  }
+
+  @Test
+  void shouldTryNewEventsInOrderOnAStateThatTheDecisionNeverSees() throws Exception {
+    deposit(bank(0), "a", 1, 10);
+    Decider<List<LogRecord>> histories =
+        cluster
+            .instance("n1")
+            .decider(
+                LOG,
+                ArrayList::new,
+                (history, event) -> {
+                  assertThat(event.offset()).isEqualTo(history.size());
+                  assertThat(history).allMatch(earlier -> earlier.timestamp() <= event.timestamp());
+                  history.add(event);
+                  return history;
+                });
+    List<List<LogRecord>> kept = new ArrayList<>();
+
+    histories.decide(
+        "id",
+        "a",
+        "",
+        history -> {
+          history.clear();
+          kept.add(history);
+          return List.of(event("a", 1), event("a", 2));
+        });
+
+    assertThat(kept).containsExactly(List.of());
+    assertThat(histories.state("a")).hasSize(3);
+  }
+
+  @Test
   void shouldApplyEveryPageOnTheCallingThread() throws Exception {
     deposit(bank(0), "a", 600, 1);
     Set<Thread> threads = new HashSet<>();

@@ -111,6 +111,80 @@ class DeciderSnapshotContractTest {
   }
 
   @Test
+  void shouldNotStoreAnEventThatCannotBeAppliedAfterASnapshot() throws Exception {
+    deposit(bank(LOG), "a", EVENTS, 1);
+    awaitSnapshot(bank(LOG), EVENTS);
+
+    assertThatThrownBy(
+            () -> bank(LOG).decide("id", "a", "", cents -> List.of(Message.ofText("10.50 x"))))
+        .isInstanceOf(NumberFormatException.class);
+
+    assertThat(bank(LOG).state("a")).isEqualTo(EVENTS);
+  }
+
+  @Test
+  void shouldNotSaveAStateThatItsCodecChanges() throws Exception {
+    deposit(bank(LOG), "a", EVENTS, 1);
+    Decider<Long> lossy =
+        plain(LOG).withSnapshots(SNAPSHOTS, "lossy", CENTS.map(n -> n, n -> n % 256));
+
+    assertThat(lossy.state("a")).isEqualTo(EVENTS);
+    awaitSnapshot(bank(LOG), EVENTS); // This snapshot is appended later.
+
+    assertThat(lossy.state("a")).isEqualTo(EVENTS);
+  }
+
+  @Test
+  void shouldSaveAStateWhoseClassHasNoEquals() throws Exception {
+    deposit(bank(LOG), "a", EVENTS, 1);
+    Decider<AtomicInteger> counts =
+        instance()
+            .<AtomicInteger>decider(
+                LOG, AtomicInteger::new, (count, event) -> new AtomicInteger(count.get() + 1))
+            .withSnapshots(
+                SNAPSHOTS,
+                "count",
+                CENTS.map(n -> new AtomicInteger(n.intValue()), AtomicInteger::longValue));
+
+    await()
+        .atMost(SOON)
+        .until(
+            () ->
+                counts.state("a").get() == EVENTS
+                    && get(instance().events(SNAPSHOTS).last(LOG + "/count/a")).isPresent());
+  }
+
+  @Test
+  void shouldNotQueueCallsBehindASnapshotLogThatARollingUpdateAdds() throws Exception {
+    restartWithLog("n2", "added");
+    Decider<Long> bank =
+        cluster.node("n2").decider(LOG, () -> 0L, Bank::apply).withSnapshots("added", "v1", CENTS);
+
+    Bank.together(64, number -> deposit(bank, "a", 2, 1));
+
+    restartWithLog("n1", "added");
+    await()
+        .atMost(SOON)
+        .until(
+            () ->
+                bank.state("a") == 128
+                    && get(cluster.node("n2").events("added").last(LOG + "/v1/a")).isPresent());
+  }
+
+  private void restartWithLog(String id, String logId) {
+    cluster.stop(id);
+    cluster.put(
+        id,
+        cluster
+            .builder(id)
+            .log(LOG, CALM)
+            .indexKeys(LOG)
+            .log(logId, CALM)
+            .indexKeys(logId)
+            .start());
+  }
+
+  @Test
   void shouldReplaceATrimmedSnapshot() throws Exception {
     deposit(bank(LOG), "a", EVENTS, 1);
     awaitSnapshot(bank(LOG), EVENTS);
@@ -166,7 +240,7 @@ class DeciderSnapshotContractTest {
     deposit(bank(LOG), "a", EVENTS, 1);
     await().atMost(SOON).until(() -> !(lists.state("a") instanceof ArrayList));
 
-    deposit(plain(LOG), "a", 1, 1);
+    lists.decide("id", "a", "", texts -> List.of(Bank.event("a", 1)));
 
     assertThat(lists.state("a")).hasSize(EVENTS + 1);
   }
@@ -208,7 +282,9 @@ class DeciderSnapshotContractTest {
             },
             CENTS::decode);
     Codec<Long> tooLarge =
-        Codec.of(state -> new byte[LogOptions.DEFAULT_MAX_PAYLOAD_BYTES + 1], CENTS::decode);
+        Codec.TEXT.map(
+            text -> Long.valueOf(text.strip()),
+            cents -> cents + " ".repeat(LogOptions.DEFAULT_MAX_PAYLOAD_BYTES));
     List<Decider<Long>> banks =
         List.of(
             plain(LOG).withSnapshots(SNAPSHOTS, "v1", failing),

@@ -56,7 +56,7 @@ record DeciderCalls<S>(
     List<String> keys = checked(List.of(key));
     EventLog log = shared.log(logId);
     try {
-      return KeyHistory.readAll(log, rules, keys, begin(keys)).get(0).state();
+      return KeyHistory.readAll(log, rules, keys, false, begin(keys)).get(0).state();
     } finally {
       shared.warnIfTrimmable(log);
     }
@@ -93,7 +93,8 @@ record DeciderCalls<S>(
       EventLog log = shared.log(logId);
       try {
         return new Decided(
-            new DecisionLoop<>(log, rules, checkedRequest, decision, deadline).run());
+            new DecisionLoop<>(log, rules, checkedRequest, decision, deadline, shared.wallClock)
+                .run());
       } finally {
         shared.warnIfTrimmable(log);
       }

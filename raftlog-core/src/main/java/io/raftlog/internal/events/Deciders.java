@@ -7,11 +7,14 @@ import io.raftlog.NodeId;
 import io.raftlog.Retention;
 import io.raftlog.internal.support.RateLimit;
 import io.raftlog.internal.support.TaskTimer;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
@@ -23,17 +26,25 @@ public final class Deciders {
 
   final NodeId instance;
   final TaskTimer timer;
+  final LongSupplier wallClock;
   final KeyLocks locks = new KeyLocks();
   final RateLimit snapshotWarnings = RateLimit.forWarnings();
+  final RateLimit codecWarnings = RateLimit.forWarnings();
+
+  /** For each unavailable snapshot log, whether the log responds to its latest lookup. */
+  final Map<String, CompletableFuture<Boolean>> snapshotProbes = new ConcurrentHashMap<>();
+
   private final Function<String, EventLog> logs;
 
   /** The names of the logs whose retention has caused a warning. */
   private final Set<String> trimmableLogs = ConcurrentHashMap.newKeySet();
 
   /** Creates the factory. {@code logs} finds a log by its name, and throws if it cannot. */
-  public Deciders(NodeId instance, TaskTimer timer, Function<String, EventLog> logs) {
+  public Deciders(
+      NodeId instance, TaskTimer timer, LongSupplier wallClock, Function<String, EventLog> logs) {
     this.instance = instance;
     this.timer = timer;
+    this.wallClock = wallClock;
     this.logs = logs;
   }
 

@@ -5,6 +5,7 @@ import io.raftlog.Message;
 import io.raftlog.RaftLogException;
 import io.raftlog.ReadOptions;
 import io.raftlog.SequenceReusedException;
+import io.raftlog.internal.format.entry.ProducerId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -15,13 +16,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /**
  * Runs one call of {@link io.raftlog.Decider#decide}, on the caller's thread.
  *
  * <ol>
  *   <li>Build a new state for each key, because an earlier attempt may have modified its states.
- *   <li>Run the decision. If it refuses the request, go to 4.
+ *   <li>Run the decision, and try its events on a second state of each key. If the decision refuses
+ *       the request, or an event cannot be applied, go to 4.
  *   <li>Append the events if the keys still have their versions. After a conflict, go to 1. If the
  *       id is stored with other events, the request's header tells a retry from a reused id.
  *   <li>Look the id up, so that a retry is not refused because of its own events. A lookup before
@@ -35,7 +38,8 @@ record DecisionLoop<S>(
     KeyHistory.Rules<S> rules,
     DecisionRequest request,
     Function<Map<String, S>, List<Message>> decision,
-    CallDeadline deadline) {
+    CallDeadline deadline,
+    LongSupplier wallClock) {
 
   /** The headers in which the stored events may differ from those of a successful append. */
   private static final Set<String> TRACE_HEADERS = Set.of("traceparent", "tracestate");
@@ -55,7 +59,8 @@ record DecisionLoop<S>(
   private Optional<List<Message>> attempt() throws InterruptedException {
     Map<String, S> states = new LinkedHashMap<>();
     Map<String, Long> versions = new LinkedHashMap<>();
-    for (KeyHistory<S> history : KeyHistory.readAll(log, rules, request.keys(), deadline)) {
+    List<KeyHistory<S>> histories = KeyHistory.readAll(log, rules, request.keys(), true, deadline);
+    for (KeyHistory<S> history : histories) {
       states.put(history.key(), history.state());
       versions.put(history.key(), history.version());
     }
@@ -64,12 +69,16 @@ record DecisionLoop<S>(
     try {
       events = eventsOf(decision.apply(states));
       if (!events.isEmpty()) {
+        ConditionalAppend checked =
+            new ConditionalAppend(request.id(), versions, request.withHeader(events));
+        tryEvents(checked, histories);
         if (deadline.remainingNanos() <= 0) {
           return Optional.empty();
         }
-        append =
-            log.append(new ConditionalAppend(request.id(), versions, request.withHeader(events)));
+        append = log.append(checked);
       }
+    } catch (InterruptedException e) {
+      throw e;
     } catch (Throwable refusal) {
       // Invalid events count as a refusal too. So do errors and undeclared exceptions.
       Optional<List<Message>> stored = findStored();
@@ -83,6 +92,41 @@ record DecisionLoop<S>(
     }
     Optional<List<Message>> stored = findStored();
     return stored.isEmpty() && existedTogether(versions) ? Optional.of(List.of()) : stored;
+  }
+
+  /**
+   * Applies the new events, because a stored event on which the application throws would fail every
+   * later call for its key. Offsets and timestamps are provisional, but never precede those of the
+   * histories, even if this instance's clock is behind the leader's.
+   */
+  private void tryEvents(ConditionalAppend append, List<KeyHistory<S>> histories)
+      throws InterruptedException {
+    long firstOffset = 0;
+    long timestamp = wallClock.getAsLong();
+    for (KeyHistory<S> history : histories) {
+      firstOffset = Math.max(firstOffset, history.version());
+      timestamp = Math.max(timestamp, Objects.requireNonNull(history.trial()).lastTimestamp());
+    }
+    Map<String, List<LogRecord>> byKey = new LinkedHashMap<>();
+    List<Message> events = append.events();
+    for (int i = 0; i < events.size(); i++) {
+      Message event = events.get(i);
+      LogRecord record =
+          new LogRecord(
+              firstOffset + i,
+              timestamp,
+              ProducerId.EVENTS.toString(),
+              i,
+              event.key(),
+              event.headers(),
+              event.payload());
+      byKey
+          .computeIfAbsent(Objects.requireNonNull(record.keyText()), key -> new ArrayList<>())
+          .add(record);
+    }
+    for (KeyHistory<S> history : histories) {
+      history.tryEvents(Objects.requireNonNull(byKey.get(history.key())), log, rules, deadline);
+    }
   }
 
   static List<Message> eventsOf(List<Message> decided) {

@@ -18,8 +18,10 @@ import org.jspecify.annotations.Nullable;
  * A key's state at one of its versions, built from its snapshot and its events. It belongs to the
  * thread that calls the decider, which runs all application code. A page that arrives after a
  * timeout therefore cannot change a state.
+ *
+ * @param trial checks new events on a second state; null unless it was requested
  */
-record KeyHistory<S>(String key, S state, long version) {
+record KeyHistory<S>(String key, S state, long version, @Nullable TrialState<S> trial) {
   /** A state is saved as a snapshot if building it applied more events than this. */
   private static final int MAX_EVENTS_WITHOUT_SNAPSHOT = 100;
 
@@ -34,7 +36,7 @@ record KeyHistory<S>(String key, S state, long version) {
 
   /** Reads keys concurrently, each linearizably, and returns their histories in the same order. */
   static <S> List<KeyHistory<S>> readAll(
-      EventLog log, Rules<S> rules, List<String> keys, CallDeadline deadline)
+      EventLog log, Rules<S> rules, List<String> keys, boolean needsTrial, CallDeadline deadline)
       throws InterruptedException {
     KeySnapshots<S> snapshots = rules.snapshots();
     List<KeySnapshots.Newest<S>> newest =
@@ -47,12 +49,36 @@ record KeyHistory<S>(String key, S state, long version) {
       if (readers.size() == MAX_CONCURRENT_READS) {
         histories.add(readers.remove().finish());
       }
-      readers.add(new Reader<>(log, rules, keys.get(i), newest.get(i), deadline));
+      readers.add(new Reader<>(log, rules, keys.get(i), newest.get(i), needsTrial, deadline));
     }
     while (!readers.isEmpty()) {
       histories.add(readers.remove().finish());
     }
     return histories;
+  }
+
+  /**
+   * Throws what the application throws for one of this key's new events. Call this only once, and
+   * only on a history with a trial.
+   */
+  void tryEvents(List<LogRecord> events, EventLog log, Rules<S> rules, CallDeadline deadline)
+      throws InterruptedException {
+    TrialState<S> own = Objects.requireNonNull(trial);
+    try {
+      events.forEach(own::apply);
+    } catch (RuntimeException e) {
+      if (!own.startsFromSnapshot()) {
+        throw e;
+      }
+      // The decoded state may be at fault, for example an immutable list, and would lock the key.
+      KeyHistory<S> whole =
+          new Reader<>(log, rules, key, KeySnapshots.Newest.unknown(), true, deadline).finish();
+      // If the key has changed meanwhile, the append conflicts and stores nothing.
+      if (whole.version() == version) {
+        whole.tryEvents(events, log, rules, deadline);
+        Objects.requireNonNull(rules.snapshots()).warnOfUnusableState(e);
+      }
+    }
   }
 
   /** One key's read, which starts when the reader is created. */
@@ -61,6 +87,7 @@ record KeyHistory<S>(String key, S state, long version) {
     private final Rules<S> rules;
     private final String key;
     private final KeySnapshots.Newest<S> newest;
+    private final boolean needsTrial;
     private final CallDeadline deadline;
     private final CompletableFuture<Page> firstPage;
 
@@ -72,11 +99,13 @@ record KeyHistory<S>(String key, S state, long version) {
         Rules<S> rules,
         String key,
         KeySnapshots.Newest<S> newest,
+        boolean needsTrial,
         CallDeadline deadline) {
       this.log = log;
       this.rules = rules;
       this.key = key;
       this.newest = newest;
+      this.needsTrial = needsTrial;
       this.deadline = deadline;
       KeySnapshot<S> snapshot = newest.snapshot();
       this.firstPage = log.readLatest(key, snapshot == null ? 0 : snapshot.versionBeforeLast());
@@ -91,6 +120,7 @@ record KeyHistory<S>(String key, S state, long version) {
         try {
           return applyEvents(
               snapshot.state(),
+              needsTrial ? trialAfter(events.get(0)) : null,
               events.get(0).offset() + 1,
               new Page(events.subList(1, events.size()), page.version()));
         } catch (RaftLogException e) {
@@ -105,9 +135,16 @@ record KeyHistory<S>(String key, S state, long version) {
       return applyAllEvents(snapshot == null ? firstPage : log.readLatest(key, 0));
     }
 
+    private TrialState<S> trialAfter(LogRecord lastInSnapshot) {
+      S copy = Objects.requireNonNull(rules.snapshots()).decodeAgain(newest);
+      return new TrialState<>(rules.apply(), copy, lastInSnapshot);
+    }
+
     private KeyHistory<S> applyAllEvents(CompletableFuture<Page> first)
         throws InterruptedException {
-      return applyEvents(rules.initial().get(), 0, deadline.awaitRead(first));
+      TrialState<S> trial =
+          needsTrial ? new TrialState<>(rules.apply(), rules.initial().get(), null) : null;
+      return applyEvents(rules.initial().get(), trial, 0, deadline.awaitRead(first));
     }
 
     /**
@@ -127,7 +164,8 @@ record KeyHistory<S>(String key, S state, long version) {
     }
 
     /** Applies a page and the following pages, up to the version that the first page reports. */
-    private KeyHistory<S> applyEvents(S start, long startVersion, Page first)
+    private KeyHistory<S> applyEvents(
+        S start, @Nullable TrialState<S> trial, long startVersion, Page first)
         throws InterruptedException {
       S state = start;
       long version = startVersion;
@@ -138,6 +176,9 @@ record KeyHistory<S>(String key, S state, long version) {
       while (true) {
         for (LogRecord event : events) {
           state = rules.apply().apply(state, event);
+          if (trial != null) {
+            trial.apply(event);
+          }
           last = event;
           versionBeforeLast = version;
           version = event.offset() + 1;
@@ -157,7 +198,7 @@ record KeyHistory<S>(String key, S state, long version) {
       if (count > MAX_EVENTS_WITHOUT_SNAPSHOT) {
         maybeSave(state, versionBeforeLast, last);
       }
-      return new KeyHistory<>(key, state, version);
+      return new KeyHistory<>(key, state, version, trial);
     }
 
     private void maybeSave(S state, long versionBeforeLast, @Nullable LogRecord last) {

@@ -5,8 +5,10 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.raftlog.Codec;
 import io.raftlog.LogRecord;
+import io.raftlog.Message;
 import io.raftlog.ModuleWaits;
 import io.raftlog.OffsetTrimmedException;
+import io.raftlog.RaftLogException;
 import io.raftlog.SequenceReusedException;
 import io.raftlog.internal.support.Futures;
 import java.util.ArrayList;
@@ -41,15 +43,23 @@ record KeySnapshots<S>(
    *
    * @param snapshot null if there is no readable snapshot
    * @param version the version in the snapshot log at which to append the next snapshot
+   * @param stored the record from which the snapshot was decoded
    */
-  record Newest<S>(@Nullable KeySnapshot<S> snapshot, long version) {
+  record Newest<S>(@Nullable KeySnapshot<S> snapshot, long version, @Nullable LogRecord stored) {
+    static <S> Newest<S> none(long version) {
+      return new Newest<>(null, version, null);
+    }
+
     static <S> Newest<S> unknown() {
-      return new Newest<>(null, UNKNOWN_VERSION);
+      return none(UNKNOWN_VERSION);
     }
   }
 
   /** Returns the newest snapshot of each key. Leaves three quarters of the call's time unused. */
   List<Newest<S>> find(List<String> keys, CallDeadline deadline) throws InterruptedException {
+    if (!checkAvailable(keys.get(0))) {
+      return keys.stream().map(key -> Newest.<S>unknown()).toList();
+    }
     long untilNanos =
         shared.timer.nowNanos() + Math.min(MAX_WAIT_NANOS, deadline.remainingNanos() / 4);
     List<Newest<S>> found = new ArrayList<>();
@@ -57,6 +67,38 @@ record KeySnapshots<S>(
       found.add(await(lookup, untilNanos - shared.timer.nowNanos()));
     }
     return found;
+  }
+
+  /**
+   * Returns false from a late or failed lookup until the log responds again, and meanwhile keeps a
+   * lookup in flight. Calls hold their keys while they wait, so their waits would add up.
+   */
+  private boolean checkAvailable(String key) {
+    CompletableFuture<Boolean> probe = shared.snapshotProbes.get(logId);
+    if (probe == null) {
+      return true;
+    }
+    boolean isDone = probe.isDone();
+    if (probe.getNow(false)) {
+      shared.snapshotProbes.remove(logId, probe);
+      return true;
+    }
+    if (isDone) {
+      warn("read", "the snapshot log is still unavailable");
+      probeWith(last(key));
+    }
+    return false;
+  }
+
+  private void probeWith(CompletableFuture<?> lookup) {
+    var unused =
+        shared.snapshotProbes.put(
+            logId,
+            lookup.handle((found, thrown) -> thrown == null || !isOutage(Futures.cause(thrown))));
+  }
+
+  private static boolean isOutage(Throwable failure) {
+    return failure instanceof RaftLogException && !(failure instanceof OffsetTrimmedException);
   }
 
   private CompletableFuture<Optional<LogRecord>> last(String key) {
@@ -70,26 +112,30 @@ record KeySnapshots<S>(
   private Newest<S> await(CompletableFuture<Optional<LogRecord>> lookup, long nanos)
       throws InterruptedException {
     try {
-      return ModuleWaits.get(lookup, nanos, NANOSECONDS)
-          .map(this::decode)
-          .orElse(new Newest<>(null, 0));
+      return ModuleWaits.get(lookup, nanos, NANOSECONDS).map(this::decode).orElse(Newest.none(0));
     } catch (TimeoutException e) {
       warn("read", "the snapshot log did not respond in time");
     } catch (ExecutionException e) {
       if (e.getCause() instanceof OffsetTrimmedException trimmed) {
-        return new Newest<>(null, trimmed.startOffset());
+        return Newest.none(trimmed.startOffset());
       }
       warn("read", Objects.requireNonNullElse(e.getCause(), e).toString());
     }
+    probeWith(lookup);
     return Newest.unknown();
+  }
+
+  /** Returns another copy of the state in a snapshot that was found. */
+  S decodeAgain(Newest<S> found) {
+    return KeySnapshot.decode(Objects.requireNonNull(found.stored()), codec).state();
   }
 
   private Newest<S> decode(LogRecord stored) {
     try {
-      return new Newest<>(KeySnapshot.decode(stored, codec), stored.offset() + 1);
+      return new Newest<>(KeySnapshot.decode(stored, codec), stored.offset() + 1, stored);
     } catch (IllegalArgumentException e) {
       warn("decode", String.valueOf(e.getMessage()));
-      return new Newest<>(null, stored.offset() + 1);
+      return Newest.none(stored.offset() + 1);
     }
   }
 
@@ -103,11 +149,22 @@ record KeySnapshots<S>(
     }
     try {
       String storedKey = KeySnapshot.storedKey(eventLogId, format, key);
+      Message encoded = snapshot.encode(storedKey, codec);
+      if (snapshot.differsFrom(encoded, codec)) {
+        if (shared.codecWarnings.isDue(shared.timer.nowNanos())) {
+          LOG.warn(
+              "node={} log={} saves no snapshot of format \"{}\", because the decoded state does not equal the original. Fix the codec, and change the format's name, because its stored snapshots may be wrong too",
+              shared.instance,
+              eventLogId,
+              format);
+        }
+        return;
+      }
       ConditionalAppend append =
           new ConditionalAppend(
               replaced.version() + " " + snapshot.anchor(),
               Map.of(storedKey, replaced.version()),
-              List.of(snapshot.encode(storedKey, codec)));
+              List.of(encoded));
       var unused =
           shared
               .log(logId)

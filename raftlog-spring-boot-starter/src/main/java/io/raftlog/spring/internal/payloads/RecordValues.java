@@ -1,7 +1,6 @@
 package io.raftlog.spring.internal.payloads;
 
 import io.raftlog.LogRecord;
-import io.raftlog.Message;
 import io.raftlog.spring.PayloadConverter;
 import io.raftlog.spring.RaftLogListener.UnknownTypes;
 import java.io.IOException;
@@ -26,18 +25,14 @@ public final class RecordValues {
     var unused = readerOf(type);
   }
 
-  /** Throws {@link IllegalArgumentException} if a new event could not be converted once stored. */
-  public void checkReadable(Message event, Class<?> type) {
-    LogRecord record =
-        new LogRecord(
-            0, 0, "", LogRecord.NO_SEQUENCE, event.key(), event.headers(), event.payload());
-    var unused =
-        read(
-            record,
-            type,
-            () ->
-                "nothing was stored; create each event with typedMessage. The decision returned an event that cannot be converted to %s: "
-                    .formatted(type.getName()));
+  /** Converts a decider's event, which is either stored or about to be appended. */
+  public <T> T readEvent(LogRecord event, Class<T> type) {
+    return read(
+        event,
+        type,
+        () ->
+            "nothing was stored; create each event with typedMessage. A new event, or the stored event at offset %s, cannot be converted to %s: "
+                .formatted(event.offset(), type.getName()));
   }
 
   /** See {@link io.raftlog.spring.RaftLogTemplate#value}. */
