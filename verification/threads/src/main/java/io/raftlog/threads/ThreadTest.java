@@ -1,5 +1,6 @@
 package io.raftlog.threads;
 
+import io.raftlog.internal.events.KeyLocksRaces;
 import io.raftlog.internal.handles.CapacityWaitersRaces;
 import io.raftlog.internal.handles.consume.delivery.DeliveryRaces;
 import io.raftlog.internal.node.schedule.NodeLoopRaces;
@@ -28,6 +29,7 @@ record ThreadTest(Method method) {
               DeliveryRaces.class,
               TailCacheRaces.class,
               CapacityWaitersRaces.class,
+              KeyLocksRaces.class,
               BatchWriterRaces.class)
           .flatMap(
               type ->

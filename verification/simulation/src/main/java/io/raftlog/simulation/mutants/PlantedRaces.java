@@ -180,6 +180,27 @@ public final class PlantedRaces {
               "if (activeQueues.get() == 0) {",
               "if (queueHeads.isEmpty()) {"),
           race(
+              "decisionsOnAKeyNeverOverlap",
+              "a key's lock is removed after a separate check for other users",
+              "a lock is removed while a call uses it",
+              "events/KeyLocks.java",
+              "entries.computeIfPresent(",
+              "if (entries.get(name).users() == 1) entries.remove(name); else entries.computeIfPresent("),
+          race(
+              "decisionsOnAKeyNeverOverlap",
+              "keys are locked in the caller's order",
+              "two calls wait for each other until they time out",
+              "events/KeyLocks.java",
+              "new TreeSet<>(keys)",
+              "keys"),
+          race(
+              "decisionsOnAKeyNeverOverlap",
+              "a call that times out keeps the locks of its first keys",
+              "a key stays locked permanently",
+              "events/KeyLocks.java",
+              "release(used);\n      throw e;",
+              "HOLDS_LOCKS.remove(); throw e;"),
+          race(
               "stoppedWriterLeavesNoWrite",
               "the storage writer stops without its lock",
               "a write is queued behind the stop, and never completes",
