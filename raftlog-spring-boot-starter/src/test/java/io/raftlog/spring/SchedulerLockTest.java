@@ -141,6 +141,8 @@ class SchedulerLockTest {
 
   static class WrappedProvider extends Interrupted {
     @Bean
+    @SuppressWarnings(
+        "UnnecessaryMethodReference") // Hides the provider's class, as a wrapper does.
     static LockProvider wrapped(Table table) {
       return new TableLockProvider(table, "shop")::lock;
     }
@@ -148,6 +150,8 @@ class SchedulerLockTest {
 
   static class OwnTable extends Interrupted {
     @Bean
+    @SuppressWarnings(
+        "UnnecessaryMethodReference") // Hides the provider's class, as a wrapper does.
     static LockProvider onOwnTable(RaftLogs logs) {
       return new TableLockProvider(Table.of(logs, "shared"), "shop")::lock;
     }

@@ -152,7 +152,7 @@ final class NettyHostIsolationTest {
           RaftLogClient.builder().cluster("shop").token(TOKEN).transport(dialer).start()) {
         client.log("orders").append("checkout", 0, new byte[1]).get(30, SECONDS);
         check.accept(transport.frameThread().orElseThrow());
-        check.accept(acceptor::execute);
+        check.accept(acceptor);
         check.accept(dialer.loop());
       }
     }
