@@ -7,8 +7,11 @@ import static io.raftlog.simulation.DiskScenario.durable;
 import static io.raftlog.simulation.DiskScenario.process;
 import static io.raftlog.simulation.DiskScenario.status;
 
+import io.raftlog.NodeId;
+import io.raftlog.internal.format.entry.EntryKind;
 import io.raftlog.internal.format.entry.EntryLayout;
 import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.format.message.RaftMessage;
 import io.raftlog.simulation.checkers.RecordKey;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.cluster.ReplicaProcess;
@@ -45,13 +48,18 @@ import org.jspecify.annotations.Nullable;
 public final class TwoHistoriesTrial implements SeededRun {
   private static final String STOPS = "DivergedFollowerStops";
   private static final String KEEPS_DATA = "DivergedFollowerKeepsItsData";
+  private static final long HOUR_MILLIS = 3_600_000;
 
   enum Case {
     SAME_TERM,
     LATER_ELECTIONS,
     LEADER_HAS_TRIMMED,
     HOLDER_HAS_TRIMMED,
-    ALL_RESTART
+    ALL_RESTART,
+    HOLDER_WINS,
+    TRIMMED_HOLDER_WINS,
+    MAJORITY_IS_RESTORED,
+    ONLY_THE_CLOCKS_JUMP
   }
 
   /** How the appends of the two histories differ. Similar entries are the hardest to tell apart. */
@@ -59,14 +67,6 @@ public final class TwoHistoriesTrial implements SeededRun {
     ONE_PRODUCER,
     PRODUCER_PER_RECORD,
     BATCHES_OF_RANDOM_SIZE
-  }
-
-  /** The start offset of a holder at its start, and the term of its last committed entry. */
-  private record HolderAtStart(SimulatedNode holder, long startOffset, long lastTerm) {
-    static HolderAtStart of(SimulatedNode holder) {
-      long lastTerm = core(holder).termAt(core(holder).commitIndex());
-      return new HolderAtStart(holder, TwoHistoriesTrial.startOffset(holder), lastTerm);
-    }
   }
 
   private final long seconds;
@@ -79,6 +79,9 @@ public final class TwoHistoriesTrial implements SeededRun {
 
   /** The committed entries that each member had on its disk when the histories met, by index. */
   private final Map<SimulatedNode, Map<Long, ByteBuffer>> kept = new LinkedHashMap<>();
+
+  /** The last index on each member's disk when the histories met. */
+  private final Map<SimulatedNode, Long> lastIndexes = new LinkedHashMap<>();
 
   private int appends;
 
@@ -106,6 +109,15 @@ public final class TwoHistoriesTrial implements SeededRun {
   private void play() {
     Case chosen = scenario.choose(Case.values());
     append(random.between(1, 10));
+    switch (chosen) {
+      case MAJORITY_IS_RESTORED -> restoreMajority();
+      case ONLY_THE_CLOCKS_JUMP -> catchUpAcrossClockJumps();
+      default -> restoreOneMember(chosen);
+    }
+  }
+
+  private void restoreOneMember(Case chosen) {
+    boolean holderWins = chosen == Case.HOLDER_WINS || chosen == Case.TRIMMED_HOLDER_WINS;
     List<SimulatedNode> away = scenario.groupWith(scenario.awaitLeader(), scenario.minority);
     away.forEach(SimulatedNode::crash);
     writers = scenario.except(away);
@@ -113,34 +125,135 @@ public final class TwoHistoriesTrial implements SeededRun {
     SimulatedDisk snapshot = restored.disk().snapshot();
 
     writers.forEach(node -> node.disk().markDiverged());
-    append(random.between(3, 20));
-    if (chosen == Case.HOLDER_HAS_TRIMMED) {
+    appendHistory();
+    if (chosen == Case.HOLDER_HAS_TRIMMED || chosen == Case.TRIMMED_HOLDER_WINS) {
       append(40);
       trim(endOffset() - random.between(0, 10));
     }
-    if (chosen == Case.ALL_RESTART && random.chance(0.5)) {
+    if (holderWins || random.chance(chosen == Case.ALL_RESTART ? 0.5 : 0.2)) {
       // The entries of a later term let the first history win.
       elect();
       append(3);
     }
     long firstTerm = core(scenario.awaitLeader()).term();
+    List<Long> firstBases = writers.stream().map(node -> core(node).baseIndex()).toList();
     scenario.crash(writers);
+    if (random.chance(0.3)) {
+      // A checkpoint is recognized as outdated only if the second history has later timestamps.
+      jumpClocks(
+          chosen == Case.TRIMMED_HOLDER_WINS || random.chance(0.5) ? HOUR_MILLIS : -HOUR_MILLIS);
+    }
 
     restored.restore(snapshot);
     scenario.world.counters.add("fault.RESTORED");
     writers = DiskScenario.join(away, List.of(restored));
     scenario.start(writers);
-    append(random.between(3, 20));
-    // A holder with a higher term would depose the leader. ALL_RESTART covers that case.
-    while (chosen != Case.ALL_RESTART && core(scenario.awaitLeader()).term() < firstTerm) {
-      elect();
+    appendHistory();
+    if (holderWins && random.chance(0.3)) {
+      trim(random.between(0, endOffset()));
+    }
+    // A leader cannot resend the last entry that it has trimmed, which is a documented limit.
+    while (firstBases.contains(core(scenario.awaitLeader()).commitIndex())) {
+      append(1);
     }
 
     if (chosen == Case.ALL_RESTART) {
       restartAll();
+    } else if (holderWins && core(scenario.awaitLeader()).term() < firstTerm) {
+      electHolder();
     } else {
+      // A holder with a higher term would depose the leader.
+      while (core(scenario.awaitLeader()).term() < firstTerm) {
+        elect();
+      }
       returnHolders(chosen, firstTerm);
     }
+  }
+
+  /**
+   * Lets a holder win an election, and then applies the manual's remedy to the stopped majority.
+   */
+  private void electHolder() {
+    List<SimulatedNode> holders = scenario.except(writers);
+    scenario.crash(writers);
+    writers.forEach(node -> node.disk().markDiverged());
+    scenario
+        .cluster
+        .network()
+        .withhold(
+            sent ->
+                sent.message().kind() == RaftMessage.Kind.PRE_VOTE_REQUEST
+                    && includes(writers, sent.from()));
+    scenario.start(scenario.nodes);
+    writers.forEach(this::rememberEntries);
+    scenario.await(STOPS, "the majority to stop", () -> stopped().containsAll(writers));
+    scenario.world.counters.add("disks.firstHistoryWon");
+    checkAndCrash(writers);
+
+    scenario.crash(holders);
+    scenario.cluster.network().withhold(sent -> false);
+    scenario.start(writers);
+    append(1);
+    checkReadyMembersAgree();
+  }
+
+  /**
+   * Restores a majority, which abandons entries that all members had stored. The returning holders
+   * report those entries in their pre-votes, but the majority must still survive a failover.
+   */
+  private void restoreMajority() {
+    List<SimulatedNode> holders = scenario.pick(scenario.minority, scenario.nodes);
+    Map<SimulatedNode, SimulatedDisk> snapshots = new LinkedHashMap<>();
+    scenario.pass(ELECTION_TIMEOUT);
+    scenario.except(holders).forEach(node -> snapshots.put(node, node.disk().snapshot()));
+    writers.forEach(node -> node.disk().markDiverged());
+    append(random.between(20, 40));
+    scenario.crash(writers);
+    snapshots.forEach(SimulatedNode::restore);
+    writers = scenario.except(holders);
+    scenario.start(writers);
+    append(random.between(1, 5));
+
+    scenario.cluster.network().withhold(sent -> includes(holders, sent.to()));
+    scenario.start(holders);
+    holders.forEach(this::rememberEntries);
+    scenario.pass(4 * ELECTION_TIMEOUT);
+    scenario.cluster.network().withhold(sent -> false);
+    scenario.await(STOPS, "the holders to stop", () -> stopped().containsAll(holders));
+    checkAndCrash(holders);
+    append(1);
+    elect();
+  }
+
+  /** Restores no disk. Members that were absent while the clocks jumped must catch up. */
+  private void catchUpAcrossClockJumps() {
+    for (int round = 0; round < 3; round++) {
+      List<SimulatedNode> away = scenario.pick(scenario.minority, scenario.nodes);
+      // The entry of an election stores the commit of all records, so that a time step can lie
+      // exactly at the end offset of the absent members.
+      elect();
+      scenario.crash(away);
+      writers = scenario.except(away);
+      jumpClocks(random.pick(List.of(-HOUR_MILLIS, -5_000L, HOUR_MILLIS)));
+      appendHistory();
+      trim(endOffset() - random.between(0, 3));
+      writers = scenario.nodes;
+      scenario.start(away);
+      append(1);
+    }
+    checkReadyMembersAgree();
+  }
+
+  private void jumpClocks(long millis) {
+    scenario.nodes.forEach(node -> node.setWallClock(node.wallMillis() + millis));
+  }
+
+  private static boolean includes(List<SimulatedNode> nodes, NodeId id) {
+    return nodes.stream().anyMatch(node -> node.id().equals(id));
+  }
+
+  private void appendHistory() {
+    append(random.chance(0.3) ? random.between(50, 150) : random.between(3, 20));
   }
 
   /** Starts the holders three times, while the second history continues between their starts. */
@@ -148,10 +261,12 @@ public final class TwoHistoriesTrial implements SeededRun {
     List<SimulatedNode> holders = scenario.except(writers);
     for (int round = 0; round < 3 && !holders.isEmpty(); round++) {
       continueHistory(chosen);
+      while (holders.stream().anyMatch(this::endsAtTheLeadersBase)) {
+        trim(endOffset());
+      }
       scenario.start(holders);
       holders.forEach(this::rememberEntries);
       List<SimulatedNode> mustStop = holders.stream().filter(this::isDetectable).toList();
-      List<HolderAtStart> atStart = holders.stream().map(HolderAtStart::of).toList();
       List<SimulatedNode> started = holders;
       scenario.await(
           STOPS,
@@ -161,7 +276,6 @@ public final class TwoHistoriesTrial implements SeededRun {
                   && started.stream().allMatch(n -> !DiskScenario.isRunning(n) || hasCaughtUp(n)));
       checkReadyMembersAgree();
       holders = stopped();
-      atStart.forEach(this::excuseForeignTrim);
       scenario.world.counters.add("disks.historiesReplaced", started.size() - holders.size());
       checkAndCrash(holders);
       // The invariants would not count the acknowledgements of a holder that has installed the
@@ -174,6 +288,13 @@ public final class TwoHistoriesTrial implements SeededRun {
     }
     append(1);
     checkReadyMembersAgree();
+  }
+
+  /**
+   * Whether the leader has trimmed exactly up to a holder's last entry, and so cannot resend it.
+   */
+  private boolean endsAtTheLeadersBase(SimulatedNode holder) {
+    return durable(holder).lastIndex() == core(scenario.awaitLeader()).baseIndex();
   }
 
   /**
@@ -195,9 +316,9 @@ public final class TwoHistoriesTrial implements SeededRun {
   private void continueHistory(Case chosen) {
     int elections =
         switch (chosen) {
-          case SAME_TERM, ALL_RESTART -> 0;
           case LATER_ELECTIONS -> (int) random.between(1, 3);
           case LEADER_HAS_TRIMMED, HOLDER_HAS_TRIMMED -> random.nextInt(2);
+          default -> 0;
         };
     if (chosen == Case.LEADER_HAS_TRIMMED) {
       trim(random.between(status(scenario.awaitLeader()).startOffset(), endOffset()));
@@ -241,6 +362,7 @@ public final class TwoHistoriesTrial implements SeededRun {
   private void rememberEntries(SimulatedNode node) {
     if (!kept.containsKey(node)) {
       kept.put(node, committedEntries(node));
+      lastIndexes.put(node, core(node).nextIndex() - 1);
       forgetTrimmed(node);
     }
   }
@@ -251,24 +373,6 @@ public final class TwoHistoriesTrial implements SeededRun {
     Objects.requireNonNull(kept.get(node))
         .values()
         .removeIf(bytes -> start > 0 && EntryLayout.header(bytes.duplicate()).endOffset() <= start);
-  }
-
-  /**
-   * Excuses the entries that a trim of the second history has removed from a holder. Under a leader
-   * of a later term, a holder applies the rest of the reused term before it can compare.
-   */
-  private void excuseForeignTrim(HolderAtStart before) {
-    SimulatedNode holder = before.holder();
-    SimulatedNode leader = scenario.awaitLeader();
-    long start = startOffset(holder);
-    if (!DiskScenario.isRunning(holder) && start > before.startOffset()) {
-      Violation.unless(
-          core(leader).term() > before.lastTerm() && start <= status(leader).startOffset(),
-          KEEPS_DATA,
-          () -> holder.id() + " has trimmed its records before offset " + start);
-      scenario.world.counters.add("disks.foreignTrims");
-      forgetTrimmed(holder);
-    }
   }
 
   private static Map<Long, ByteBuffer> committedEntries(SimulatedNode node) {
@@ -294,6 +398,7 @@ public final class TwoHistoriesTrial implements SeededRun {
     }
     scenario.crash(stopped);
     for (SimulatedNode node : stopped) {
+      checkStoredNothing(node);
       Objects.requireNonNull(kept.get(node))
           .forEach(
               (index, bytes) ->
@@ -302,6 +407,20 @@ public final class TwoHistoriesTrial implements SeededRun {
                       KEEPS_DATA,
                       () -> node.id() + " has lost its committed entry " + index));
     }
+  }
+
+  /**
+   * A follower whose log ends at the same index and term as a new leader's rejects nothing, so it
+   * may store that leader's no-op before the lineages are compared.
+   */
+  private void checkStoredNothing(SimulatedNode node) {
+    long last = Objects.requireNonNull(lastIndexes.get(node));
+    ByteBuffer next = durable(node).storedBytesAt(last + 1);
+    boolean isNoOp = next != null && EntryLayout.header(next.duplicate()).kind() == EntryKind.NO_OP;
+    Violation.unless(
+        durable(node).lastIndex() <= (isNoOp ? last + 1 : last),
+        "DivergedFollowerStoresNoRecord",
+        () -> node.id() + " has stored entries of the other history after entry " + last);
   }
 
   /** Checks that the ready members have the same commit index, and the same entries up to it. */

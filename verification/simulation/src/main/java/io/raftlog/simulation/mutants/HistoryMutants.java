@@ -11,6 +11,7 @@ public final class HistoryMutants {
   private static final String ELECTIONS = "core/Elections.java";
   private static final String FOLLOWER = "core/FollowerLogic.java";
   private static final String COPY_CHECK = "core/OlderCopyCheck.java";
+  private static final String APPLIER = "replica/log/LogApplier.java";
   private static final String LINEAGE_CHECK = "replica/log/LineageCheck.java";
 
   private static final List<Mutant> BOOTSTRAP =
@@ -89,6 +90,49 @@ public final class HistoryMutants {
   private static final List<Mutant> TWO_HISTORIES =
       List.of(
           Mutant.of(
+              "a leader does not resend the last matching entry",
+              "a follower stored the rest of a term that was used twice",
+              "core/LeaderLogic.java",
+              "p.resendPreviousEntry(state.log.baseIndex());",
+              ""),
+          Mutant.of(
+              "a follower does not compare a resent entry",
+              "the majority served a mix of both histories",
+              "replica/MessageIntake.java",
+              "applier.checkSameEntry(entry.header());",
+              ""),
+          Mutant.of(
+              "a checkpoint of an abandoned history is installed",
+              "a returning leader erased acknowledged records from every disk",
+              "replica/trim/CheckpointReceiver.java",
+              "applier.checkContinuedBy(checkpoint);",
+              ""),
+          Mutant.of(
+                  "a checkpoint with an earlier term is installed",
+                  "a follower lost its records, and stored decreasing terms",
+                  FOLLOWER,
+                  "baseTerm < committedTerm",
+                  "false")
+              .andIsSlow(),
+          Mutant.of(
+              "a checkpoint's time steps are ignored",
+              "a corrected clock stopped an intact member",
+              APPLIER,
+              "&& !hasLaterStep",
+              ""),
+          Mutant.of(
+              "a time step at the follower's end offset is ignored",
+              "a corrected clock stopped an intact member",
+              APPLIER,
+              "step >= tail.appliedEndOffset()",
+              "step > tail.appliedEndOffset()"),
+          Mutant.of(
+              "an older copy waits for an index of an abandoned history",
+              "the next failover elected nobody",
+              COPY_CHECK,
+              "verifiedIndex >= request.commitIndex()",
+              "verifiedIndex >= Math.max(lostIndex, request.commitIndex())"),
+          Mutant.of(
               "a follower does not compare its lineage with the leader's",
               "ready members served different records at the same offsets",
               LINEAGE_CHECK,
@@ -115,7 +159,7 @@ public final class HistoryMutants {
           Mutant.of(
               "a restart loses the lineage",
               "a restart from a checkpoint hid the difference",
-              "replica/log/LogApplier.java",
+              APPLIER,
               "new LineageCheck(lineage)",
               "new LineageCheck(Lineage.NONE)"),
           Mutant.of(
@@ -157,7 +201,7 @@ public final class HistoryMutants {
           Mutant.of(
               "a lineage continues across an installed checkpoint",
               "a member that had skipped a term was stopped",
-              "replica/log/LogApplier.java",
+              APPLIER,
               "lineage.onCheckpointInstalled();",
               ""));
 
