@@ -30,7 +30,7 @@ public record EarlierBuild(Path directory) {
       List.of("raftlog-core", "raftlog-transport-netty", "raftlog-storage-rocksdb");
 
   private static final List<String> SHARED_TYPES =
-      List.of(Ledger.class.getName(), Account.class.getName());
+      List.of(Ledger.class.getName(), Account.class.getName(), Deposits.class.getName());
 
   /**
    * Selects from the builds that {@code -Dearlier=DIRECTORY,DIRECTORY} lists, oldest first. Returns
@@ -67,6 +67,11 @@ public record EarlierBuild(Path directory) {
     return contains("io/raftlog/Events.class");
   }
 
+  /** Whether the build has deciders. */
+  boolean hasDecider() {
+    return contains("io/raftlog/Decider.class");
+  }
+
   /** Whether the build has raftlog-table. */
   boolean hasTable() {
     return Files.exists(tableJar());
@@ -95,7 +100,7 @@ public record EarlierBuild(Path directory) {
 
   /**
    * Returns a class loader that loads raftlog from the earlier jars, and its own copy of the test
-   * classes. It shares {@link Ledger}, {@link Account} and all third-party libraries with the test.
+   * classes. It shares {@link #SHARED_TYPES} and all third-party libraries with the test.
    */
   URLClassLoader classLoader() throws IOException {
     List<URL> urls = new ArrayList<>();

@@ -29,7 +29,10 @@ public final class LoadedNode implements AutoCloseable, BooleanSupplier, LongSup
       long sequence,
       boolean indexesKeys) {
     RaftLogNode.Builder builder = builder(id, addresses, directory);
-    node = (indexesKeys ? builder.indexKeys("log") : builder).start();
+    if (indexesKeys) {
+      builder.indexKeys("log").indexKeys(DecidedDeposits.LOG).indexKeys(DecidedDeposits.SNAPSHOTS);
+    }
+    node = builder.start();
     acknowledged = sequence;
     load = CompletableFuture.runAsync(() -> append(id, sequence), task -> new Thread(task).start());
   }
