@@ -4,7 +4,6 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.raftlog.AppendOutcomeUnknownException;
 import io.raftlog.BackpressureException;
-import io.raftlog.ModuleWaits;
 import io.raftlog.NoLeaderException;
 import io.raftlog.RaftLogException;
 import io.raftlog.internal.support.TaskTimer;
@@ -71,7 +70,7 @@ final class CallDeadline {
   private <T> T await(CompletableFuture<T> future, Supplier<RaftLogException> late)
       throws InterruptedException {
     try {
-      return ModuleWaits.get(future, remainingNanos(), NANOSECONDS);
+      return timer.await(future, remainingNanos());
     } catch (TimeoutException e) {
       throw late.get();
     } catch (ExecutionException e) {

@@ -1,12 +1,10 @@
 package io.raftlog.internal.events;
 
-import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.raftlog.Codec;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
-import io.raftlog.ModuleWaits;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.RaftLogException;
 import io.raftlog.SequenceReusedException;
@@ -112,7 +110,7 @@ record KeySnapshots<S>(
   private Newest<S> await(CompletableFuture<Optional<LogRecord>> lookup, long nanos)
       throws InterruptedException {
     try {
-      return ModuleWaits.get(lookup, nanos, NANOSECONDS).map(this::decode).orElse(Newest.none(0));
+      return shared.timer.await(lookup, nanos).map(this::decode).orElse(Newest.none(0));
     } catch (TimeoutException e) {
       warn("read", "the snapshot log did not respond in time");
     } catch (ExecutionException e) {

@@ -6,7 +6,6 @@ import io.raftlog.LogRecord;
 import io.raftlog.Message;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.SequenceReusedException;
-import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.support.Futures;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.cluster.World;
@@ -79,13 +78,7 @@ final class EventHistory {
 
   /** Returns the highest end offset that any process has had, even if it has crashed since. */
   long committedEnd() {
-    long end = 0;
-    for (Replica replica : site.indexedReplicas) {
-      if (replica.config().storageId().equals(storageId)) {
-        end = Math.max(end, replica.reader().endOffset());
-      }
-    }
-    return end;
+    return site.committedEnd(storageId);
   }
 
   /** Ignores the calls that end from now on, because the log may be deleted before it is read. */

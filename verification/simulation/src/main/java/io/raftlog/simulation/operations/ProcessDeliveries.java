@@ -9,7 +9,11 @@ import io.raftlog.simulation.cluster.World;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Simulates the timer of one process, and the threads that call its subscribers and handlers. */
@@ -25,10 +29,15 @@ final class ProcessDeliveries implements DeliveryThreads, TaskTimer {
   private final List<Coroutine> open = new ArrayList<>();
   private @Nullable Coroutine running;
 
-  ProcessDeliveries(World world, Site site, SimulatedProcess process) {
+  /** Suspends the calling job until a future is done. */
+  private final Consumer<CompletableFuture<?>> awaitDone;
+
+  ProcessDeliveries(
+      World world, Site site, SimulatedProcess process, Consumer<CompletableFuture<?>> awaitDone) {
     this.world = world;
     this.site = site;
     this.process = process;
+    this.awaitDone = awaitDone;
     this.random = world.newRandom();
     this.latencyNanos = random.logUniform(Site.MILLI / 100, 10 * Site.MILLI);
   }
@@ -51,6 +60,20 @@ final class ProcessDeliveries implements DeliveryThreads, TaskTimer {
   @Override
   public TaskTimer timer() {
     return this;
+  }
+
+  @Override
+  public <T> T await(CompletableFuture<T> future, long timeoutNanos)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    if (!future.isDone() && timeoutNanos > 0) {
+      CompletableFuture<Boolean> timeout = new CompletableFuture<>();
+      execute(() -> timeout.complete(true), timeoutNanos);
+      awaitDone.accept(CompletableFuture.anyOf(future, timeout));
+    }
+    if (!future.isDone()) {
+      throw new TimeoutException();
+    }
+    return future.get();
   }
 
   @Override

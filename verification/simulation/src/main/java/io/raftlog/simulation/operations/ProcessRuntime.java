@@ -55,7 +55,7 @@ class ProcessRuntime implements InstanceRuntime {
     this.site = site;
     this.process = process;
     this.random = world.newRandom();
-    this.deliveries = new ProcessDeliveries(world, site, process);
+    this.deliveries = new ProcessDeliveries(world, site, process, this::awaitDone);
     this.applicationThread = newThread();
     this.callbackThread = newThread();
   }

@@ -117,6 +117,17 @@ final class Site {
     }
   }
 
+  /** The highest end offset that any replica of an indexed log has known as committed. */
+  long committedEnd(String storageId) {
+    long end = 0;
+    for (Replica replica : indexedReplicas) {
+      if (replica.config().storageId().equals(storageId)) {
+        end = Math.max(end, replica.reader().endOffset());
+      }
+    }
+    return end;
+  }
+
   List<Server> where(Predicate<Server> which) {
     return servers.stream().filter(which).toList();
   }
