@@ -77,7 +77,7 @@ class ErasureTest {
           .hasMessageContaining("from offset 2 on are not trimmed");
       assertThat(thrown(node.eraseTrimmed(LOG, 2)))
           .isInstanceOf(IllegalStateException.class)
-          .hasMessageContaining("trim before offset 4");
+          .hasMessageContainingAll("trim before offset 4", "erase before offset 1");
       get(node.eraseTrimmed(LOG, 1));
       get(log.trimBefore(4));
       get(node.eraseTrimmed(LOG, 2));

@@ -46,7 +46,21 @@ final class EraseCommand extends Action {
   boolean deletedLogs;
 
   /** One member's line of the output. */
-  private record Result(String node, boolean confirmed, @Nullable String problem) {}
+  private record Result(
+      String node,
+      boolean confirmed,
+      @Nullable String problem,
+      @Nullable List<String> unconfiguredLogs) {
+    String text() {
+      if (!confirmed) {
+        return node + ": NOT CONFIRMED: " + problem;
+      }
+      return unconfiguredLogs == null
+          ? node + ": erased"
+          : "%s: erased; it still stores the logs %s, which are not in its builder. To erase their records, add the logs to the builder, and trim and erase them"
+              .formatted(node, unconfiguredLogs);
+    }
+  }
 
   @Override
   Exit run(Terminal terminal) throws IOException {
@@ -160,19 +174,21 @@ final class EraseCommand extends Action {
       Endpoint.Query<ErasureView> start,
       Terminal terminal) {
     Failure failure = null;
+    List<String> unconfiguredLogs = null;
     try {
-      erase(member, endpoint, start, terminal);
+      unconfiguredLogs = erase(member, endpoint, start, terminal).unconfiguredLogs();
     } catch (Failure e) {
       failure = e;
     }
     String problem = failure == null ? null : Failure.describe(failure);
-    terminal.data(new Result(member, problem == null, problem));
-    terminal.text(member + (problem == null ? ": erased" : ": NOT CONFIRMED: " + problem));
+    Result result = new Result(member, problem == null, problem, unconfiguredLogs);
+    terminal.data(result);
+    terminal.text(result.text());
     terminal.flush();
     return failure == null ? Exit.OK : failure.exit;
   }
 
-  private static void erase(
+  private static ErasureView erase(
       String member,
       @Nullable Endpoint endpoint,
       Endpoint.Query<ErasureView> start,
@@ -199,5 +215,6 @@ final class EraseCommand extends Action {
               : "%s is erasing: about %s left".formatted(member, Words.size(bytes)));
       progress = endpoint.call(poll); // The node waits before it responds.
     }
+    return progress;
   }
 }

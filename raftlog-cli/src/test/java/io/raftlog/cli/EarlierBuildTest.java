@@ -94,6 +94,20 @@ class EarlierBuildTest {
       assertThat(transcript(earlier, current))
           .as("with the earlier command line")
           .isEqualTo(expected);
+      if (loader.findResource("io/raftlog/cli/EraseCommand.class") != null) {
+        assertErases(current, earlier);
+        assertErases(earlier, current);
+      }
+    }
+  }
+
+  private static void assertErases(Build commandLine, Build endpoint) {
+    try (Service service = endpoint.startService()) {
+      commandLine.run(service.address(), "trim orders --before 1 --yes");
+      for (String command : List.of("erase orders --before 1", "erase --deleted-logs")) {
+        assertThat(commandLine.run(service.address(), command).lines())
+            .endsWith("n1: erased", "exit code 0");
+      }
     }
   }
 

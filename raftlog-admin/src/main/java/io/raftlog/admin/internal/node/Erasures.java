@@ -7,6 +7,7 @@ import io.raftlog.admin.internal.protocol.Problem;
 import io.raftlog.admin.internal.protocol.ProblemException;
 import io.raftlog.spi.StorageException;
 import java.io.IOException;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.UUID;
@@ -63,7 +64,11 @@ public final class Erasures {
     } catch (TimeoutException e) {
       OptionalLong bytes = node.remainingErasureBytes();
       return new ErasureView(
-          node.id().value(), ticket.id(), false, bytes.isPresent() ? bytes.getAsLong() : null);
+          node.id().value(),
+          ticket.id(),
+          false,
+          bytes.isPresent() ? bytes.getAsLong() : null,
+          null);
     } catch (ExecutionException e) {
       if (e.getCause() instanceof StorageException
           || e.getCause() instanceof UnsupportedOperationException) {
@@ -73,6 +78,8 @@ public final class Erasures {
     } catch (InterruptedException e) {
       throw AdminCall.interrupted();
     }
-    return new ErasureView(node.id().value(), ticket.id(), true, null);
+    List<String> unconfigured = node.unconfiguredLogs();
+    return new ErasureView(
+        node.id().value(), ticket.id(), true, null, unconfigured.isEmpty() ? null : unconfigured);
   }
 }

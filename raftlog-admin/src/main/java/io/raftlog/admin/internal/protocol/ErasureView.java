@@ -1,5 +1,6 @@
 package io.raftlog.admin.internal.protocol;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,6 +11,12 @@ import org.jspecify.annotations.Nullable;
  * @param done whether the node has confirmed that its files no longer contain the records
  * @param remainingBytes an estimate of the bytes that the storage still has to read or rewrite;
  *     null while the storage is not erasing
+ * @param unconfiguredLogs the logs that the node stores but does not run; null until the erasure is
+ *     done, if there are none, or if the node's version does not report them
  */
 public record ErasureView(
-    String node, String ticket, boolean done, @Nullable Long remainingBytes) {}
+    String node,
+    String ticket,
+    boolean done,
+    @Nullable Long remainingBytes,
+    @Nullable List<String> unconfiguredLogs) {}

@@ -137,8 +137,9 @@ public final class DeletionWaits {
     return new IllegalStateException(
         message(
             wait,
-            "the records from offset %s on share an entry with retained records; trim before offset %s, and retry"
-                .formatted(start.mark().endOffset(), start.entryEndOffset())));
+            "the records from offset %s on share an entry with retained records; trim before offset %s, and retry. To delete nothing more, erase before offset %s instead, which leaves that entry on disk"
+                .formatted(
+                    start.mark().endOffset(), start.entryEndOffset(), start.mark().endOffset())));
   }
 
   private RaftLogException timeout(Wait wait, @Nullable String holder) {
