@@ -119,9 +119,16 @@ public record Mutant(String name, String bug, boolean slow, String run, List<Edi
     return new Mutant(name, bug, slow, "TableTrial", edits);
   }
 
-  /** Returns this mutant for {@code EventsTrial}, the only run with key indexes. */
+  /**
+   * Returns this mutant for {@code EventsTrial}, which checks key indexes and conditional appends.
+   */
   Mutant andRunsEvents() {
     return new Mutant(name, bug, slow, "EventsTrial", edits);
+  }
+
+  /** Returns this mutant for {@code DeciderTrial}, the only run with deciders. */
+  Mutant andRunsDeciders() {
+    return new Mutant(name, bug, slow, "DeciderTrial", edits);
   }
 
   @Override

@@ -44,7 +44,8 @@ class MutantsTest {
               EventMutants.ALL,
               HistoryMutants.ALL,
               LifecycleMutants.ALL,
-              DeadLetterMutants.ALL)
+              DeadLetterMutants.ALL,
+              DeciderMutants.ALL)
           .flatMap(List::stream)
           .toList();
 
@@ -202,7 +203,7 @@ class MutantsTest {
 
             A mutant is a copy of raftlog with one deliberate bug, which the tests compile from the current sources. The simulator must detect
             all %d. The consensus, producer and storage mutants reproduce bugs that other systems have shipped. The mutants for state
-            machines, membership, swapped and restored disks, consumers, clients, tables, events and compression are typical mistakes. [Their source code](src/main/java/io/raftlog/simulation/mutants)
+            machines, membership, swapped and restored disks, consumers, clients, tables, events, deciders and compression are typical mistakes. [Their source code](src/main/java/io/raftlog/simulation/mutants)
             describes each bug.
 
             `mvn verify` checks that every mutant still matches the sources, and CI runs a sample. This command runs all mutants and regenerates this page:
