@@ -136,6 +136,7 @@ public final class TwoHistoriesTrial implements SeededRun {
       append(3);
     }
     long firstTerm = core(scenario.awaitLeader()).term();
+    long firstEnd = core(scenario.awaitLeader()).commitIndex();
     List<Long> firstBases = writers.stream().map(node -> core(node).baseIndex()).toList();
     scenario.crash(writers);
     if (random.chance(0.3)) {
@@ -161,6 +162,10 @@ public final class TwoHistoriesTrial implements SeededRun {
       restartAll();
     } else if (holderWins && core(scenario.awaitLeader()).term() < firstTerm) {
       electHolder();
+    } else if (chosen == Case.LATER_ELECTIONS
+        && core(scenario.awaitLeader()).term() == firstTerm
+        && core(scenario.awaitLeader()).commitIndex() <= firstEnd) {
+      meetWithoutRejection(firstEnd);
     } else {
       // A holder with a higher term would depose the leader.
       while (core(scenario.awaitLeader()).term() < firstTerm) {
@@ -193,6 +198,34 @@ public final class TwoHistoriesTrial implements SeededRun {
     scenario.crash(holders);
     scenario.cluster.network().withhold(sent -> false);
     scenario.start(writers);
+    append(1);
+    checkReadyMembersAgree();
+  }
+
+  /**
+   * Makes both histories equally long, so that the holders accept a new leader's first request. No
+   * entry is resent, and only the offsets and the lineages can reveal the difference.
+   */
+  private void meetWithoutRejection(long lastIndex) {
+    List<SimulatedNode> holders = scenario.except(writers);
+    append(lastIndex - core(scenario.awaitLeader()).commitIndex());
+    scenario.crash(writers);
+    writers.forEach(node -> node.disk().markDiverged());
+    scenario
+        .cluster
+        .network()
+        .withhold(
+            sent ->
+                sent.message().kind() == RaftMessage.Kind.APPEND_RESPONSE
+                    && includes(writers, sent.from()));
+    scenario.start(writers);
+    scenario.awaitLeader();
+    scenario.start(holders);
+    holders.forEach(this::rememberEntries);
+    scenario.pass(3 * DiskScenario.HEARTBEAT);
+    scenario.cluster.network().withhold(sent -> false);
+    scenario.await(STOPS, "the holders to stop", () -> stopped().containsAll(holders));
+    checkAndCrash(holders);
     append(1);
     checkReadyMembersAgree();
   }
@@ -398,7 +431,7 @@ public final class TwoHistoriesTrial implements SeededRun {
     }
     scenario.crash(stopped);
     for (SimulatedNode node : stopped) {
-      checkStoredNothing(node);
+      checkStoredNoRecord(node);
       Objects.requireNonNull(kept.get(node))
           .forEach(
               (index, bytes) ->
@@ -413,7 +446,7 @@ public final class TwoHistoriesTrial implements SeededRun {
    * A follower whose log ends at the same index and term as a new leader's rejects nothing, so it
    * may store that leader's no-op before the lineages are compared.
    */
-  private void checkStoredNothing(SimulatedNode node) {
+  private void checkStoredNoRecord(SimulatedNode node) {
     long last = Objects.requireNonNull(lastIndexes.get(node));
     ByteBuffer next = durable(node).storedBytesAt(last + 1);
     boolean isNoOp = next != null && EntryLayout.header(next.duplicate()).kind() == EntryKind.NO_OP;
@@ -421,6 +454,14 @@ public final class TwoHistoriesTrial implements SeededRun {
         durable(node).lastIndex() <= (isNoOp ? last + 1 : last),
         "DivergedFollowerStoresNoRecord",
         () -> node.id() + " has stored entries of the other history after entry " + last);
+    ByteBuffer own = durable(node).storedBytesAt(last);
+    if (own != null && next != null) {
+      Violation.unless(
+          EntryLayout.header(own.duplicate()).endOffset()
+              == EntryLayout.header(next.duplicate()).firstOffset(),
+          KEEPS_DATA,
+          () -> node.id() + " has a gap or an overlap in its offsets after entry " + last);
+    }
   }
 
   /** Checks that the ready members have the same commit index, and the same entries up to it. */
