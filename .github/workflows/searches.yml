@@ -31,6 +31,8 @@ jobs:
           - {name: clients, command: mvn -B -q -Psimulate -Dclients=true -Dseeds=1000}
           - {name: tables, command: mvn -B -q -Psimulate -Dtables=true -Dseeds=1000 -Dseconds=20}
           - {name: events, command: mvn -B -q -Psimulate -Devents=true -Dseeds=1000 -Dseconds=10}
+          - {name: deciders, command: mvn -B -q -Psimulate -Ddeciders=true -Dseeds=1000 -Dseconds=10}
+          - {name: deadLetters, command: mvn -B -q -Psimulate -DdeadLetters=true -Dseeds=1000 -Dseconds=10}
           - {name: threads, command: verification/threads/run search 30}
           - {name: planted-races, command: verification/threads/run planted}
           - {name: model, command: verification/model/run long}

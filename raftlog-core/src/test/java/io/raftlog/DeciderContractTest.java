@@ -67,6 +67,28 @@ class DeciderContractTest {
   }
 
   @Test
+  void shouldTryANewEventWithASequenceNumberAfterTheStoredOnes() throws Exception {
+    Decider<Long> deduplicating =
+        cluster
+            .instance("n1")
+            .decider(
+                LOG,
+                () -> -1L,
+                (last, event) -> {
+                  if (event.sequence() > last && event.text().equals("bad")) {
+                    throw new IllegalArgumentException("bad event");
+                  }
+                  return event.sequence();
+                });
+    deduplicating.decide("first", "a", "good", last -> List.of(Message.ofText("good")));
+
+    assertThatThrownBy(
+            () ->
+                deduplicating.decide("second", "a", "bad", last -> List.of(Message.ofText("bad"))))
+        .hasMessage("bad event");
+  }
+
+  @Test
   void shouldStoreAcceptedRequestsAndDecideRefusedOnesAgain() throws Exception {
     Decider.Outcome opened =
         bank(0).decide("open", "a", "open", none -> List.of(Message.ofText("500 opened")));

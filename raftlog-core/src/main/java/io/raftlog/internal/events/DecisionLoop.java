@@ -96,16 +96,19 @@ record DecisionLoop<S>(
 
   /**
    * Applies the new events, because a stored event on which the application throws would fail every
-   * later call for its key. Offsets and timestamps are provisional, but never precede those of the
-   * histories, even if this instance's clock is behind the leader's.
+   * later call for its key. Offsets, sequence numbers and timestamps are provisional, but never
+   * precede those of the histories, even if this instance's clock is behind the leader's.
    */
   private void tryEvents(ConditionalAppend append, List<KeyHistory<S>> histories)
       throws InterruptedException {
     long firstOffset = 0;
+    long firstSequence = 0;
     long timestamp = wallClock.getAsLong();
     for (KeyHistory<S> history : histories) {
       firstOffset = Math.max(firstOffset, history.version());
-      timestamp = Math.max(timestamp, Objects.requireNonNull(history.trial()).lastTimestamp());
+      TrialState<S> trial = Objects.requireNonNull(history.trial());
+      firstSequence = Math.max(firstSequence, trial.lastSequence() + 1);
+      timestamp = Math.max(timestamp, trial.lastTimestamp());
     }
     Map<String, List<LogRecord>> byKey = new LinkedHashMap<>();
     List<Message> events = append.events();
@@ -116,7 +119,7 @@ record DecisionLoop<S>(
               firstOffset + i,
               timestamp,
               ProducerId.EVENTS.toString(),
-              i,
+              firstSequence + i,
               event.key(),
               event.headers(),
               event.payload());

@@ -13,6 +13,7 @@ final class TrialState<S> {
   private final boolean startsFromSnapshot;
   private S state;
   private long lastTimestamp;
+  private long lastSequence;
 
   /** Creates the state. {@code lastInSnapshot} is null if {@code start} is the initial state. */
   TrialState(BiFunction<S, LogRecord, S> apply, S start, @Nullable LogRecord lastInSnapshot) {
@@ -20,15 +21,21 @@ final class TrialState<S> {
     this.state = start;
     this.startsFromSnapshot = lastInSnapshot != null;
     this.lastTimestamp = lastInSnapshot == null ? 0 : lastInSnapshot.timestamp();
+    this.lastSequence = lastInSnapshot == null ? -1 : lastInSnapshot.sequence();
   }
 
   void apply(LogRecord event) {
     state = apply.apply(state, event);
     lastTimestamp = event.timestamp();
+    lastSequence = event.sequence();
   }
 
   boolean startsFromSnapshot() {
     return startsFromSnapshot;
+  }
+
+  long lastSequence() {
+    return lastSequence;
   }
 
   long lastTimestamp() {
