@@ -147,7 +147,7 @@ class BatchWriterTest {
 
   @BeforeAll
   static void loadLibrary() {
-    NativeLibrary.load(Path.of("target"));
+    NativeLibrary.load();
   }
 
   @BeforeEach

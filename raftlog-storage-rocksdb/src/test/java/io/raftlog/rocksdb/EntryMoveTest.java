@@ -30,7 +30,7 @@ class EntryMoveTest {
 
   @BeforeEach
   void write(@TempDir Path temp) throws Exception {
-    NativeLibrary.load(Path.of("target"));
+    NativeLibrary.load();
     StorageSettings settings = new StorageSettings(temp, false, 1 << 20, 1 << 20, 256);
     try (DatabaseOptions options = new DatabaseOptions(settings)) {
       Database.create(temp, options, new byte[16]);

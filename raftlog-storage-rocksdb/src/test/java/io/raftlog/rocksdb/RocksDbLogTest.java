@@ -27,7 +27,7 @@ class RocksDbLogTest {
 
   @BeforeAll
   static void loadLibrary() {
-    NativeLibrary.load(Path.of("target"));
+    NativeLibrary.load();
   }
 
   @Test

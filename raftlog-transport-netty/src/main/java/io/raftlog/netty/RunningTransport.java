@@ -17,7 +17,6 @@ import io.netty.channel.group.ChannelGroupFuture;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
-import io.raftlog.ModuleThreads;
 import io.raftlog.NodeClosedException;
 import io.raftlog.NodeId;
 import io.raftlog.NodeStartException;
@@ -169,7 +168,7 @@ final class RunningTransport {
             false);
     channels = new DefaultChannelGroup(loops.next(), true);
     resolver =
-        new HostResolver(settings.lookup(), ModuleThreads.factory(prefix + "-dns"), MAX_LOOKUPS);
+        new HostResolver(settings.lookup(), HostResolver.daemons(prefix + "-dns"), MAX_LOOKUPS);
     Bootstrap dialing = outboundBootstrap();
     peers =
         new Peers(

@@ -47,6 +47,11 @@ public final class NativeLibrary {
 
   private NativeLibrary() {}
 
+  /** Loads the library without a data directory to fall back to. */
+  public static void load() {
+    load(Path.of(System.getProperty("java.io.tmpdir")));
+  }
+
   /**
    * Loads the library, once for each class loader. Any thread may call this.
    *

@@ -27,12 +27,21 @@ public final class RocksErrors {
   private RocksErrors() {}
 
   /**
-   * Whether an error in the given directory means that the disk is full. RocksDB's sub-code says
-   * so, but gets lost on some paths, and Java's exceptions have no code. So the disk's free space
-   * decides too. The message is only a further hint, because the operating system may translate it.
+   * Whether an error in the given directory means that the disk is full. Java's exceptions have no
+   * error code, and the operating system may translate their messages, so the free space decides
+   * too.
    */
   public static boolean isDiskFull(Throwable e, Path directory) {
-    if (e instanceof DiskFullException || (e instanceof IOException && hasNoSpace(directory))) {
+    return isDiskFull(e) || (e instanceof IOException && hasNoSpace(directory));
+  }
+
+  /**
+   * Whether an error says that the disk is full. RocksDB's sub-code says so, but gets lost on some
+   * paths. The message is therefore checked too: the operating system's, or RocksDB's for a
+   * compaction whose output does not fit on the disk.
+   */
+  public static boolean isDiskFull(Throwable e) {
+    if (e instanceof DiskFullException) {
       return true;
     }
     Status status = e instanceof RocksDBException rocks ? rocks.getStatus() : null;
@@ -71,7 +80,7 @@ public final class RocksErrors {
     String message = HeldDirectory.readable(e.getMessage(), directory);
     Status status = e.getStatus();
     Status.Code code = status == null ? Status.Code.Undefined : status.getCode();
-    if (isDiskFull(e, directory)) {
+    if (isDiskFull(e)) {
       return new NodeStartException(
           Reason.DIRECTORY_UNUSABLE,
           "no space left for data directory %s: %s; free disk space and start again"

@@ -30,7 +30,7 @@ class DatabaseTest {
 
   @BeforeAll
   static void loadLibrary() {
-    NativeLibrary.load(Path.of("target"));
+    NativeLibrary.load();
   }
 
   @BeforeEach

@@ -23,7 +23,7 @@ class LocationCacheTest {
 
   @BeforeEach
   void open(@TempDir Path directory) throws Exception {
-    NativeLibrary.load(Path.of("target"));
+    NativeLibrary.load();
     StorageSettings settings = new StorageSettings(directory, false, 1 << 20, 1 << 20, 256);
     Path rocks = Files.createDirectory(directory.resolve("rocksdb"));
     try (DatabaseOptions options = new DatabaseOptions(settings)) {

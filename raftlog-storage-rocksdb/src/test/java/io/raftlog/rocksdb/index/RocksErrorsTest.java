@@ -12,7 +12,7 @@ import org.rocksdb.Status;
 class RocksErrorsTest {
   @BeforeAll
   static void load() {
-    NativeLibrary.load(Path.of("target"));
+    NativeLibrary.load();
   }
 
   @Test
@@ -37,8 +37,7 @@ class RocksErrorsTest {
 
   private static boolean isDiskFull(Status.SubCode subCode, String message) {
     return RocksErrors.isDiskFull(
-        new RocksDBException(message, new Status(Status.Code.IOError, subCode, message)),
-        Path.of("."));
+        new RocksDBException(message, new Status(Status.Code.IOError, subCode, message)));
   }
 
   private static StorageException whileReading(Status.Code code, String message) {

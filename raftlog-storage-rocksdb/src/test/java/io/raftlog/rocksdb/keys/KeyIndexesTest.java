@@ -82,7 +82,7 @@ class KeyIndexesTest {
   }
 
   private KeyIndexes indexes() throws IOException {
-    NativeLibrary.load(Path.of("target"));
+    NativeLibrary.load();
     return new KeyIndexes(
         "n1", new StorageSettings(directory, false, 1 << 20, 8 << 20, 16), directory);
   }

@@ -1,5 +1,6 @@
 package io.raftlog.netty.address;
 
+import io.raftlog.ModuleThreads;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
@@ -43,6 +44,11 @@ public final class HostResolver implements AutoCloseable {
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
             threadFactory);
+  }
+
+  /** Creates daemon threads whose names begin with {@code prefix}. */
+  public static ThreadFactory daemons(String prefix) {
+    return ModuleThreads.factory(prefix);
   }
 
   /**
