@@ -129,6 +129,10 @@ class ForgottenProducerContractTest {
 
   /** Commits an append of p from the follower, which receives no messages, and then evicts p. */
   private void commitWithoutNotifyingFollower() {
+    // A follower forwards appends once it has matched an entry. A new leader resends the follower's
+    // last entry, which these tests hold back, so the follower needs two entries.
+    get(log(leader).subscription("second-entry")).close();
+    await().atMost(SOON).until(() -> !log(follower).subscriptions().isEmpty());
     cluster.network.cut(leader, follower);
     cluster.network.cut(third, follower);
     var unused = log(follower).append("p", 0, bytes("x"));
