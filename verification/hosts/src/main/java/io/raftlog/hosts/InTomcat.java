@@ -30,6 +30,9 @@ public final class InTomcat {
     }
     // Without a connector, Tomcat opens no port.
     Tomcat tomcat = new Tomcat();
+    // Tomcat's periodic task borrows the application's class loader, and would be reported as a
+    // leak.
+    tomcat.getEngine().setBackgroundProcessorDelay(-1);
     tomcat.getHost().setAutoDeploy(false);
     tomcat.start();
     try {
