@@ -5,6 +5,7 @@ import static io.raftlog.TestCluster.SOON;
 import static io.raftlog.TestCluster.bytes;
 import static io.raftlog.TestCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
@@ -71,7 +72,12 @@ class ClientOfStalledMemberTest {
     pool.execute(released::join);
 
     await().atMost(SOON).until(() -> idle.problem().orElse("").contains(BLOCKED));
+    assertThat(cluster.node("n1").isReady()).isFalse();
+    assertThat(cluster.node("n1").isAlive()).isTrue();
+    assertThatThrownBy(() -> cluster.node("n1").awaitReady(Duration.ZERO))
+        .hasMessageContaining("callbackExecutor");
     released.complete(null);
+    await().atMost(SOON).until(cluster.node("n1")::isReady);
     await().atMost(SOON).until(idle::isReady);
   }
 }

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -170,8 +171,19 @@ final class ElasticCluster implements AutoCloseable {
                 .contains(text));
   }
 
+  /** Waits for every log, even if it is within the grace period of {@code isReady}. */
   void awaitReady() {
-    soon(() -> nodes.values().stream().allMatch(RaftLogNode::isReady));
+    soon(
+        () -> {
+          for (RaftLogNode node : nodes.values()) {
+            try {
+              node.awaitReady(Duration.ZERO);
+            } catch (TimeoutException e) {
+              return false;
+            }
+          }
+          return true;
+        });
   }
 
   static void soon(Callable<Boolean> condition) {

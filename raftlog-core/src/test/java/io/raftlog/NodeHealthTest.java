@@ -4,10 +4,12 @@ import static io.raftlog.TestCluster.SOON;
 import static io.raftlog.TestCluster.bytes;
 import static io.raftlog.TestCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlog.ChaosNetwork.Fate;
 import io.raftlog.spi.StorageException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -65,7 +67,7 @@ class NodeHealthTest {
   @Test
   void shouldNotBeReadyWithoutAMajority() {
     // given
-    cluster.startAll();
+    startWithShortGracePeriod();
     awaitReady();
     // when
     cluster.stop("n2");
@@ -73,6 +75,21 @@ class NodeHealthTest {
     // then: n1 is unready but alive, because restarting it would not restore the quorum
     await().atMost(SOON).until(() -> !cluster.node("n1").isReady());
     assertThat(cluster.node("n1").isAlive()).isTrue();
+  }
+
+  @Test
+  void shouldAllowAGracePeriodInProbesButNotInAwaitReady() {
+    // given
+    cluster.startAll();
+    String follower = cluster.other(cluster.awaitLeader());
+    awaitReady();
+    RaftLogNode node = cluster.node(follower);
+    // when
+    cluster.network.isolate(follower);
+    await().atMost(SOON).until(() -> !node.log(TestCluster.LOG).status().isReady());
+    // then
+    assertThat(node.isReady()).isTrue();
+    assertThatThrownBy(() -> node.awaitReady(Duration.ZERO)).hasMessageContaining("no leader");
   }
 
   @Test
@@ -89,6 +106,13 @@ class NodeHealthTest {
     assertThat(cluster.node("n1").isReady()).isFalse();
     assertThat(cluster.node("n1").log("other").status().isReady()).isTrue();
     assertThat(cluster.node("n2").isAlive()).isTrue();
+  }
+
+  private void startWithShortGracePeriod() {
+    LogOptions options = TestCluster.fast().electionTimeout(Duration.ofMillis(750)).build();
+    for (String id : cluster.members()) {
+      cluster.put(id, cluster.builder(id).log(TestCluster.LOG, options).start());
+    }
   }
 
   private RaftLogNode startWith(String id, String addedLog) {
@@ -137,7 +161,7 @@ class NodeHealthTest {
   @Test
   void shouldNotBeReadyWhileItLagsBehindTheKnownCommitIndex() {
     // given: a follower gets heartbeats, but no entries
-    cluster.startAll();
+    startWithShortGracePeriod();
     String leader = cluster.awaitLeader();
     awaitReady();
     String behind = cluster.other(leader);

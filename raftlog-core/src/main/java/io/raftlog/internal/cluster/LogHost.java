@@ -36,6 +36,14 @@ public interface LogHost {
 
   Optional<Replica> replica(String logId);
 
+  /**
+   * Whether a replica's log has been deleted since the replica was listed. Such a replica has
+   * stopped, which says nothing about the node's health. Check this after reading its status.
+   */
+  default boolean isDeleted(Replica replica) {
+    return replica(replica.config().logId()).filter(replica::equals).isEmpty();
+  }
+
   Optional<RaftLog> log(String logId);
 
   <S extends StateMachine> Replicated<S> replicated(

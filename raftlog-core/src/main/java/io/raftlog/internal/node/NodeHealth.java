@@ -2,6 +2,8 @@ package io.raftlog.internal.node;
 
 import io.raftlog.LogFailedException;
 import io.raftlog.RaftLogException;
+import io.raftlog.internal.cluster.GracePeriod;
+import io.raftlog.internal.support.Callbacks;
 import io.raftlog.internal.support.RateLimit;
 import io.raftlog.internal.support.ReadyWait;
 import io.raftlog.internal.support.TaskTimer;
@@ -18,20 +20,35 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides whether a node is alive and ready, and logs when it becomes ready, what it is waiting
  * for, and why it has failed. Any thread may call this class.
+ *
+ * <p>The first readiness and {@link #awaitReady} need every log to be ready. Afterwards, {@link
+ * #isReady} allows each log a {@link GracePeriod}.
  */
 final class NodeHealth {
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);
-  private static final long FAILURE_CHECK_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long READY_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long WAIT_REPORT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /**
+   * The number of consecutive failed checks at which a node that has been ready logs a warning.
+   * Three checks span 10 s, which is longer than an ordinary election or catch-up.
+   */
+  private static final int UNREADY_CHECKS = 3;
+
+  final GracePeriod grace;
 
   private final NodeConfig config;
   private final Node node;
   private final EventLoop loop;
   private final LocalLogs logs;
   private final TaskTimer timer;
+  private final Callbacks callbacks;
   private final AtomicBoolean isReadyLogged = new AtomicBoolean();
   private volatile boolean isFailureLogged;
+
+  /** The number of consecutive checks that found the node unready. Used only by the timer. */
+  private long failedChecks;
 
   NodeHealth(NodeConfig config, Node node, NodeRuntime runtime, LocalLogs logs) {
     this.config = config;
@@ -39,25 +56,57 @@ final class NodeHealth {
     this.loop = runtime.loop();
     this.logs = logs;
     this.timer = runtime.timer();
+    this.callbacks = runtime.callbacks();
+    this.grace = new GracePeriod(timer::nowNanos);
   }
 
-  /** Checks periodically for a permanent failure, so that it is logged even if no probe asks. */
-  void watchForFailure() {
-    timer.repeat(this::checkFailed, FAILURE_CHECK_NANOS);
+  /**
+   * Checks periodically for a permanent failure and for a lasting loss of readiness, so that they
+   * are logged even if no probe asks.
+   */
+  void watch() {
+    timer.repeat(this::check, CHECK_NANOS);
+  }
+
+  private void check() {
+    if (checkFailed() || node.isClosed() || !grace.isEnabled()) {
+      return;
+    }
+    callbacks.probe();
+    if (isReady()) {
+      if (failedChecks >= UNREADY_CHECKS) {
+        LOG.info("node={} is ready again", config.id());
+      }
+      failedChecks = 0;
+    } else if (++failedChecks == UNREADY_CHECKS && isAlive()) {
+      LOG.warn(
+          "node={} has not been ready for {} s: {}",
+          config.id(),
+          TimeUnit.NANOSECONDS.toSeconds((UNREADY_CHECKS - 1) * CHECK_NANOS),
+          unreadyReason());
+    }
   }
 
   /** See {@link io.raftlog.RaftLogNode#isAlive}. */
   boolean isAlive() {
     return !checkFailed()
         && node.cluster().isAlive()
-        && logs.replicas().allMatch(replica -> replica.status().isAlive());
+        && logs.replicas()
+            .allMatch(replica -> replica.status().isAlive() || logs.isDeleted(replica));
   }
 
   /** See {@link io.raftlog.RaftLogNode#isReady}. */
   boolean isReady() {
-    boolean isReady = canServeLogs();
-    if (isReady && !isReadyLogged.get() && !isReadyLogged.getAndSet(true)) {
-      LOG.info("node={} is ready", config.id());
+    return isReady(grace);
+  }
+
+  private boolean isReady(GracePeriod allowed) {
+    boolean isReady = canServeLogs(allowed);
+    if (isReady && !grace.isEnabled()) {
+      grace.enable();
+      if (!isReadyLogged.getAndSet(true)) {
+        LOG.info("node={} is ready", config.id());
+      }
     }
     return isReady;
   }
@@ -76,7 +125,7 @@ final class NodeHealth {
               if (isReadyLogged.get() || node.isClosed() || isReady()) {
                 ready.complete(null);
               } else if (reports.isDue(timer.nowNanos()) && isAlive()) {
-                String reason = UnreadyReason.of(loop, logs, config.transport());
+                String reason = unreadyReason();
                 if (!reason.equals(reported.getAndSet(reason))) {
                   LOG.info("node={} is waiting: {}", config.id(), reason);
                 }
@@ -93,10 +142,14 @@ final class NodeHealth {
         timeout,
         () -> {
           checkAlive();
-          return isReady()
-              ? Optional.empty()
-              : Optional.of(UnreadyReason.of(loop, logs, config.transport()));
+          return isReady(GracePeriod.NONE) ? Optional.empty() : Optional.of(unreadyReason());
         });
+  }
+
+  private String unreadyReason() {
+    return callbacks.isStalled()
+        ? "its callbackExecutor has run no task for seconds, so no call completes; a thread dump shows why"
+        : UnreadyReason.of(loop, logs, config.transport());
   }
 
   private void checkAlive() {
@@ -114,15 +167,25 @@ final class NodeHealth {
     }
   }
 
-  private boolean canServeLogs() {
-    return !loop.isStuck()
+  private boolean canServeLogs(GracePeriod allowed) {
+    return !node.isClosed()
+        && !loop.isStuck()
+        && !callbacks.isStalled()
         && !checkFailed()
-        && node.cluster().isReady()
+        && node.cluster().isReady(allowed)
         && logs.all().stream()
             // A state machine cannot start before its log is bootstrapped. The cluster agent
             // decides whether the node must wait for such a log.
             .filter(log -> log.replica.status().formed())
-            .allMatch(log -> log.isMachineReady() || !log.replica.config().isApplicationLog());
+            .allMatch(log -> hasReadyMachine(log, allowed) || logs.isDeleted(log.replica));
+  }
+
+  /** The state machine of a new log may use the log's grace period to start. */
+  private static boolean hasReadyMachine(LocalLog log, GracePeriod allowed) {
+    return !log.replica.config().isApplicationLog()
+        || (allowed.covers(log.replica)
+            && log.machine().filter(MachineThreads::isRestoring).isPresent())
+        || log.isMachineReady();
   }
 
   /** Returns whether the storage, transport or acceptor has failed permanently, and logs why. */

@@ -52,29 +52,32 @@ public final class NodeProblems {
 
   private static List<Finding> logsBeingAdded(Collection<NodeView> nodes) {
     return nodes.stream()
-        .flatMap(node -> node.logs().stream().filter(log -> isBeingAdded(node, log, nodes)))
+        .flatMap(
+            node -> node.logs().stream().filter(log -> isBeingAdded(node, log) && !log.created()))
         .map(
             log ->
                 "log %s cannot bootstrap until it is also configured on %s"
-                    .formatted(log.log(), nodesWithout(log, nodes)))
+                    .formatted(log.log(), membersWithout(log, nodes)))
         .distinct()
         .map(Finding::of)
         .toList();
   }
 
   /**
-   * Whether a rolling update has added a log to this node, but not yet to all nodes. A node that
-   * has instead lost the log with its disk is not ready.
+   * Whether a log is being created, or a rolling update has not yet added it to all nodes. A node
+   * that has instead lost the log with its disk is not ready.
    */
-  private static boolean isBeingAdded(NodeView node, NodeView.Log log, Collection<NodeView> nodes) {
-    return node.ready() && !log.formed() && !nodesWithout(log, nodes).isEmpty();
+  private static boolean isBeingAdded(NodeView node, NodeView.Log log) {
+    return node.ready() && !log.formed();
   }
 
-  private static List<String> nodesWithout(NodeView.Log log, Collection<NodeView> nodes) {
-    return nodes.stream()
-        .filter(node -> node.logs().stream().noneMatch(own -> own.log().equals(log.log())))
-        .map(NodeView::node)
-        .toList();
+  private static String membersWithout(NodeView.Log log, Collection<NodeView> nodes) {
+    List<String> known =
+        nodes.stream()
+            .filter(node -> node.logs().stream().noneMatch(own -> own.log().equals(log.log())))
+            .map(NodeView::node)
+            .toList();
+    return known.isEmpty() ? "all other members" : known.toString();
   }
 
   private static void findProblemsForAnUpdate(NodeView node, List<String> found) {
@@ -154,13 +157,17 @@ public final class NodeProblems {
                 + " is not ready: it is joining, or a state machine is restoring or has stopped");
       }
       for (NodeView.Log log : node.logs()) {
-        if (hasAllLogs && isBeingAdded(node, log, nodes)) {
+        if (hasAllLogs && isBeingAdded(node, log)) {
           continue;
         }
         Consumer<String> found =
             problem ->
                 logsByProblem.computeIfAbsent(problem, first -> new TreeSet<>()).add(log.log());
-        diagnoseReplica(node.node(), log, found);
+        // A ready node has decided that its logs' elections and lags are too brief to matter.
+        if (!(hasAllLogs && node.ready())) {
+          diagnoseReplica(node.node(), log, found);
+        }
+        diagnoseDisks(node.node(), log, found);
         diagnosePeers(node.node(), log, queried, found);
         diagnoseMachine(node, log, found);
         String formation = log.formationId();
@@ -196,6 +203,9 @@ public final class NodeProblems {
     } else if (!log.ready()) {
       found.accept(node + (log.caughtUp() ? " does not vote yet" : " is catching up"));
     }
+  }
+
+  private static void diagnoseDisks(String node, NodeView.Log log, Consumer<String> found) {
     DiskSpace disk = log.disk();
     if (disk != null && disk.level() != DiskSpace.Level.OK) {
       found.accept("the disk of %s has only %s free".formatted(node, Words.size(disk.freeBytes())));

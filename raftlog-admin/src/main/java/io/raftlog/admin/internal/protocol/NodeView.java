@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  *     earlier version
  * @param machineLines what the node's state machines say about their states; null if the node runs
  *     an earlier version
- * @param failure why the node is not alive, as a phrase that follows its id; null if it is alive,
- *     if one of its logs shows the failure, or if it runs an earlier version
+ * @param failure why the node is not alive or completes no calls, as a phrase that follows its id;
+ *     null if it works, if one of its logs shows the failure, or if it runs an earlier version
  */
 public record NodeView(
     String node,
@@ -85,6 +85,8 @@ public record NodeView(
    * @param retainedBytes the log's stored size; null if it is not measured yet, or the node runs an
    *     earlier version
    * @param retention null if the node runs an earlier version
+   * @param created whether the log was created at runtime; false if the node runs an earlier
+   *     version
    */
   public record Log(
       String log,
@@ -111,7 +113,8 @@ public record NodeView(
       @Nullable Boolean blocksClients,
       @Nullable KeyIndex keyIndex,
       @Nullable Long retainedBytes,
-      @Nullable Limits retention) {
+      @Nullable Limits retention,
+      boolean created) {
     /** Whether the node has started the log's state machine and not closed it. */
     public boolean runsStateMachine() {
       return stateMachine != null && stateMachine.phase() != StateStatus.Phase.CLOSED;
@@ -161,7 +164,8 @@ public record NodeView(
           node.isMissingStateMachineBlockingClients(log.id()),
           node.keyIndex(log.id()).map(KeyIndex::of).orElse(null),
           node.retainedBytes(log.id()).stream().boxed().findAny().orElse(null),
-          Limits.of(log.retention()));
+          Limits.of(log.retention()),
+          !node.isConfigured(log.id()));
     }
   }
 

@@ -1,0 +1,52 @@
+package io.raftlog.cli;
+
+import static io.raftlog.cli.OrdersNodeTest.until;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlog.RaftLogNode;
+import io.raftlog.admin.AdminServer;
+import io.raftlog.memory.MemoryNetwork;
+import io.raftlog.memory.MemoryStorage;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests the status of an idle member whose callback executor hangs. */
+@Tag("slow")
+class StalledExecutorStatusTest {
+  private final Shell shell = new Shell();
+
+  @Test
+  void shouldNameTheExecutor() {
+    ExecutorService pool = Executors.newSingleThreadExecutor();
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    try (RaftLogNode node =
+            RaftLogNode.builder("n1")
+                .cluster("test")
+                .members("n1=n1")
+                .transport(new MemoryNetwork().transport())
+                .storage(new MemoryStorage())
+                .callbackExecutor(pool)
+                .log("orders", Shell.QUICK)
+                .start();
+        AdminServer admin =
+            AdminServer.builder(node).address("127.0.0.1:0").token(Shell.TOKEN).start()) {
+      shell.environment.put("RAFTLOG_NODES", "127.0.0.1:" + admin.address().getPort());
+      until(node::isReady);
+      try {
+        pool.execute(released::join);
+
+        until(() -> !node.isReady());
+        assertThat(shell.fails(Exit.PROBLEM_FOUND, "status"))
+            .contains("PROBLEM: n1 is not ready: its callbackExecutor");
+      } finally {
+        released.complete(null);
+      }
+      shell.ok("status --wait 20s");
+    } finally {
+      pool.shutdown();
+    }
+  }
+}
