@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  * restoring} ({@link RestoredDiskTrial}), {@code machines} ({@link MachineTrial}), {@code
  * operations} ({@link OperationsTrial}), {@code queues} ({@link QueueTrial}), {@code deadLetters}
  * ({@link DeadLetterTrial}), {@code progress} ({@link ProgressTrial}), {@code clients} ({@link
- * ClientTrial}), {@code events} ({@link EventsTrial}), {@code deciders} ({@link DeciderTrial}) and
- * {@code tables} ({@link TableTrial}). By default, consecutive seeds alternate between {@link
- * Simulation} and {@link OperationsTrial}.
+ * ClientTrial}), {@code events} ({@link EventsTrial}), {@code deciders} ({@link DeciderTrial}),
+ * {@code readiness} ({@link ReadinessTrial}) and {@code tables} ({@link TableTrial}). By default,
+ * consecutive seeds alternate between {@link Simulation} and {@link OperationsTrial}.
  *
  * <p>The property {@code disks} selects {@link BootstrapTrial} with the value {@code bootstrap},
  * {@link OlderCopyTrial} with {@code copies}, and {@link TwoHistoriesTrial} with {@code histories}.
@@ -85,6 +85,9 @@ public final class SimulateMain {
     }
     if (System.getProperty("clients") != null) {
       return new ClientTrial(seed, seconds, trace);
+    }
+    if (System.getProperty("readiness") != null) {
+      return new ReadinessTrial(seed, seconds, trace);
     }
     if (System.getProperty("tables") != null) {
       return new TableTrial(seed, seconds, trace);
