@@ -56,7 +56,8 @@ class DifferingNodesTest {
     // then
     await().atMost(SOON).until(() -> log.status().failure().isPresent());
     assertThat(log.status().failure().orElseThrow())
-        .contains("formed with the members [n1, n2, n3]", "is configured with [n1, n2, n3, n4]");
+        .contains(
+            "bootstrapped with the members [n1, n2, n3]", "is configured with [n1, n2, n3, n4]");
     assertThat(log.status().voting()).isFalse();
     assertThat(cluster.log("n1").status().failure()).isEmpty();
     get(cluster.log("n1").append("p", 1, bytes("1")));

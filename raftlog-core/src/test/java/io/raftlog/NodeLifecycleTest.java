@@ -82,7 +82,7 @@ class NodeLifecycleTest {
       cluster.start("n2");
       // when, then
       assertThat(failure(cluster.log("n1").append("p", 0, bytes("0")), NoLeaderException.class))
-          .hasMessageContainingAll("has not been formed", "n1, n2, n3");
+          .hasMessageContainingAll("has not been bootstrapped", "n1, n2, n3");
       assertThat(cluster.log("n1").status().formed()).isFalse();
       // when, then
       cluster.start("n3");

@@ -194,7 +194,7 @@ final class BootstrapTest {
   }
 
   @Test
-  @DisplayName("whichever node is wiped, and however many are down, no second cluster is formed")
+  @DisplayName("whichever node is wiped, and however many are down, no second cluster bootstraps")
   void shouldNotBootstrapASecondClusterWhenNodesAreWiped() {
     for (List<String> wiped :
         List.of(List.of("n3"), List.of("n2", "n3"), List.of("n1", "n2", "n4", "n5"))) {
@@ -214,7 +214,7 @@ final class BootstrapTest {
 
   @Test
   @DisplayName(
-      "a node that remembers the cluster keeps any number of wiped ones from forming another")
+      "a node that remembers the cluster keeps any number of wiped ones from bootstrapping another")
   void shouldNotBootstrapASecondClusterWhenOneNodeRemembers() {
     CoreCluster cluster = CoreCluster.of(3).start();
     cluster.appendAndSettle(3);
@@ -444,7 +444,7 @@ final class BootstrapTest {
   }
 
   @Test
-  @DisplayName("in any order and at any pace of starts, one cluster is formed")
+  @DisplayName("in any order and at any pace of starts, one cluster bootstraps")
   void shouldBootstrapOnceWhateverTheOrderOfStarts() {
     for (int seed = 1; seed <= 50; seed++) {
       CoreCluster cluster = CoreCluster.of(5, seed);

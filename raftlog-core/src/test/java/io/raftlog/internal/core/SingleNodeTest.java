@@ -16,7 +16,7 @@ final class SingleNodeTest {
   }
 
   @Test
-  @DisplayName("it forms its cluster and leads as soon as its disk allows")
+  @DisplayName("it bootstraps its cluster and leads as soon as its disk allows")
   void shouldLeadImmediatelyWhenItIsAlone() {
     CoreCluster cluster = CoreCluster.of(1).start();
     Server node = cluster.server("n1");

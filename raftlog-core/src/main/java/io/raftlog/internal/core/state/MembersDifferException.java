@@ -14,7 +14,7 @@ public final class MembersDifferException extends IllegalStateException {
 
   private MembersDifferException(List<NodeId> bootstrappedWith, List<NodeId> configured) {
     super(
-        "the log was formed with the members "
+        "the log was bootstrapped with the members "
             + bootstrappedWith
             + ", but this node is configured with "
             + configured

@@ -53,7 +53,7 @@ class AppendFailuresTest {
 
     assertThat(failures.expired(call, false))
         .isInstanceOf(NoLeaderException.class)
-        .hasMessageContainingAll("has not been formed", "n1, n2", "remove it again");
+        .hasMessageContainingAll("has not been bootstrapped", "n1, n2", "remove it again");
   }
 
   @Test

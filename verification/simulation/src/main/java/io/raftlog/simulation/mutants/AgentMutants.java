@@ -8,7 +8,7 @@ public final class AgentMutants {
   public static final List<Mutant> ALL =
       Stream.of(
               Mutant.of(
-                  "empty voters form a log beside a learner",
+                  "empty voters bootstrap a log beside a learner",
                   "a second cluster acknowledged offset 0 again",
                   "cluster/DesiredState.java",
                   "return mayBootstrap ? plan : plan.unsettled();",

@@ -62,7 +62,7 @@ final class Rules {
         Violation.unless(
             formationByStorageId.computeIfAbsent(storageId, id -> formation).equals(formation),
             "BootstrappedOnce",
-            () -> server.id + " has formed " + storageId + " a second time" + site);
+            () -> server.id + " has bootstrapped " + storageId + " a second time" + site);
       }
     }
   }
