@@ -13,6 +13,7 @@ import io.raftlog.benchmarks.load.AppendRows;
 import io.raftlog.benchmarks.load.Flags;
 import io.raftlog.benchmarks.pipeline.Pipeline;
 import io.raftlog.benchmarks.report.Results;
+import io.raftlog.benchmarks.scenario.CostRows;
 import io.raftlog.benchmarks.scenario.EventStoreRow;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,7 +57,7 @@ record Comparison(Options options, ChildJvm jvm, Path folder, Path results, Cons
         say.accept(
             "  %s, %s: %s"
                 .formatted(
-                    series.contender(), series.row().label(), series.refusal().orElse("warm")));
+                    series.contender(), series.row().label(), series.refusal().orElse("accepted")));
       }
       if (failure.isPresent()) {
         saveFailure(session, saved, failure.get());
@@ -129,7 +130,10 @@ record Comparison(Options options, ChildJvm jvm, Path folder, Path results, Cons
       case APPENDS ->
           AppendRows.measure(
               session.kinds().get(0), text, new Payloads(options.payloadBytes()), data, meter);
-      case EMBEDDED -> Pipeline.measureEmbedded(text, data, meter);
+      case EMBEDDED -> {
+        Pipeline.measureEmbedded(text, options.backlog(), data, meter);
+        CostRows.measure(CostRows.GROUPS, CostRows.LOGS, data, meter);
+      }
       case CLIENTS -> Pipeline.measureClients(text, options.backlog(), data, meter);
       case EVENTS -> EventStoreRow.measure(options.records().get(0), data, meter);
     }

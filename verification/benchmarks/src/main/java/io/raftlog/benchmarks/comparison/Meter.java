@@ -33,6 +33,8 @@ public record Meter(
   /** A warm-up ends before the disk has less free space than this. */
   private static final long MIN_FREE_BYTES = 15L << 30;
 
+  private static final int IDLE_WARM_UP_SECONDS = 15;
+
   private static final double NANOS_PER_SECOND = 1e9;
 
   /** A load that can be run repeatedly. */
@@ -67,8 +69,9 @@ public record Meter(
   }
 
   /**
-   * Runs a load until each of its last three periods is warm, or until its time is up. If the load
-   * throws an exception, the series is saved as failed.
+   * Runs a load until each of its last three periods is warm, or until its time is up. An
+   * {@linkplain Row#isIdle idle} row has a fixed warm-up instead. If the load throws an exception,
+   * the series is saved as failed.
    *
    * @return the series that was saved
    */
@@ -95,6 +98,9 @@ public record Meter(
   }
 
   private static boolean isComplete(Series series) {
+    if (series.row().isIdle()) {
+      return series.warmUpSeconds() >= IDLE_WARM_UP_SECONDS;
+    }
     return series.measured().stream().allMatch(one -> Period.areWarm(List.of(one)))
         && !(series.row().showsFirstMinute() && series.firstMinute().isEmpty());
   }

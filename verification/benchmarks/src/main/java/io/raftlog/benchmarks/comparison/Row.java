@@ -15,6 +15,16 @@ public enum Row {
   EMBEDDED_LIVE(Setup.EMBEDDED, "from a producer to a group on the members", 130, 130),
   /** A producer at a fixed rate, and a consumer on each member. */
   EMBEDDED_PACED(Setup.EMBEDDED, "to a group on the members at 500 records/s", 100, 100),
+  /** A consumer on each member reads a backlog repeatedly. */
+  EMBEDDED_BACKLOG(Setup.EMBEDDED, "a group on the members drains a backlog", 60, 60),
+  /** The cost of each append to a log with many groups, at a fixed rate. */
+  GROUPS(Setup.EMBEDDED, "one append to a log with 50 groups", 90, 90),
+  /** The cost of many idle logs, each with a group. */
+  IDLE_GROUPS(Setup.EMBEDDED, "one second of 300 idle logs with a group each", 40, 40),
+  /** The cost of a member's status, in the cluster of {@link #IDLE_GROUPS}. */
+  STATUS(Setup.EMBEDDED, "one status of 300 idle logs with a group each", 40, 40),
+  /** The cost of many idle logs without groups. */
+  IDLE_LOGS(Setup.EMBEDDED, "one second of 300 idle logs without groups", 40, 40),
   /** A producer at full speed, and eight consumers. */
   LIVE(Setup.CLIENTS, "from a producer to eight consumers", 300, 70),
   /** A producer at a fixed rate, and eight consumers. */
@@ -39,6 +49,15 @@ public enum Row {
 
   /** The name of the figure for the CPU time of all JVMs, without their JIT compilers. */
   public static final String CORES = "cores used";
+
+  /** The name of the figure for the CPU time of one unit of work, without the JIT compiler. */
+  public static final String CPU = "CPU ms";
+
+  /** The name of the figure for the heap that one unit of work allocates. */
+  public static final String ALLOCATED = "kB allocated";
+
+  /** The name of the figure for the syncs that one unit of work causes on each member. */
+  public static final String SYNCS = "syncs on a member";
 
   private final Setup setup;
   private final String title;
@@ -77,9 +96,32 @@ public enum Row {
     return switch (this) {
       case SINGLE -> List.of(P50, P99);
       case EMBEDDED_PACED, PACED -> List.of(P50, P99, CORES);
-      case BULK_TEXT, BULK_RANDOM, EMBEDDED_LIVE, LIVE, BACKLOG_1, BACKLOG_8, EVENTS, DECIDE ->
+      case GROUPS -> List.of(CPU, ALLOCATED, SYNCS);
+      case IDLE_GROUPS, STATUS, IDLE_LOGS -> List.of(CPU, ALLOCATED);
+      case BULK_TEXT,
+          BULK_RANDOM,
+          EMBEDDED_LIVE,
+          EMBEDDED_BACKLOG,
+          LIVE,
+          BACKLOG_1,
+          BACKLOG_8,
+          EVENTS,
+          DECIDE ->
           List.of(RATE);
     };
+  }
+
+  /** Whether this row measures what a fixed amount of work costs, rather than a speed. */
+  public boolean isCost() {
+    return figures().contains(CPU);
+  }
+
+  /**
+   * Whether this row is measured in an idle cluster, where the JIT compilers outweigh the little
+   * work for minutes. Such a row has a fixed warm-up, and the report marks it as not warm.
+   */
+  public boolean isIdle() {
+    return this == IDLE_GROUPS || this == STATUS || this == IDLE_LOGS;
   }
 
   /** Whether the report also shows this row's first minute, in which the JVM is cold. */

@@ -56,12 +56,12 @@ public record Series(
     return List.of();
   }
 
-  /** Returns why the figures must not be published; empty if they are warm and nothing failed. */
+  /** Returns why the figures must not be published; empty if they may be. */
   public Optional<String> refusal() {
     if (failure != null) {
       return Optional.of("failed: " + failure);
     }
-    return Period.areWarm(measured())
+    return row.isIdle() || Period.areWarm(measured())
         ? Optional.empty()
         : Optional.of(
             String.format(

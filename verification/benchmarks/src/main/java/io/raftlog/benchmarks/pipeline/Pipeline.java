@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Measures the rows of the comparison that have a consumer group, for one contender. The producer
@@ -34,12 +35,14 @@ public final class Pipeline {
   }
 
   /** Measures three raftlog members in this JVM, each of which runs one consumer. */
-  public static void measureEmbedded(Payloads payloads, Path directory, Meter meter)
+  public static void measureEmbedded(
+      Payloads payloads, int backlogRecords, Path directory, Meter meter)
       throws IOException, InterruptedException {
-    try (EmbeddedMembers members = new EmbeddedMembers(directory, List.of(LiveLoad.TOPIC))) {
+    try (EmbeddedMembers members = new EmbeddedMembers(directory, TOPICS)) {
       Meter.Subject subject = Meter.Subject.inThisJvm(ContenderKind.RAFTLOG.label(), null);
-      new Pipeline(members, payloads, meter, subject)
-          .live(Row.EMBEDDED_LIVE, Row.EMBEDDED_PACED, members.count());
+      Pipeline pipeline = new Pipeline(members, payloads, meter, subject);
+      pipeline.live(Row.EMBEDDED_LIVE, Row.EMBEDDED_PACED, members.count());
+      pipeline.backlog(backlogRecords, Map.of(Row.EMBEDDED_BACKLOG, members.count()));
     }
   }
 
@@ -60,7 +63,7 @@ public final class Pipeline {
             new Meter.Subject(kind.label(), clients.description(), servers::cpuTime);
         Pipeline pipeline = new Pipeline(clients, payloads, meter, subject);
         pipeline.live(Row.LIVE, Row.PACED, CLIENT_CONSUMERS);
-        pipeline.backlog(backlogRecords);
+        pipeline.backlog(backlogRecords, Map.of(Row.BACKLOG_1, 1, Row.BACKLOG_8, CLIENT_CONSUMERS));
       }
     }
   }
@@ -84,8 +87,9 @@ public final class Pipeline {
     }
   }
 
-  private void backlog(int records) throws IOException, InterruptedException {
-    List<Row> rows = List.of(Row.BACKLOG_1, Row.BACKLOG_8).stream().filter(meter::wants).toList();
+  private void backlog(int records, Map<Row, Integer> consumers)
+      throws IOException, InterruptedException {
+    List<Row> rows = consumers.keySet().stream().filter(meter::wants).sorted().toList();
     if (rows.isEmpty()) {
       return;
     }
@@ -99,7 +103,7 @@ public final class Pipeline {
       try (Clients.Group group =
           clients.group(
               BACKLOG,
-              row == Row.BACKLOG_1 ? 1 : CLIENT_CONSUMERS,
+              Objects.requireNonNull(consumers.get(row)),
               payload -> arrivals.add(Arrivals.numberOf(payload)))) {
         meter.measure(row, subject, time -> drain(group, records, time));
       }

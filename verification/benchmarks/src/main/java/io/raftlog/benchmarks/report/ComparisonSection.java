@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -70,15 +71,19 @@ final class ComparisonSection {
 
   /** Draws the charts, and returns the lines of the sections. */
   List<String> write() throws IOException {
-    section("Embedded", "embedded", List.of(Setup.APPENDS, Setup.EMBEDDED));
-    section("Through clients", "through-clients", List.of(Setup.CLIENTS));
-    section("Event store", "event-store", List.of(Setup.EVENTS));
+    section(
+        "Embedded",
+        "embedded",
+        row -> row.setup() == Setup.APPENDS || (row.setup() == Setup.EMBEDDED && !row.isCost()));
+    section("Through clients", "through-clients", row -> row.setup() == Setup.CLIENTS);
+    section("Event store", "event-store", row -> row.setup() == Setup.EVENTS);
+    section("What groups and idle logs cost", "costs", Row::isCost);
     warmUps();
     return lines;
   }
 
-  private void section(String heading, String key, List<Setup> setups) throws IOException {
-    List<Series> own = series.stream().filter(one -> setups.contains(one.row().setup())).toList();
+  private void section(String heading, String key, Predicate<Row> shows) throws IOException {
+    List<Series> own = series.stream().filter(one -> shows.test(one.row())).toList();
     if (own.isEmpty()) {
       return;
     }
@@ -91,7 +96,7 @@ final class ComparisonSection {
     List<Bars.Panel> panels = new ArrayList<>();
     for (Row row : rows) {
       for (String figure : row.figures()) {
-        String name = row.title() + ", " + figure;
+        String name = (row.isIdle() ? "*not warm:* " : "") + row.title() + ", " + figure;
         table.row(cells(name, row, figure, contenders, ComparisonSection::published));
       }
       panel(row).ifPresent(panels::add);

@@ -48,6 +48,14 @@ class MeterTest {
   }
 
   @Test
+  void shouldAcceptAnIdleRowAfterAFixedWarmUp() throws IOException {
+    Series series = measure(Row.IDLE_LOGS, 600, 50, 50, 50, 50, 50, 50);
+
+    assertThat(series.periods()).hasSize(5);
+    assertThat(series.refusal()).isEmpty();
+  }
+
+  @Test
   void shouldEndAWarmUpBeforeTheDiskIsFull() throws IOException {
     freeBytes = 1 << 30;
 

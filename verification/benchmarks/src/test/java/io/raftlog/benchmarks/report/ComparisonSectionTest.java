@@ -57,6 +57,25 @@ class ComparisonSectionTest {
     assertThat(page).contains("records/s | 2.0 |").doesNotContain("| refused", "were refused");
   }
 
+  @Test
+  void shouldShowCostsInTheirOwnSection() throws IOException {
+    Period period = new Period(10, 10, 0, Map.of(Row.CPU, 4.0, Row.ALLOCATED, 9.0, Row.SYNCS, 1.0));
+    String page =
+        pageOf(
+            series(Row.EMBEDDED_BACKLOG, "raftlog", WARM, 2, 2, 2),
+            new Series(Row.GROUPS, "raftlog", null, List.of(period, period, period), null),
+            new Series(Row.IDLE_LOGS, "raftlog", null, List.of(period, period, period), null));
+
+    assertThat(page)
+        .containsSubsequence(
+            "## Embedded",
+            "| a group on the members drains a backlog, records/s | 2.0 |",
+            "## What groups and idle logs cost",
+            "| one append to a log with 50 groups, syncs on a member | 1.0 |",
+            "| *not warm:* one second of 300 idle logs without groups, CPU ms | 4.0 |")
+        .containsOnlyOnce("50 groups, CPU ms");
+  }
+
   /** Writes the page through a results file. */
   private String pageOf(Series... all) throws IOException {
     Path file = folder.resolve("benchmarks.jsonl");
