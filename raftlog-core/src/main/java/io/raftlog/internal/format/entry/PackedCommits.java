@@ -33,6 +33,13 @@ public final class PackedCommits {
 
   private record Group(SubscriptionId name, int slices) {}
 
+  /** One commit of a run. Most passes over an entry need no slice's name, so it is built later. */
+  record Commit(int slice, long generation, long offset) {
+    ControlRun.Position of(SubscriptionId group, int slices) {
+      return new ControlRun.Position(group.slice(slice, slices), generation, offset);
+    }
+  }
+
   private PackedCommits() {}
 
   /**
@@ -116,10 +123,10 @@ public final class PackedCommits {
    *
    * @throws MalformedEntryException if the arguments are not those of a packed run
    */
-  static List<ControlRun.Position> decode(SubscriptionId group, long slices, ByteBuffer ranges) {
+  static List<Commit> decode(SubscriptionId group, long slices, ByteBuffer ranges) {
     check(slices > 1 && slices == (int) slices && group.canHave((int) slices));
     check(!group.name().isInternal() && ranges.hasRemaining());
-    List<ControlRun.Position> commits = new ArrayList<>();
+    List<Commit> commits = new ArrayList<>();
     long generation = 0;
     long offset = 0;
     while (ranges.hasRemaining()) {
@@ -130,7 +137,7 @@ public final class PackedCommits {
       check(first <= last && last < slices && generation != 0 && offset >= 0);
       check(commits.size() + last - first < MAX_COMMITS);
       for (int slice = first; slice <= last; slice++) {
-        commits.add(new ControlRun.Position(group.slice(slice, (int) slices), generation, offset));
+        commits.add(new Commit(slice, generation, offset));
       }
     }
     return commits;

@@ -59,6 +59,26 @@ public final class ProducerId implements Subject {
     return new ProducerId(bytes);
   }
 
+  /** Returns the internal id that consists of an ASCII prefix and this id. */
+  ProducerId internalWithPrefix(String prefix) {
+    byte[] bytes = new byte[1 + prefix.length() + utf8.length];
+    bytes[0] = INTERNAL;
+    for (int i = 0; i < prefix.length(); i++) {
+      bytes[1 + i] = (byte) prefix.charAt(i);
+    }
+    System.arraycopy(utf8, 0, bytes, 1 + prefix.length(), utf8.length);
+    return new ProducerId(bytes);
+  }
+
+  /** Returns the id that consists of this id's bytes from an index on. */
+  ProducerId suffix(int from) {
+    return new ProducerId(Arrays.copyOfRange(utf8, from, utf8.length));
+  }
+
+  byte byteAt(int index) {
+    return utf8[index];
+  }
+
   public boolean isInternal() {
     return utf8.length > 0 && utf8[0] == INTERNAL;
   }

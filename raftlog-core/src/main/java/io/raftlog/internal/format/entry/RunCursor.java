@@ -34,7 +34,7 @@ public final class RunCursor {
    * The offset commits decoded from the last packed run. {@link #packedIndex} is the position of
    * the current commit.
    */
-  private List<ControlRun.Position> packed = List.of();
+  private List<PackedCommits.Commit> packed = List.of();
 
   private int packedIndex;
 
@@ -205,7 +205,8 @@ public final class RunCursor {
               second,
               new UUID(entry.getLong(recordsFrom), entry.getLong(recordsFrom + Long.BYTES)));
       case POSITION -> new ControlRun.Position(new SubscriptionId(producer), second, first);
-      case PACKED_COMMITS -> packed.get(packedIndex);
+      case PACKED_COMMITS ->
+          packed.get(packedIndex).of(new SubscriptionId(producer), (int) registration);
       case RESULTS ->
           new ControlRun.Position(
               new SubscriptionId(producer),

@@ -38,6 +38,9 @@ public record SubscriptionId(ProducerId name) implements Subject {
   /** The longest name of a group with several slices, in bytes of UTF-8. */
   public static final int MAX_GROUP_BYTES = 240;
 
+  /** Where the slice count begins in the name of a slice: after the byte that marks it internal. */
+  private static final int COUNT_FROM = 1;
+
   /**
    * Checks and encodes a name.
    *
@@ -61,7 +64,7 @@ public record SubscriptionId(ProducerId name) implements Subject {
   public SubscriptionId slice(int index, int slices) {
     return slices == 1
         ? this
-        : new SubscriptionId(ProducerId.internal(slices + "/" + index + "/" + name));
+        : new SubscriptionId(name.internalWithPrefix(slices + "/" + index + "/"));
   }
 
   /**
@@ -69,21 +72,44 @@ public record SubscriptionId(ProducerId name) implements Subject {
    * name one of several slices.
    */
   public SubscriptionId group() {
-    if (!name.isInternal()) {
-      return this;
-    }
-    String[] parts = toString().split("/", 3);
-    return parts.length == 3 ? of(parts[2]) : this;
+    int from = groupFrom();
+    return from < 0 ? this : new SubscriptionId(name.suffix(from));
   }
 
   /** Returns this slice's index within its group, starting at 0. */
   public int sliceIndex() {
-    return equals(group()) ? 0 : Integer.parseInt(toString().split("/", 3)[1]);
+    return groupFrom() < 0 ? 0 : numberAt(afterNumber(COUNT_FROM));
   }
 
   /** Returns the number of slices in this slice's group. */
   public int sliceCount() {
-    return equals(group()) ? 1 : Integer.parseInt(toString().split("/", 3)[0].substring(1));
+    return groupFrom() < 0 ? 1 : numberAt(COUNT_FROM);
+  }
+
+  /**
+   * Returns where the group's name begins in the name of a slice, or -1 for any other name. Every
+   * offset commit is parsed several times, so this class reads the bytes without decoding them.
+   */
+  private int groupFrom() {
+    int indexFrom = name.isInternal() ? afterNumber(COUNT_FROM) : -1;
+    return indexFrom < 0 ? -1 : afterNumber(indexFrom);
+  }
+
+  /** Returns the position after a number and a slash, or -1 unless more bytes follow them. */
+  private int afterNumber(int from) {
+    int at = from;
+    while (at < name.length() && Character.isDigit(name.byteAt(at))) {
+      at++;
+    }
+    return at > from && at + 1 < name.length() && name.byteAt(at) == '/' ? at + 1 : -1;
+  }
+
+  private int numberAt(int from) {
+    int number = 0;
+    for (int at = from; name.byteAt(at) != '/'; at++) {
+      number = 10 * number + name.byteAt(at) - '0';
+    }
+    return number;
   }
 
   @Override
