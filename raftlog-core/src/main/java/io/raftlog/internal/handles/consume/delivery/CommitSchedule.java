@@ -6,7 +6,9 @@ import java.util.Collection;
 
 /**
  * Decides when a consumer commits the offsets of its slices. The slices commit together, so that
- * their commits share one log entry. Used only by the serial tasks of its {@code GroupConsumer}.
+ * their commits share one log entry. All commit intervals of a process begin at the same times, so
+ * that different groups share an entry and a sync too. Used only by the serial tasks of its {@code
+ * GroupConsumer}.
  */
 public final class CommitSchedule {
 
@@ -58,7 +60,7 @@ public final class CommitSchedule {
 
   /** Whether the slices may commit now. */
   boolean isDue(Collection<Slice> slices, long now) {
-    return now - committedNanos >= pauseNanos(slices, now);
+    return now - committedNanos >= restOfInterval(pauseNanos(slices, now));
   }
 
   /** Starts the next commit interval. */
@@ -68,8 +70,15 @@ public final class CommitSchedule {
     // Schedule a wake-up only for a short interval. The periodic tick handles longer intervals,
     // because a pending timer task would keep the timer of a closed node alive.
     if (pause <= Timings.TICK_NANOS) {
-      call.ports().threads().timer().execute(wakeUp, pause);
+      call.ports().threads().timer().execute(wakeUp, restOfInterval(pause));
     }
+  }
+
+  /**
+   * The time from the last commit to the next multiple of an interval, which is at most as long.
+   */
+  private long restOfInterval(long nanos) {
+    return nanos - Math.floorMod(committedNanos, nanos);
   }
 
   private long pauseNanos(Collection<Slice> slices, long now) {
