@@ -73,6 +73,11 @@ public final class ReplicaBackend implements LogBackend {
   }
 
   @Override
+  public LogStatus briefStatus() {
+    return replica.briefStatus();
+  }
+
+  @Override
   public PositionTable positions() {
     return replica.positions();
   }

@@ -13,7 +13,9 @@ import java.util.TreeMap;
  * Immutable.
  */
 public final class SliceFilter {
-  private final SortedMap<Integer, Long> cursors;
+  /** The first offset of a slice that is not wanted. */
+  public static final long UNWANTED = Long.MAX_VALUE;
+
   private final long[] firstOffsets;
 
   /**
@@ -23,25 +25,39 @@ public final class SliceFilter {
    * @param cursors the first wanted offset of each wanted slice
    */
   public SliceFilter(int slices, Map<Integer, Long> cursors) {
-    this.cursors = Collections.unmodifiableSortedMap(new TreeMap<>(cursors));
     if (slices > ConsumeOptions.MAX_SLICES
         || cursors.isEmpty()
-        || this.cursors.firstKey() < 0
-        || this.cursors.lastKey() >= slices) {
+        || Collections.min(cursors.keySet()) < 0
+        || Collections.max(cursors.keySet()) >= slices) {
       throw new IllegalArgumentException(
           "a read must select at least one of its %s slices and no other slice; the maximum slice count is %s"
               .formatted(slices, ConsumeOptions.MAX_SLICES));
     }
     this.firstOffsets = new long[slices];
-    Arrays.fill(firstOffsets, Long.MAX_VALUE);
+    Arrays.fill(firstOffsets, UNWANTED);
     cursors.forEach((slice, offset) -> firstOffsets[slice] = offset);
+  }
+
+  /**
+   * Creates a filter from the first wanted offset of each slice, or {@link #UNWANTED}. The caller
+   * must not change the array afterwards.
+   */
+  public SliceFilter(long[] firstOffsets) {
+    this.firstOffsets = firstOffsets;
   }
 
   public int slices() {
     return firstOffsets.length;
   }
 
+  /** Returns the first wanted offset of each wanted slice. */
   public SortedMap<Integer, Long> cursors() {
+    SortedMap<Integer, Long> cursors = new TreeMap<>();
+    for (int slice = 0; slice < firstOffsets.length; slice++) {
+      if (firstOffsets[slice] != UNWANTED) {
+        cursors.put(slice, firstOffsets[slice]);
+      }
+    }
     return cursors;
   }
 

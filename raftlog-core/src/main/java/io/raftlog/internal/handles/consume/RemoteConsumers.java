@@ -14,14 +14,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the consumers of the clients that this member serves. The member includes them in its own
  * heartbeats, and forwards their assignments. Used only by the timer's thread; any thread may call
- * {@link #live}.
+ * {@link #liveOn}.
  *
  * <p>A remote consumer is kept for one lease after its last heartbeat, even if its connection has
  * closed, because its client may still be working. The lease always expires on the client first,
@@ -55,7 +54,8 @@ final class RemoteConsumers {
 
   private final ConsumerPorts ports;
   private final long session;
-  private final Map<Long, RemoteConsumer> remoteConsumers = new ConcurrentSkipListMap<>();
+  private final ConsumerIndex<RemoteConsumer> remoteConsumers =
+      new ConsumerIndex<>(remote -> remote.entry().member().logId());
   private final Map<Long, ReceivedAssignment> assignments = new HashMap<>();
 
   RemoteConsumers(ConsumerPorts ports, long session) {
@@ -96,7 +96,7 @@ final class RemoteConsumers {
       isNews |= last != null && last.connection().equals(connection) && remove(id);
     }
     boolean hasNew =
-        report.consumers().stream().anyMatch(e -> !remoteConsumers.containsKey(e.member().id()));
+        report.consumers().stream().anyMatch(e -> remoteConsumers.get(e.member().id()) == null);
     long capacity = hasNew ? capacityOf(connection.principal()) : 0;
     ConsumerHeartbeat.Echo echo = new ConsumerHeartbeat.Echo(report.session(), report.stampNanos());
     for (ConsumerHeartbeat.Entry entry : report.consumers()) {
@@ -122,10 +122,10 @@ final class RemoteConsumers {
 
   private long capacityOf(String principal) {
     long own =
-        remoteConsumers.values().stream()
+        remoteConsumers.all().stream()
             .filter(g -> g.connection().principal().equals(principal))
             .count();
-    return Math.min(MAX_CONSUMERS - remoteConsumers.size(), MAX_CONSUMERS / 2 - own);
+    return Math.min(MAX_CONSUMERS - remoteConsumers.all().size(), MAX_CONSUMERS / 2 - own);
   }
 
   private boolean admits(
@@ -158,7 +158,7 @@ final class RemoteConsumers {
    */
   void forwardAssignment(
       ConsumerHeartbeat.SliceAssignment assignment, long sinceNanos, long nowNanos) {
-    if (remoteConsumers.containsKey(assignment.consumer())) {
+    if (remoteConsumers.get(assignment.consumer()) != null) {
       ReceivedAssignment last =
           assignments.put(assignment.consumer(), new ReceivedAssignment(assignment, sinceNanos));
       if (last == null || !last.assignment().equals(assignment)) {
@@ -186,24 +186,28 @@ final class RemoteConsumers {
 
   private boolean remove(long id) {
     assignments.remove(id);
-    return remoteConsumers.remove(id) != null;
+    return remoteConsumers.remove(id);
   }
 
   /** Removes the remote consumers whose leases have expired. */
   void expire(long nowNanos) {
-    List.copyOf(remoteConsumers.values()).stream()
+    List.copyOf(remoteConsumers.all()).stream()
         .filter(remote -> nowNanos - remote.leaseEndNanos() >= 0)
         .forEach(remote -> remove(remote.entry().member().id()));
   }
 
   /** Returns when the next lease ends, but at most {@code latestNanos}. */
   long nextLeaseEnd(long latestNanos) {
-    return remoteConsumers.values().stream()
+    return remoteConsumers.all().stream()
         .mapToLong(RemoteConsumer::leaseEndNanos)
         .reduce(latestNanos, Nanos::earlier);
   }
 
   Stream<ConsumerHeartbeat.Entry> live() {
-    return remoteConsumers.values().stream().map(RemoteConsumer::entry);
+    return remoteConsumers.all().stream().map(RemoteConsumer::entry);
+  }
+
+  Stream<ConsumerHeartbeat.Entry> liveOn(String logId) {
+    return remoteConsumers.ofLog(logId).stream().map(RemoteConsumer::entry);
   }
 }

@@ -28,6 +28,15 @@ public interface LogPort {
   LogStatus status();
 
   /**
+   * Like {@link #status}, but cheap enough to poll, because its offsets, peers and free bytes may
+   * be outdated. If two calls return the same instance, then no record, claim, commit or seek was
+   * completely applied between them.
+   */
+  default LogStatus briefStatus() {
+    return status();
+  }
+
+  /**
    * Whether this instance is a client. Unlike a member, a client may keep running while the cluster
    * is restored from a backup.
    */

@@ -34,7 +34,7 @@ public final class ConsumerMutants {
                   "a slice takes records past a gap",
                   "a slice that has fallen behind loses records",
                   READS,
-                  "asked != null && asked == slice.cursor() && ",
+                  "isAtCursorOf(slice) && ",
                   ""),
               Mutant.of(
                       "a slice takes records before its cursor",
@@ -42,7 +42,7 @@ public final class ConsumerMutants {
                       READS,
                       "record -> record.offset() >= slice.cursor()",
                       "record -> true")
-                  .and(READS, "lease, filterOf(readers))", "lease, null)"),
+                  .and(READS, "lease, filterOf(readers, cursors))", "lease, null)"),
               Mutant.of(
                   "a slice has two deliveries at once",
                   "records of a key overtake each other",

@@ -63,6 +63,6 @@ public final class Assignment {
    * to keep slices, but not to claim them, because the current leader may have reassigned them.
    */
   public boolean isOfCurrentLeader() {
-    return call.log().status().term() <= assignment.term();
+    return call.log().briefStatus().term() <= assignment.term();
   }
 }

@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
-import java.util.stream.LongStream;
 
 /**
  * The message in which a node reports its consumers to another node, and in which a leader sends
@@ -251,13 +251,21 @@ public record ConsumerHeartbeat(
             member.name(),
             from,
             ConsumerStatus.State.valueOf(in.readUTF()),
-            readSlices(in).stream().boxed().toList(),
+            toList(readSlices(in)),
             in.readLong(),
             in.readLong(),
             in.readLong(),
-            LongStream.of(in.readLong()).filter(offset -> offset >= 0).findAny(),
+            toOffset(in.readLong()),
             in.readUTF()),
         0);
+  }
+
+  private static List<Integer> toList(BitSet slices) {
+    return slices.isEmpty() ? List.of() : slices.stream().boxed().toList();
+  }
+
+  private static OptionalLong toOffset(long encoded) {
+    return encoded >= 0 ? OptionalLong.of(encoded) : OptionalLong.empty();
   }
 
   private static void writeAssignment(SliceAssignment assignment, DataOutputStream out)

@@ -33,6 +33,13 @@ public record GroupMember(
   }
 
   public GroupMember unfit() {
-    return new GroupMember(id, logId, name, slices, leaseNanos, isWilling, held, false);
+    return with(isWilling, held, false);
+  }
+
+  /** Returns this consumer with another state, or this very instance if nothing has changed. */
+  public GroupMember with(boolean nowWilling, BitSet nowHeld, boolean nowFit) {
+    return nowWilling == isWilling && nowFit == isFit && nowHeld.equals(held)
+        ? this
+        : new GroupMember(id, logId, name, slices, leaseNanos, nowWilling, nowHeld, nowFit);
   }
 }

@@ -7,6 +7,7 @@ import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.handles.consume.call.ConsumerPorts;
 import io.raftlog.internal.handles.consume.call.Timings;
 import io.raftlog.internal.handles.port.LogPort;
+import io.raftlog.internal.replica.tables.GroupMarks;
 import io.raftlog.internal.support.Nanos;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -66,7 +67,7 @@ public final class Leases {
 
     private final long nowNanos;
     private final Map<NodeId, Renewal> renewals = new HashMap<>();
-    private final Map<Group, SliceAssignor> assignors = new HashMap<>();
+    private final Map<Group, GroupState> groups = new HashMap<>();
 
     private Round(long nowNanos, long nextNanos) {
       this.nowNanos = nowNanos;
@@ -81,15 +82,28 @@ public final class Leases {
   /** A consumer group on a log that this node leads in a term. */
   private record Group(String logId, long term, String name) {}
 
-  private final ConsumerPorts ports;
-  private final Peers peers;
-  private Map<Group, SliceAssignor> assignors = Map.of();
+  /** What this leader keeps about a {@link Group} from round to round. */
+  private record GroupState(SliceAssignor assignor, SubscriptionId id, SubscriptionId pauseMark) {
+    static GroupState of(Group group) {
+      SubscriptionId id = SubscriptionId.of(group.name);
+      return new GroupState(new SliceAssignor(), id, GroupMarks.pauseOf(id));
+    }
+  }
 
   /**
-   * The logs that had consumers in the last round. The value is the term in which this node led the
-   * log, or 0 if it was not the leader.
+   * A log that has consumers.
+   *
+   * @param port null if this node does not have the log
+   * @param term the term in which this node leads the log, or 0 if it is not the leader
    */
-  private Map<String, Long> terms = Map.of();
+  private record Consumed(String logId, @Nullable LogPort port, long term) {}
+
+  private final ConsumerPorts ports;
+  private final Peers peers;
+  private Map<Group, GroupState> groups = Map.of();
+
+  /** The logs that had consumers in the last round, and their terms in that round. */
+  private List<Consumed> logs = List.of();
 
   public Leases(ConsumerPorts ports, Peers peers) {
     this.ports = ports;
@@ -98,16 +112,21 @@ public final class Leases {
 
   /** Whether the last round knew of any consumer. */
   public boolean hasConsumers() {
-    return !terms.isEmpty();
+    return !logs.isEmpty();
   }
 
   /** Whether this node has become or ceased to be the leader of a log since the last round. */
   public boolean hasLeadershipChanged() {
-    return terms.entrySet().stream()
-        .anyMatch(
-            last ->
-                termOf(ports.port(last.getKey()).map(Leases::tenureOf).orElse(null))
-                    != last.getValue());
+    for (Consumed last : logs) {
+      LogPort log = last.port;
+      if (log == null || !log.briefStatus().isAlive()) {
+        log = ports.port(last.logId).orElse(null);
+      }
+      if (termOf(log == null ? null : tenureOf(log)) != last.term) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**
@@ -115,7 +134,7 @@ public final class Leases {
    * not the leader, or has not caught up and so may not know the committed offsets.
    */
   private static @Nullable Tenure tenureOf(LogPort log) {
-    LogStatus status = log.status();
+    LogStatus status = log.briefStatus();
     Tenure tenure =
         status.role() == LogStatus.Role.LEADER && status.caughtUp() ? log.tenure() : null;
     return tenure != null && tenure.term() == status.term() ? tenure : null;
@@ -133,15 +152,15 @@ public final class Leases {
                 .collect(
                     Collectors.toMap(
                         each -> each.member().id(), each -> each.entry.status().node())));
-    assignors.values().forEach(assignor -> assignor.beginRound(loads));
+    groups.values().forEach(group -> group.assignor.beginRound(loads));
     Round round = new Round(nowNanos, nextRenewalNanos);
-    Map<String, Long> nextTerms = new HashMap<>();
+    List<Consumed> nextLogs = new ArrayList<>();
     groupBy(consumers, GroupMember::logId)
         .forEach(
             (logId, ofLog) -> {
               LogPort log = ports.port(logId).orElse(null);
               Tenure tenure = log == null ? null : tenureOf(log);
-              nextTerms.put(logId, termOf(tenure));
+              nextLogs.add(new Consumed(logId, log, termOf(tenure)));
               if (log != null) {
                 round.peers.addAll(log.peers());
               }
@@ -151,8 +170,8 @@ public final class Leases {
                     .forEach(group -> assignGroup(log, tenure, group, round));
               }
             });
-    terms = nextTerms;
-    assignors = round.assignors;
+    logs = nextLogs;
+    groups = round.groups;
     return round;
   }
 
@@ -166,10 +185,11 @@ public final class Leases {
 
   private void assignGroup(LogPort log, Tenure tenure, List<Reported> consumers, Round round) {
     List<GroupMember> live = consumers.stream().map(Reported::member).toList();
-    SubscriptionId id = SubscriptionId.of(live.get(0).name());
     Group group = new Group(log.logId(), tenure.term(), live.get(0).name());
-    SliceAssignor assignor = assignors.getOrDefault(group, new SliceAssignor());
-    round.assignors.put(group, assignor);
+    GroupState known = groups.get(group);
+    GroupState state = known == null ? GroupState.of(group) : known;
+    round.groups.put(group, state);
+    SliceAssignor assignor = state.assignor;
 
     long leaseNanos = live.stream().mapToLong(GroupMember::leaseNanos).max().orElseThrow();
     boolean knowsAll = knowsAllLeases(log, tenure, leaseNanos, round);
@@ -179,11 +199,11 @@ public final class Leases {
           .forEach(each -> assignor.accountFor(each.member()));
     }
     SliceAssignor.Shares shares =
-        log.positions().marks().isPaused(id)
+        log.positions().get(state.pauseMark) != null
             ? new SliceAssignor.Shares()
             : assignor.assign(
                 live,
-                slices -> log.positions().get(id.slice(0, slices)) != null,
+                slices -> log.positions().get(state.id.slice(0, slices)) != null,
                 knowsAll,
                 round.nowNanos);
 

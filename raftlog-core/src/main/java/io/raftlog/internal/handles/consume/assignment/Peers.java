@@ -11,24 +11,48 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Exchanges {@link ConsumerHeartbeat}s with the other nodes, and keeps each node's last heartbeat.
  * Every heartbeat carries an <i>echo</i>, which identifies the last heartbeat that its sender has
  * received from its receiver. Used only by the timer's thread; any thread may call {@link
- * #forEachLive}.
+ * #forEachLiveOn}.
  */
 public final class Peers {
-  /** A heartbeat, and when it arrived. */
-  private record Heard(ConsumerHeartbeat heartbeat, long nanos) {
-    Stream<ConsumerHeartbeat.Entry> live(long nowNanos) {
-      return heartbeat.consumers().stream()
-          .filter(entry -> nowNanos - nanos < entry.member().leaseNanos());
+  /** A heartbeat, and when it arrived. Thread-safe. */
+  private static final class Heard {
+    final ConsumerHeartbeat heartbeat;
+    final long nanos;
+
+    /** The heartbeat's consumers by log. Built on first use, because only a status needs it. */
+    private volatile @Nullable Map<String, List<ConsumerHeartbeat.Entry>> byLog;
+
+    Heard(ConsumerHeartbeat heartbeat, long nanos) {
+      this.heartbeat = heartbeat;
+      this.nanos = nanos;
     }
 
-    Stream<ConsumerHeartbeat.Entry> liveOfClients(long nowNanos) {
-      return live(nowNanos).filter(entry -> entry.attachment() != 0);
+    boolean isLive(ConsumerHeartbeat.Entry entry, long nowNanos) {
+      return nowNanos - nanos < entry.member().leaseNanos();
+    }
+
+    Stream<ConsumerHeartbeat.Entry> live(long nowNanos) {
+      return heartbeat.consumers().stream().filter(entry -> isLive(entry, nowNanos));
+    }
+
+    List<ConsumerHeartbeat.Entry> on(String logId) {
+      Map<String, List<ConsumerHeartbeat.Entry>> known = byLog;
+      if (known == null) {
+        known =
+            heartbeat.consumers().stream()
+                .collect(Collectors.groupingBy(entry -> entry.member().logId()));
+        byLog = known;
+      }
+      return known.getOrDefault(logId, List.of());
     }
   }
 
@@ -88,7 +112,7 @@ public final class Peers {
     if (last != null && isKnown && heartbeat.stampNanos() - last.heartbeat.stampNanos() < 0) {
       return false;
     }
-    if (last != null && !isKnown && last.liveOfClients(nowNanos).findAny().isPresent()) {
+    if (last != null && !isKnown && last.live(nowNanos).anyMatch(Peers::isOfClient)) {
       beforeRestart.put(from, last);
     }
     Long asked = askedNanos.get(from);
@@ -121,7 +145,7 @@ public final class Peers {
     return Stream.concat(lastHeartbeats.values().stream(), beforeRestart.values().stream())
         .flatMapToLong(
             last ->
-                last.live(nowNanos).mapToLong(entry -> last.nanos() + entry.member().leaseNanos()))
+                last.live(nowNanos).mapToLong(entry -> last.nanos + entry.member().leaseNanos()))
         .reduce(latestNanos, Nanos::earlier);
   }
 
@@ -168,10 +192,36 @@ public final class Peers {
 
   /** Calls an action for each consumer of another node whose lease has not expired. */
   public void forEachLive(long nowNanos, BiConsumer<NodeId, ConsumerHeartbeat.Entry> action) {
+    visitLive(last -> last.heartbeat.consumers(), nowNanos, action);
+  }
+
+  /** Like {@link #forEachLive}, but visits only the consumers of one log. */
+  public void forEachLiveOn(
+      String logId, long nowNanos, BiConsumer<NodeId, ConsumerHeartbeat.Entry> action) {
+    visitLive(last -> last.on(logId), nowNanos, action);
+  }
+
+  private void visitLive(
+      Function<Heard, List<ConsumerHeartbeat.Entry>> select,
+      long nowNanos,
+      BiConsumer<NodeId, ConsumerHeartbeat.Entry> action) {
     lastHeartbeats.forEach(
-        (node, last) -> last.live(nowNanos).forEach(entry -> action.accept(node, entry)));
+        (node, last) -> {
+          for (ConsumerHeartbeat.Entry entry : select.apply(last)) {
+            if (last.isLive(entry, nowNanos)) {
+              action.accept(node, entry);
+            }
+          }
+        });
     beforeRestart.forEach(
-        (node, last) -> last.liveOfClients(nowNanos).forEach(entry -> action.accept(node, entry)));
+        (node, last) ->
+            select.apply(last).stream()
+                .filter(entry -> isOfClient(entry) && last.isLive(entry, nowNanos))
+                .forEach(entry -> action.accept(node, entry)));
+  }
+
+  private static boolean isOfClient(ConsumerHeartbeat.Entry entry) {
+    return entry.attachment() != 0;
   }
 
   /** Sends a heartbeat to each peer for which something has changed, or to all for a renewal. */

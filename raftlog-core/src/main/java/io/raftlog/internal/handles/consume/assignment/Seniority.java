@@ -24,6 +24,9 @@ final class Seniority {
   private @Nullable Departure lastDeparture;
 
   void update(List<GroupMember> live, long nowNanos) {
+    if (hasSameConsumers(live)) {
+      return;
+    }
     Map<Long, Long> next = new HashMap<>();
     live.forEach(each -> next.put(each.id(), joinedNanos.getOrDefault(each.id(), nowNanos)));
     joinedNanos.entrySet().stream()
@@ -32,6 +35,15 @@ final class Seniority {
         .min()
         .ifPresent(age -> lastDeparture = new Departure(nowNanos, nowNanos - age));
     joinedNanos = next;
+  }
+
+  private boolean hasSameConsumers(List<GroupMember> live) {
+    for (GroupMember each : live) {
+      if (!joinedNanos.containsKey(each.id())) {
+        return false;
+      }
+    }
+    return live.size() == joinedNanos.size();
   }
 
   boolean isEstablished(GroupMember consumer, long nowNanos) {

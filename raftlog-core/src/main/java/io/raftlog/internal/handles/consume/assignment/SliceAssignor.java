@@ -1,5 +1,6 @@
 package io.raftlog.internal.handles.consume.assignment;
 
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
@@ -8,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -63,7 +63,9 @@ final class SliceAssignor {
    */
   void beginRound(InstanceLoads newLoads) {
     loads = newLoads;
-    LongStream.of(targets).forEach(target -> loads.add(target, 1));
+    for (long target : targets) {
+      loads.add(target, 1);
+    }
   }
 
   /** Records the slices of a consumer that this leader has heard from since its election. */
@@ -111,7 +113,8 @@ final class SliceAssignor {
 
   /** Returns the consumers that pass a test, or all of them if none does. */
   private static List<GroupMember> prefer(List<GroupMember> all, Predicate<GroupMember> test) {
-    List<GroupMember> preferred = all.stream().filter(test).toList();
+    List<GroupMember> preferred = new ArrayList<>(all);
+    preferred.removeIf(test.negate());
     return preferred.isEmpty() ? all : preferred;
   }
 
@@ -120,12 +123,16 @@ final class SliceAssignor {
    * with it, so a rolling update changes it only once.
    */
   private static int sliceCount(List<GroupMember> live, IntPredicate isStored) {
-    int[] wanted =
-        live.stream().filter(GroupMember::isWilling).mapToInt(GroupMember::slices).toArray();
-    return IntStream.of(wanted)
-        .filter(isStored)
-        .findFirst()
-        .orElse(IntStream.of(wanted).max().orElse(0));
+    int largest = 0;
+    for (GroupMember each : live) {
+      if (each.isWilling()) {
+        if (isStored.test(each.slices())) {
+          return each.slices();
+        }
+        largest = Math.max(largest, each.slices());
+      }
+    }
+    return largest;
   }
 
   /** Leaves each slice with its current owner, and returns the slices that have none. */
@@ -186,9 +193,11 @@ final class SliceAssignor {
   }
 
   private void setTarget(int slice, long consumer) {
-    loads.add(targets[slice], -1);
-    loads.add(consumer, 1);
-    targets[slice] = consumer;
+    if (targets[slice] != consumer) {
+      loads.add(targets[slice], -1);
+      loads.add(consumer, 1);
+      targets[slice] = consumer;
+    }
   }
 
   private static void withholdHeldByOthers(

@@ -9,6 +9,7 @@ import io.raftlog.internal.handles.consume.call.ConsumeCall;
 import io.raftlog.internal.handles.consume.deadletters.DeadLetters;
 import io.raftlog.internal.replica.log.ControlOutcome;
 import io.raftlog.internal.replica.tables.GroupMarks;
+import io.raftlog.internal.replica.tables.PositionTable;
 import io.raftlog.internal.replica.tables.Subscribed;
 import java.util.Map;
 import java.util.Objects;
@@ -38,6 +39,12 @@ public final class SliceClaim {
   /** The offset at which a slice resumes, and the attempt marker of the record at that offset. */
   record Start(long offset, AttemptMarker marker) {}
 
+  /** The slice's generation in a table, which stays valid until an owner in that table changes. */
+  private record SeenOwner(PositionTable table, long ownerChanges, long generation) {}
+
+  /** Stands for the generation of a slice whose subscription does not exist. */
+  private static final long NO_OWNER = -1;
+
   final SubscriptionId id;
 
   /**
@@ -48,6 +55,7 @@ public final class SliceClaim {
 
   private final ConsumeCall call;
   private volatile long generation;
+  private volatile @Nullable SeenOwner seenOwner;
   private volatile Start storedMarker = new Start(-1, AttemptMarker.NONE);
   private volatile boolean isClosed;
   private long committedOffset = -1;
@@ -168,8 +176,15 @@ public final class SliceClaim {
    * again, or its subscription was moved by a seek or removed. Any thread may call this.
    */
   boolean isReplaced() {
-    Subscribed known = call.log().positions().get(id);
-    return known == null || known.generation() != generation;
+    PositionTable table = call.log().positions();
+    long ownerChanges = table.ownerChanges();
+    SeenOwner seen = seenOwner;
+    if (seen == null || !seen.table.equals(table) || seen.ownerChanges != ownerChanges) {
+      Subscribed known = table.get(id);
+      seen = new SeenOwner(table, ownerChanges, known == null ? NO_OWNER : known.generation());
+      seenOwner = seen;
+    }
+    return seen.generation != generation;
   }
 
   CompletableFuture<ControlOutcome> commit(long offset) {

@@ -15,14 +15,15 @@ import io.raftlog.internal.support.RateLimit;
 import io.raftlog.internal.support.ReadSize;
 import io.raftlog.internal.support.SliceFilter;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,8 +71,11 @@ public final class SliceReads {
     final CompletableFuture<ReadResult> result;
     final boolean beganAtEnd;
 
-    /** The offset from which this read fetches each slice's records. */
-    final Map<Slice, Long> cursors = new LinkedHashMap<>();
+    /** The slices that this read is for, by their indexes. */
+    final @Nullable Slice[] byIndex;
+
+    /** The offset from which this read fetches each slice's records, by the slice's index. */
+    final long[] cursors;
 
     int records;
     int users = 1;
@@ -88,17 +92,37 @@ public final class SliceReads {
     Read(List<Slice> readers) {
       this.from = readers.get(0).cursor();
       this.beganAtEnd = from >= call.log().endOffset();
-      readers.forEach(slice -> cursors.put(slice, slice.cursor()));
+      this.byIndex = new Slice[readers.get(0).count];
+      this.cursors = new long[byIndex.length];
+      Arrays.fill(cursors, SliceFilter.UNWANTED);
+      for (Slice slice : readers) {
+        byIndex[slice.index] = slice;
+        cursors[slice.index] = slice.cursor();
+      }
       // Let a client's read grow only if one of its slices is making steady progress. A slice that
       // retries or delays a record may have to discard the records that it has read.
       boolean mayGrow = call.log().isRemote() && readers.stream().anyMatch(Slice::isStreaming);
       ReadOptions options = mayGrow ? READ.withMaxRecords(size.records()) : READ;
-      this.result = call.ports().read(call.log(), from, options, lease, filterOf(readers));
+      this.result = call.ports().read(call.log(), from, options, lease, filterOf(readers, cursors));
     }
 
     boolean serves(Slice slice) {
-      Long asked = cursors.get(slice);
-      return asked != null && asked == slice.cursor() && slice.acceptsRecords();
+      return isAtCursorOf(slice) && slice.acceptsRecords();
+    }
+
+    private boolean isAtCursorOf(Slice slice) {
+      return slice.index < byIndex.length
+          && slice.equals(byIndex[slice.index])
+          && cursors[slice.index] == slice.cursor();
+    }
+
+    boolean servesAny() {
+      for (Slice slice : slices) {
+        if (serves(slice)) {
+          return true;
+        }
+      }
+      return false;
     }
 
     void cancel() {
@@ -121,9 +145,13 @@ public final class SliceReads {
   }
 
   private final ConsumeCall call;
+  private final String group;
   private final Collection<Slice> slices;
   private final Runnable wakeUp;
-  private final List<Read> inFlight = new ArrayList<>();
+
+  /** Copied on write, because a loop over the reads may end some of them. */
+  private final List<Read> inFlight = new CopyOnWriteArrayList<>();
+
   private final ReadSize size = new ReadSize(READ_RECORDS);
   private final RateLimit parallelScans = new RateLimit(Timings.PARALLEL_SCAN_NANOS);
   private ReadLease.Kind kind = ReadLease.Kind.SLOW;
@@ -134,13 +162,14 @@ public final class SliceReads {
 
   public SliceReads(ConsumeCall call, Collection<Slice> slices, Runnable wakeUp) {
     this.call = call;
+    this.group = call.group().toString();
     this.slices = slices;
     this.wakeUp = wakeUp;
   }
 
   /** Hands the records of the finished reads to the slices. */
   public void collect() {
-    for (Read read : List.copyOf(inFlight)) {
+    for (Read read : inFlight) {
       if (read.result.isDone()) {
         ended(read);
       }
@@ -174,8 +203,8 @@ public final class SliceReads {
   /** Begins the reads that are needed, and cancels the others. */
   public void fetch(int freeThreads) {
     slices.forEach(this::maybeDropWaitingRecords);
-    for (Read read : List.copyOf(inFlight)) {
-      if (slices.stream().noneMatch(read::serves)) {
+    for (Read read : inFlight) {
+      if (!read.servesAny()) {
         read.cancel();
       }
     }
@@ -260,7 +289,7 @@ public final class SliceReads {
     if (offset >= call.log().endOffset()) {
       // Cancel the other reads that wait at the end of the log. One read can wait for all slices
       // that have caught up.
-      for (Read read : List.copyOf(inFlight)) {
+      for (Read read : inFlight) {
         if (read.beganAtEnd && !read.result.isDone() && !read.waitsForMemory) {
           first = Math.min(first, read.from);
           read.cancel();
@@ -285,15 +314,13 @@ public final class SliceReads {
    * as they are stored, which is so much faster that these slices can catch up with a slice that is
    * ahead.
    */
-  private @Nullable SliceFilter filterOf(List<Slice> readers) {
+  private @Nullable SliceFilter filterOf(List<Slice> readers, long[] cursors) {
     Slice first = readers.get(0);
     int needed = hasBacklog(first.cursor()) ? first.count * 3 / 4 + 1 : first.count;
     if (readers.size() >= needed && readers.get(needed - 1).cursor() == first.cursor()) {
       return null;
     }
-    return new SliceFilter(
-        first.count,
-        readers.stream().collect(Collectors.toMap(slice -> slice.index, slice -> slice.cursor())));
+    return new SliceFilter(cursors);
   }
 
   private void ended(Read read) {
@@ -317,15 +344,11 @@ public final class SliceReads {
   }
 
   private void distribute(Read read, ReadResult result) {
-    int count = slices.stream().mapToInt(slice -> slice.count).findAny().orElse(1);
-    String group = call.group().toString();
+    int count = read.byIndex.length;
     List<LogRecord> wanted = new ArrayList<>(result.records());
     wanted.removeIf(record -> DeadLetter.isReplayForOtherGroup(record, group));
     Map<Integer, List<LogRecord>> bySlice =
-        count == 1
-            ? Map.of(0, wanted)
-            : wanted.stream()
-                .collect(Collectors.groupingBy(record -> Batch.sliceOf(record, count)));
+        count == 1 ? Map.of(0, wanted) : groupBySlice(wanted, count);
     for (Slice slice : slices) {
       if (read.serves(slice) && slice.cursor() < result.nextOffset()) {
         long next = result.nextOffset();
@@ -344,5 +367,13 @@ public final class SliceReads {
         slice.received(records, next, read::release);
       }
     }
+  }
+
+  private static Map<Integer, List<LogRecord>> groupBySlice(List<LogRecord> records, int count) {
+    Map<Integer, List<LogRecord>> bySlice = new HashMap<>();
+    for (LogRecord record : records) {
+      bySlice.computeIfAbsent(Batch.sliceOf(record, count), slice -> new ArrayList<>()).add(record);
+    }
+    return bySlice;
   }
 }

@@ -62,7 +62,7 @@ public final class StoreChecks {
   private Set<Slice> attempted = Set.of();
 
   private Set<Slice> passed = Set.of();
-  private long nextNanos;
+  private volatile long nextNanos;
 
   /** Why the last check failed. */
   private @Nullable Throwable failure;
@@ -105,8 +105,12 @@ public final class StoreChecks {
 
   /** Whether {@link #advance} has nothing to do unless a slice is claimed. */
   public boolean isQuiescent(long nowNanos) {
-    return call.options().store().isEmpty()
-        || (waitingSinceNanos.isEmpty() && nowNanos - nextNanos < 0);
+    return waitingSinceNanos.isEmpty() && !isDue(nowNanos);
+  }
+
+  /** Whether the consumer has a store, and its periodic check is due. Any thread may call this. */
+  public boolean isDue(long nowNanos) {
+    return call.options().store().isPresent() && nowNanos - nextNanos >= 0;
   }
 
   /** Applies the result of a finished check, and starts the next check if it is due. */
