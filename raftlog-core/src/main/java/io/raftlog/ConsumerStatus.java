@@ -51,7 +51,8 @@ public record ConsumerStatus(
      * ConsumerStatus#problem} gives the cause, such as a record that keeps failing, a missing
      * dead-letter log, or a handler that has been running for over a minute. Without a dead-letter
      * log, a record blocks from its fifth failure. It blocks earlier if it has reached {@link
-     * ConsumeOptions#withAttempts}, or if its next backoff is 10 seconds or longer.
+     * ConsumeOptions#withAttempts}, or if its next backoff is 10 seconds or longer. With {@link
+     * RetryLaterException}, a record blocks from its fifth wait, or from a wait of that length.
      */
     BLOCKED,
     /** The consumer was closed or has failed. */

@@ -11,9 +11,10 @@ import org.jspecify.annotations.Nullable;
  * record at a time, and never sends a record to the dead-letter log. The consumer also recognizes
  * this exception when another exception wraps it.
  *
- * <p>Until the handler succeeds, the consumer reports {@code BLOCKED} with this exception's
- * message. Operators see that message, so do not put a payload into it. The wait survives restarts
- * and rebalances. To end it early, {@linkplain RaftLog#pause pause} and {@linkplain RaftLog#resume
+ * <p>Until the handler succeeds, the consumer's status shows this exception's message. The consumer
+ * reports {@code BLOCKED} from a record's fifth wait, or from a wait of 10 seconds or longer.
+ * Operators see the message, so do not put a payload into it. The wait survives restarts and
+ * rebalances. To end it early, {@linkplain RaftLog#pause pause} and {@linkplain RaftLog#resume
  * resume} the group.
  */
 public class RetryLaterException extends RuntimeException {

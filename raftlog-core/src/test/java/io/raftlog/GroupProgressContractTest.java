@@ -63,7 +63,7 @@ class GroupProgressContractTest {
                 throw new IOException(new RetryLaterException("no database", Duration.ZERO));
               }
             });
-    soon(() -> sizes.size() >= 3);
+    soon(() -> sizes.size() > 5);
 
     assertThat(feed.status())
         .returns(State.BLOCKED, ConsumerStatus::state)

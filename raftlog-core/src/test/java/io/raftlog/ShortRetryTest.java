@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests when a failing record makes a consumer without a dead-letter log report BLOCKED. */
+/** Tests when a failing or postponed record makes a consumer report BLOCKED. */
 class ShortRetryTest {
   private static final ConsumeOptions OPTIONS =
       ConsumeOptions.DEFAULT.withLease(Duration.ofMinutes(1));
@@ -81,6 +81,52 @@ class ShortRetryTest {
     soon(() -> feed.status().state() == State.BLOCKED);
 
     assertThat(feed.status().blockedOffset()).hasValue(0);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1, 100, ACTIVE",
+    "4, 100, ACTIVE",
+    "1, 9999, ACTIVE",
+    "5, 100, BLOCKED",
+    "1, 10000, BLOCKED"
+  })
+  void shouldBlockOnlyAfterSeveralRequestedWaitsOrDuringALongWait(
+      int waits, long millis, State expected) {
+    ConsumerFeed feed = postpone(waits, Duration.ofMillis(millis));
+
+    soon(() -> feed.status().problem().contains("busy " + waits));
+
+    assertThat(feed.status())
+        .returns(expected, ConsumerStatus::state)
+        .returns(ProblemKind.ENVIRONMENT, ConsumerStatus::problemKind);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"9, ACTIVE", "3600, BLOCKED"})
+  void shouldJudgeAnInheritedWaitByItsLength(long seconds, State expected) {
+    ConsumerFeed first = postpone(1, Duration.ofSeconds(seconds));
+    soon(() -> first.status().problem().contains("busy 1"));
+    first.close();
+    get(first.stopped());
+
+    ConsumerFeed next = postpone(0, Duration.ZERO);
+
+    soon(() -> next.status().problem().contains("the previous owner's handler"));
+    assertThat(next.status().state()).isEqualTo(expected);
+  }
+
+  /** Starts a consumer that requests some waits, and then holds the next call until it recovers. */
+  private ConsumerFeed postpone(int waits, Duration wait) {
+    return log.consume(
+        "g",
+        OPTIONS.withAttempts(1),
+        record -> {
+          if (calls.incrementAndGet() <= waits) {
+            throw new RetryLaterException("busy " + calls.get(), wait);
+          }
+          recovered.get();
+        });
   }
 
   @Test

@@ -95,6 +95,7 @@ class VerdictTest {
             Verdict.WARNING,
             "1 pending dead letter"),
         row("a short retry", VerdictTest::failTwice, Verdict.WAITING, "retries offset 0"),
+        row("a short requested wait", VerdictTest::retrySoon, Verdict.WAITING, "rate limit"),
         row("a delayed group", VerdictTest::delay, Verdict.WAITING, "waiting for the delay"),
         row("idle logs", VerdictTest::idle, Verdict.HEALTHY, "^$"),
         row("a transfer of leadership", VerdictTest::transfer, Verdict.HEALTHY, "^$"),
@@ -253,6 +254,23 @@ class VerdictTest {
                 record -> {
                   throw new RetryLaterException("no database", Duration.ofMinutes(1));
                 });
+  }
+
+  /** Requests one short wait, and holds the next call until the test ends. */
+  private void retrySoon() {
+    AtomicInteger calls = new AtomicInteger();
+    var unused =
+        orders(2)
+            .consume(
+                "mails",
+                QUICK.withLease(Duration.ofMinutes(1)),
+                record -> {
+                  if (calls.incrementAndGet() == 1) {
+                    throw new RetryLaterException("rate limit", Duration.ofMillis(100));
+                  }
+                  testEnded.get();
+                });
+    until(() -> calls.get() > 1);
   }
 
   /** Fails two calls, and holds the third, so that the retry lasts until the test ends. */

@@ -153,7 +153,7 @@ abstract class ConsumerContract extends DatabaseFixture {
               pool.isDown = true;
               throw new IllegalStateException("crash");
             });
-    awaitBlocked(feed, "unavailable");
+    awaitPostponed(feed, "unavailable");
     stopBilling(feed);
     pool.isDown = false;
 
@@ -181,9 +181,9 @@ abstract class ConsumerContract extends DatabaseFixture {
                 throw new IllegalStateException(new SQLException("deadlock", "40P01"));
               }
             });
-    awaitBlocked(feed, "unavailable");
+    awaitPostponed(feed, "unavailable");
     pool.isDown = false;
-    awaitBlocked(feed, "createTables");
+    awaitPostponed(feed, "createTables");
 
     db.createTables();
 
@@ -216,7 +216,7 @@ abstract class ConsumerContract extends DatabaseFixture {
     ConsumerFeed feed = startBilling(ONE_ATTEMPT);
     awaitBlocked(feed, "for a migration");
     cluster.await(log.skip("billing", 0));
-    awaitBlocked(feed, "offset 1");
+    awaitPostponed(feed, "offset 1");
 
     Sql.update(admin, "ALTER TABLE old_bills RENAME TO bills");
 
@@ -344,7 +344,7 @@ abstract class ConsumerContract extends DatabaseFixture {
     assertBilled("a");
     pool.free.acquire();
     append("hangs");
-    awaitBlocked(feed, "did not provide a connection");
+    awaitPostponed(feed, "did not provide a connection");
 
     pool.free.release(2);
     cluster.awaitAsserted(() -> assertThat(deadLetters()).containsExactly("hangs"));

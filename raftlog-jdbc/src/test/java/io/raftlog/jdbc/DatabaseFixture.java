@@ -9,6 +9,7 @@ import io.raftlog.ConsumerFeed;
 import io.raftlog.ConsumerStatus;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
+import io.raftlog.ProblemKind;
 import io.raftlog.RaftLog;
 import io.raftlog.StoreTracking;
 import io.raftlog.junit.TestCluster;
@@ -186,6 +187,16 @@ abstract class DatabaseFixture {
                 .as("%s", log.consumers())
                 .anyMatch(group -> group.name().equals("billing") && group.position() == end));
     assertThat(query("SELECT item FROM bills")).containsExactlyInAnyOrder(items);
+  }
+
+  /** Waits for a problem that is not the record's fault, and blocks the consumer if it lasts. */
+  void awaitPostponed(ConsumerFeed feed, String problem) {
+    cluster.awaitAsserted(
+        () -> {
+          ConsumerStatus status = feed.status();
+          assertThat(status.problem()).contains(problem);
+          assertThat(status.problemKind()).isIn(ProblemKind.ENVIRONMENT, ProblemKind.INSTANCE);
+        });
   }
 
   void awaitBlocked(ConsumerFeed feed, String problem) {

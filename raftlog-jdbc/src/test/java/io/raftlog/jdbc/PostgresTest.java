@@ -326,7 +326,7 @@ class PostgresTest {
       Connection migration = transaction();
       Sql.update(migration, "LOCK TABLE bills");
       append("a");
-      awaitBlocked(startBilling(ONE_ATTEMPT), "55P03");
+      awaitPostponed(startBilling(ONE_ATTEMPT), "55P03");
 
       migration.commit();
 
@@ -347,7 +347,7 @@ class PostgresTest {
                 Sql.update(connection, "SELECT pg_sleep(1.5)");
                 bill(connection, record);
               });
-      awaitBlocked(feed, "55P03");
+      awaitPostponed(feed, "55P03");
 
       migration.commit();
 

@@ -76,7 +76,7 @@ class FailedDeliveryTest {
           new Situation("a transaction timeout", sql("25P04"), t -> t.usesAttempts(0)),
           new Situation("an exceeded limit", sql("53400"), t -> t.usesAttempts(0)),
           new Situation("the handler's timeout", items -> hang(), t -> t.timesOut()),
-          new Situation("RetryLaterException", throwing(() -> later()), t -> t.waits()),
+          new Situation("RetryLaterException", throwing(() -> later()), t -> t.waitsAndBlocks()),
           new Situation("a lost connection", sql("08006"), t -> t.waits()),
           new Situation("a deadlock", sql("40P01"), t -> t.waits()),
           new Situation("a lock timeout", sql("55P03"), t -> t.waits()),
@@ -172,12 +172,20 @@ class FailedDeliveryTest {
   }
 
   private void waits() {
-    blocksUntilSkipped(ProblemKind.ENVIRONMENT);
+    waits(this::awaitPostponed);
+  }
+
+  private void waitsAndBlocks() {
+    waits(instance -> awaitBlocked(instance, ProblemKind.ENVIRONMENT));
+  }
+
+  private void waits(Consumer<Instance> awaitReport) {
+    stallsUntilSkipped(awaitReport);
 
     append("b", BAD, "c");
     Instance instance = start(database, "dead");
     cluster.await(() -> faultyCalls.size() > ATTEMPTS + 1);
-    awaitBlocked(instance, ProblemKind.ENVIRONMENT);
+    awaitReport.accept(instance);
     fault = items -> {};
 
     awaitOutcome(List.of("a", "b", BAD, "c"), List.of());
@@ -189,9 +197,13 @@ class FailedDeliveryTest {
    * skips it.
    */
   private void blocksUntilSkipped(ProblemKind kind) {
+    stallsUntilSkipped(instance -> awaitBlocked(instance, kind));
+  }
+
+  private void stallsUntilSkipped(Consumer<Instance> awaitReport) {
     append(BAD, "a");
     Instance instance = start(database, "");
-    awaitBlocked(instance, kind);
+    awaitReport.accept(instance);
 
     cluster.await(cluster.log().skip(GROUP, 0));
 
@@ -484,6 +496,21 @@ class FailedDeliveryTest {
   private void awaitBlocked(Instance instance, ProblemKind kind) {
     awaitStatus(instance, ConsumerStatus.State.BLOCKED, kind, ListenerStatus.State.RETRYING);
     awaitCli(EXIT_PROBLEM, "PROBLEM", instance);
+  }
+
+  /** Waits until the status and the command line show a requested wait, blocking or not yet. */
+  private void awaitPostponed(Instance instance) {
+    cluster.awaitAsserted(
+        () -> {
+          ConsumerStatus status = statusOf(instance);
+          assertThat(status.problemKind()).as("%s", status).isEqualTo(ProblemKind.ENVIRONMENT);
+          assertThat(status().output()).contains(status.problem());
+          if (instance.listener() != null) {
+            ListenerStatus listener = instance.listener().get();
+            assertThat(listener.state()).isEqualTo(ListenerStatus.State.RETRYING);
+            assertThat(listener.problem()).startsWith(status.problem());
+          }
+        });
   }
 
   private void awaitStatus(

@@ -136,8 +136,9 @@ public record ConsumerProblem(String text, OptionalLong offset, boolean isBlocki
         : of(HUNG_BATCH + "%s to %s: %s".formatted(firstOffset, lastOffset, text));
   }
 
-  public static ConsumerProblem retryLater(long offset, String reason) {
-    return of(RETRY_LATER + " at offset %s: %s".formatted(offset, reason));
+  public static ConsumerProblem retryLater(long offset, String reason, boolean isBlocking) {
+    String text = RETRY_LATER + " at offset %s: %s".formatted(offset, reason);
+    return new ConsumerProblem(text, OptionalLong.empty(), isBlocking);
   }
 
   /**

@@ -29,12 +29,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Blockages {
   /**
-   * The problem kinds that need no warning while the consumer is not BLOCKED: a delay, or the
-   * backoff after a failed record. They end by themselves, or when the record goes to the
-   * dead-letter log.
+   * The problem kinds that need no warning while the consumer is not BLOCKED: a delay, a short wait
+   * that the handler has requested, or the backoff after a failed record. They end by themselves,
+   * or when the record goes to the dead-letter log.
    */
   private static final Set<ProblemKind> TRANSIENT_KINDS =
-      Set.of(ProblemKind.DELAYED, ProblemKind.RECORD);
+      Set.of(ProblemKind.DELAYED, ProblemKind.ENVIRONMENT, ProblemKind.RECORD);
 
   private static final int MAX_NAMED_INSTANCES = 5;
   private static final int MAX_NAMED_RECORDS = 3;

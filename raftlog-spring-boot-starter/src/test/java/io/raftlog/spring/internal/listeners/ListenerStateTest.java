@@ -21,7 +21,7 @@ class ListenerStateTest {
         arguments(ConsumerProblem.examining(0), State.ACTIVE),
         arguments(ConsumerProblem.DELAY, State.ACTIVE),
         arguments(ConsumerProblem.at(7, "java.io.IOException"), State.RETRYING),
-        arguments(ConsumerProblem.retryLater(7, "no database"), State.RETRYING));
+        arguments(ConsumerProblem.retryLater(7, "no database", true), State.RETRYING));
   }
 
   @ParameterizedTest

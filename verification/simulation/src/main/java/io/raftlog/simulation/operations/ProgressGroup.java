@@ -129,6 +129,10 @@ final class ProgressGroup {
     return owned.getSum() == options.slices() && owned.getMax() - owned.getMin() <= 1;
   }
 
+  boolean reports(String cause) {
+    return statuses().anyMatch(status -> status.problem().contains(cause));
+  }
+
   boolean isBlockedBy(String cause) {
     return statuses()
         .anyMatch(

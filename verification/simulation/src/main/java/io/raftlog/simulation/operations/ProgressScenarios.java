@@ -392,8 +392,11 @@ public final class ProgressScenarios {
         };
     group.excuseAsLag(job -> true);
     load.runFor(1);
-    group.excuse(job -> true, 2 * Site.SECOND, () -> group.isBlockedBy("the database is down"));
-    load.runFor(59);
+    group.excuse(job -> true, 2 * Site.SECOND, () -> group.reports("the database is down"));
+    // The fifth wait blocks, and begins after four waits of up to 3 s.
+    load.runFor(14);
+    group.excuse(job -> true, 0, () -> group.isBlockedBy("the database is down"));
+    load.runFor(45);
     group.behavior = (process, record) -> {};
   }
 

@@ -213,8 +213,7 @@ public final class Retries {
       // need not wait.
       steps.waitFor(slice, nanos);
     } else {
-      slice.attempts.postponed(
-          offset, ConsumerProblem.retryLater(offset, String.valueOf(later.getMessage())));
+      slice.attempts.waitRequested(offset, String.valueOf(later.getMessage()), nanos);
       waitOnAnyOwner(slice, AttemptMarker.Kind.POSTPONED, nanos, 0);
     }
   }
