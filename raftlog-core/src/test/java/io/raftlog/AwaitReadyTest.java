@@ -41,6 +41,59 @@ class AwaitReadyTest {
   }
 
   @Test
+  void shouldNameOnlyTheMemberThatHasNotStarted() {
+    RaftLogNode first = cluster.start("n1");
+    cluster.start("n2");
+
+    awaitReason(first, "`raftlog members add`; n3 has not responded");
+  }
+
+  @Test
+  void shouldNameAMemberWithAMistypedLog() {
+    RaftLogNode first = cluster.start("n1");
+    cluster.start("n2");
+    cluster.put("n3", cluster.builder("n3").log("order", TestCluster.FAST).start());
+
+    awaitReason(
+        first,
+        "`raftlog members add`; n3 has not responded (the peer sent a message for log \"order\", which is not configured here)");
+  }
+
+  @Test
+  void shouldNameAMemberWithOtherMembers() {
+    RaftLogNode first = cluster.start("n1");
+    cluster.start("n2");
+    cluster.put(
+        "n3",
+        cluster
+            .builder("n3")
+            .member("n4", "address-of-n4")
+            .log("orders", TestCluster.FAST)
+            .start());
+
+    awaitReason(first, "`raftlog members add`; n3 was configured with other members");
+  }
+
+  @Test
+  void shouldNotNameAnInternalLog() {
+    RaftLogNode node = cluster.put("n1", cluster.builder("n1").start());
+
+    awaitReason(node, "the cluster's list of logs and members is not bootstrapped yet");
+    awaitReason(node, "; n2 has not responded; n3 has not responded");
+  }
+
+  private static void awaitReason(RaftLogNode node, String part) {
+    await()
+        .atMost(SOON)
+        .untilAsserted(
+            () ->
+                assertThatThrownBy(() -> node.awaitReady(Duration.ZERO))
+                    .isInstanceOf(TimeoutException.class)
+                    .hasMessageContaining(part)
+                    .hasMessageNotContaining("_raftlog"));
+  }
+
+  @Test
   void shouldSayThatARestartNeedsAMajority() throws Exception {
     cluster.startAll();
     cluster.node("n1").awaitReady(SOON);
@@ -50,7 +103,8 @@ class AwaitReadyTest {
 
     assertThatThrownBy(() -> alone.awaitReady(Duration.ZERO))
         .isInstanceOf(TimeoutException.class)
-        .hasMessageContaining("needs a majority");
+        .hasMessageContainingAll(
+            "needs a majority", "n2 has not responded", "n3 has not responded");
   }
 
   @Test

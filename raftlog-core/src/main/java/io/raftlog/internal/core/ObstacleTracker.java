@@ -24,6 +24,9 @@ final class ObstacleTracker {
   /** The value of {@link #present} at the last election timeout. */
   private Set<NodeId> presentBefore = Set.of();
 
+  /** The peers whose last request to bootstrap the log has named other members. */
+  private final Set<NodeId> withOtherMembers = new TreeSet<>();
+
   ObstacleTracker(RaftState state) {
     this.state = state;
   }
@@ -41,6 +44,17 @@ final class ObstacleTracker {
   void onOtherHistory(NodeId peer) {
     state.outbox.notice(Notice.Kind.OTHER_HISTORY, peer);
     record(peer, Cause.OTHER_HISTORY);
+  }
+
+  /** Handles a request to bootstrap the log that names other members than this replica has. */
+  void onOtherMembers(NodeId peer) {
+    state.outbox.notice(Notice.Kind.MEMBERS_DIFFER, peer);
+    withOtherMembers.add(peer);
+  }
+
+  /** Handles a request to bootstrap the log that names the same members as this replica has. */
+  void onSameMembers(NodeId peer) {
+    withOtherMembers.remove(peer);
   }
 
   /** Handles a pre-vote or vote request. */
@@ -72,6 +86,26 @@ final class ObstacleTracker {
   void onLeaderKnown() {
     causes.clear();
     present.clear();
+    withOtherMembers.clear();
+  }
+
+  AwaitedVoters awaitedVoters() {
+    if (state.role().leader() != null) {
+      return AwaitedVoters.NONE;
+    }
+    List<NodeId> silent = silentVoters();
+    return new AwaitedVoters(
+        silent,
+        state.cluster.otherVoters().stream()
+            .filter(peer -> withOtherMembers.contains(peer) && !silent.contains(peer))
+            .toList());
+  }
+
+  private List<NodeId> silentVoters() {
+    Set<NodeId> silent = state.cluster.otherVoters();
+    silent.removeAll(present);
+    silent.removeAll(presentBefore);
+    return List.copyOf(silent);
   }
 
   ElectionObstacles current() {
@@ -82,10 +116,7 @@ final class ObstacleTracker {
     if (state.copyCheck.isOlderCopy()) {
       all.put(state.config.self(), Cause.OLDER_COPY);
     }
-    Set<NodeId> absent =
-        all.containsValue(Cause.OLDER_COPY) ? state.cluster.otherVoters() : new TreeSet<>();
-    absent.removeAll(present);
-    absent.removeAll(presentBefore);
-    return new ElectionObstacles(all, List.copyOf(absent));
+    return new ElectionObstacles(
+        all, all.containsValue(Cause.OLDER_COPY) ? silentVoters() : List.of());
   }
 }

@@ -1,12 +1,20 @@
 package io.raftlog.internal.node;
 
 import io.raftlog.LogStatus;
+import io.raftlog.NodeId;
+import io.raftlog.PeerStatus;
+import io.raftlog.internal.cluster.catalog.Catalog;
+import io.raftlog.internal.core.AwaitedVoters;
 import io.raftlog.internal.replica.Replica;
+import io.raftlog.internal.replica.log.ReplicaLogger;
 import io.raftlog.spi.Transport;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Explains what a node that is alive but not ready is waiting for. {@link Node#isReady} alone
@@ -20,32 +28,52 @@ final class UnreadyReason {
       return "its event loop has been stuck for %s s; a thread dump shows why"
           .formatted(loop.delay().toSeconds());
     }
+    List<LocalLog> sorted =
+        logs.all().stream()
+            .sorted(
+                Comparator.comparing(UnreadyReason::isCatalog).thenComparing(log -> log.api.id()))
+            .toList();
     // Prefer a bootstrapped log, because the node may not need to wait for the other logs.
     String reason =
-        logs.all().stream()
-            .sorted(Comparator.comparing(log -> log.api.id()))
-            .map(UnreadyReason::of)
-            .flatMap(Optional::stream)
+        Stream.concat(
+                sorted.stream().filter(log -> log.replica.status().formed()),
+                sorted.stream().filter(log -> !log.replica.status().formed()))
+            .flatMap(
+                log ->
+                    problemOf(log)
+                        .map(
+                            problem ->
+                                nameOf(log)
+                                    + " "
+                                    + problem
+                                    + ofPeers(log.replica, logs.dropReasons, transport))
+                        .stream())
             .findFirst()
-            .or(
-                () ->
-                    logs.replicas()
-                        .filter(replica -> !replica.status().formed())
-                        .min(Comparator.comparing(replica -> replica.config().logId()))
-                        .map(UnreadyReason::ofUnbootstrapped))
             .orElse(
                 "it is waiting to become a voter, or to catch up with the cluster's list of logs and members");
     return reason + absentMembers(transport);
   }
 
-  private static Optional<String> of(LocalLog log) {
+  private static boolean isCatalog(LocalLog log) {
+    return log.api.id().equals(Catalog.LOG_ID);
+  }
+
+  private static String nameOf(LocalLog log) {
+    return isCatalog(log)
+        ? "the cluster's list of logs and members"
+        : "log \"%s\"".formatted(log.api.id());
+  }
+
+  private static Optional<String> problemOf(LocalLog log) {
     LogStatus status = log.replica.status();
     if (!status.formed()) {
-      return Optional.empty();
+      return Optional.of(
+          log.replica.members().hasHeardOfBootstrap()
+              ? "has not been copied from the other members yet"
+              : "is not bootstrapped yet. A first start needs all members, and a node that joins a running cluster must be added with `raftlog members add`");
     }
     return ofReplica(status)
-        .or(() -> log.isMachineReady() ? Optional.empty() : Optional.of(ofMachine(log)))
-        .map(problem -> "log \"%s\" %s".formatted(log.api.id(), problem));
+        .or(() -> log.isMachineReady() ? Optional.empty() : Optional.of(ofMachine(log)));
   }
 
   private static Optional<String> ofReplica(LogStatus status) {
@@ -55,13 +83,7 @@ final class UnreadyReason {
               .formatted(status.storageDelay().toSeconds()));
     }
     if (status.leader().isEmpty()) {
-      return Optional.of(
-          status.peers().stream()
-              .filter(peer -> peer.connected() && peer.problem().isPresent())
-              .map(peer -> "; %s %s".formatted(peer.node(), peer.problem().orElseThrow()))
-              .collect(
-                  Collectors.joining(
-                      "", "has no leader, which needs a majority of the members", "")));
+      return Optional.of("has no leader, which needs a majority of the members");
     }
     return status.caughtUp()
         ? Optional.empty()
@@ -76,12 +98,39 @@ final class UnreadyReason {
         .orElse("is waiting for its state machine to restore its state or to catch up");
   }
 
-  private static String ofUnbootstrapped(Replica replica) {
-    String problem =
-        replica.members().hasHeardOfBootstrap()
-            ? "has not been copied from the other members yet"
-            : "is not bootstrapped yet. A first start needs all members, and a node that joins a running cluster must be added with `raftlog members add`";
-    return "log \"%s\" %s".formatted(replica.config().logId(), problem);
+  /**
+   * Returns a suffix for a message that names each member that keeps a log from electing a leader,
+   * with its last known problem. Leaves the unconnected members to {@link #absentMembers}.
+   */
+  private static String ofPeers(
+      Replica replica, Map<NodeId, String> dropReasons, Transport transport) {
+    LogStatus status = replica.status();
+    if (status.leader().isPresent()) {
+      return "";
+    }
+    AwaitedVoters awaited = replica.members().awaitedVoters();
+    StringBuilder text = new StringBuilder();
+    for (PeerStatus peer : status.peers()) {
+      NodeId id = peer.node();
+      if (!peer.connected()) {
+        continue;
+      }
+      if (peer.problem().isPresent()) {
+        text.append("; %s %s".formatted(id, peer.problem().get()));
+      } else if (awaited.withOtherMembers().contains(id)) {
+        text.append("; %s %s".formatted(id, ReplicaLogger.OTHER_MEMBERS));
+      } else if (awaited.silent().contains(id)) {
+        String hint =
+            !status.formed() && transport.connections().containsKey(id)
+                ? " (it is connected; check that it has this log too)"
+                : "";
+        String dropped = dropReasons.get(id);
+        text.append(
+            "; %s has not responded%s"
+                .formatted(id, dropped == null ? hint : " (" + dropped + ")"));
+      }
+    }
+    return text.toString();
   }
 
   /**
