@@ -309,7 +309,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
 
   private void failed(Throwable cause) {
     SSLException ofTls = Tls.failureIn(cause);
-    if (ofTls != null) {
+    if (ofTls != null && !Tls.isConnectionLoss(ofTls)) {
       fail("TLS has failed: " + Tls.reason(ofTls));
     } else if (cause instanceof IOException) {
       lost();

@@ -7,7 +7,6 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.Future;
 import io.raftlog.NodeId;
 import java.io.IOException;
-import java.nio.channels.ClosedChannelException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
@@ -122,7 +121,7 @@ abstract class HandshakeHandler extends ByteToMessageDecoder {
     if (state == State.OVER) {
       return;
     }
-    if (cause instanceof ClosedChannelException) {
+    if (Tls.isConnectionLoss(cause)) {
       closedEarly(ctx);
     } else {
       logRejection(ctx, "TLS", Tls.reason(cause));

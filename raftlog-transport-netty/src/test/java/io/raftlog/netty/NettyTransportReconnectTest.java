@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -143,23 +144,62 @@ final class NettyTransportReconnectTest {
     }
   }
 
-  /** A member that shuts down may close one connection that it has just accepted. */
-  @Test
-  void shouldWarnOnlyWhenAPeerClosesConsecutiveHandshakes() throws IOException {
+  /** A container's published port closes or resets connections until its process listens. */
+  @ParameterizedTest
+  @MethodSource("wires")
+  void shouldNotWarnOfAPortWithNothingBehindIt(UnaryOperator<NettyTransport.Builder> wire)
+      throws IOException {
     Map<NodeId, String> addresses = TestCluster.freeAddresses(1);
+    NodeId n2 = new NodeId("n2");
     try (CapturedLog log = new CapturedLog();
-        ServerSocket peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        NettyTransport transport = NettyTransport.builder().timing(TestCluster.CALM).build()) {
-      peer.setSoTimeout(20_000);
-      addresses.put(new NodeId("n2"), "127.0.0.1:" + peer.getLocalPort());
+        ServerSocket port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        NettyTransport transport =
+            wire.apply(NettyTransport.builder()).timing(TestCluster.CALM).build()) {
+      port.setSoTimeout(20_000);
+      addresses.put(n2, "127.0.0.1:" + port.getLocalPort());
       transport.start(context("n1", addresses), new RecordingListener());
 
-      peer.accept().close();
-      Socket second = peer.accept();
-      assertThat(log.linesWith("WARN", "peer=n2")).isEmpty();
+      for (int i = 0; i < 4; i++) {
+        try (Socket socket = port.accept()) {
+          socket.setSoLinger(i % 2 == 0, 0);
+          if (i >= 2) {
+            assertThat(socket.getInputStream().read(new byte[1 << 16])).isPositive();
+          }
+        }
+      }
 
-      second.close();
-      await().until(() -> log.linesWith("WARN", "peer=n2", "closed without an answer").size() == 1);
+      try (Socket next = port.accept()) {
+        assertThat(next.isConnected()).isTrue();
+        assertThat(transport.connections().get(n2).problem().orElseThrow())
+            .contains("closed without an answer", "has not started", "TLS");
+        assertThat(log.linesWith("WARN", "peer=n2")).isEmpty();
+      }
+    }
+  }
+
+  @Test
+  void shouldWarnWithoutBlamingTlsWhenSuchAPortIsOverdue() throws IOException {
+    Map<NodeId, String> addresses = TestCluster.freeAddresses(1);
+    Timing calm = TestCluster.CALM;
+    Timing overdue =
+        new Timing(
+            calm.handshake(),
+            calm.pingInterval(),
+            calm.silenceLimit(),
+            calm.minBackoff(),
+            calm.maxBackoff(),
+            Duration.ZERO);
+    try (CapturedLog log = new CapturedLog();
+        ServerSocket port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        NettyTransport transport = NettyTransport.builder().timing(overdue).build()) {
+      port.setSoTimeout(20_000);
+      addresses.put(new NodeId("n2"), "127.0.0.1:" + port.getLocalPort());
+      transport.start(context("n1", addresses), new RecordingListener());
+
+      port.accept().close();
+
+      await().until(() -> log.linesWith("WARN", "peer=n2", "cannot connect").size() == 1);
+      assertThat(log.linesWith("WARN", "peer=n2", "TLS")).isEmpty();
     }
   }
 

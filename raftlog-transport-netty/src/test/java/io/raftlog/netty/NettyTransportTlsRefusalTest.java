@@ -217,12 +217,17 @@ final class NettyTransportTlsRefusalTest {
 
     // then
     awaitLine("node=n1", "host=127.0.0.1", "reason=TLS", "the other end does not speak TLS");
-    awaitLine(
-        "node=n2", "peer=n1", "without an answer", "the peer uses TLS and this node does not");
+    awaitProblem("n2", "n1", "uses TLS and this node does not");
     awaitLine("node=n2", "host=127.0.0.1", "not raftlog's protocol but TLS");
-    awaitLine("node=n1", "peer=n2", "without an answer", "the peer does not use TLS");
+    awaitProblem("n1", "n2", "does not use TLS");
     assertNotConnected("n1", "n2");
     assertNotConnected("n2", "n1");
+  }
+
+  private void awaitProblem(String from, String to, String part) {
+    await()
+        .until(
+            () -> cluster.node(from).dialer(to).connection().problem().orElse("").contains(part));
   }
 
   private void awaitLine(String... parts) {
