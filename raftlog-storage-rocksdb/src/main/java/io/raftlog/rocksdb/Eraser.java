@@ -311,13 +311,14 @@ final class Eraser {
     fail(new StorageException(describe(obstacle), null));
   }
 
-  private void fail(StorageException failure) {
+  private void fail(StorageException original) {
     pass = null;
+    StorageException failure = (StorageException) files.userPaths().failure(original);
     LOG.warn("node={} {}", node, failure.getMessage());
     requests.finish(failure);
   }
 
   private String describe(String obstacle) {
-    return "cannot erase the removed entries in " + directory + ": " + files.readable(obstacle);
+    return "cannot erase the removed entries in " + directory + ": " + obstacle;
   }
 }

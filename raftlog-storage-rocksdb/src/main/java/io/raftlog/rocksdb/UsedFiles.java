@@ -123,16 +123,14 @@ final class UsedFiles implements AutoCloseable {
 
   private static void check(WalDirectory directory, EntryLocation last) {
     Path file = directory.file(last.file());
-    String name = directory.readable(file.toString());
     try {
       if (Files.size(file) < last.position() + last.length()) {
-        throw StorageException.corrupted(name + " was truncated, so entries are lost", null);
+        throw StorageException.corrupted(file + " was truncated, so entries are lost", null);
       }
     } catch (NoSuchFileException e) {
-      throw StorageException.corrupted(name + " is missing, so entries are lost", e);
+      throw StorageException.corrupted(file + " is missing, so entries are lost", e);
     } catch (IOException e) {
-      throw new StorageException(
-          directory.readable("cannot read the attributes of %s: %s".formatted(file, e)), e);
+      throw new StorageException("cannot read the attributes of %s: %s".formatted(file, e), e);
     }
   }
 

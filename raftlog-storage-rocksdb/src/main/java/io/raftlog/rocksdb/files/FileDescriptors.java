@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
@@ -41,14 +42,22 @@ public final class FileDescriptors {
   private static final Logger LOG = LoggerFactory.getLogger(FileDescriptors.class);
 
   private final String node;
+  private final UnaryOperator<String> userPaths;
 
   /** The earliest {@link System#nanoTime} at which the next shortage may be logged. */
   private final AtomicLong nextReport = new AtomicLong(System.nanoTime());
 
   private volatile boolean closing;
 
+  /** For a directory that is reached by the user's path. */
   public FileDescriptors(String node) {
+    this(node, UnaryOperator.identity());
+  }
+
+  /** For a {@link HeldDirectory}. {@code userPaths} translates the paths in a log line. */
+  public FileDescriptors(String node, UnaryOperator<String> userPaths) {
     this.node = node;
+    this.userPaths = userPaths;
   }
 
   /** Whether an operation could not open a file, for a reason that may be a lack of descriptors. */
@@ -131,7 +140,7 @@ public final class FileDescriptors {
               + " Raise the limit (ulimit -n), or close files and sockets. cause=\"{}\"",
           node,
           purpose,
-          failure.getMessage());
+          userPaths.apply(String.valueOf(failure.getMessage())));
     }
   }
 

@@ -122,9 +122,14 @@ public final class HeldDirectory implements AutoCloseable {
     return path;
   }
 
+  /** Whether a message has a path that leads through a descriptor. */
+  static boolean isIn(String message) {
+    return HELD.matcher(message).find();
+  }
+
   /**
    * Replaces each {@code /proc/self/fd} path in a message with the directory path that the operator
-   * configured.
+   * configured. The storage calls this through {@link UserPaths}.
    */
   public static String readable(@Nullable String message, Path directory) {
     return HELD.matcher(String.valueOf(message))

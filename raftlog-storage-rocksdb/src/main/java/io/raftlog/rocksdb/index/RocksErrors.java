@@ -4,7 +4,6 @@ import io.raftlog.NodeStartException;
 import io.raftlog.NodeStartException.Reason;
 import io.raftlog.rocksdb.files.Corruption;
 import io.raftlog.rocksdb.files.DiskFullException;
-import io.raftlog.rocksdb.files.HeldDirectory;
 import io.raftlog.spi.StorageException;
 import java.io.File;
 import java.io.IOException;
@@ -77,7 +76,7 @@ public final class RocksErrors {
 
   /** The exception for an error of RocksDB while a storage is opened. */
   public static NodeStartException whileOpening(Path directory, RocksDBException e) {
-    String message = HeldDirectory.readable(e.getMessage(), directory);
+    String message = String.valueOf(e.getMessage());
     Status status = e.getStatus();
     Status.Code code = status == null ? Status.Code.Undefined : status.getCode();
     if (isDiskFull(e)) {

@@ -207,10 +207,9 @@ public final class KeyIndexes implements AutoCloseable {
     }
   }
 
-  private StorageException failure(String action, String logId, Exception e) {
-    String why = HeldDirectory.readable(e.toString(), settings.directory());
+  private static StorageException failure(String action, String logId, Exception e) {
     return new StorageException(
-        "cannot %s the key index of log %s: %s".formatted(action, logId, why), e);
+        "cannot %s the key index of log %s: %s".formatted(action, logId, e), e);
   }
 
   private void flushAndClose(String logId) {

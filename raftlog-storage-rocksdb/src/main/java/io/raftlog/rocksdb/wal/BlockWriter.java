@@ -11,6 +11,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +51,17 @@ public final class BlockWriter implements AutoCloseable {
 
   private boolean hasLoggedFallback;
   private @Nullable FileChannel channel;
+  private final UnaryOperator<String> userPaths;
+
+  /** Creates a writer for files that are reached by the user's path. */
+  public BlockWriter() {
+    this(UnaryOperator.identity());
+  }
+
+  /** Creates a writer. {@code userPaths} translates the paths in its log output. */
+  BlockWriter(UnaryOperator<String> userPaths) {
+    this.userPaths = userPaths;
+  }
 
   /**
    * Allocates the write buffer, which is the only direct memory that appending needs. Falls back to
@@ -81,7 +93,10 @@ public final class BlockWriter implements AutoCloseable {
       } catch (IOException | RuntimeException | LinkageError e) {
         // The next file tries direct I/O again, because the cause may be a lack of descriptors.
         if (!hasLoggedFallback) {
-          LOG.info("{} is written through the operating system's cache: {}", file, e.toString());
+          LOG.info(
+              "{} is written through the operating system's cache: {}",
+              userPaths.apply(file.toString()),
+              userPaths.apply(e.toString()));
           hasLoggedFallback = true;
         }
       }

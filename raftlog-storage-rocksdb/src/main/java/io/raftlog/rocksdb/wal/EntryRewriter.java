@@ -42,8 +42,7 @@ public final class EntryRewriter {
       }
       directory.sync();
     } catch (IOException e) {
-      throw new StorageException(
-          "cannot repair " + what + ": " + directory.readable(e.toString()), e);
+      throw new StorageException("cannot repair " + what + ": " + e, e);
     }
   }
 

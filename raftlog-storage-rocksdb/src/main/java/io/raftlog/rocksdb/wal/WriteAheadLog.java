@@ -28,7 +28,7 @@ import org.rocksdb.RocksDBException;
 public final class WriteAheadLog implements AutoCloseable {
   private final WalDirectory directory;
   private final long fileBytes;
-  private final BlockWriter out = new BlockWriter();
+  private final BlockWriter out;
   private WalFile current;
   private long lastRecord;
 
@@ -44,6 +44,7 @@ public final class WriteAheadLog implements AutoCloseable {
       WalDirectory directory, long fileBytes, WalFile current, long position, long lastRecord)
       throws IOException {
     this.directory = directory;
+    this.out = new BlockWriter(directory::readable);
     this.fileBytes = fileBytes;
     this.current = current;
     this.lastRecord = lastRecord;
