@@ -87,7 +87,7 @@ class BrokerFailoverTest {
         .contains("event: error", "UNAVAILABLE", "repeat the call")
         .doesNotContain("Exception");
     until(() -> events.stream().anyMatch(event -> event.contains("UNAVAILABLE")));
-    assertThat(brokers.send(0, "/ready", "").status()).isEqualTo(503);
+    until(() -> brokers.send(0, "/ready", "").status() == 503);
     assertThat(brokers.send(0, "/v1/Status", "").body()).contains("\"leader\":\"\"");
   }
 
