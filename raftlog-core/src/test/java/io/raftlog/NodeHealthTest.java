@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -139,6 +140,28 @@ class NodeHealthTest {
       await().atMost(SOON).until(node::isReady);
     }
     awaitReady("added");
+  }
+
+  /** The added log bootstraps on all members together, long after they have opened it. */
+  @Test
+  void shouldStayReadyWhenTheLastMemberGetsAnAddedLog() {
+    // given
+    RaftLogNode node = startWith("n1", "added");
+    startWith("n2", "added");
+    cluster.start("n3");
+    awaitReady();
+    List<Boolean> probes = new CopyOnWriteArrayList<>();
+    cluster.stop("n3");
+    cluster.network.rule(
+        (from, to, frame) -> {
+          probes.add(node.isReady());
+          return ChaosNetwork.Fate.DELIVER;
+        });
+    // when
+    startWith("n3", "added");
+    awaitReady("added");
+    // then
+    assertThat(probes).containsOnly(true);
   }
 
   @Test
