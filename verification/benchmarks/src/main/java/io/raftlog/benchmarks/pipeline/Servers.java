@@ -3,6 +3,7 @@ package io.raftlog.benchmarks.pipeline;
 import io.raftlog.benchmarks.comparison.CpuTime;
 import io.raftlog.benchmarks.contender.Contender;
 import io.raftlog.benchmarks.contender.ContenderKind;
+import io.raftlog.benchmarks.load.Flags;
 import io.raftlog.harness.FreePorts;
 import io.raftlog.harness.JavaProcess;
 import java.io.IOException;
@@ -16,7 +17,7 @@ final class Servers implements AutoCloseable {
   private static final JavaProcess JVM =
       JavaProcess.PLAIN
           .withNativeAccess()
-          .with("-Xms1g", "-Xmx1g", "-XX:+AlwaysPreTouch", CpuTime.JVM_FLAG);
+          .with("-Xms1g", "-Xmx1g", "-XX:+AlwaysPreTouch", CpuTime.JVM_FLAG, Flags.COMPILERS);
 
   private final List<Process> processes = new ArrayList<>();
 
