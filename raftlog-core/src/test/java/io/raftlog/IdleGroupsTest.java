@@ -14,9 +14,14 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests idle consumer groups on a node that has enough logs to let them sleep. */
+@Tag("slow")
+@Execution(ExecutionMode.CONCURRENT)
 class IdleGroupsTest {
   private static final List<String> LOGS = List.of("orders", "mails", "refunds");
 
