@@ -116,8 +116,8 @@ public interface RaftLogs extends AutoCloseable {
 
   /**
    * Blocks until this instance {@linkplain #isReady is ready}. Call it once at startup, before the
-   * first append or read. Consumers need no such wait. On a member, every log must be ready,
-   * without the grace period that {@link RaftLogNode#isReady} allows.
+   * first append or read. Consumers need no such wait. On a member, every bootstrapped log must be
+   * ready, without the grace period that {@link RaftLogNode#isReady} allows.
    *
    * <p>The first start of a cluster needs all members. If one process runs several members, start
    * them all before you wait for any of them.

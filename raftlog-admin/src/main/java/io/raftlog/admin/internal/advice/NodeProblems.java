@@ -11,13 +11,16 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Derives the problems that {@code raftlog status} and the console show from the status of one or
@@ -45,22 +48,45 @@ public final class NodeProblems {
           .distinct()
           .map(Finding::of)
           .forEach(problems::add);
-      problems.addAll(logsBeingAdded(nodes));
+      problems.addAll(partlyConfiguredLogs(nodes));
     }
     return problems;
   }
 
-  private static List<Finding> logsBeingAdded(Collection<NodeView> nodes) {
-    return nodes.stream()
-        .flatMap(
-            node -> node.logs().stream().filter(log -> isBeingAdded(node, log) && !log.created()))
-        .map(
-            log ->
-                "log %s cannot bootstrap until it is also configured on %s"
-                    .formatted(log.log(), membersWithout(log, nodes)))
-        .distinct()
-        .map(Finding::of)
-        .toList();
+  /**
+   * Finds the statically configured logs that only some members run. A release may add or remove
+   * such a log on purpose, but a misspelled name looks the same.
+   */
+  private static List<Finding> partlyConfiguredLogs(Collection<NodeView> nodes) {
+    Map<String, Set<String>> logsByNode = new TreeMap<>();
+    for (NodeView node : nodes) {
+      if (node.ready()) {
+        logsByNode.put(
+            node.node(), node.logs().stream().map(NodeView.Log::log).collect(Collectors.toSet()));
+      }
+    }
+    Set<String> found = new LinkedHashSet<>();
+    for (NodeView node : nodes) {
+      for (NodeView.Log log : node.logs()) {
+        if (log.created() || !node.ready()) {
+          continue;
+        }
+        List<String> without =
+            logsByNode.keySet().stream()
+                .filter(id -> !logsByNode.getOrDefault(id, Set.of()).contains(log.log()))
+                .toList();
+        if (isBeingAdded(node, log)) {
+          found.add(
+              "log %s cannot bootstrap until it is also configured on %s; if it is not new, check its spelling"
+                  .formatted(log.log(), without.isEmpty() ? "every member" : without));
+        } else if (!without.isEmpty()) {
+          found.add(
+              "log %s is not configured on %s; unless the release removes this log, fix that before you stop another member"
+                  .formatted(log.log(), without));
+        }
+      }
+    }
+    return found.stream().map(Finding::of).toList();
   }
 
   /**
@@ -69,15 +95,6 @@ public final class NodeProblems {
    */
   private static boolean isBeingAdded(NodeView node, NodeView.Log log) {
     return node.ready() && !log.formed();
-  }
-
-  private static String membersWithout(NodeView.Log log, Collection<NodeView> nodes) {
-    List<String> known =
-        nodes.stream()
-            .filter(node -> node.logs().stream().noneMatch(own -> own.log().equals(log.log())))
-            .map(NodeView::node)
-            .toList();
-    return known.isEmpty() ? "all other members" : known.toString();
   }
 
   private static void findProblemsForAnUpdate(NodeView node, List<String> found) {

@@ -30,6 +30,10 @@ public final class MemberProblems {
    */
   public static Function<NodeId, @Nullable String> poll(RaftLogNode node, AdminCall request)
       throws IOException {
+    if (node.isCallbackExecutorStalled()) {
+      // The poll would not complete. The status names the executor instead of the other members.
+      return member -> null;
+    }
     long nanos = Math.min(MAX_WAIT_NANOS, request.remaining().toNanos() / 2);
     try {
       return problemsIn(ModuleWaits.get(node.members().status(), nanos, TimeUnit.NANOSECONDS))::get;
