@@ -5,6 +5,7 @@ import org.jspecify.annotations.NullMarked;
  * {@link io.raftlog.spi} what the author of a transport or a storage implements.
  */
 @NullMarked
+@SuppressWarnings("module") // The modules of the qualified export are compiled later.
 module io.raftlog.core {
   requires org.slf4j;
   requires static org.jspecify;
@@ -17,4 +18,13 @@ module io.raftlog.core {
   exports io.raftlog.memory;
   exports io.raftlog.spi;
   exports io.raftlog.tls;
+  exports io.raftlog.internal.shared to
+      io.raftlog.admin,
+      io.raftlog.jdbc,
+      io.raftlog.junit,
+      io.raftlog.micrometer,
+      io.raftlog.spring,
+      io.raftlog.storage.rocksdb,
+      io.raftlog.table,
+      io.raftlog.transport.netty;
 }

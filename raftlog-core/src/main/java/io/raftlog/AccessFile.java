@@ -1,6 +1,6 @@
 package io.raftlog;
 
-import io.raftlog.internal.support.RateLimit;
+import io.raftlog.internal.shared.RateLimit;
 import io.raftlog.internal.support.TextFiles;
 import java.io.IOException;
 import java.nio.file.Path;

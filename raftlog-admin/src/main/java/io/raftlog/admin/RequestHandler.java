@@ -7,6 +7,7 @@ import io.raftlog.RaftLogNode;
 import io.raftlog.admin.internal.protocol.Problem;
 import io.raftlog.admin.internal.protocol.ProblemException;
 import io.raftlog.admin.internal.protocol.Route;
+import io.raftlog.internal.shared.RateLimit;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.util.concurrent.Semaphore;
@@ -34,7 +35,7 @@ final class RequestHandler implements HttpHandler {
   private final Operations operations;
   private final UnaryOperator<SocketAddress> callers;
   private final Semaphore dataRequests = new Semaphore(MAX_DATA_REQUESTS);
-  private final WarningLimit warnings = new WarningLimit();
+  private final RateLimit warnings = RateLimit.forWarnings();
 
   RequestHandler(
       RaftLogNode node,
@@ -80,7 +81,7 @@ final class RequestHandler implements HttpHandler {
     if (permission != Access.Permission.NONE) {
       return permission;
     }
-    if (warnings.tryAcquire()) {
+    if (warnings.isDue(System.nanoTime())) {
       LOG.warn(
           "node={} admin request rejected: wrong or missing token from={}",
           node,

@@ -3,7 +3,7 @@ package io.raftlog.internal.backup;
 import io.raftlog.LogBackup;
 import io.raftlog.internal.replica.log.Checkpoint;
 import io.raftlog.internal.replica.log.LogEntry;
-import io.raftlog.internal.support.RateLimit;
+import io.raftlog.internal.shared.RateLimit;
 import java.io.InterruptedIOException;
 import java.time.Instant;
 import java.util.HexFormat;

@@ -9,7 +9,7 @@ import io.raftlog.internal.cluster.catalog.RosterMember;
 import io.raftlog.internal.format.entry.Member;
 import io.raftlog.internal.format.entry.Membership;
 import io.raftlog.internal.replica.Replica;
-import io.raftlog.internal.support.RateLimit;
+import io.raftlog.internal.shared.RateLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import io.raftlog.LogOptions;
 import io.raftlog.LogRecord;
 import io.raftlog.NodeId;
 import io.raftlog.Retention;
-import io.raftlog.internal.support.RateLimit;
+import io.raftlog.internal.shared.RateLimit;
 import io.raftlog.internal.support.TaskTimer;
 import java.util.Map;
 import java.util.Objects;

@@ -2,7 +2,7 @@ package io.raftlog.internal.handles;
 
 import io.raftlog.NodeClosedException;
 import io.raftlog.internal.format.entry.ProducerId;
-import io.raftlog.internal.support.RateLimit;
+import io.raftlog.internal.shared.RateLimit;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,6 @@
 package io.raftlog.internal.machine;
 
-import io.raftlog.internal.support.RateLimit;
+import io.raftlog.internal.shared.RateLimit;
 import java.util.concurrent.TimeUnit;
 
 /** Logs the progress of a long task every 10 s. Used only by the task's thread. */

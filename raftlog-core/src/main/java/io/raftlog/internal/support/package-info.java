@@ -1,4 +1,4 @@
-/** General utilities, such as helpers for futures, callbacks and rate-limited logging. */
+/** General utilities, such as helpers for futures and callbacks. */
 @NullMarked
 package io.raftlog.internal.support;
 

@@ -1,5 +1,6 @@
 package io.raftlog.rocksdb.files;
 
+import io.raftlog.internal.shared.RateLimit;
 import io.raftlog.spi.StorageException;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -7,7 +8,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -37,7 +37,6 @@ public final class FileDescriptors {
   private static final Pattern ROCKS_OPEN = Pattern.compile("[Ww]h(ile|en) (re)?open");
 
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-  private static final long REPORT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final Logger LOG = LoggerFactory.getLogger(FileDescriptors.class);
 
@@ -45,7 +44,7 @@ public final class FileDescriptors {
   private final UnaryOperator<String> userPaths;
 
   /** The earliest {@link System#nanoTime} at which the next shortage may be logged. */
-  private final AtomicLong nextReport = new AtomicLong(System.nanoTime());
+  private final RateLimit warnings = RateLimit.forWarnings();
 
   private volatile boolean closing;
 
@@ -132,9 +131,7 @@ public final class FileDescriptors {
   }
 
   private void maybeWarn(Throwable failure, String purpose) {
-    long now = System.nanoTime();
-    long next = nextReport.get();
-    if (now - next >= 0 && nextReport.compareAndSet(next, now + REPORT_INTERVAL_NANOS)) {
+    if (warnings.isDue(System.nanoTime())) {
       LOG.warn(
           "node={} waits for a file descriptor to {}: the process or the system has none left."
               + " Raise the limit (ulimit -n), or close files and sockets. cause=\"{}\"",

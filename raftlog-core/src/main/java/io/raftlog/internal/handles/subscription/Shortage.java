@@ -1,6 +1,6 @@
 package io.raftlog.internal.handles.subscription;
 
-import io.raftlog.internal.support.RateLimit;
+import io.raftlog.internal.shared.RateLimit;
 import io.raftlog.internal.support.TaskTimer;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;

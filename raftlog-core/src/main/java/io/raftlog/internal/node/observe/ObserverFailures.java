@@ -1,7 +1,7 @@
 package io.raftlog.internal.node.observe;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.support.RateLimit;
+import io.raftlog.internal.shared.RateLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

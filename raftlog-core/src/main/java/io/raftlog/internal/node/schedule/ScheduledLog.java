@@ -7,7 +7,7 @@ import io.raftlog.internal.core.Tenure;
 import io.raftlog.internal.format.message.Envelope;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.replica.SleepPolicy;
-import io.raftlog.internal.support.RateLimit;
+import io.raftlog.internal.shared.RateLimit;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;

@@ -1,6 +1,6 @@
 package io.raftlog.internal.remote.client;
 
-import io.raftlog.internal.support.RateLimit;
+import io.raftlog.internal.shared.RateLimit;
 import java.util.concurrent.TimeUnit;
 
 /**

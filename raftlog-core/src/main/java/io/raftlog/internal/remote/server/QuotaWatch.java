@@ -6,7 +6,7 @@ import io.raftlog.DeadLetter;
 import io.raftlog.QuotaStatus;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.replica.tables.PositionTable;
-import io.raftlog.internal.support.RateLimit;
+import io.raftlog.internal.shared.RateLimit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.raftlog.internal.replica.log;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.support.RateLimit;
+import io.raftlog.internal.shared.RateLimit;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 

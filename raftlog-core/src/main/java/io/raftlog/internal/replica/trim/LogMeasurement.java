@@ -4,7 +4,7 @@ import io.raftlog.internal.replica.log.BackgroundRead;
 import io.raftlog.internal.replica.log.LogEntry;
 import io.raftlog.internal.replica.log.ReplicaParts;
 import io.raftlog.internal.replica.log.SparseIndex;
-import io.raftlog.internal.support.RateLimit;
+import io.raftlog.internal.shared.RateLimit;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;

@@ -1,8 +1,8 @@
 package io.raftlog.internal.support.threads;
 
 import io.raftlog.NodeId;
+import io.raftlog.internal.shared.RateLimit;
 import io.raftlog.internal.support.Callbacks;
-import io.raftlog.internal.support.RateLimit;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedDeque;

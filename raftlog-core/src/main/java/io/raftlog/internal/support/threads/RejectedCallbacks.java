@@ -1,7 +1,7 @@
 package io.raftlog.internal.support.threads;
 
+import io.raftlog.internal.shared.RateLimit;
 import io.raftlog.internal.support.Callbacks;
-import io.raftlog.internal.support.RateLimit;
 import java.util.concurrent.ThreadPoolExecutor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

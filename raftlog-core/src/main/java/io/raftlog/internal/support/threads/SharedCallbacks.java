@@ -1,7 +1,7 @@
 package io.raftlog.internal.support.threads;
 
+import io.raftlog.internal.shared.RateLimit;
 import io.raftlog.internal.support.Callbacks;
-import io.raftlog.internal.support.RateLimit;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

@@ -1,4 +1,4 @@
-package io.raftlog.internal.support;
+package io.raftlog.internal.shared;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.raftlog.internal.support;
+package io.raftlog.internal.shared;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
