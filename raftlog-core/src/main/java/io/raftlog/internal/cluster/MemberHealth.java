@@ -7,7 +7,13 @@ enum MemberHealth {
   /** See {@link io.raftlog.RaftLogNode#isReady}. */
   NOT_READY(1),
   /** A replica or the cluster agent has stopped, and does not recover without a restart. */
-  STOPPED(2);
+  STOPPED(2),
+  /** The member is ready, but waits for its {@link ShutdownTurn}. */
+  WAITING(3),
+  /** The member is not ready, and waits for its {@link ShutdownTurn}. */
+  WAITING_UNREADY(4),
+  /** The member is closing, and may stop at any moment. */
+  LEAVING(5);
 
   /** The byte that is sent on the wire, so it must not change. */
   final int code;
@@ -18,9 +24,15 @@ enum MemberHealth {
 
   /** Treats a code of a later release as not ready. */
   static MemberHealth ofCode(int code) {
-    if (code == READY.code) {
-      return READY;
+    for (MemberHealth health : values()) {
+      if (health.code == code) {
+        return health;
+      }
     }
-    return code == STOPPED.code ? STOPPED : NOT_READY;
+    return NOT_READY;
+  }
+
+  boolean isClosing() {
+    return this == WAITING || this == WAITING_UNREADY || this == LEAVING;
   }
 }

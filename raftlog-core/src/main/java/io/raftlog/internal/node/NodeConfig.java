@@ -5,6 +5,7 @@ import io.raftlog.NodeId;
 import io.raftlog.internal.format.entry.Membership;
 import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.Transport;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param indexedLogs the names of the logs whose keys this node indexes
  * @param callbacks the executor that completes the application's futures, or null to use the node's
  *     own callback thread
+ * @param majorityWait see {@link io.raftlog.RaftLogNode.Builder#closeWaitsForMajority}
  */
 public record NodeConfig(
     NodeId id,
@@ -30,12 +32,22 @@ public record NodeConfig(
     Map<String, LogOptions> logs,
     Set<String> indexedLogs,
     @Nullable Executor callbacks,
-    boolean leadsOnlyIfItMust) {
+    boolean leadsOnlyIfItMust,
+    Duration majorityWait) {
   /** The maximum number of members of a cluster. */
   public static final int MAX_MEMBERS = Membership.MAX_VOTERS;
 
   NodeConfig with(NodeStorage other) {
     return new NodeConfig(
-        id, clusterId, members, transport, other, logs, indexedLogs, callbacks, leadsOnlyIfItMust);
+        id,
+        clusterId,
+        members,
+        transport,
+        other,
+        logs,
+        indexedLogs,
+        callbacks,
+        leadsOnlyIfItMust,
+        majorityWait);
   }
 }

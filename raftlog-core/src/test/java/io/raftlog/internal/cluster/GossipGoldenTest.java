@@ -50,7 +50,13 @@ class GossipGoldenTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"NOT_READY, 01", "STOPPED, 02"})
+  @CsvSource({
+    "NOT_READY, 01",
+    "STOPPED, 02",
+    "WAITING, 030000000100026e32",
+    "WAITING_UNREADY, 040000000100026e32",
+    "LEAVING, 050000000100026e32"
+  })
   void shouldPutTheHealthBehindTheFieldsThatEarlierVersionsRead(MemberHealth health, String code) {
     GossipMessage message = sample(GossipMessage.Kind.ANSWER, List.of(), health);
     String golden = HexFormat.of().formatHex(GoldenBytes.read(file(message.kind())));
@@ -80,7 +86,8 @@ class GossipGoldenTest {
             true,
             5,
             new TreeMap<>(Map.of(SampleCatalog.N1, 300L, SampleCatalog.N2, LogsReport.UNKNOWN)),
-            health);
+            health,
+            health.isClosing() ? List.of(new NodeId("n2")) : List.of());
     return new GossipMessage(
         kind,
         SampleCatalog.INCARNATION_1,

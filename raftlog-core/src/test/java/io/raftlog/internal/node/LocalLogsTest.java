@@ -21,6 +21,7 @@ import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.StorageListener;
 import io.raftlog.spi.StoredState;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -65,7 +66,8 @@ class LocalLogsTest {
             Map.of(),
             Set.of(),
             null,
-            false));
+            false,
+            Duration.ZERO));
   }
 
   private static RaftLog openWithOneRecord(Node node) {

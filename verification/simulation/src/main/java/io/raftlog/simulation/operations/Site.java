@@ -61,6 +61,9 @@ final class Site {
   /** How many keys a leader remembers for conditional appends. */
   int recentKeys = ReplicaConfig.RECENT_KEYS;
 
+  /** The members' {@code closeWaitsForMajority} limit. */
+  Duration majorityWait = Duration.ZERO;
+
   long tokenCheckNanos = MILLI;
 
   /** Whether the faults have ended. */
