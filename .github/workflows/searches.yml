@@ -30,6 +30,7 @@ jobs:
           - {name: progress, command: mvn -B -q -Psimulate -Dprogress=true -Dseeds=1000}
           - {name: clients, command: mvn -B -q -Psimulate -Dclients=true -Dseeds=1000}
           - {name: readiness, command: mvn -B -q -Psimulate -Dreadiness=true -Dseeds=300}
+          - {name: shutdown, command: mvn -B -q -Psimulate -Dshutdown=true -Dseeds=300}
           - {name: tables, command: mvn -B -q -Psimulate -Dtables=true -Dseeds=1000 -Dseconds=20}
           - {name: events, command: mvn -B -q -Psimulate -Devents=true -Dseeds=1000 -Dseconds=10}
           - {name: deciders, command: mvn -B -q -Psimulate -Ddeciders=true -Dseeds=1000 -Dseconds=10}

@@ -38,6 +38,9 @@ final class ElasticCluster implements AutoCloseable {
   /** The nodes that are configured with {@code leadsOnlyIfItMust} at their next start. */
   Set<String> reluctant = Set.of();
 
+  /** The {@code closeWaitsForMajority} limit of nodes that are started from now on. */
+  Duration majorityWait = Duration.ZERO;
+
   private final Map<String, MemoryStorage> storages = new HashMap<>();
   private final Map<String, Set<String>> configured = new HashMap<>();
   private final Map<String, RaftLogNode> nodes = new ConcurrentHashMap<>();
@@ -94,6 +97,7 @@ final class ElasticCluster implements AutoCloseable {
         RaftLogNode.builder(id)
             .cluster("test")
             .leadsOnlyIfItMust(reluctant.contains(id))
+            .closeWaitsForMajority(majorityWait)
             .transport(isNetwork ? asNetwork(network.transport()) : network.transport())
             .storage(storages.get(id));
     configured.get(id).forEach(member -> builder.member(member, "at-" + member));

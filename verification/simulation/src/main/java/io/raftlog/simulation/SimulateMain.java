@@ -28,8 +28,9 @@ import org.jspecify.annotations.Nullable;
  * operations} ({@link OperationsTrial}), {@code queues} ({@link QueueTrial}), {@code deadLetters}
  * ({@link DeadLetterTrial}), {@code progress} ({@link ProgressTrial}), {@code clients} ({@link
  * ClientTrial}), {@code events} ({@link EventsTrial}), {@code deciders} ({@link DeciderTrial}),
- * {@code readiness} ({@link ReadinessTrial}) and {@code tables} ({@link TableTrial}). By default,
- * consecutive seeds alternate between {@link Simulation} and {@link OperationsTrial}.
+ * {@code readiness} ({@link ReadinessTrial}), {@code shutdown} ({@link ShutdownTrial}) and {@code
+ * tables} ({@link TableTrial}). By default, consecutive seeds alternate between {@link Simulation}
+ * and {@link OperationsTrial}.
  *
  * <p>The property {@code disks} selects {@link BootstrapTrial} with the value {@code bootstrap},
  * {@link OlderCopyTrial} with {@code copies}, and {@link TwoHistoriesTrial} with {@code histories}.
@@ -85,6 +86,9 @@ public final class SimulateMain {
     }
     if (System.getProperty("clients") != null) {
       return new ClientTrial(seed, seconds, trace);
+    }
+    if (System.getProperty("shutdown") != null) {
+      return new ShutdownTrial(seed, seconds, trace);
     }
     if (System.getProperty("readiness") != null) {
       return new ReadinessTrial(seed, seconds, trace);

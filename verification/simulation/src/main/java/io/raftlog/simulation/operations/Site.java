@@ -64,6 +64,9 @@ final class Site {
   /** The members' {@code closeWaitsForMajority} limit. */
   Duration majorityWait = Duration.ZERO;
 
+  /** The probability that a gossip message, such as a status poll, is lost. */
+  double gossipLoss;
+
   long tokenCheckNanos = MILLI;
 
   /** Whether the faults have ended. */
@@ -111,7 +114,11 @@ final class Site {
 
   /** Starts a cluster of three members with the given logs. */
   void startMembers(List<String> logs) {
-    List<Server> first = servers.subList(0, 3);
+    startMembers(3, logs);
+  }
+
+  void startMembers(int count, List<String> logs) {
+    List<Server> first = servers.subList(0, count);
     for (Server server : first) {
       server.role = Server.Role.VOTER;
       first.forEach(member -> server.members.add(member.id));

@@ -45,7 +45,8 @@ class MutantsTest {
               HistoryMutants.ALL,
               LifecycleMutants.ALL,
               DeadLetterMutants.ALL,
-              DeciderMutants.ALL)
+              DeciderMutants.ALL,
+              ShutdownMutants.ALL)
           .flatMap(List::stream)
           .toList();
 
