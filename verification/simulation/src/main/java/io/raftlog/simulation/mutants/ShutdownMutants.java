@@ -16,11 +16,12 @@ public final class ShutdownMutants {
                   "state = State.CLAIMED;\n    return polls",
                   "state = State.WAITING; return polls"),
               Mutant.of(
-                  "a silent member counts as down",
-                  "lost responses look like the shutdown of the whole cluster",
-                  TURN,
-                  "|| hasSilentMember(reports)",
-                  ""),
+                      "a silent member counts as down",
+                      "lost responses look like the shutdown of the whole cluster",
+                      TURN,
+                      "|| hasSilentMember(reports)",
+                      "")
+                  .andIsSlow(),
               Mutant.of(
                   "an unready voter stands in for a ready voter",
                   "the remaining majority cannot commit",
