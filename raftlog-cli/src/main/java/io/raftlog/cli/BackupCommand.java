@@ -69,9 +69,11 @@ final class BackupCommand extends Action {
 
   private ClusterBackup download(Terminal terminal, BackupFile target) throws IOException {
     Cluster cluster = connection.open(terminal);
-    try (InputStream in = cluster.any(node -> node.download(Endpoint.Query.of(Route.BACKUP)))) {
-      new ExportCommand.Copying(in, target.stream()).transferTo(OutputStream.nullOutputStream());
+    try (InputStream in =
+        new Download(cluster, Endpoint.Query.of(Route.BACKUP), null, target.stream(), terminal)) {
+      in.transferTo(OutputStream.nullOutputStream());
     }
+    terminal.progress("verifying the download");
     return ClusterBackup.verify(target.partial());
   }
 

@@ -7,7 +7,6 @@ import io.raftlog.internal.backup.BackupTarget;
 import io.raftlog.internal.backup.LogImport;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -80,43 +79,9 @@ final class ExportCommand extends Action {
         Endpoint.Query.of(Route.EXPORT).with("log", log).with("local", local);
     return target.write(
         (name, out) -> {
-          try (InputStream in = cluster.any(node -> node.download(query))) {
-            return LogImport.verify(name, new Copying(in, out));
+          try (InputStream in = new Download(cluster, query, log, out, terminal)) {
+            return LogImport.verify(name, in);
           }
         });
-  }
-
-  /**
-   * Copies every byte that is read to an output, so that an export is verified while it downloads.
-   */
-  static final class Copying extends InputStream {
-    private final InputStream in;
-    private final OutputStream out;
-
-    Copying(InputStream in, OutputStream out) {
-      this.in = in;
-      this.out = out;
-    }
-
-    @Override
-    public int read() throws IOException {
-      byte[] one = new byte[1];
-      return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
-    }
-
-    @Override
-    public int read(byte[] bytes, int offset, int length) throws IOException {
-      int count;
-      try {
-        count = in.read(bytes, offset, length);
-      } catch (IOException e) {
-        throw new Failure(
-            Exit.UNAVAILABLE,
-            "the download failed because the node stopped sending: %s; retry the command"
-                .formatted(Failure.describe(e)));
-      }
-      out.write(bytes, offset, Math.max(0, count));
-      return count;
-    }
   }
 }

@@ -172,6 +172,14 @@ final class Terminal {
     }
   }
 
+  /**
+   * Whether {@link #progress} would print a changed line now, so that a busy loop need not format
+   * one.
+   */
+  boolean isProgressDue() {
+    return System.nanoTime() - progressNanos >= PROGRESS_NANOS;
+  }
+
   /** Prints a failure to standard error, and returns its exit code. */
   int fail(Failure failure) {
     record Report(Exit error, String message) {}

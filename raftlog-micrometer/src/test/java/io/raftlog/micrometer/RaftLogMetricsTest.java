@@ -13,6 +13,7 @@ import io.raftlog.CertificateStatus;
 import io.raftlog.ClientAccess;
 import io.raftlog.ClientEndpoint;
 import io.raftlog.ClientRights;
+import io.raftlog.ClusterBackup;
 import io.raftlog.ConsumeOptions;
 import io.raftlog.ConsumerFeed;
 import io.raftlog.LogOptions;
@@ -27,9 +28,13 @@ import io.raftlog.StateMachine;
 import io.raftlog.Subscription;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
+import io.raftlog.spi.LogStorage;
+import io.raftlog.spi.NodeStorage;
+import io.raftlog.spi.StorageException;
 import io.raftlog.spi.Transport;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.OutputStream;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
@@ -43,6 +48,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -93,6 +99,51 @@ class RaftLogMetricsTest {
 
     assertThat(gauge("raftlog.key.index.ready", "log", "orders")).isEqualTo(1);
     assertThat(registry.find("raftlog.key.index.lag").tag("log", "plain").gauge()).isNull();
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldCountARepair() throws Exception {
+    AtomicBoolean isCorrupt = new AtomicBoolean();
+    NodeStorage faulty = corruptible(NodeStorage.class, new MemoryStorage(), isCorrupt);
+    for (String id : List.of("n1", "n2")) {
+      nodes.add(
+          RaftLogNode.builder(id)
+              .cluster("test")
+              .members("n1=n1,n2=n2")
+              .transport(network.transport())
+              .storage(nodes.isEmpty() ? faulty : new MemoryStorage())
+              .log("orders", OPTIONS)
+              .start());
+    }
+    RaftLogNode member = nodes.get(0);
+    new RaftLogMetrics(member).bindTo(registry);
+    member.log("orders").append("p", 0, new byte[1]).get();
+
+    isCorrupt.set(true);
+    ClusterBackup.exportTo(member, OutputStream.nullOutputStream());
+
+    until(() -> count("raftlog.storage.repairs") == 1);
+  }
+
+  /** Wraps a storage, whose reads fail while the flag is set. A repair clears the flag. */
+  private static <T> T corruptible(Class<T> type, T storage, AtomicBoolean isCorrupt) {
+    InvocationHandler handler =
+        (proxy, method, arguments) -> {
+          String name = method.getName();
+          if (name.equals("read") && isCorrupt.get()) {
+            throw StorageException.corrupted("bad checksum", null);
+          }
+          if (name.equals("repair")) {
+            isCorrupt.set(false);
+            return null;
+          }
+          Object result = name.equals("canRepair") ? true : method.invoke(storage, arguments);
+          return result instanceof LogStorage log
+              ? corruptible(LogStorage.class, log, isCorrupt)
+              : result;
+        };
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
   @Test

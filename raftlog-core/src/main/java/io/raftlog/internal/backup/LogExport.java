@@ -88,7 +88,7 @@ public final class LogExport {
         }
         throw failure(
             logId,
-            "%s; the entry could not be repaired, so export on another node"
+            "%s; the entry could not be repaired, so export on another node. If that fails too, `raftlog status` gives the remedy"
                 .formatted(e.getMessage()),
             e);
       }

@@ -7,6 +7,7 @@ import io.raftlog.internal.cluster.catalog.Catalog;
 import io.raftlog.internal.core.AwaitedVoters;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.replica.log.ReplicaLogger;
+import io.raftlog.internal.shared.ReplicaNotice;
 import io.raftlog.spi.Transport;
 import java.util.Comparator;
 import java.util.List;
@@ -23,7 +24,7 @@ import java.util.stream.Stream;
 final class UnreadyReason {
   private UnreadyReason() {}
 
-  static String of(EventLoop loop, LocalLogs logs, Transport transport) {
+  static String of(EventLoop loop, LocalLogs logs, Transport transport, boolean awaitsKeyIndex) {
     if (loop.isStuck()) {
       return "its event loop has been stuck for %s s; a thread dump shows why"
           .formatted(loop.delay().toSeconds());
@@ -41,6 +42,12 @@ final class UnreadyReason {
             .flatMap(
                 log ->
                     problemOf(log)
+                        .or(
+                            () ->
+                                log.events
+                                    .indexProgress()
+                                    .filter(any -> awaitsKeyIndex)
+                                    .map(ReplicaNotice::text))
                         .map(
                             problem ->
                                 nameOf(log)
@@ -66,13 +73,16 @@ final class UnreadyReason {
 
   private static Optional<String> problemOf(LocalLog log) {
     LogStatus status = log.replica.status();
+    String copied =
+        log.replica.copyProgress().map(progress -> ", and " + progress.text()).orElse("");
     if (!status.formed()) {
       return Optional.of(
           log.replica.members().hasHeardOfBootstrap()
-              ? "has not been copied from the other members yet"
+              ? "has not been copied from the other members yet" + copied
               : "is not bootstrapped yet. A first start needs all members, and a node that joins a running cluster must be added with `raftlog members add`");
     }
     return ofReplica(status)
+        .map(problem -> problem + copied)
         .or(() -> log.isMachineReady() ? Optional.empty() : Optional.of(ofMachine(log)));
   }
 

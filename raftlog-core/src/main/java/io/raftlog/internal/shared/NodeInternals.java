@@ -1,6 +1,8 @@
 package io.raftlog.internal.shared;
 
 import io.raftlog.RaftLogNode;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** What raftlog's other modules need from a node beyond the public API. Thread-safe. */
 public interface NodeInternals {
@@ -8,4 +10,16 @@ public interface NodeInternals {
   static NodeInternals of(RaftLogNode node) {
     return NodeAccess.internalsOf(node);
   }
+
+  /** Like {@link io.raftlog.Members#status}, but also returns the members' notices. */
+  CompletableFuture<MemberPoll> pollMembers();
+
+  /** Returns the notices of this node's replicas. Does not block. */
+  List<ReplicaNotice> notices();
+
+  /**
+   * Returns how often a log's corrupt entries were repaired since this node opened the log; 0 for
+   * an unknown log.
+   */
+  long repairs(String logId);
 }

@@ -6,7 +6,10 @@ import io.raftlog.NodeId;
 import io.raftlog.internal.cluster.catalog.Roster;
 import io.raftlog.internal.cluster.catalog.SampleCatalog;
 import io.raftlog.internal.format.entry.GoldenBytes;
+import io.raftlog.internal.shared.ReplicaNotice;
+import io.raftlog.spi.Frame;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -75,19 +78,62 @@ class GossipGoldenTest {
         .isEqualTo(MemberHealth.NOT_READY);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "UNREADABLE, 000a554e5245414441424c45",
+    "COPYING, 0007434f5059494e47",
+    "INDEXING, 0008494e444558494e47"
+  })
+  void shouldPutNoticesBehindTheHealthAndSkipUnknownKinds(ReplicaNotice.Kind kind, String name) {
+    GossipMessage message = answerWith(List.of(new ReplicaNotice(kind, "a", "b", 3, 4)));
+    String head =
+        HexFormat.of().formatHex(GoldenBytes.read(file(message.kind()))) + "00000000" + "00";
+    String fields = "000161" + "000162" + "0000000000000003" + "0000000000000004";
+    byte[] later = HexFormat.of().parseHex(head + "00000002" + "000158" + fields + name + fields);
+
+    assertThat(HexFormat.of().formatHex(message.encode().array()))
+        .isEqualTo(head + "00000001" + name + fields);
+    assertThat(GossipMessage.decode(ByteBuffer.wrap(later))).isEqualTo(message);
+  }
+
+  @Test
+  void shouldFitTheNoticesOfManyLogsIntoAFrameAndKeepTheirRemedies() {
+    ReplicaNotice notice = ReplicaNotice.unreadable("a", "€".repeat(100_000) + "remedy");
+
+    ByteBuffer bytes = answerWith(Collections.nCopies(1_000, notice)).encode();
+
+    assertThat(bytes.remaining()).isLessThan(Frame.MAX_HEADER_BYTES / 2);
+    assertThat(GossipMessage.decode(bytes).report().notices())
+        .hasSize(8)
+        .allMatch(sent -> sent.text().endsWith("remedy"));
+  }
+
+  private static GossipMessage answerWith(List<ReplicaNotice> notices) {
+    return sample(GossipMessage.Kind.ANSWER, List.of(), MemberHealth.READY, notices);
+  }
+
   private static GossipMessage sample(GossipMessage.Kind kind) {
     return sample(kind, List.of(), MemberHealth.READY);
   }
 
   private static GossipMessage sample(
       GossipMessage.Kind kind, List<NodeId> leaving, MemberHealth health) {
+    return sample(kind, leaving, health, List.of());
+  }
+
+  private static GossipMessage sample(
+      GossipMessage.Kind kind,
+      List<NodeId> leaving,
+      MemberHealth health,
+      List<ReplicaNotice> notices) {
     LogsReport report =
         new LogsReport(
             true,
             5,
             new TreeMap<>(Map.of(SampleCatalog.N1, 300L, SampleCatalog.N2, LogsReport.UNKNOWN)),
             health,
-            health.isClosing() ? List.of(new NodeId("n2")) : List.of());
+            health.isClosing() ? List.of(new NodeId("n2")) : List.of(),
+            notices);
     return new GossipMessage(
         kind,
         SampleCatalog.INCARNATION_1,

@@ -25,10 +25,13 @@ public final class Diagnosis {
       Collection<NodeView> nodes, boolean hasAllLogs, GroupsView groups) {
     List<Finding> problems = new ArrayList<>(blockingUpdate(nodes, hasAllLogs));
     problems.addAll(NodeProblems.toleratedDuringUpdate(nodes, hasAllLogs));
+    problems.addAll(Notices.unreadable(nodes));
     List<Finding> warnings = new ArrayList<>(MissingStateMachines.warnings(nodes));
     warnings.addAll(MachineLine.warnings(nodes));
     warnings.addAll(GroupWarnings.of(groups, nodes));
-    return new Overview.Findings(problems, warnings, Blockages.waits(nodes));
+    List<Finding> waits = new ArrayList<>(Blockages.waits(nodes));
+    Notices.progress(nodes).forEach(notice -> waits.add(Finding.of(notice.describe())));
+    return new Overview.Findings(problems, warnings, waits);
   }
 
   /**

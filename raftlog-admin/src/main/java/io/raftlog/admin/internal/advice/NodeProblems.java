@@ -171,7 +171,7 @@ public final class NodeProblems {
           && node.logs().stream().allMatch(log -> isReady(node, log))) {
         problems.add(
             node.node()
-                + " is not ready: it is joining, or a state machine is restoring or has stopped");
+                + " is not ready: it is joining or building a key index, or a state machine is restoring or has stopped");
       }
       for (NodeView.Log log : node.logs()) {
         if (hasAllLogs && isBeingAdded(node, log)) {

@@ -5,8 +5,14 @@ import io.raftlog.MemberStatus;
 import io.raftlog.ModuleWaits;
 import io.raftlog.NodeId;
 import io.raftlog.RaftLogNode;
+import io.raftlog.admin.internal.protocol.NodeView;
+import io.raftlog.internal.shared.MemberPoll;
+import io.raftlog.internal.shared.NodeInternals;
+import io.raftlog.internal.shared.ReplicaNotice;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -22,23 +28,32 @@ public final class MemberProblems {
   /** A poll ends after a second, unless this node's own threads are blocked. */
   private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
+  /**
+   * The result of a poll.
+   *
+   * @param problems gives a member's problem, as a phrase that follows its id, or null if it has
+   *     none
+   */
+  public record Polled(
+      Function<NodeId, @Nullable String> problems, List<NodeView.Notice> notices) {}
+
   private MemberProblems() {}
 
-  /**
-   * Polls the members for at most half of the request's remaining time. Returns a function that
-   * gives a member's problem, as a phrase that follows its id, or null if it has none.
-   */
-  public static Function<NodeId, @Nullable String> poll(RaftLogNode node, AdminCall request)
-      throws IOException {
+  /** Polls the members for at most half of the request's remaining time. */
+  public static Polled poll(RaftLogNode node, AdminCall request) throws IOException {
     if (node.isCallbackExecutorStalled()) {
       // The poll would not complete. The status names the executor instead of the other members.
-      return member -> null;
+      return new Polled(member -> null, ownNotices(node));
     }
     long nanos = Math.min(MAX_WAIT_NANOS, request.remaining().toNanos() / 2);
     try {
-      return problemsIn(ModuleWaits.get(node.members().status(), nanos, TimeUnit.NANOSECONDS))::get;
+      MemberPoll poll =
+          ModuleWaits.get(NodeInternals.of(node).pollMembers(), nanos, TimeUnit.NANOSECONDS);
+      return new Polled(problemsIn(poll.status())::get, viewsOf(poll.notices()));
     } catch (ExecutionException | TimeoutException e) {
-      return member -> "could not be checked by %s; query another member".formatted(node.id());
+      return new Polled(
+          member -> "could not be checked by %s; query another member".formatted(node.id()),
+          ownNotices(node));
     } catch (InterruptedException e) {
       throw AdminCall.interrupted();
     }
@@ -53,5 +68,17 @@ public final class MemberProblems {
       }
     }
     return problems;
+  }
+
+  private static List<NodeView.Notice> ownNotices(RaftLogNode node) {
+    return viewsOf(Map.of(node.id(), NodeInternals.of(node).notices()));
+  }
+
+  private static List<NodeView.Notice> viewsOf(Map<NodeId, List<ReplicaNotice>> byMember) {
+    List<NodeView.Notice> views = new ArrayList<>();
+    byMember.forEach(
+        (member, notices) ->
+            notices.forEach(notice -> views.add(NodeView.Notice.of(member, notice))));
+    return views;
   }
 }

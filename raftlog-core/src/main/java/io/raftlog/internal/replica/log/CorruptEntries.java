@@ -1,5 +1,6 @@
 package io.raftlog.internal.replica.log;
 
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -17,16 +18,37 @@ public final class CorruptEntries {
    */
   private final TreeMap<Long, String> problems = new TreeMap<>();
 
+  private volatile Optional<String> summary = Optional.empty();
+
   public void add(long index, String problem) {
     if (problems.size() == MAX_ENTRIES) {
       problems.pollLastEntry();
     }
     problems.put(index, problem);
+    summarize();
   }
 
   /** Forgets entries that were repaired or deleted; both ends are inclusive. */
   public void remove(long fromIndex, long toIndex) {
-    problems.subMap(fromIndex, true, toIndex, true).clear();
+    Map<Long, String> removed = problems.subMap(fromIndex, true, toIndex, true);
+    if (!removed.isEmpty()) {
+      removed.clear();
+      summarize();
+    }
+  }
+
+  private void summarize() {
+    String more =
+        problems.size() > 1 ? ". At least %s entries are affected".formatted(problems.size()) : "";
+    summary = problem(firstAfter(0)).map(first -> first + more);
+  }
+
+  /**
+   * Describes the first entry, and counts the others; empty if there is none. Any thread may call
+   * this.
+   */
+  public Optional<String> summary() {
+    return summary;
   }
 
   public boolean isEmpty() {

@@ -1,0 +1,290 @@
+package io.raftlog.cli;
+
+import static io.raftlog.cli.OrdersNodeTest.until;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftlog.Message;
+import io.raftlog.Producer;
+import io.raftlog.RaftLogNode;
+import io.raftlog.admin.AdminServer;
+import io.raftlog.internal.shared.NodeInternals;
+import io.raftlog.internal.shared.ReplicaNotice;
+import io.raftlog.memory.MemoryNetwork;
+import io.raftlog.memory.MemoryStorage;
+import io.raftlog.spi.KeyIndex;
+import io.raftlog.spi.LogStorage;
+import io.raftlog.spi.NodeStorage;
+import io.raftlog.spi.StorageException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests that every member reports any member's unreadable entries, and the progress of its copies
+ * and key indexes.
+ */
+@Tag("slow")
+class ReplicaNoticesTest {
+  private static final long BAD_ENTRY = 10;
+  private static final StorageException CORRUPT = StorageException.corrupted("bad checksum", null);
+
+  private final MemoryNetwork network = new MemoryNetwork();
+  private final List<Member> members = new ArrayList<>();
+  private final CompletableFuture<Void> testEnded = new CompletableFuture<>();
+
+  /** Runs whenever a member adds rows to its key index. */
+  private volatile Runnable onIndexing = () -> {};
+
+  /** Runs whenever a member reads a stored entry. */
+  private volatile Runnable onRead = () -> {};
+
+  @BeforeEach
+  void start() {
+    List.of("n1", "n2", "n3").forEach(id -> members.add(new Member(id)));
+    until(() -> members.stream().allMatch(member -> member.node.isReady()));
+  }
+
+  @AfterEach
+  void close() {
+    testEnded.complete(null);
+    members.forEach(Member::close);
+  }
+
+  @Test
+  void shouldReportAnEntryThatAllMembersHaveLostUntilItIsRepaired(@TempDir Path folder)
+      throws Exception {
+    appendLargeEntries(20);
+    members.forEach(member -> member.readFailure = CORRUPT);
+
+    assertThat(members.get(0).shell.fails(Exit.UNAVAILABLE, "backup", folder.resolve("backup")))
+        .contains(
+            "`raftlog status`",
+            "entry 10 is corrupted on node n1",
+            "`raftlog trim orders --before");
+    until(() -> members.stream().allMatch(member -> member.has(ReplicaNotice.Kind.UNREADABLE)));
+    for (Member member : members) {
+      assertThat(member.shell.fails(Exit.PROBLEM_FOUND, "status"))
+          .containsOnlyOnce("PROBLEM: n1 has unreadable records")
+          .containsPattern("PROBLEM: n3 has unreadable records.*raftlog trim orders");
+      member.shell.ok("status --wait 30s");
+    }
+
+    members.get(2).readFailure = null;
+    until(() -> members.stream().noneMatch(member -> member.has(ReplicaNotice.Kind.UNREADABLE)));
+    assertThat(NodeInternals.of(members.get(0).node).repairs("orders")).isEqualTo(1);
+  }
+
+  @Test
+  void shouldForgetALostEntryThatIsTrimmed(@TempDir Path folder) throws Exception {
+    appendLargeEntries(20);
+    members.forEach(member -> member.readFailure = CORRUPT);
+    Shell shell = members.get(0).shell;
+    String failure = shell.fails(Exit.UNAVAILABLE, "export orders", folder.resolve("export"));
+
+    shell.ok(failure.replaceAll("(?s).*`raftlog (trim [^`]*)`.*", "$1 --yes"));
+
+    until(() -> members.stream().noneMatch(member -> member.has(ReplicaNotice.Kind.UNREADABLE)));
+    shell.ok("backup", folder.resolve("backup"));
+  }
+
+  @Test
+  void shouldReportAReadErrorUntilTheEntryCanBeReadAgain(@TempDir Path folder) throws Exception {
+    appendLargeEntries(20);
+    Member broken = members.get(0);
+    broken.readFailure = new StorageException("Input/output error", null);
+
+    broken.shell.fails(Exit.UNAVAILABLE, "backup", folder.resolve("backup"));
+
+    assertThat(members.get(1).shell.ok("status --wait 30s"))
+        .containsPattern("PROBLEM: n1 has unreadable records.*Input/output error.*disk");
+    broken.readFailure = null;
+    until(() -> !broken.has(ReplicaNotice.Kind.UNREADABLE));
+  }
+
+  @Test
+  void shouldShowTheProgressOfABackup(@TempDir Path folder) throws Exception {
+    appendLargeEntries(20);
+    onRead = () -> delay(150);
+
+    assertThat(members.get(0).shell.fails(Exit.OK, "backup", folder.resolve("backup")))
+        .containsPattern("downloaded .*iB");
+  }
+
+  @Test
+  void shouldShowTheProgressOfACopy() throws Exception {
+    appendLargeEntries(300);
+    onRead = () -> delay(500);
+    Member wiped = wipeThirdMember();
+    until(() -> wiped.has(ReplicaNotice.Kind.COPYING));
+
+    assertShowsProgress(wiped, "entries left to copy");
+
+    onRead = () -> {};
+    assertThat(wiped.shell.ok("status --wait 1m")).doesNotContain("left to copy");
+  }
+
+  @Test
+  void shouldNotBeReadyWhileTheKeyIndexIsFarBehindAndAdvancing() throws Exception {
+    appendEvents(200);
+    onIndexing = () -> delay(1_000);
+    Member wiped = wipeThirdMember();
+    until(() -> wiped.node.log("orders").status().isReady());
+
+    assertThat(wiped.node.isReady()).isFalse();
+    assertShowsProgress(wiped, "records left to index");
+
+    onIndexing = () -> {};
+    until(wiped.node::isReady);
+    assertThat(wiped.node.keyIndex("orders").orElseThrow().problem()).isEmpty();
+  }
+
+  @Test
+  void shouldBecomeReadyIfTheKeyIndexHangs() throws Exception {
+    appendEvents(100);
+    onIndexing = testEnded::join;
+    Member wiped = wipeThirdMember();
+
+    wiped.node.awaitReady(Duration.ofMinutes(1));
+
+    assertThat(wiped.node.keyIndex("orders").orElseThrow().problem()).isPresent();
+  }
+
+  @Test
+  void shouldStayReadyWhenAnImportOutrunsTheKeyIndex() throws Exception {
+    onIndexing = () -> delay(1_000);
+
+    appendEvents(200);
+
+    until(
+        () ->
+            members.stream()
+                .allMatch(
+                    member -> member.node.isReady() && member.has(ReplicaNotice.Kind.INDEXING)));
+  }
+
+  private void assertShowsProgress(Member busy, String work) {
+    String progress = "has [0-9]+ " + work + " .[0-9]+% done, at offset [0-9]+.";
+    assertThatThrownBy(() -> busy.node.awaitReady(Duration.ofMillis(1)))
+        .hasMessageFindingMatch(progress);
+    assertThat(members.get(0).shell.fails(Exit.PROBLEM_FOUND, "status --wait 5s"))
+        .containsPattern("WAITING: n3 " + progress)
+        .containsPattern(
+            "waiting: .*n3 " + progress + " .orders., [0-9]+ records/s, about .* left");
+  }
+
+  private Member wipeThirdMember() {
+    members.remove(2).close();
+    members.add(new Member("n3"));
+    return members.get(2);
+  }
+
+  private void appendLargeEntries(int count) throws Exception {
+    byte[] payload = new byte[256 << 10];
+    new Random(1).nextBytes(payload);
+    append(count, List.of(Message.of(payload)));
+  }
+
+  private void appendEvents(int thousands) throws Exception {
+    append(thousands, Collections.nCopies(1_000, Message.ofText("1").withTextKey("k")));
+  }
+
+  private void append(int count, List<Message> entry) throws Exception {
+    try (Producer producer = members.get(0).node.log("orders").producer("p").join()) {
+      for (int i = 0; i < count; i++) {
+        producer.sendMessages(entry).join();
+      }
+    }
+  }
+
+  /** Imitates a slow disk. */
+  private static void delay(long millis) {
+    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis));
+  }
+
+  private final class Member {
+    final RaftLogNode node;
+    final Shell shell = new Shell();
+    private final AdminServer server;
+
+    /** What a read of {@link #BAD_ENTRY} throws, until the entry is repaired. */
+    volatile @Nullable StorageException readFailure;
+
+    Member(String id) {
+      node =
+          RaftLogNode.builder(id)
+              .cluster("test")
+              .members("n1=n1,n2=n2,n3=n3")
+              .transport(network.transport())
+              .storage(faulty(NodeStorage.class, new MemoryStorage()))
+              .log("orders", Shell.QUICK)
+              .indexKeys("orders")
+              .start();
+      server = AdminServer.builder(node).address("127.0.0.1:0").token(Shell.TOKEN).start();
+      shell.environment.put("RAFTLOG_NODES", "127.0.0.1:" + server.address().getPort());
+    }
+
+    boolean has(ReplicaNotice.Kind kind) {
+      return NodeInternals.of(node).notices().stream().anyMatch(notice -> notice.kind() == kind);
+    }
+
+    private <T> T faulty(Class<T> type, Object target) {
+      return type.cast(
+          Proxy.newProxyInstance(
+              type.getClassLoader(),
+              new Class<?>[] {type},
+              (proxy, method, arguments) -> {
+                if (method.getName().equals("repair")) {
+                  readFailure = null;
+                  return null;
+                }
+                try {
+                  return alter(method.getName(), arguments, method.invoke(target, arguments));
+                } catch (InvocationTargetException e) {
+                  throw e.getTargetException();
+                }
+              }));
+    }
+
+    private Object alter(String method, Object[] arguments, Object result) {
+      return switch (method) {
+        case "openLog" -> faulty(LogStorage.class, result);
+        case "openKeyIndex" -> ((Optional<?>) result).map(index -> faulty(KeyIndex.class, index));
+        case "canRepair" -> true;
+        case "add" -> {
+          onIndexing.run();
+          yield result;
+        }
+        case "read" -> {
+          onRead.run();
+          StorageException failure = readFailure;
+          if (failure != null && (long) arguments[0] == BAD_ENTRY) {
+            throw failure;
+          }
+          yield ((List<?>) result).subList(0, 1);
+        }
+        default -> result;
+      };
+    }
+
+    void close() {
+      server.close();
+      node.close();
+    }
+  }
+}
