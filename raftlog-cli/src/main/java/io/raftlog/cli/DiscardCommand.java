@@ -25,7 +25,7 @@ final class DiscardCommand extends DeadLetterChange {
       description = "Discard the group's records before this offset of the dead-letter log.")
   @Nullable Long before;
 
-  record Result(long discarded, boolean maybeReplayed) {}
+  record Result(long discarded, boolean maybeReplayed, @Nullable Boolean upperBound) {}
 
   @Override
   Exit run(Terminal terminal) throws IOException {
@@ -46,11 +46,14 @@ final class DiscardCommand extends DeadLetterChange {
     }
     NodeView.Replayed done = execute(cluster, preview.steps(), terminal);
     long count = offset == null ? preview.letters() : done.letters();
-    terminal.data(new Result(count, done.duplicates() > 0));
+    terminal.data(
+        new Result(count, done.duplicates() > 0, preview.upperBound() ? Boolean.TRUE : null));
     terminal.text(
         offset != null && count == 0
             ? "Another request has just replayed or discarded that dead letter."
-            : "Discarded %s.".formatted(Words.count(count, "dead letter")));
+            : "Discarded %s%s."
+                .formatted(
+                    preview.upperBound() ? "up to " : "", Words.count(count, "dead letter")));
     if (done.duplicates() > 0) {
       terminal.text(
           "WARNING: another replay or discard had already begun. Copies that it appends are still delivered; check with `raftlog trace`.");

@@ -1,11 +1,18 @@
 package io.raftlog.admin.internal.advice;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.raftlog.admin.internal.protocol.ReplayPlan;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses which dead-letter records to replay, so that a consumer group handles each source record
@@ -19,42 +26,79 @@ final class ReplaySelection {
    */
   record Range(long until, boolean isSkipped) {}
 
-  private final List<ReplayPlan.Pending> pending;
-  private final Set<Long> skipped = new HashSet<>();
+  /** What the node has reported about a dead letter. Equal values are shared. */
+  record Facts(long redeliveries, boolean maybeRedelivered, @Nullable List<String> committedBy) {}
 
-  ReplaySelection(List<ReplayPlan.Pending> pending) {
-    this.pending = pending;
-    for (List<ReplayPlan.Pending> failures :
-        pending.stream().collect(Collectors.groupingBy(ReplayPlan.Pending::origin)).values()) {
-      // Replay only the source record's newest dead letter, or none if a redelivery succeeded.
-      // Assume success if a seek redelivered the record after its last failure, and there were more
-      // deliveries (including the first) than failures. The second check is needed because clock
-      // skew can make a failed redelivery look older than its seek.
-      boolean isSettled =
-          failures.get(failures.size() - 1).redeliveries() > 0
-              && failures.get(0).redeliveries() >= failures.size();
-      failures
-          .subList(0, isSettled ? failures.size() : failures.size() - 1)
-          .forEach(letter -> skipped.add(letter.offset()));
+  /** A dead letter with a 128-bit hash of its origin, so that a million need less than 50 MB. */
+  private record Letter(long offset, long originHigh, long originLow, Facts facts) {}
+
+  private static final Comparator<Letter> BY_ORIGIN =
+      Comparator.comparingLong(Letter::originHigh).thenComparingLong(Letter::originLow);
+
+  /** The dead letters in offset order. */
+  private final List<Letter> pending = new ArrayList<>();
+
+  private final Map<Facts, Facts> sharedFacts = new HashMap<>();
+
+  /** The offsets of the skipped dead letters, ascending. */
+  private long[] skipped = {};
+
+  /** Adds the next dead letter, in offset order. */
+  void add(ReplayPlan.Pending letter) {
+    UUID origin = UUID.nameUUIDFromBytes(letter.origin().getBytes(UTF_8));
+    Facts facts =
+        sharedFacts.computeIfAbsent(
+            new Facts(letter.redeliveries(), letter.maybeRedelivered(), letter.committedBy()),
+            first -> first);
+    pending.add(
+        new Letter(
+            letter.offset(),
+            origin.getMostSignificantBits(),
+            origin.getLeastSignificantBits(),
+            facts));
+  }
+
+  /** Skips the added dead letters whose records were redelivered. */
+  void skipRedelivered() {
+    List<Letter> sorted = new ArrayList<>(pending);
+    sorted.sort(BY_ORIGIN);
+    LongStream.Builder offsets = LongStream.builder();
+    int from = 0;
+    for (int to = 1; to <= sorted.size(); to++) {
+      if (to == sorted.size() || BY_ORIGIN.compare(sorted.get(from), sorted.get(to)) != 0) {
+        redelivered(sorted.subList(from, to)).forEach(letter -> offsets.add(letter.offset()));
+        from = to;
+      }
     }
+    skipped = offsets.build().toArray();
+    Arrays.sort(skipped);
+  }
+
+  /** Returns which failures of one source record need no replay. */
+  private static List<Letter> redelivered(List<Letter> failures) {
+    // Replay only the source record's newest dead letter, or none if a redelivery succeeded.
+    // Assume success if a seek redelivered the record after its last failure, and there were more
+    // deliveries (including the first) than failures. The second check is needed because clock
+    // skew can make a failed redelivery look older than its seek.
+    boolean isSettled =
+        failures.get(failures.size() - 1).facts().redeliveries() > 0
+            && failures.get(0).facts().redeliveries() >= failures.size();
+    return failures.subList(0, isSettled ? failures.size() : failures.size() - 1);
   }
 
   boolean skips(long offset) {
-    return skipped.contains(offset);
+    return Arrays.binarySearch(skipped, offset) >= 0;
   }
 
-  /**
-   * Counts the dead letters that will be replayed although a seek may already have redelivered
-   * their source records.
-   */
-  long uncertainCount() {
+  /** Counts the dead letters that will be replayed and match a condition. */
+  long countReplayed(Predicate<Facts> condition) {
     return pending.stream()
-        .filter(letter -> letter.maybeRedelivered() && !skipped.contains(letter.offset()))
+        .filter(letter -> condition.test(letter.facts()) && !skips(letter.offset()))
         .count();
   }
 
   int skippedCount() {
-    return skipped.size();
+    return skipped.length;
   }
 
   /**
@@ -63,9 +107,9 @@ final class ReplaySelection {
    */
   List<Range> ranges(long until) {
     List<Range> ranges = new ArrayList<>();
-    boolean isSkipped = !pending.isEmpty() && skipped.contains(pending.get(0).offset());
-    for (ReplayPlan.Pending letter : pending) {
-      if (skipped.contains(letter.offset()) != isSkipped) {
+    boolean isSkipped = !pending.isEmpty() && skips(pending.get(0).offset());
+    for (Letter letter : pending) {
+      if (skips(letter.offset()) != isSkipped) {
         ranges.add(new Range(letter.offset(), isSkipped));
         isSkipped = !isSkipped;
       }

@@ -191,25 +191,51 @@ public final class DeadLetterQueries {
   }
 
   private Preview previewDiscardBefore(long until, ReplayProgress progress) throws IOException {
-    DeadLetterReader reader = pending(progress.firstOffset(), until, progress);
+    long from = progress.firstOffset();
+    long to = Math.min(until, from + ScanBudget.MAX_OFFSETS);
+    ScanBudget budget = new ScanBudget(request);
+    DeadLetterReader reader = new DeadLetterReader(deadLetterLog, from, to, request, any -> true);
     long count = 0;
-    while (reader.next() != null) {
-      count++;
+    for (StoredDeadLetter letter = reader.next(); letter != null; letter = reader.next()) {
+      if (budget.isSpent()) {
+        to = letter.offset();
+        break;
+      }
+      if (letter.source().equals(source) && progress.isPending(letter.offset())) {
+        count++;
+      }
     }
     if (count == 0 && !hasUnfinishedChange()) {
-      if (log == null) {
-        return nothingTo("discard before offset " + until);
-      }
-      request.await(log.endOffset(Consistency.LINEARIZABLE));
-      if (log.groups().stream().noneMatch(group -> group.name().equals(source.group()))) {
-        throw ProblemException.ofUnknownGroup(source.log(), source.group());
-      }
+      requireKnownGroup(to < until);
+    }
+    count += until - to;
+    if (count == 0 && !hasUnfinishedChange()) {
       return nothingTo("discard before offset " + until);
     }
     return new Preview(
-        discardText("%s before offset %s".formatted(Words.count(count, "dead letter"), until)),
+        discardText(
+            "%s%s before offset %s"
+                .formatted(to < until ? "up to " : "", Words.count(count, "dead letter"), until)),
         count,
-        List.of(Preview.Step.of(Route.DISCARD_BEFORE, until)));
+        List.of(Preview.Step.of(Route.DISCARD_BEFORE, until)),
+        to < until);
+  }
+
+  /** Rejects a mistyped group. A removed group is known as long as it has dead letters. */
+  private void requireKnownGroup(boolean mayHaveDeadLetters) throws IOException {
+    if (log == null) {
+      return;
+    }
+    request.await(log.endOffset(Consistency.LINEARIZABLE));
+    if (log.groups().stream().noneMatch(group -> group.name().equals(source.group()))
+        && !(mayHaveDeadLetters
+            && request
+                .await(node.backlog(deadLetterLog.id()))
+                .deadLetters()
+                .getOrDefault(source.log(), Map.of())
+                .containsKey(source.group()))) {
+      throw ProblemException.ofUnknownGroup(source.log(), source.group());
+    }
   }
 
   private DeadLetterReader pending(long from, long to, ReplayProgress progress) {

@@ -86,9 +86,18 @@ public final class Replay {
   private static final Logger LOG = LoggerFactory.getLogger("io.raftlog.admin.AdminServer");
 
   /**
-   * The number of offsets in a window. One request must append all its records within its timeout.
+   * The usual number of offsets in a window. One request must append all its records within its
+   * timeout.
    */
   private static final int WINDOW = 100;
+
+  /**
+   * The maximum offsets in a window of a long replay. Each window uses a producer id, and thousands
+   * of those would evict the application's own from the source log.
+   */
+  private static final int MAX_WINDOW = 2_000;
+
+  private static final long MAX_WINDOW_BYTES = 32 << 20;
 
   private static final String PRODUCER_PREFIX = "raftlog-replay-";
 
@@ -382,12 +391,15 @@ public final class Replay {
    * numbers in the two versions.
    */
   private long windowEnd(long from) throws IOException {
-    long to = Math.min(until, from + WINDOW);
+    long offsets = Math.max(WINDOW, Math.min(MAX_WINDOW, (until - from) / WINDOW));
+    long to = Math.min(until, from + offsets);
+    long bytes = 0;
     DeadLetterReader reader = reader(from, to);
     for (var letter = reader.nextIncludingCopies();
         letter != null;
         letter = reader.nextIncludingCopies()) {
-      if (letter.isReplayedCopy()) {
+      bytes += ScanBudget.sizeOf(letter.content());
+      if (letter.isReplayedCopy() || bytes >= MAX_WINDOW_BYTES) {
         return letter.offset() + 1;
       }
     }
@@ -440,30 +452,28 @@ public final class Replay {
     }
     String producer = producer(Long.toString(from), audience);
     long sequence = 0;
-    long count = 0;
-    long duplicates = 0;
+    CopyPipeline copies = new CopyPipeline(request);
     for (var letter = reader.nextIncludingCopies();
         letter != null;
         letter = reader.nextIncludingCopies()) {
       if (letter.isReplayedCopy() && letter.offset() == to - 1) {
         break; // See windowEnd.
       }
-      CompletableFuture<AppendResult> copy;
+      StoredDeadLetter copied = letter;
       if (reserved.contains(letter.offset())) {
-        copy = appendSingle(letter, Audience.FAILED_GROUP);
+        copies.appendAlone(() -> appendSingle(copied, Audience.FAILED_GROUP));
       } else if (letter.isEmpty()) {
         // Older versions omit an empty record, so it must not use one of the window's sequences.
-        copy = appendSingle(letter, audience);
+        copies.appendAlone(() -> appendSingle(copied, audience));
       } else {
-        copy = appendCopy(producer, sequence++, letter, audience);
-      }
-      AppendResult result = request.awaitChange(copy);
-      count++;
-      if (result.outcome() == AppendResult.Outcome.DUPLICATE) {
-        duplicates++;
+        long next = sequence++;
+        copies.append(
+            ScanBudget.sizeOf(letter.content()),
+            () -> appendCopy(producer, next, copied, audience));
       }
     }
-    return new NodeView.Replayed(count, duplicates, Math.max(from, to));
+    copies.awaitAll();
+    return new NodeView.Replayed(copies.count(), copies.duplicates(), Math.max(from, to));
   }
 
   private CompletableFuture<AppendResult> appendSingle(

@@ -6,8 +6,13 @@ import java.util.List;
  * What a replay or discard would do, and the requests that do it.
  *
  * @param letters the number of dead letters that would be replayed or discarded
+ * @param upperBound whether the real number may be lower, because counting would take too long
  */
-public record Preview(String text, long letters, List<Step> steps) {
+public record Preview(String text, long letters, List<Step> steps, boolean upperBound) {
+  public Preview(String text, long letters, List<Step> steps) {
+    this(text, letters, steps, false);
+  }
+
   /**
    * A POST to a route below {@code /v1/}, which the caller repeats until the response's {@code
    * nextOffset} reaches {@code until}.

@@ -7,6 +7,7 @@ import io.raftlog.Consistency;
 import io.raftlog.DeadLetter;
 import io.raftlog.DeadLetterSource;
 import io.raftlog.LogOptions;
+import io.raftlog.LogRecord;
 import io.raftlog.Message;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
@@ -15,6 +16,7 @@ import io.raftlog.SubscribeOptions;
 import io.raftlog.SubscriptionStatus;
 import io.raftlog.admin.internal.node.AdminCall;
 import io.raftlog.admin.internal.protocol.NodeView;
+import io.raftlog.admin.internal.protocol.Preview;
 import io.raftlog.admin.internal.protocol.Problem;
 import io.raftlog.admin.internal.protocol.ProblemException;
 import io.raftlog.memory.MemoryNetwork;
@@ -23,11 +25,14 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -131,6 +136,52 @@ class ReplayTest {
         });
   }
 
+  @Test
+  void shouldReplayManyDeadLettersInOrderWithFewProducerIds() throws IOException {
+    int count = 120_000;
+    DeadLetterSource source = new DeadLetterSource("orders", "mails");
+    for (int i = 0; i < count; i++) {
+      var append = failed.append("mails", i, deadLetter("mails", i));
+      if (i % 1_000 == 999) {
+        append.join();
+      }
+    }
+    Preview discard =
+        new DeadLetterQueries(node, source, failed, new FailingCall("mails", NEVER))
+            .previewDiscard();
+    assertThat(discard.upperBound()).isTrue();
+    assertThat(discard.letters()).isEqualTo(count);
+
+    for (long next = 0; next < count; ) {
+      next =
+          new Replay(
+                  failed,
+                  source,
+                  orders,
+                  Replay.Audience.FAILED_GROUP,
+                  count,
+                  new FailingCall("mails", NEVER))
+              .step(Replay.Mode.REPLAY)
+              .nextOffset();
+    }
+
+    assertThat(orders.status().endOffset()).isEqualTo(count);
+    Set<String> producers = new HashSet<>();
+    for (long offset = 0; offset < count; ) {
+      for (LogRecord copy : orders.read(offset, 1_000).join().records()) {
+        assertThat(copy.text()).isEqualTo(Long.toString(offset++));
+        producers.add(copy.producerId());
+      }
+    }
+    assertThat(producers).hasSizeLessThan(400);
+  }
+
+  private static Message deadLetter(String group, int number) {
+    return Message.ofText(Integer.toString(number))
+        .withHeader(DeadLetter.LOG, "orders".getBytes(UTF_8))
+        .withHeader(DeadLetter.SUBSCRIPTION, group.getBytes(UTF_8));
+  }
+
   private interface Recovery {
     void check(Group group, int failedWait) throws IOException;
   }
@@ -159,11 +210,7 @@ class ReplayTest {
           .join()
           .close();
       for (int i = 0; i < DEAD_LETTERS; i++) {
-        Message deadLetter =
-            Message.of(Integer.toString(i).getBytes(UTF_8))
-                .withHeader(DeadLetter.LOG, "orders".getBytes(UTF_8))
-                .withHeader(DeadLetter.SUBSCRIPTION, name.getBytes(UTF_8));
-        failed.append(name, i, deadLetter).join();
+        failed.append(name, i, deadLetter(name, i)).join();
       }
     }
 
