@@ -278,7 +278,21 @@ class PendingDeadLettersTest {
     get(node.deleteLog("temporary"));
 
     soon(() -> failed.status().startOffset() == 1 + RECORDS);
-    assertThat(failed.subscriptions()).allMatch(each -> each.lag() == 0);
+    soon(() -> failed.subscriptions().isEmpty());
+  }
+
+  @Test
+  void shouldKeepTheBookmarkOfADeletedLogUntilItsLastDeadLetterIsTrimmed() {
+    RaftLog failed = withFirstRecord(deadLetterLog(Retention.FOREVER));
+    failAllRecords(node, get(node.createLog("temporary", TestCluster.FAST)), failed);
+    get(failed.trimBefore(1));
+    get(node.deleteLog("temporary"));
+    get(failed.trimBefore(RECORDS));
+    assertThat(failed.subscriptions()).anyMatch(each -> DeadLetter.isReplayBookmark(each.name()));
+
+    get(failed.trimBefore(1 + RECORDS));
+
+    soon(() -> failed.subscriptions().isEmpty());
   }
 
   private static RaftLogNode startAlone(MemoryStorage storage, String logId, Retention retention) {

@@ -71,6 +71,10 @@ public final class BacklogScanner {
     return isDeadLetterLog;
   }
 
+  boolean isEmpty() {
+    return log.endOffset() <= log.startOffset();
+  }
+
   DeadLetterIndex index() {
     return index;
   }
