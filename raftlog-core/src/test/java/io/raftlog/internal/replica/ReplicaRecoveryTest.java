@@ -8,8 +8,11 @@ import io.raftlog.ChaosLog;
 import io.raftlog.internal.format.entry.EntryHeader;
 import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.internal.format.entry.RecordBodies;
+import io.raftlog.internal.replica.log.EarlierCheckpoints;
+import io.raftlog.internal.replica.log.Journal;
 import io.raftlog.internal.replica.log.LogEntry;
 import io.raftlog.internal.replica.port.ReplicaConfig;
+import io.raftlog.internal.support.Callbacks;
 import io.raftlog.spi.StorageException;
 import io.raftlog.spi.StorageWrite;
 import io.raftlog.spi.StoredEntry;
@@ -17,10 +20,13 @@ import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ReplicaRecoveryTest {
   private static final int RECORDS = 60;
@@ -100,7 +106,7 @@ class ReplicaRecoveryTest {
     }
     // then
     assertThat(checkpoints).isGreaterThan(4);
-    assertThat(checkpointBytes).isBetween(2_000_000L, entryBytes * 6 / 10);
+    assertThat(checkpointBytes).isBetween(2_000_000L, entryBytes / 4);
   }
 
   @Test
@@ -116,7 +122,7 @@ class ReplicaRecoveryTest {
   }
 
   @Test
-  void shouldWriteALargeCheckpointWithinAnHourUnderLowTraffic() {
+  void shouldNotWriteALargeCheckpointForFewEntriesEvenAfterARestart() {
     // given: a checkpoint that is larger than an hour's entries
     int producers = 10_000;
     Replica replica = openWatched(Configs.of(1, 1, producers + 1, 0));
@@ -128,13 +134,15 @@ class ReplicaRecoveryTest {
       now += 100 * Configs.ELECTION_NANOS;
       replica.doWork(now);
     }
+    replica = openWatched(Configs.of(1, 1, producers + 1, 0));
+    now = 0;
     checkpoints = 0;
 
-    for (int i = 0; i <= 7201; i++) {
-      now = append(replica, now + Configs.ELECTION_NANOS, "p", i, 1);
+    for (int i = 0; i < 24; i++) {
+      now = append(replica, now + 7200 * Configs.ELECTION_NANOS, "p", i, 1);
     }
 
-    assertThat(checkpoints).isOne();
+    assertThat(checkpoints).isZero();
   }
 
   @Test
@@ -158,13 +166,102 @@ class ReplicaRecoveryTest {
           }
         });
     // when
-    for (int minute = 0; minute < 7 * 24 * 60 + 10; minute++) {
+    for (int minute = 0; minute < EntryScan.STEPS + 10; minute++) {
       now += 120 * Configs.ELECTION_NANOS;
       replica.doWork(now);
     }
     // then
     assertThat(offsets).containsExactlyElementsOf(LongStream.range(0, 20).boxed().toList());
     assertThat(replica.isClosed()).isFalse();
+  }
+
+  @Test
+  void shouldScanEveryEntryInAWeekOfDailyRestarts() {
+    Replica replica = openWatched(Configs.single());
+    long now = 0;
+    for (int i = 0; i < 100; i++) {
+      now = append(replica, now, "p", i, Configs.MAX_BATCH_BYTES * 2 / 3);
+    }
+    long stepNanos = 120 * Configs.ELECTION_NANOS;
+    List<Long> offsets = new ArrayList<>();
+
+    for (int day = 0; day < 7; day++) {
+      long wallMillis = (1_000_000 + day * 24 * 60L) * stepNanos / 1_000_000;
+      stored.watch(write -> {}, bytes -> {});
+      replica =
+          Replicas.lonely(
+              Configs.single(),
+              new SplittableRandom(day),
+              stored::open,
+              Callbacks.onOneThread(Runnable::run),
+              () -> wallMillis);
+      stored.watch(write -> {}, bytes -> offsets.add(LogEntry.parse(bytes).header().firstOffset()));
+      for (int minute = 0; minute < 24 * 60 - 30; minute++) {
+        replica.doWork(minute * stepNanos);
+      }
+    }
+
+    assertThat(offsets).containsAll(LongStream.range(0, 100).boxed().toList()).hasSizeLessThan(140);
+  }
+
+  @Test
+  void shouldKnowTheSizeOfAnUntrimmedLogAfterARestartWithoutReadingIt() {
+    long size = fillAndCheckpoint();
+    read.clear();
+
+    assertThat(sizeOf(openWatched(Configs.single()))).hasValue(size);
+    assertThat(read).isEmpty();
+  }
+
+  @Test
+  void shouldMeasureTheLogOfAnEarlierBuildOnce() {
+    long size = fillAndCheckpoint();
+    EarlierCheckpoints.forgetSize(stored.open(new Journal(() -> {})));
+    Replica updated = openWatched(Configs.single());
+    assertThat(sizeOf(updated)).isEmpty();
+
+    idle(updated);
+
+    assertThat(sizeOf(openWatched(Configs.single()))).hasValue(size);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldFinishTheMeasurementDespiteAnUnreadableEntry(boolean isCorrupt) {
+    long size = fillAndCheckpoint();
+    EarlierCheckpoints.forgetSize(stored.open(new Journal(() -> {})));
+    Replica updated = openWatched(Configs.single());
+    stored.watch(
+        write -> {},
+        bytes -> {
+          if (LogEntry.parse(bytes).header().firstOffset() == RECORDS - 1) {
+            throw isCorrupt
+                ? StorageException.corrupted("damaged", null)
+                : new StorageException("Input/output error", null);
+          }
+        });
+
+    idle(updated);
+
+    assertThat(sizeOf(updated).orElseThrow()).isBetween(size / 2, size - RECORD_BYTES);
+    assertThat(updated.isClosed()).isFalse();
+  }
+
+  private long fillAndCheckpoint() {
+    Replica replica = openWatched(Configs.single());
+    appendAll(replica);
+    idle(replica);
+    return sizeOf(replica).orElseThrow();
+  }
+
+  private static void idle(Replica replica) {
+    for (int i = 0; i < 100; i++) {
+      replica.doWork(100 * Configs.ELECTION_NANOS + i * Configs.HEARTBEAT_NANOS);
+    }
+  }
+
+  private static OptionalLong sizeOf(Replica replica) {
+    return replica.reader().usage(replica.appends()).retainedBytes();
   }
 
   @SuppressWarnings("ByteBufferBackingArray") // ChaosLog allocates an array for each entry

@@ -10,12 +10,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Builds the {@link SparseIndex} of a log's old entries by reading them once, when the log gets its
- * first trim entry. This is needed because an untrimmed log writes its checkpoints in the format of
- * older versions, which has no sparse index. Owned by the loop thread. The storage is read in
- * steps, because the background thread that reads it also reads entries for lagging followers.
+ * Builds the {@link SparseIndex} of a log's old entries by reading them once. This is needed if an
+ * earlier build wrote the checkpoint, because those builds store the index only for a trimmed log.
+ * Owned by the loop thread. The storage is read in steps, because the background thread that reads
+ * it also reads entries for lagging followers.
  *
- * <p>A corrupt entry is left out of the index. It is not repaired here, because the trim may be
+ * <p>An unreadable entry is left out of the index. It is not repaired here, because a trim may be
  * meant to remove it.
  */
 final class LogMeasurement {
@@ -35,15 +35,17 @@ final class LogMeasurement {
 
   void work(long nowNanos) {
     long toIndex = parts.applier().marks().unmeasuredIndex();
-    if (toIndex == 0 || !parts.applier().tables().trim().isUsed()) {
+    if (toIndex == 0) {
       return;
     }
     if (progress.isDue(nowNanos)) {
       parts
           .log()
-          .info("reads its old entries to trim them: at %s of %s".formatted(nextIndex, toIndex));
+          .info(
+              "reads its old entries once to measure its size: at %s of %s"
+                  .formatted(nextIndex, toIndex));
     }
-    reads.tryRead(nextIndex, this::add, this::skip);
+    reads.tryRead(nextIndex, this::add, cause -> advance(1));
   }
 
   private void add(List<LogEntry> entries) {
@@ -52,14 +54,6 @@ final class LogMeasurement {
         .filter(entry -> entry.index() <= toIndex)
         .forEach(entry -> measured.add(entry.header()));
     advance(entries.size());
-  }
-
-  private void skip(Throwable cause) {
-    if (LogEntry.isCorruption(cause)) {
-      advance(1);
-    } else {
-      parts.loop().fail(cause);
-    }
   }
 
   private void advance(int entries) {

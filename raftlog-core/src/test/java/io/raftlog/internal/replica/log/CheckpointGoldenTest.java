@@ -45,9 +45,10 @@ class CheckpointGoldenTest {
     assertThat(read.encode()).isEqualTo(bytes);
   }
 
-  @Test
-  void shouldReadAndWriteVersion4() {
-    ByteBuffer bytes = version4(13);
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldReadAndWriteVersion4(boolean hasIndex) {
+    ByteBuffer bytes = version4(13, hasIndex);
 
     Checkpoint read = Checkpoint.decode(bytes);
 
@@ -56,18 +57,31 @@ class CheckpointGoldenTest {
         .isEqualTo(new Subscribed(5, 6, 17, 16, new UUID(1, 2)));
     assertThat(read.tables().positions().get(SubscriptionId.of("b")))
         .isEqualTo(new Subscribed(7, 8, 18));
-    assertThat(read.encode()).isEqualTo(bytes);
+    assertThat(read.tables().trim()).isEqualTo(TrimState.NONE);
+    assertThat(read.encode()).isEqualTo(version4(13, true));
   }
 
   @Test
   void shouldRejectALevelThatThisVersionDoesNotKnow() {
-    assertThatThrownBy(() -> Checkpoint.decode(version4(FeatureLevels.OWN + 1)))
+    assertThatThrownBy(() -> Checkpoint.decode(version4(FeatureLevels.OWN + 1, true)))
         .isInstanceOf(UnknownLevelException.class);
   }
 
-  private static ByteBuffer version4(int level) {
+  private static ByteBuffer version4(int level, boolean hasIndex) {
     ByteBuffer bytes = ByteBuffer.allocate(512).putInt(0).put((byte) 4).put((byte) level);
-    bytes.put((byte) 2).putLong(9).putLong(20).putLong(1_000).putLong(2_000).putLong(0);
+    bytes
+        .put((byte) (hasIndex ? 3 : 2))
+        .putLong(9)
+        .putLong(20)
+        .putLong(1_000)
+        .putLong(2_000)
+        .putLong(0);
+    if (hasIndex) {
+      bytes.put(new byte[41]); // no trim
+      bytes.putLong(0).put((byte) 0).putInt(2).put(new byte[32]); // marks, not measured yet
+      bytes.putLong(9).putLong(20).putLong(0).putLong(2_000);
+      bytes.put((byte) 0); // time steps
+    }
     bytes.putInt(2); // positions
     bytes.put((byte) 1).put((byte) 'a').putLong(5).putLong(6).putLong(17);
     bytes.put((byte) 1).put((byte) 'b').putLong(7).putLong(8).putLong(18);
