@@ -67,6 +67,7 @@ class NodeLifecycleTest {
         .hasMessageContaining("\"n1\" is given twice: host:1 and host:2")
         .hasMessageContaining("members n1 and n2 have the same address host:1")
         .hasMessageContaining("\"n9\" is not among the members [n1, n2]")
+        .hasMessageContainingAll("as a client", "raftlog members add")
         .hasMessageContaining("\"no spaces\"")
         .hasMessageContaining("\"twice\" is given twice")
         .hasMessageContaining("transport(...) is missing")
