@@ -102,6 +102,7 @@ public final class RaftLogAutoConfiguration {
                     environment.getProperty("spring.application.name"),
                     bundles));
     NodeBuilders.addTableLog(builder, added.table().log(), properties);
+    builder.closeWaitsForMajority(added.closeWaitsForMajority());
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
     return StartFailure.ofProperties(builder::start);
   }

@@ -22,6 +22,8 @@ import org.springframework.util.Assert;
  * @param outbox Settings of the RaftLogOutbox.
  * @param table Replicated map and leader elections.
  * @param events Logs that are used as event stores.
+ * @param closeWaitsForMajority Maximum time that a stopping member waits until the other members
+ *     have a majority without it, such as 10m. Zero disables the wait.
  */
 @ConfigurationProperties(prefix = "raftlog")
 public record AddedProperties(
@@ -32,7 +34,8 @@ public record AddedProperties(
     @DefaultValue Jdbc jdbc,
     @DefaultValue Outbox outbox,
     @DefaultValue Table table,
-    @DefaultValue Events events) {
+    @DefaultValue Events events,
+    @DefaultValue("0s") Duration closeWaitsForMajority) {
   /**
    * Settings of all listeners.
    *
