@@ -1,4 +1,5 @@
 # Build the jars first: mvn -q package -DskipTests -pl examples/deploy -am
+# --build-arg JAVA=IMAGE chooses another base image.
 ARG JAVA=eclipse-temurin:17-jre
 FROM ${JAVA}
 COPY target/lib /app
