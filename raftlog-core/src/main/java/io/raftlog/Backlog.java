@@ -50,6 +50,8 @@ public final class Backlog {
   /**
    * {@return the source logs in {@link #deadLetters} that this node stores} They include logs that
    * were removed from the builder, but no deleted logs.
+   *
+   * @hidden
    */
   @ModuleHook
   public Set<String> storedSources() {

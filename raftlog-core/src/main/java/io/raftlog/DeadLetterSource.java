@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param log the source log
  * @param group the consumer group
+ * @hidden
  */
 @ModuleHook
 public record DeadLetterSource(String log, String group) {

@@ -31,6 +31,7 @@ public final class FailingRecord {
    * @param offset the record's offset
    * @param rootCause the class name of the root cause, or an empty string
    * @return the report
+   * @hidden
    */
   @ModuleHook
   public static FailingRecord of(

@@ -15,6 +15,8 @@ import java.util.concurrent.TimeUnit;
  * Creates the threads, pools and timers of raftlog's modules. The threads are daemons, and inherit
  * no thread-local values. Their context class loader is the one that was current when the factory,
  * pool or timer was created, so create it together with the object that it serves.
+ *
+ * @hidden
  */
 @ModuleHook
 public final class ModuleThreads {
@@ -62,6 +64,8 @@ public final class ModuleThreads {
   /**
    * Runs tasks after a delay. It replaces the timer of {@code CompletableFuture}, whose thread the
    * whole JVM shares, and which belongs to the common pool on Java 25. Thread-safe.
+   *
+   * @hidden
    */
   @ModuleHook
   public static final class Timer {

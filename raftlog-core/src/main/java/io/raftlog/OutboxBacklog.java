@@ -27,6 +27,7 @@ public final class OutboxBacklog {
    * @param oldestAge how long the oldest due row has been waiting; rounded down to milliseconds
    * @return the backlog
    * @throws IllegalArgumentException if a value is negative
+   * @hidden
    */
   @ModuleHook
   public static OutboxBacklog of(long dueRows, long delayedRows, Duration oldestAge) {

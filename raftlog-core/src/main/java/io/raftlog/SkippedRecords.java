@@ -8,6 +8,8 @@ import java.util.Optional;
 /**
  * Tells which records of a log were skipped with {@link RaftLog#skip}. A skip no longer counts once
  * a later seek has moved the group back to the record or before it. Immutable.
+ *
+ * @hidden
  */
 @ModuleHook
 public final class SkippedRecords {

@@ -41,9 +41,7 @@
  *       {@link SubscriptionFencedException}, {@link TooManySubscriptionsException}
  *   <li><b>Failures of state machines:</b> {@link CommandSkippedException}, {@link
  *       StateMachineStoppedException}, {@link UnreadableAnswerException}
- *   <li><b>Hooks for raftlog's own modules:</b> {@link ModuleHook}, {@link ExternalStore}, {@link
- *       Redeliveries}, {@link SkippedRecords}, {@link DeadLetterSource}, {@link ModuleThreads},
- *       {@link ModuleWaits}
+ *   <li><b>Integrating a database:</b> {@link ExternalStore}, {@link ModuleHook}
  * </ul>
  */
 @NullMarked

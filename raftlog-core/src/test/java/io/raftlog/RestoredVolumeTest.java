@@ -6,7 +6,6 @@ import static io.raftlog.TestCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftlog.spi.StoredEntry;
 import java.time.Duration;
@@ -19,7 +18,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Tests what an operator sees after restoring one member from a volume snapshot. */
 @Execution(ExecutionMode.CONCURRENT)
 final class RestoredVolumeTest {
-  private final TestCluster cluster = TestCluster.started(3);
+  private TestCluster cluster = TestCluster.started(3);
 
   @AfterEach
   void close() {
@@ -112,14 +111,14 @@ final class RestoredVolumeTest {
 
   @Test
   void shouldElectNoLeaderBetweenTwoHistoriesOfOneTerm() {
-    stopAll();
-    ChaosDisk snapshot = cluster.disk("n1").snapshot();
-    commitWithN1And("n2", "paid");
-    stopAll();
-    cluster.restore("n1", snapshot);
-    commitWithN1And("n3", "void");
-    stopAll();
-    assumeTrue(lastTerm("n2") == lastTerm("n3"), "a split vote has used another term");
+    forkTheHistory();
+    // After a split vote, the two histories have different terms.
+    for (int retries = 0; retries < 10 && lastTerm("n2") != lastTerm("n3"); retries++) {
+      cluster.close();
+      cluster = TestCluster.started(3);
+      forkTheHistory();
+    }
+    assertThat(lastTerm("n2")).isEqualTo(lastTerm("n3"));
 
     cluster.start("n2");
     cluster.start("n3");
@@ -128,6 +127,16 @@ final class RestoredVolumeTest {
         .atMost(SOON)
         .until(() -> problem("n3", "n2").contains("other committed entries than n3"));
     assertThat(cluster.log("n3").status().failure()).isEmpty();
+  }
+
+  private void forkTheHistory() {
+    stopAll();
+    ChaosDisk snapshot = cluster.disk("n1").snapshot();
+    commitWithN1And("n2", "paid");
+    stopAll();
+    cluster.restore("n1", snapshot);
+    commitWithN1And("n3", "void");
+    stopAll();
   }
 
   private long lastTerm(String node) {

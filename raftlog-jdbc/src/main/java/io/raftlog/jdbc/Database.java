@@ -222,6 +222,7 @@ public final class Database {
    * @param handler applies the records of a batch that have not been applied yet
    * @return a handler that must receive each batch as the log delivers it, not a copy. It is also
    *     an {@link ExternalStore}: if you wrap it, pass it to {@link ConsumeOptions#withStore}
+   * @hidden
    */
   @ModuleHook
   public ConsumeHandler<List<LogRecord>> transactional(

@@ -28,7 +28,7 @@ public final class GracePeriod {
     enabledNanos = clock.getAsLong();
   }
 
-  public boolean isEnabled() {
+  public boolean hasBeenReady() {
     return enabledNanos != null;
   }
 
