@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -25,18 +27,27 @@ public final class TestSummary {
 
   private TestSummary() {}
 
-  /** Prints the summary. The arguments are the project's directory and the build's start time. */
+  /**
+   * Prints the summary. The arguments are the project's directory, the build's start time, and
+   * optionally how many of the slowest test classes to list.
+   */
   public static void main(String[] args) throws Exception {
     Path project = Path.of(args[0]);
     DocumentBuilder parser = DocumentBuilderFactory.newInstance().newDocumentBuilder();
     Set<String> skippedLines = new TreeSet<>();
     Set<String> flakyLines = new TreeSet<>();
     Set<String> flakyTests = new TreeSet<>();
+    Map<String, Double> seconds = new HashMap<>();
     int passed = 0;
     int failed = 0;
     int skipped = 0;
     for (Path report : reports(project, Instant.parse(args[1]))) {
-      for (Element test : find(parser.parse(report.toFile()).getDocumentElement(), "testcase")) {
+      Element suite = parser.parse(report.toFile()).getDocumentElement();
+      seconds.merge(
+          suite.getAttribute("name"),
+          Double.valueOf("0" + suite.getAttribute("time").replace(",", "")),
+          Double::sum);
+      for (Element test : find(suite, "testcase")) {
         String name = test.getAttribute("classname") + "#" + test.getAttribute("name");
         List<Element> skips = find(test, "skipped");
         if (!skips.isEmpty()) {
@@ -54,6 +65,9 @@ public final class TestSummary {
         }
       }
     }
+    if (args.length > 2) {
+      printSlowest(seconds, Integer.parseInt(args[2]));
+    }
     skippedLines.forEach(System.out::println);
     flakyLines.forEach(System.out::println);
     System.out.println("Flaky tests: " + flakyTests.size());
@@ -64,6 +78,14 @@ public final class TestSummary {
           flakyTests.size(), MAX_FLAKY_TESTS);
       System.exit(1);
     }
+  }
+
+  private static void printSlowest(Map<String, Double> seconds, int count) {
+    System.out.println("Slowest test classes:");
+    seconds.entrySet().stream()
+        .sorted(Map.Entry.<String, Double>comparingByValue().reversed())
+        .limit(count)
+        .forEach(each -> System.out.printf("%6.0f s  %s%n", each.getValue(), each.getKey()));
   }
 
   /** Finds the test reports written since the given time, which excludes earlier builds. */

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -63,8 +64,14 @@ class MutantsTest {
    */
   private static final int MAX_SEEDS_OF_QUICK = 60;
 
+  /** A mutant that needs more seeds than this could survive the limit after an unrelated change. */
+  private static final int RELIABLE_SEEDS = 15;
+
   /** Every n-th quick mutant is run. */
   private static final int STRIDE = Effort.choose(4, 4, 1);
+
+  /** Selects which mutants those are. CI derives the number from the commit. */
+  private static final int SHARE = Integer.getInteger("mutant.share", 0);
 
   private record Killed(Mutant mutant, int seeds, String by) {}
 
@@ -92,24 +99,25 @@ class MutantsTest {
 
   @Test
   @Tag("long")
-  void shouldCompileEveryMutant() throws Exception {
-    List<String> compileErrors = each(ALL, MutantsTest::compileError);
+  void shouldCompileSlowMutants() throws Exception {
+    List<String> compileErrors = each(share(Mutant::slow), MutantsTest::compileError);
 
-    assertThat(compileErrors)
-        .hasSizeGreaterThanOrEqualTo(25)
-        .allSatisfy(one -> assertThat(one).isEmpty());
+    assertThat(compileErrors).isNotEmpty().allSatisfy(one -> assertThat(one).isEmpty());
   }
 
   @Test
   @Tag("long")
   void shouldKillQuickMutants() throws Exception {
-    List<Mutant> quick = ALL.stream().filter(mutant -> !mutant.slow()).toList();
-    List<Mutant> share =
-        quick.stream().filter(mutant -> quick.indexOf(mutant) % STRIDE == 0).toList();
+    List<Killed> killed =
+        each(share(mutant -> !mutant.slow()), mutant -> kill(mutant, MAX_SEEDS_OF_QUICK));
 
-    List<Killed> killed = each(share, mutant -> kill(mutant, MAX_SEEDS_OF_QUICK));
+    killed.forEach(one -> System.out.println(rule(one) + ": " + entry(one)));
+    assertThat(survivors(killed)).as("survivors with -Dmutant.share=%s", SHARE).isEmpty();
+  }
 
-    assertThat(survivors(killed)).isEmpty();
+  private static List<Mutant> share(Predicate<Mutant> kind) {
+    List<Mutant> all = ALL.stream().filter(kind).toList();
+    return all.stream().filter(mutant -> (all.indexOf(mutant) + SHARE) % STRIDE == 0).toList();
   }
 
   @Test
@@ -136,6 +144,11 @@ class MutantsTest {
       report(killed);
     }
     assertThat(survivors(killed)).isEmpty();
+    assertThat(killed)
+        .filteredOn(one -> !one.mutant().slow() && one.seeds() > RELIABLE_SEEDS)
+        .extracting(MutantsTest::entry)
+        .as("mutants that CI would kill only by luck; mark them as slow")
+        .isEmpty();
   }
 
   /** Returns why a mutant no longer applies or compiles, or an empty string if it still does. */
