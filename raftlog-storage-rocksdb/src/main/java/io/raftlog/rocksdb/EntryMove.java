@@ -26,8 +26,11 @@ final class EntryMove implements Task {
    */
   static final int MAX_BYTES = 8 << 20;
 
-  /** The maximum number of entries in one move. */
-  static final int MAX_ENTRIES = 8192;
+  /**
+   * The maximum number of entries in one move, because the writer must also index each entry. Even
+   * with the smallest entries, such a move fills a file of several MiB.
+   */
+  static final int MAX_ENTRIES = 32_768;
 
   private final Database database;
   private final int log;

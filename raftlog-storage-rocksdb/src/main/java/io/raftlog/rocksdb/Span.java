@@ -3,8 +3,11 @@ package io.raftlog.rocksdb;
 import io.raftlog.rocksdb.index.Database;
 import io.raftlog.rocksdb.index.Layout;
 import io.raftlog.rocksdb.wal.EntryLocation;
+import io.raftlog.rocksdb.wal.WalDirectory;
 import io.raftlog.rocksdb.wal.WalRecord;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.RocksDBException;
 
 /** Consecutive entries of one log in one file of the write-ahead log. Used by one thread. */
 final class Span {
@@ -12,6 +15,14 @@ final class Span {
    * The bytes that a write-ahead log record needs for each entry, in addition to the entry itself.
    */
   private static final int OVERHEAD_BYTES = WalRecord.OPERATION_BYTES + Layout.KEY_BYTES;
+
+  /** An estimate divides the span into this many parts, and samples the start of each part. */
+  private static final int PARTS = 8;
+
+  private static final int SAMPLE_ENTRIES = 32;
+
+  /** The maximum number of locations that an exact measurement keeps in memory. */
+  private static final int PAGE_ENTRIES = 8192;
 
   final int log;
   final long file;
@@ -33,20 +44,77 @@ final class Span {
     return log == otherLog && fromIndex < to && from < toIndex;
   }
 
+  long entries() {
+    return toIndex - fromIndex;
+  }
+
   /**
-   * Returns the size of the entries on disk, which is computed once. The size of a long span is
-   * estimated from its first entries. The sample covers as many entries as one {@link EntryMove}
-   * can write, so the size of a moved span is exact. An underestimate could make the span's new
-   * file look mostly unused, and compaction would move the span again and again.
+   * Returns the size of the entries on disk, which is computed once. Every start needs the size of
+   * every span, so a long span is only sampled, unless {@link #measureExactly} was called.
    */
-  long bytes(Database database) {
+  long bytes(Database database, WalDirectory directory) {
     if (bytes < 0) {
-      long to = Math.min(toIndex, fromIndex + EntryMove.MAX_ENTRIES);
-      List<EntryLocation> locations =
-          UsedFiles.read(database, log, used -> used.locations(fromIndex, to, Long.MAX_VALUE));
-      long sum = locations.stream().mapToLong(location -> OVERHEAD_BYTES + location.length()).sum();
-      bytes = sum * (toIndex - fromIndex) / (to - fromIndex);
+      bytes = UsedFiles.read(database, log, used -> estimate(used, directory));
     }
     return bytes;
+  }
+
+  /** Replaces the estimated size by the exact size, which reads the location of every entry. */
+  void measureExactly(Database database) {
+    bytes = UsedFiles.read(database, log, used -> sum(used, fromIndex, toIndex));
+  }
+
+  private long estimate(UsedFiles used, WalDirectory directory) throws RocksDBException {
+    if (entries() <= PARTS * SAMPLE_ENTRIES) {
+      return sum(used, fromIndex, toIndex);
+    }
+    if (isOneLargeMove(used, directory)) {
+      return extent(used, fromIndex, toIndex);
+    }
+    long estimate = 0;
+    for (int part = 0; part < PARTS; part++) {
+      long from = fromIndex + entries() * part / PARTS;
+      long to = fromIndex + entries() * (part + 1) / PARTS;
+      long extrapolated = sum(used, from, from + SAMPLE_ENTRIES) * (to - from) / SAMPLE_ENTRIES;
+      estimate += Math.min(extrapolated, extent(used, from, to));
+    }
+    return estimate;
+  }
+
+  /** A large {@link EntryMove} is the first record of its file, and leaves no gaps. */
+  private boolean isOneLargeMove(UsedFiles used, WalDirectory directory) throws RocksDBException {
+    long sampleEnd = fromIndex + SAMPLE_ENTRIES;
+    EntryLocation last = location(used, toIndex - 1);
+    return last != null
+        && sum(used, fromIndex, sampleEnd) == extent(used, fromIndex, sampleEnd)
+        && last.position() < directory.firstRecordEnd(file);
+  }
+
+  /**
+   * Returns the bytes from the start of entry {@code from} to the end of the entry before {@code
+   * to}, including any other data between them; 0 if either entry has just been removed.
+   */
+  private long extent(UsedFiles used, long from, long to) throws RocksDBException {
+    EntryLocation first = location(used, from);
+    EntryLocation last = location(used, to - 1);
+    return first == null || last == null
+        ? 0
+        : OVERHEAD_BYTES + last.position() + last.length() - first.position();
+  }
+
+  private @Nullable EntryLocation location(UsedFiles used, long index) throws RocksDBException {
+    List<EntryLocation> found = used.locations(index, index + 1, Long.MAX_VALUE);
+    return found.isEmpty() || found.get(0).file() != file ? null : found.get(0);
+  }
+
+  private static long sum(UsedFiles used, long from, long to) throws RocksDBException {
+    long sum = 0;
+    for (long page = from; page < to; page += PAGE_ENTRIES) {
+      long pageEnd = Math.min(to, page + PAGE_ENTRIES);
+      for (EntryLocation location : used.locations(page, pageEnd, Long.MAX_VALUE)) {
+        sum += OVERHEAD_BYTES + location.length();
+      }
+    }
+    return sum;
   }
 }

@@ -76,6 +76,16 @@ public final class CrashImage {
     return List.of(directory, directory.resolve("rocksdb"), directory.resolve("wal"));
   }
 
+  /** Copies those of the given write-ahead log files that this image lacks. */
+  void restoreMissing(List<Path> walFiles) throws IOException {
+    for (Path file : walFiles) {
+      Path target = directory.resolve("wal").resolve(file.getFileName());
+      if (!DurableFiles.exists(target)) {
+        Files.copy(file, target);
+      }
+    }
+  }
+
   CrashImage copyTo(Path target) throws IOException {
     return of(directory, target);
   }

@@ -4,12 +4,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.raftlog.rocksdb.files.DurableFiles;
 import io.raftlog.rocksdb.wal.WalDirectory;
 import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.StorageException;
-import io.raftlog.spi.StorageListener;
-import io.raftlog.spi.StorageWrite;
 import io.raftlog.spi.StoredEntry;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -19,12 +16,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.AbstractList;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -513,52 +508,6 @@ class EraserTest {
     }
   }
 
-  /** Holds the writer thread in a callback, so that a pass advances by one write at a time. */
-  private static final class WriterGate implements StorageListener {
-    private final Semaphore arrivals = new Semaphore(0);
-    private final Semaphore departures = new Semaphore(0);
-    private final LogStorage log;
-    private long writeId;
-
-    WriterGate(RocksDbStorage storage) {
-      log = storage.openLog("gate", this);
-      hold(() -> {});
-    }
-
-    /** Lets the writer run the tasks that are queued now, and then holds it again. */
-    void step() {
-      hold(departures::release);
-    }
-
-    private void hold(Runnable afterQueueing) {
-      log.write(new StorageWrite(++writeId, TestLog.text("state"), 0, List.of(), null, 0));
-      afterQueueing.run();
-      arrivals.acquireUninterruptibly();
-    }
-
-    void open() {
-      departures.release();
-    }
-
-    @Override
-    public void onDurable(long id) {
-      arrivals.release();
-      departures.acquireUninterruptibly();
-    }
-
-    @Override
-    public void onFailure(long id, Throwable cause) {
-      throw new AssertionError(cause);
-    }
-  }
-
-  private static boolean isReclaimerWaitingForWriter() {
-    return Thread.getAllStackTraces().entrySet().stream()
-        .filter(thread -> thread.getKey().getName().endsWith("storage-reclaimer"))
-        .flatMap(thread -> Arrays.stream(thread.getValue()))
-        .anyMatch(frame -> frame.getMethodName().equals("join"));
-  }
-
   @Test
   @Tag("slow")
   void shouldKeepLiveEntriesAndFinishTheErasureAfterACrashAtEachStep() throws IOException {
@@ -571,7 +520,7 @@ class EraserTest {
       try {
         while (!erased.isDone()) {
           gate.step();
-          await(() -> erased.isDone() || isReclaimerWaitingForWriter());
+          await(() -> erased.isDone() || WriterGate.isReclaimerWaitingForWriter());
           images.add(CrashImage.of(directory, temp.resolve("step" + images.size())).directory);
         }
       } finally {
@@ -589,13 +538,9 @@ class EraserTest {
   }
 
   private void assertRecovers(Path image, List<Path> undeletedFiles) throws IOException {
-    Path copy = CrashImage.of(image, temp.resolve("recovered")).directory;
-    for (Path file : undeletedFiles) {
-      Path target = copy.resolve("wal").resolve(file.getFileName());
-      if (!DurableFiles.exists(target)) {
-        Files.copy(file, target);
-      }
-    }
+    CrashImage recovered = CrashImage.of(image, temp.resolve("recovered"));
+    recovered.restoreMissing(undeletedFiles);
+    Path copy = recovered.directory;
     try (Node node = open(RocksDbStorage.builder(copy))) {
       node.assertLedger(36);
       node.erase();

@@ -82,7 +82,13 @@ public final class DatabaseOptions implements AutoCloseable {
    * A checkpoint of this many bytes or more is kept in a blob file. In a table, each compaction
    * would copy it, and each lookup of a key in the same block would read it.
    */
-  private static final long BLOB_BYTES = 2L << 20;
+  private static final long BLOB_BYTES = 64L << 10;
+
+  /**
+   * The size at which a blob file is full. RocksDB deletes a blob file only when all its
+   * checkpoints are superseded, so in a large file one quiet log would keep those of many logs.
+   */
+  private static final long BLOB_FILE_BYTES = 256L << 10;
 
   private static final int NEVER = 1 << 30;
 
@@ -150,6 +156,7 @@ public final class DatabaseOptions implements AutoCloseable {
     return family(cache)
         .setEnableBlobFiles(true)
         .setMinBlobSize(BLOB_BYTES)
+        .setBlobFileSize(BLOB_FILE_BYTES)
         .setBlobCompressionType(CompressionType.LZ4_COMPRESSION)
         .setLevel0FileNumCompactionTrigger(2);
   }

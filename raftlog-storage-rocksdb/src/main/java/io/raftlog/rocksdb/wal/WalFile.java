@@ -214,6 +214,16 @@ public final class WalFile implements AutoCloseable {
     return end + (-end & (ALIGNMENT - 1));
   }
 
+  /** Returns the position after the first record, or 0 if that record's header is not intact. */
+  long firstRecordEnd() throws IOException {
+    ByteBuffer first = ByteBuffer.allocate(RECORD_HEADER_BYTES);
+    read(first, FIRST_RECORD);
+    long number = first.clear().getLong();
+    int length = first.getInt();
+    int checksum = headerChecksum(FIRST_RECORD, number, length, first.getInt());
+    return checksum == first.getInt() ? end(FIRST_RECORD, length) : 0;
+  }
+
   /** Returns the next aligned position at which a record may begin. */
   static long nextAlignedPosition(long position) {
     return position + ALIGNMENT;
