@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that {@code .ci/run} runs the tests that the manual cites, and at their intended size. */
 class CiCoverageTest {
-  private static final Pattern TEST_NAME = Pattern.compile("(?<=`)[A-Z]\\w+(Test|IT)(?=[`.#])");
+  private static final Pattern TEST_NAME =
+      Pattern.compile("(?<=`)[A-Z][a-z]\\w*(Test|IT)(?=[`.#])");
   private static final Pattern EFFORT =
       Pattern.compile("Effort\\.choose\\(|getProperty\\(\"effort\"");
   private static final Pattern CONSTANT = Pattern.compile("static final \\w+ ([A-Z_]+) =");

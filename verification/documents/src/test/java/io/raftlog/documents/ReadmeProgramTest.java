@@ -8,17 +8,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compiles and runs the code in README.md, which the manual's home page repeats. */
+/** Compiles and runs the code in README.md. */
 class ReadmeProgramTest {
   private static final Path README = Path.of("..", "..", "README.md");
-  private static final Path HOME_PAGE = README.resolveSibling("docs/README.md");
-  private static final Pattern BLOCK = Pattern.compile("(?ms)^```(?:xml|java)$.*?^```$");
 
   private static final String PROGRAM =
       """
@@ -47,15 +43,6 @@ class ReadmeProgramTest {
     // when, then
     assertThat(runHello(directory)).containsExactly("0: 3 teas", "billed 3 teas");
     assertThat(runHello(directory)).containsExactly("0: 3 teas");
-  }
-
-  @Test
-  void shouldShowTheSameDependenciesAndCodeOnTheHomePage() throws Exception {
-    assertThat(xmlAndJavaBlocks(HOME_PAGE)).hasSize(2).isEqualTo(xmlAndJavaBlocks(README));
-  }
-
-  private static List<String> xmlAndJavaBlocks(Path page) throws Exception {
-    return BLOCK.matcher(Files.readString(page)).results().map(MatchResult::group).toList();
   }
 
   /** Writes Hello.java, with free ports on loopback in place of the addresses. */

@@ -100,7 +100,7 @@ class MutantsTest {
   @Test
   @Tag("long")
   void shouldCompileSlowMutants() throws Exception {
-    List<String> compileErrors = each(share(Mutant::slow), MutantsTest::compileError);
+    List<String> compileErrors = each(share(Mutant::slow, STRIDE), MutantsTest::compileError);
 
     assertThat(compileErrors).isNotEmpty().allSatisfy(one -> assertThat(one).isEmpty());
   }
@@ -109,15 +109,15 @@ class MutantsTest {
   @Tag("long")
   void shouldKillQuickMutants() throws Exception {
     List<Killed> killed =
-        each(share(mutant -> !mutant.slow()), mutant -> kill(mutant, MAX_SEEDS_OF_QUICK));
+        each(share(mutant -> !mutant.slow(), STRIDE), mutant -> kill(mutant, MAX_SEEDS_OF_QUICK));
 
     killed.forEach(one -> System.out.println(rule(one) + ": " + entry(one)));
     assertThat(survivors(killed)).as("survivors with -Dmutant.share=%s", SHARE).isEmpty();
   }
 
-  private static List<Mutant> share(Predicate<Mutant> kind) {
+  private static List<Mutant> share(Predicate<Mutant> kind, int stride) {
     List<Mutant> all = ALL.stream().filter(kind).toList();
-    return all.stream().filter(mutant -> (all.indexOf(mutant) + SHARE) % STRIDE == 0).toList();
+    return all.stream().filter(mutant -> (all.indexOf(mutant) + SHARE) % stride == 0).toList();
   }
 
   @Test
