@@ -32,12 +32,12 @@ class CloseWaitsForMajorityTest {
   @Test
   void shouldLeadAndAssignItsSlicesToOthersUntilTheMissingMemberReturns() {
     cluster.bootstrap("a", "b", "c");
-    get(inBackground(() -> cluster.stop("c")));
     get(cluster.log("a").append("p", 0, new byte[1]));
     leadOn("a");
     CompletableFuture<LogRecord> onA = new CompletableFuture<>();
     ConsumerFeed feed = cluster.log("a").consume("group", onA::complete);
     get(onA);
+    get(inBackground(() -> cluster.stop("c")));
 
     CompletableFuture<Void> closed = beginClose("a");
     awaitProblem("b", "it waits for [c]");

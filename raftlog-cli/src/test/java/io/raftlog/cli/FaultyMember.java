@@ -56,10 +56,15 @@ final class FaultyMember implements AutoCloseable {
   private final Queue<Runnable> hungWrites = new ArrayDeque<>();
 
   FaultyMember(String id, String members, MemoryNetwork network) {
+    this(id, members, network, Duration.ZERO);
+  }
+
+  FaultyMember(String id, String members, MemoryNetwork network, Duration majorityWait) {
     node =
         RaftLogNode.builder(id)
             .cluster("test")
             .members(members)
+            .closeWaitsForMajority(majorityWait)
             .transport(new FaultyTransport(network.transport()))
             .storage(new FaultyStorage())
             .log("orders", Shell.QUICK)

@@ -14,6 +14,9 @@ public interface NodeInternals {
   /** Like {@link io.raftlog.Members#status}, but also returns the members' notices. */
   CompletableFuture<MemberPoll> pollMembers();
 
+  /** Whether {@code close} has been called, even if the node still waits for a majority. */
+  boolean isClosing();
+
   /** Returns the notices of this node's replicas. Does not block. */
   List<ReplicaNotice> notices();
 
