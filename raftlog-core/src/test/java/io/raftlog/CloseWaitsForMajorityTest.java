@@ -57,6 +57,7 @@ class CloseWaitsForMajorityTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldCloseAtTheLimit() {
     cluster.majorityWait = Duration.ofMillis(300);
     cluster.bootstrap("a", "b", "c");
@@ -70,6 +71,7 @@ class CloseWaitsForMajorityTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldNotWaitWithTwoVoters() {
     cluster.bootstrap("a", "b");
 
