@@ -91,9 +91,7 @@ public final class Report {
     }
     title("## Machine and commands");
     results.runs().stream().map(run -> run.machine().text()).distinct().forEach(lines::add);
-    for (Run run : results.runs()) {
-      section(List.of(run.text(), "", "    " + run.command()));
-    }
+    section(Run.table(results.runs()));
   }
 
   /** A contender's label, and its settings if the report lists them. */

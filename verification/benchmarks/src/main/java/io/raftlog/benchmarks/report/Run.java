@@ -75,17 +75,27 @@ public record Run(
     }
   }
 
-  /** Returns the sentences that introduce the command in a report. */
-  String text() {
+  /** Returns the lines of a table with each run's conditions and command. */
+  static List<String> table(List<Run> runs) {
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        "| commit | start | cores in the %s s before | load average, with the build | command |"
+            .formatted(SAMPLE.toSeconds()));
+    lines.add("| --- | --- | --- | --- | --- |");
+    runs.forEach(run -> lines.add(run.row()));
+    return lines;
+  }
+
+  private String row() {
     return String.format(
         Locale.ROOT,
-        "Commit %s, %s, at %s. In the %d s before the run, the cores were %.0f%% busy. The load average, which includes the build, was %.1f.",
+        "| %s%s | %s | %.0f%% busy | %.1f | `%s` |",
         commit,
-        modified ? "**with uncommitted changes**" : "unmodified",
+        modified ? ", **with uncommitted changes**" : "",
         date,
-        SAMPLE.toSeconds(),
         busyPercent,
-        loadAverage);
+        loadAverage,
+        command());
   }
 
   /** Returns the command that repeats the run. */

@@ -85,7 +85,7 @@ class ComparisonSectionTest {
     Results.append(file, List.of(all).stream().map(Results::line).toList());
     Path page = folder.resolve("benchmarks.md");
     assertThat(new Report(Results.read(file)).write(folder)).containsExactly(page);
-    assertThat(page).content().contains("Commit abc123, **with uncommitted changes**", "2% busy");
+    assertThat(page).content().contains("| abc123, **with uncommitted changes**", "2% busy");
     return Files.readString(page);
   }
 
