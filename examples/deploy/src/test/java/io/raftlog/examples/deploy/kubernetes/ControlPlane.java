@@ -31,15 +31,6 @@ import javax.net.ssl.TrustManagerFactory;
 /** Runs etcd, the Kubernetes API server and its controllers on loopback. Thread-safe. */
 final class ControlPlane {
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final String KUBECONFIG =
-      """
-      apiVersion: v1
-      kind: Config
-      current-context: test
-      contexts: [{name: test, context: {cluster: test, user: test, namespace: default}}]
-      clusters: [{name: test, cluster: {server: "https://127.0.0.1:%d", certificate-authority: api.crt}}]
-      users: [{name: test, user: {token: "%s"}}]
-      """;
 
   private final Path programs;
   private final Processes processes;
@@ -58,7 +49,17 @@ final class ControlPlane {
         -addext subjectAltName=IP:127.0.0.1 -keyout api.key -out api.crt
         """));
     Files.writeString(directory.resolve("tokens"), token + ",test,test,system:masters\n");
-    Files.writeString(directory.resolve("kubeconfig"), KUBECONFIG.formatted(port, token));
+    Files.writeString(
+        directory.resolve("kubeconfig"),
+        """
+      apiVersion: v1
+      kind: Config
+      current-context: test
+      contexts: [{name: test, context: {cluster: test, user: test, namespace: default}}]
+      clusters: [{name: test, cluster: {server: "https://127.0.0.1:%d", certificate-authority: api.crt}}]
+      users: [{name: test, user: {token: "%s"}}]
+      """
+            .formatted(port, token));
     client = HttpClient.newBuilder().sslContext(trusting(directory.resolve("api.crt"))).build();
     startServers();
   }
