@@ -12,12 +12,13 @@ import org.rocksdb.RocksDBException;
 interface Committer {
   /**
    * Takes the directory's lock again, and throws if the directory is no longer this storage's.
-   * Called before each batch, and periodically while nothing is written. An exception is fatal.
+   * Called periodically while nothing is written. An exception is fatal.
    */
   void checkLock() throws IOException;
 
   /**
-   * Prepares an empty batch to be filled. An exception is fatal, as in {@link #commit}.
+   * Checks the directory's lock, and prepares an empty batch to be filled. An exception is fatal,
+   * as in {@link #commit}.
    *
    * @param first the first task of the batch
    */

@@ -32,16 +32,21 @@ class ReleasedLockTest {
   }
 
   @Test
-  void shouldRetakeTheLockBeforeAWrite() throws IOException {
+  void shouldRetakeTheLockWithin100MillisecondsOfWriting() throws IOException {
     try (RocksDbStorage storage = RocksDbStorage.at(temp)) {
       storage.open("c", CrashImage.NODE);
       TestLog log = new TestLog(storage, "orders");
       readLockFiles();
 
-      log.appendAndWait(1, 1, 1);
+      long dueNanos = System.nanoTime() + 100_000_000;
+      int index = 1;
+      for (; System.nanoTime() - dueNanos < 0; index++) {
+        log.appendAndWait(index, index, 1);
+      }
+      log.appendAndWait(index, index, 1);
 
       assertThat(canAnotherProcessLock()).isFalse();
-      log.appendAndWait(2, 2, 1);
+      log.appendAndWait(index + 1, index + 1, 1);
     }
   }
 
@@ -77,5 +82,24 @@ class ReleasedLockTest {
       await().until(() -> storage.permanentFailure().isPresent());
       assertThat(storage.permanentFailure().orElseThrow()).contains("another process");
     }
+  }
+
+  @Test
+  void shouldReadTheContentBeforeEveryWrite() throws IOException {
+    try (DirectoryLock lock = DirectoryLock.acquire(temp)) {
+      lock.check();
+      Files.writeString(temp.resolve("lock"), "4711");
+
+      assertThatThrownBy(lock::checkBeforeWrite).hasMessageContaining("another process");
+    }
+  }
+
+  @Test
+  void shouldFailAfterAnIoErrorOnTheLock() throws IOException {
+    DirectoryLock lock = DirectoryLock.acquire(temp);
+    lock.close();
+
+    assertThatThrownBy(lock::check).hasMessageContainingAll("lock", "block device");
+    assertThatThrownBy(lock::checkBeforeWrite).hasMessageContaining("block device");
   }
 }
