@@ -13,7 +13,7 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests the status of an idle member whose callback executor hangs. */
+/** Tests the status of a member whose callback executor hangs. */
 @Tag("slow")
 class StalledExecutorStatusTest {
   private final Shell shell = new Shell();
@@ -37,6 +37,7 @@ class StalledExecutorStatusTest {
       until(node::isReady);
       try {
         pool.execute(released::join);
+        var unused = node.log("orders").append("shop", 0, new byte[1]);
 
         until(() -> !node.isReady());
         assertThat(shell.fails(Exit.PROBLEM_FOUND, "status"))
