@@ -34,9 +34,9 @@ record MajorityWait(NodeConfig config, InstanceRuntime runtime, ShutdownTurn tur
       long remainingNanos = remainingNanos(beganNanos);
       if (remainingNanos == 0 || !runtime.awaitDone(claim, remainingNanos)) {
         LOG.warn(
-            "node={} is closing although the other members may have no majority without it, because its closeWaitsForMajority limit of {} has passed",
+            "node={} is closing although the other members may have no majority without it, because its closeWaitsForMajority limit of {} s has passed",
             config.id(),
-            config.majorityWait());
+            config.majorityWait().toSeconds());
         return;
       }
       List<NodeId> missing = claim.getNow(List.of());
