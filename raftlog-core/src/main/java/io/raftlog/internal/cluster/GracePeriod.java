@@ -13,9 +13,6 @@ public final class GracePeriod {
   /** Covers no log, because it is never enabled. */
   public static final GracePeriod NONE = new GracePeriod(() -> 0);
 
-  /** The period's length in election timeouts, which allows for one failed election. */
-  private static final int ELECTION_TIMEOUTS = 4;
-
   private final LongSupplier clock;
   private volatile @Nullable Long enabledNanos;
 
@@ -35,10 +32,6 @@ public final class GracePeriod {
   /** Whether the replica's latest interruption is still within the period. */
   public boolean covers(Replica replica) {
     Long enabled = enabledNanos;
-    long since = replica.interruptedNanos();
-    return enabled != null
-        && since - enabled >= 0
-        && clock.getAsLong() - since
-            < ELECTION_TIMEOUTS * replica.config().core().electionTimeoutNanos();
+    return enabled != null && replica.interruptions().isWithinPeriod(enabled, clock.getAsLong());
   }
 }
