@@ -65,11 +65,13 @@ class ClientOfStalledMemberTest {
 
   @Test
   @Tag("slow")
-  void shouldDetectABlockedExecutorBeforeAnyCallNeedsIt() {
+  void shouldReportABlockedExecutorOnlyOnceACallNeedsIt() {
     RaftLogClient idle = cluster.client("c1", ServedCluster.TOKEN, "n1");
     await().atMost(SOON).until(idle::isReady);
 
     pool.execute(released::join);
+    await().during(Duration.ofSeconds(9)).atMost(SOON).until(cluster.node("n1")::isReady);
+    var unused = cluster.node("n1").log(LOG).append("p", 0, bytes("waits"));
 
     await().atMost(SOON).until(() -> idle.problem().orElse("").contains(BLOCKED));
     assertThat(cluster.node("n1").isReady()).isFalse();

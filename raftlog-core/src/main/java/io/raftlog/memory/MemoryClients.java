@@ -49,8 +49,11 @@ final class MemoryClients {
 
   /** A member or a client, with the one thread that calls its receivers. */
   private abstract static class Side {
+    private static final long CLOSE_MILLIS = 1_000;
+
     final Set<End> ends = ConcurrentHashMap.newKeySet();
     private final AtomicReference<@Nullable NodeId> id = new AtomicReference<>();
+    private volatile @Nullable Thread latestThread;
     private final ThreadFactory threads = ModuleThreads.factory("raftlog-clients");
     private final ThreadPoolExecutor thread =
         new ThreadPoolExecutor(
@@ -73,6 +76,7 @@ final class MemoryClients {
     private Thread newThread(Runnable task) {
       Thread made = threads.newThread(task);
       made.setName("raftlog-" + id.get() + "-clients");
+      latestThread = made;
       return made;
     }
 
@@ -87,6 +91,14 @@ final class MemoryClients {
     void end() {
       ends.forEach(End::close);
       thread.shutdown();
+      Thread last = latestThread;
+      if (last != null && !last.equals(Thread.currentThread())) {
+        try {
+          last.join(CLOSE_MILLIS);
+        } catch (InterruptedException e) {
+          Thread.currentThread().interrupt();
+        }
+      }
     }
   }
 

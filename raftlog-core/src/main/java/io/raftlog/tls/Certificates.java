@@ -48,6 +48,7 @@ public final class Certificates {
 
   private static final Duration REMINDER_INTERVAL = Duration.ofDays(1);
   private static final Logger LOG = LoggerFactory.getLogger(Certificates.class);
+  private static final long CLOSE_MILLIS = 1_000;
 
   private final String name;
   private final Supplier<TlsKeys> source;
@@ -68,6 +69,7 @@ public final class Certificates {
 
   private final List<Use> uses = new ArrayList<>();
   private @Nullable ScheduledExecutorService timer;
+  private volatile @Nullable Thread timerThread;
   private volatile Inspection current;
 
   private Certificates(String name, Supplier<TlsKeys> source) {
@@ -260,7 +262,12 @@ public final class Certificates {
 
   private ScheduledExecutorService startChecks() {
     ScheduledExecutorService started =
-        Executors.newSingleThreadScheduledExecutor(ModuleThreads.factory("raftlog-certificates"));
+        Executors.newSingleThreadScheduledExecutor(
+            task -> {
+              Thread thread = ModuleThreads.factory("raftlog-certificates").newThread(task);
+              timerThread = thread;
+              return thread;
+            });
     var unused =
         started.scheduleWithFixedDelay(
             this::checkAndLogErrors, 0, CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
@@ -292,15 +299,26 @@ public final class Certificates {
      */
     @Override
     public void close() {
+      Thread ending = null;
       lock.lock();
       try {
         uses.remove(this);
         if (uses.isEmpty() && timer != null) {
           timer.shutdown();
           timer = null;
+          ending = timerThread;
+          timerThread = null;
         }
       } finally {
         lock.unlock();
+      }
+      // Join outside the lock, which a running check may need.
+      if (ending != null && !ending.equals(Thread.currentThread())) {
+        try {
+          ending.join(CLOSE_MILLIS);
+        } catch (InterruptedException e) {
+          Thread.currentThread().interrupt();
+        }
       }
     }
   }

@@ -67,6 +67,9 @@ public interface InstanceRuntime {
    */
   void shutdown(Runnable lastCalls);
 
-  /** Waits a limited time, after {@link #shutdown}, for the queued callbacks to run. */
+  /**
+   * Waits a limited time, after {@link #shutdown}, for the queued callbacks to run and the threads
+   * to end.
+   */
   void awaitCallbacks();
 }

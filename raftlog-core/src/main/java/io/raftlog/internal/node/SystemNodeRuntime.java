@@ -2,6 +2,7 @@ package io.raftlog.internal.node;
 
 import io.raftlog.NodeId;
 import io.raftlog.internal.replica.port.ReadPauses;
+import io.raftlog.internal.support.IsolatedThreads;
 import io.raftlog.internal.support.Rounds;
 import io.raftlog.internal.support.threads.NodeThreads;
 import io.raftlog.internal.support.threads.RoundThread;
@@ -27,9 +28,9 @@ final class SystemNodeRuntime extends SystemRuntime implements NodeRuntime {
     super(config.id(), config.callbacks());
     this.id = config.id();
     this.loop = new NodeLoop(id, config.transport()::send);
-    this.reads = NodeThreads.blockingReads(id);
-    this.catchUpReads = NodeThreads.catchUpReads(id);
-    this.keyIndexes = NodeThreads.keyIndexes(id);
+    this.reads = threads.track(NodeThreads.blockingReads(id));
+    this.catchUpReads = threads.track(NodeThreads.catchUpReads(id));
+    this.keyIndexes = threads.track(NodeThreads.keyIndexes(id));
   }
 
   @Override
@@ -49,12 +50,13 @@ final class SystemNodeRuntime extends SystemRuntime implements NodeRuntime {
 
   @Override
   public Rounds newRounds(String name, LongSupplier round) {
-    return new RoundThread(name, round);
+    return new RoundThread(
+        threads.track(task -> new IsolatedThreads().nonBlocking(task, name)), round);
   }
 
   @Override
   public Rounds newStorageRounds(String name, Runnable round) {
-    return new RoundThread(
+    return newRounds(
         name,
         () -> {
           round.run();
@@ -64,12 +66,12 @@ final class SystemNodeRuntime extends SystemRuntime implements NodeRuntime {
 
   @Override
   public ExecutorService newSnapshotThread(String machine) {
-    return NodeThreads.snapshots(machine);
+    return threads.track(NodeThreads.snapshots(machine));
   }
 
   @Override
   public ExecutorService newAccessChecks(int maxThreads) {
-    return NodeThreads.accessChecks(id, maxThreads);
+    return threads.track(NodeThreads.accessChecks(id, maxThreads));
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.raftlog.internal.handles.port.LogPort;
 import io.raftlog.internal.handles.subscription.DeliveryThreads;
 import io.raftlog.internal.handles.subscription.PooledDeliveries;
 import io.raftlog.internal.replica.memory.ReadLease;
+import io.raftlog.internal.shared.ThreadSet;
 import io.raftlog.internal.support.Callbacks;
 import io.raftlog.internal.support.SliceFilter;
 import io.raftlog.internal.support.TaskTimer;
@@ -34,6 +35,9 @@ class SystemRuntime implements InstanceRuntime {
    */
   private static final int MAX_DELIVERY_THREADS = 256;
 
+  /** The threads that closing joins last. */
+  final ThreadSet threads = new ThreadSet();
+
   private final NodeTimer timer;
   private final Callbacks callbacks;
   private final PooledDeliveries deliveries;
@@ -41,20 +45,26 @@ class SystemRuntime implements InstanceRuntime {
   /** The built-in callback queue, or null if the application has supplied its own executor. */
   private final @Nullable CallbackQueue ownCallbacks;
 
+  /** The thread that has called {@link #shutdown}. */
+  private volatile @Nullable Thread closer;
+
   SystemRuntime(NodeId id, @Nullable Executor given) {
     this.timer = new NodeTimer(id);
+    threads.add(timer.thread());
     if (given == null) {
-      CallbackQueue queue = new CallbackQueue(id, timer::shutdown);
+      CallbackQueue queue = new CallbackQueue(id, timer::shutdown, threads);
       timer.repeat(() -> queue.watch(System.nanoTime()), CallbackQueue.WATCH_NANOS);
       this.ownCallbacks = queue;
       this.callbacks = queue;
     } else {
-      SharedCallbacks shared = new SharedCallbacks(given);
+      SharedCallbacks shared = new SharedCallbacks(given, threads);
       timer.repeat(() -> shared.watch(System.nanoTime()), CallbackQueue.WATCH_NANOS);
       this.ownCallbacks = null;
       this.callbacks = shared;
     }
-    this.deliveries = new PooledDeliveries(id, MAX_DELIVERY_THREADS, timer);
+    this.deliveries =
+        new PooledDeliveries(
+            id, MAX_DELIVERY_THREADS, timer, threads.track(PooledDeliveries.threadsOf(id)));
   }
 
   @Override
@@ -126,21 +136,30 @@ class SystemRuntime implements InstanceRuntime {
 
   @Override
   public void shutdown(Runnable lastCalls) {
+    closer = Thread.currentThread();
     CloseSteps.runAll(deliveries::shutdown, lastCalls, this::endCallbacksAndTimer);
   }
 
   private void endCallbacksAndTimer() {
-    if (ownCallbacks == null) {
+    if (callbacks instanceof SharedCallbacks shared) {
       timer.shutdown();
-    } else {
+      shared.close();
+    } else if (ownCallbacks != null) {
       ownCallbacks.close(); // The queue's last thread shuts the timer down.
     }
   }
 
   @Override
   public void awaitCallbacks() {
+    if (!Thread.currentThread().equals(closer) && threads.containsCaller()) {
+      return; // The closing thread is waiting for this thread.
+    }
     if (ownCallbacks != null) {
       ownCallbacks.awaitEnd();
+      if (ownCallbacks.tryShutdown()) {
+        timer.shutdown();
+      }
     }
+    threads.awaitEnd();
   }
 }

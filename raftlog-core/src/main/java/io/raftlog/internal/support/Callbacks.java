@@ -33,12 +33,6 @@ public interface Callbacks extends Executor {
     return false;
   }
 
-  /**
-   * Submits an empty task to the application's executor, so that {@link #isStalled} can detect a
-   * stall even on an idle node.
-   */
-  default void probe() {}
-
   /** Adapts an executor that runs one task at a time, for tests and the simulator. */
   static Callbacks onOneThread(Executor executor) {
     return tasks -> executor.execute(() -> tasks.forEach(Runnable::run));

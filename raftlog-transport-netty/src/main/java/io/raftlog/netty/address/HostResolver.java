@@ -1,6 +1,7 @@
 package io.raftlog.netty.address;
 
 import io.raftlog.ModuleThreads;
+import io.raftlog.internal.shared.ThreadSet;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
@@ -25,14 +26,9 @@ public final class HostResolver implements AutoCloseable {
    */
   private static final long THREAD_IDLE_SECONDS = 5;
 
-  /**
-   * How long {@link #close} waits for lookups in the operating system, which cannot be interrupted,
-   * in milliseconds. The thread of a longer lookup is a daemon, and ends with the lookup.
-   */
-  private static final long CLOSE_MILLIS = 500;
-
   private final HostLookup lookup;
   private final ThreadPoolExecutor threads;
+  private final ThreadSet started = new ThreadSet();
 
   public HostResolver(HostLookup lookup, ThreadFactory threadFactory, int maxThreads) {
     this.lookup = lookup;
@@ -43,7 +39,7 @@ public final class HostResolver implements AutoCloseable {
             THREAD_IDLE_SECONDS,
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
-            threadFactory);
+            started.track(threadFactory));
   }
 
   /** Creates daemon threads whose names begin with {@code prefix}. */
@@ -72,10 +68,7 @@ public final class HostResolver implements AutoCloseable {
   @Override
   public void close() {
     threads.shutdownNow();
-    try {
-      threads.awaitTermination(CLOSE_MILLIS, TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    // A lookup in the operating system cannot be interrupted, so its thread may outlast this wait.
+    started.awaitEnd();
   }
 }

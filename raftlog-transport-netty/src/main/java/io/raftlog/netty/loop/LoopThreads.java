@@ -1,11 +1,11 @@
 package io.raftlog.netty.loop;
 
 import io.netty.util.concurrent.FastThreadLocalThread;
+import io.raftlog.internal.shared.ThreadSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,20 +90,6 @@ public final class LoopThreads implements ThreadFactory {
    * Waits until the threads have ended, or until the deadline. An interrupt is restored afterwards.
    */
   public void join(long deadlineNanos) {
-    boolean interrupted = Thread.interrupted();
-    for (Thread thread : threads) {
-      long left = deadlineNanos - System.nanoTime();
-      while (thread.isAlive() && left > 0) {
-        try {
-          TimeUnit.NANOSECONDS.timedJoin(thread, left);
-        } catch (InterruptedException e) {
-          interrupted = true;
-        }
-        left = deadlineNanos - System.nanoTime();
-      }
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
-    }
+    threads.forEach(thread -> ThreadSet.join(thread, deadlineNanos));
   }
 }

@@ -46,7 +46,7 @@ public final class PooledDeliveries implements DeliveryThreads {
   private int running;
 
   public PooledDeliveries(NodeId node, int maxRunning, NodeTimer timer) {
-    this(node, maxRunning, timer, NodeThreads.mayBlock("raftlog-" + node + "-deliveries"));
+    this(node, maxRunning, timer, threadsOf(node));
   }
 
   /**
@@ -61,6 +61,11 @@ public final class PooledDeliveries implements DeliveryThreads {
     this.pool =
         new IsolatedPool(
             0, Integer.MAX_VALUE, NodeThreads.IDLE_SECONDS, new SynchronousQueue<>(), threads);
+  }
+
+  /** Returns the default factory of a node's delivery threads. */
+  public static ThreadFactory threadsOf(NodeId node) {
+    return NodeThreads.mayBlock("raftlog-" + node + "-deliveries");
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.raftlog.NodeId;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.internal.shared.RateLimit;
+import io.raftlog.internal.shared.ThreadSet;
 import io.raftlog.internal.support.FeedEnd;
 import io.raftlog.internal.support.threads.RoundThread;
 import io.raftlog.spi.NodeObserver;
@@ -33,6 +34,7 @@ public final class Observers {
   private final ReentrantLock lock = new ReentrantLock(true);
   private final Map<String, ObservedLog> logs = new ConcurrentHashMap<>();
   private final List<Observation> observations = new CopyOnWriteArrayList<>();
+  private final ThreadSet refreshers = new ThreadSet();
   private final ThreadFactory threads;
   private boolean isClosed;
 
@@ -41,7 +43,7 @@ public final class Observers {
 
   public Observers(NodeId node) {
     this.node = node;
-    this.threads = ModuleThreads.factory("raftlog-" + node + "-observers");
+    this.threads = refreshers.track(ModuleThreads.factory("raftlog-" + node + "-observers"));
     this.failures = new ObserverFailures(node, RateLimit.forWarnings());
   }
 
@@ -119,6 +121,7 @@ public final class Observers {
   public void close() {
     locked(() -> isClosed = true);
     observations.forEach(Observation::nodeClosed);
+    refreshers.awaitEnd();
   }
 
   private void locked(Runnable task) {

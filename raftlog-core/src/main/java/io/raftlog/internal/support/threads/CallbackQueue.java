@@ -2,6 +2,7 @@ package io.raftlog.internal.support.threads;
 
 import io.raftlog.NodeId;
 import io.raftlog.internal.shared.RateLimit;
+import io.raftlog.internal.shared.ThreadSet;
 import io.raftlog.internal.support.Callbacks;
 import java.util.Deque;
 import java.util.List;
@@ -48,7 +49,7 @@ public final class CallbackQueue implements Callbacks {
 
   private final NodeId node;
   private final ThreadPoolExecutor pool;
-  private final RejectedCallbacks rejected = new RejectedCallbacks();
+  private final RejectedCallbacks rejected;
   private final Runnable turn = this::runWaiting;
   private final Deque<Batch> waiting = new ConcurrentLinkedDeque<>();
   private final RateLimit warnings = RateLimit.forWarnings();
@@ -75,8 +76,14 @@ public final class CallbackQueue implements Callbacks {
    * @param onEnd runs when the queue has been closed and no callback is running any more
    */
   public CallbackQueue(NodeId node, Runnable onEnd) {
+    this(node, onEnd, new ThreadSet());
+  }
+
+  /** Creates a queue that adds its threads to a set. */
+  public CallbackQueue(NodeId node, Runnable onEnd, ThreadSet threads) {
     this.node = node;
-    this.pool = NodeThreads.callbacks(node, onEnd);
+    this.pool = threads.track(NodeThreads.callbacks(node, onEnd));
+    this.rejected = new RejectedCallbacks(threads);
   }
 
   /**
@@ -213,16 +220,8 @@ public final class CallbackQueue implements Callbacks {
     Throwable stack = new Throwable("stack of " + thread.getName());
     stack.setStackTrace(thread.getStackTrace());
     boolean passed = (waits || closing) && blocked < MAX_BLOCKED;
-    if (passed) {
-      Batch rest = new Batch(batch.tasks.subList(begun, batch.tasks.size()));
-      if (!batch.takeOver(begun)) {
-        return; // the callback has ended
-      }
-      blocked++;
-      running = null;
-      waiting.addFirst(rest);
-      submitTurn();
-      allowThreads();
+    if (passed && !tryPassOn(batch, begun)) {
+      return; // the callback has ended
     }
     if (warnings.isDue(System.nanoTime())) {
       LOG.warn(
@@ -232,6 +231,19 @@ public final class CallbackQueue implements Callbacks {
           passed ? "complete on another thread" : "wait for it",
           stack);
     }
+  }
+
+  private boolean tryPassOn(Batch batch, int begun) {
+    Batch rest = new Batch(batch.tasks.subList(begun, batch.tasks.size()));
+    if (!batch.takeOver(begun)) {
+      return false;
+    }
+    blocked++;
+    running = null;
+    waiting.addFirst(rest);
+    submitTurn();
+    allowThreads();
+    return true;
   }
 
   /**
@@ -265,11 +277,59 @@ public final class CallbackQueue implements Callbacks {
   /** Ends the threads when all tasks have run. Later tasks run on other threads. */
   public void close() {
     closing = true;
+    rejected.close();
     NodeThreads.endWhenDone(pool);
   }
 
-  /** Waits until the threads have ended, for some seconds at most: see {@link NodeThreads}. */
+  /**
+   * Waits for the remaining tasks, for some seconds at most: see {@link NodeThreads}. If a callback
+   * calls this method, another thread runs the tasks behind that callback.
+   */
   public void awaitEnd() {
-    NodeThreads.awaitEnd(pool, () -> watch(System.nanoTime()));
+    if (tryPassOnFromCaller()) {
+      long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(NodeThreads.MAX_SECONDS_TO_END);
+      while (!pool.isShutdown() && System.nanoTime() - end < 0) {
+        NodeThreads.uninterruptibly(() -> Thread.sleep(1));
+        watch(System.nanoTime());
+      }
+    } else {
+      NodeThreads.awaitEnd(pool, () -> watch(System.nanoTime()));
+    }
+  }
+
+  private boolean tryPassOnFromCaller() {
+    lock.lock();
+    try {
+      Batch batch = running;
+      return batch != null
+          && Thread.currentThread().equals(batch.thread)
+          && hasWaitingTasks()
+          && batch.isRunning(batch.begun.get())
+          && tryPassOn(batch, batch.begun.get());
+    } catch (OutOfMemoryError noThread) {
+      return false; // The tasks run when the calling callback returns.
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Sends later tasks to other threads, unless tasks are still waiting. Returns true if no task can
+   * be stuck behind a blocked callback any more, so that {@link #watch} is no longer needed.
+   */
+  public boolean tryShutdown() {
+    if (hasWaitingTasks()) {
+      return false;
+    }
+    pool.shutdown();
+    return !hasWaitingTasks();
+  }
+
+  private boolean hasWaitingTasks() {
+    if (!waiting.isEmpty()) {
+      return true;
+    }
+    Batch batch = running;
+    return batch != null && batch.begun.get() < batch.tasks.size();
   }
 }

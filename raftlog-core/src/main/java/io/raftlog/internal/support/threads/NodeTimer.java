@@ -47,6 +47,7 @@ public final class NodeTimer implements TaskTimer {
 
     long dueNanos;
     long sequence;
+    boolean hasRun;
 
     Task(Runnable action, long delayNanos, Repeat repeat) {
       this.action = action;
@@ -168,7 +169,7 @@ public final class NodeTimer implements TaskTimer {
     Thread.interrupted();
     if (next != null && isEnding && next.repeat == Repeat.ALWAYS) {
       scheduled.remove();
-    } else if (next != null && next.dueNanos <= elapsedNanos()) {
+    } else if (next != null && ((isEnding && !next.hasRun) || next.dueNanos <= elapsedNanos())) {
       runTask(scheduled.remove());
     } else {
       sleepsUntilNanos = next == null ? Long.MAX_VALUE : next.dueNanos;
@@ -195,6 +196,7 @@ public final class NodeTimer implements TaskTimer {
     if (action == null) {
       return;
     }
+    task.hasRun = true;
     boolean runsAgain = task.repeat == Repeat.ALWAYS;
     try {
       action.run();
@@ -217,7 +219,11 @@ public final class NodeTimer implements TaskTimer {
     }
   }
 
-  /** Cancels the periodic tasks, and ends the thread when the other tasks have run. */
+  public Thread thread() {
+    return thread;
+  }
+
+  /** Cancels the periodic tasks, runs the other tasks without their delay, and ends the thread. */
   public void shutdown() {
     isShutDown = true;
     LockSupport.unpark(thread);

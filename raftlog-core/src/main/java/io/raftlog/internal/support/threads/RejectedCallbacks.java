@@ -1,8 +1,10 @@
 package io.raftlog.internal.support.threads;
 
 import io.raftlog.internal.shared.RateLimit;
+import io.raftlog.internal.shared.ThreadSet;
 import io.raftlog.internal.support.Callbacks;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,8 +16,17 @@ import org.slf4j.LoggerFactory;
 final class RejectedCallbacks {
   private static final Logger LOG = LoggerFactory.getLogger(RejectedCallbacks.class);
 
-  private final ThreadPoolExecutor threads = NodeThreads.rejectedCallbacks();
+  private final ThreadPoolExecutor threads;
   private final RateLimit warnings = RateLimit.forWarnings();
+
+  RejectedCallbacks(ThreadSet owner) {
+    threads = owner.track(NodeThreads.rejectedCallbacks());
+  }
+
+  /** Stops keeping idle threads. Tasks are still accepted, because calls fail after a close. */
+  void close() {
+    threads.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
+  }
 
   /**
    * Runs a task on a spare thread, or on the calling thread if there is none. Never throws.

@@ -1,6 +1,5 @@
 package io.raftlog.internal.support.threads;
 
-import io.raftlog.internal.support.IsolatedThreads;
 import io.raftlog.internal.support.Rounds;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -29,15 +28,7 @@ public final class RoundThread implements Rounds {
   /** The pause before the next round. Owned by the thread, once it has started. */
   private long pauseNanos;
 
-  /**
-   * Creates the thread. {@code round} returns the longest pause before the next round, in
-   * nanoseconds, which may be unlimited.
-   */
-  public RoundThread(String name, LongSupplier round) {
-    this(task -> new IsolatedThreads().nonBlocking(task, name), round);
-  }
-
-  /** Creates the thread with a custom factory. */
+  /** Creates the thread without starting it. */
   public RoundThread(ThreadFactory factory, LongSupplier round) {
     this.thread = factory.newThread(this::run);
     this.round = round;

@@ -67,6 +67,14 @@ class NodeTimerTest {
   }
 
   @Test
+  void shouldNotWaitForADelayOnShutdown() throws Exception {
+    timer.execute(runs::incrementAndGet, Long.MAX_VALUE);
+    awaitEnd();
+
+    assertThat(runs).hasValue(1);
+  }
+
+  @Test
   void shouldNotRunACancelledTask() throws Exception {
     CountDownLatch passed = new CountDownLatch(1);
     timer.execute(

@@ -3,6 +3,7 @@ package io.raftlog.internal.support.threads;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.raftlog.internal.shared.ThreadSet;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +27,8 @@ class RejectedCallbacksTest {
             task -> {
               kept.add(task);
               throw new OutOfMemoryError("unable to create native thread");
-            });
+            },
+            new ThreadSet());
     // when
     callbacks.execute(ran::incrementAndGet);
     await().atMost(Duration.ofSeconds(20)).until(() -> ran.get() == 1);
@@ -46,7 +48,8 @@ class RejectedCallbacksTest {
         new SharedCallbacks(
             task -> {
               throw new RejectedExecutionException();
-            });
+            },
+            new ThreadSet());
     // when
     for (int i = 0; i < 200; i++) {
       callbacks.execute(

@@ -1,14 +1,19 @@
 package io.raftlog.internal.support.threads;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
+import io.raftlog.BackpressureException;
+import io.raftlog.internal.handles.CapacityWaiters;
+import io.raftlog.internal.shared.ThreadSet;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -25,7 +30,7 @@ class SharedCallbacksTest {
   private final List<Integer> ran = Collections.synchronizedList(new ArrayList<>());
 
   private static SharedCallbacks on(Executor executor) {
-    return new SharedCallbacks(executor);
+    return new SharedCallbacks(executor, new ThreadSet());
   }
 
   private List<Runnable> tasks(int from, int to) {
@@ -169,6 +174,67 @@ class SharedCallbacksTest {
     // then
     awaitQuietly(first);
     threads.shutdown();
+  }
+
+  @Test
+  void shouldRunABurstInAFewTurns() {
+    Queue<Runnable> given = new ArrayDeque<>();
+    tasks(0, 2_000).forEach(on(given::add)::execute);
+    assertThat(given).hasSizeLessThan(10);
+
+    for (int turn = 0; turn < 8; turn++) {
+      given.remove().run();
+    }
+
+    assertThat(ran).isEqualTo(numbers(2_000));
+  }
+
+  @Test
+  void shouldReplaceDroppedTurnsThatLaterTasksReliedOn() {
+    Queue<Runnable> given = new ArrayDeque<>();
+    SharedCallbacks callbacks = on(given::add);
+    tasks(0, 10).forEach(callbacks::execute);
+    given.clear();
+
+    callbacks.watch(0);
+    callbacks.watch(1);
+    given.remove().run();
+
+    assertThat(ran).isEqualTo(numbers(10));
+  }
+
+  @Test
+  void shouldFailCallbacksThatWaitForCapacityOnAStalledExecutor() {
+    ExecutorService threads = Executors.newFixedThreadPool(2);
+    SharedCallbacks callbacks = on(threads);
+    CapacityWaiters waiters = new CapacityWaiters();
+    AtomicInteger failed = new AtomicInteger();
+    Runnable send =
+        () -> {
+          assertThatIllegalStateException()
+              .isThrownBy(
+                  () ->
+                      waiters
+                          .await(
+                              () ->
+                                  CompletableFuture.failedFuture(new BackpressureException("full")))
+                          .join());
+          failed.incrementAndGet();
+        };
+    try {
+      callbacks.executeAll(Collections.nCopies(1_000, send));
+
+      // The last callback may keep waiting, because it leaves a thread free.
+      await()
+          .atMost(SOON)
+          .until(
+              () -> {
+                callbacks.watch(0);
+                return failed.get() >= 999;
+              });
+    } finally {
+      threads.shutdownNow();
+    }
   }
 
   private static void awaitQuietly(CountDownLatch gate) {
