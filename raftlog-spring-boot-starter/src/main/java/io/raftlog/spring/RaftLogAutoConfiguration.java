@@ -18,6 +18,7 @@ import io.raftlog.spring.internal.node.StateMachineBeans;
 import io.raftlog.spring.internal.observation.MicrometerObservations;
 import io.raftlog.spring.internal.observation.Observations;
 import io.raftlog.spring.internal.payloads.JsonConverters;
+import io.raftlog.spring.internal.payloads.TypeCollisions;
 import io.raftlog.spring.internal.properties.AddedProperties;
 import io.raftlog.spring.internal.properties.Conditions;
 import io.raftlog.spring.internal.properties.PropertiesBinding;
@@ -166,6 +167,11 @@ public final class RaftLogAutoConfiguration {
   }
 
   @Bean
+  TypeCollisions raftLogTypeCollisions() {
+    return new TypeCollisions();
+  }
+
+  @Bean
   @Lazy(false)
   Observations raftLogObservations(ConfigurableListableBeanFactory beans) {
     return ClassUtils.isPresent(
@@ -181,7 +187,8 @@ public final class RaftLogAutoConfiguration {
       PayloadConverter converter,
       RaftLogProperties properties,
       Environment environment,
-      Observations observations) {
+      Observations observations,
+      TypeCollisions collisions) {
     boolean isClient = node instanceof RaftLogClient;
     // A client's id gets the prefix "application@". Member ids cannot contain "@", so the client
     // never fences the producer of a member that has the same id.
@@ -199,7 +206,13 @@ public final class RaftLogAutoConfiguration {
               "cannot resolve the placeholder in raftlog.producer-id=%s; define its variable"
                   .formatted(producerId));
           return new RaftLogTemplate(
-              node, producerId, mayChangeId, converter, properties.shutdownTimeout(), observations);
+              node,
+              producerId,
+              mayChangeId,
+              converter,
+              properties.shutdownTimeout(),
+              observations,
+              collisions);
         });
   }
 
@@ -212,7 +225,8 @@ public final class RaftLogAutoConfiguration {
       PayloadConverter converter,
       RaftLogProperties properties,
       AddedProperties added,
-      Observations observations) {
+      Observations observations,
+      TypeCollisions collisions) {
     return new RaftLogListeners(
         beans,
         environment,
@@ -220,7 +234,8 @@ public final class RaftLogAutoConfiguration {
         converter,
         properties,
         added.listener().unknownTypes(),
-        observations);
+        observations,
+        collisions);
   }
 
   @Bean

@@ -5,6 +5,7 @@ import io.raftlog.jdbc.Database;
 import io.raftlog.spring.internal.StartFailure;
 import io.raftlog.spring.internal.listeners.ListenerTransactions;
 import io.raftlog.spring.internal.observation.Observations;
+import io.raftlog.spring.internal.payloads.TypeCollisions;
 import io.raftlog.spring.internal.properties.AddedProperties;
 import io.raftlog.spring.internal.transactions.ApplicationDatabase;
 import io.raftlog.spring.internal.transactions.CurrentTransaction;
@@ -103,6 +104,7 @@ public final class RaftLogJdbcAutoConfiguration {
       OutboxRelays relays,
       PayloadConverter converter,
       Observations observations,
+      TypeCollisions collisions,
       ObjectProvider<PlatformTransactionManager> managers) {
     StartFailure.ofProperties(
         () -> {
@@ -110,6 +112,10 @@ public final class RaftLogJdbcAutoConfiguration {
           return relays;
         });
     return new RaftLogOutbox(
-        new CurrentTransaction(database.dataSource(), managers), relays, converter, observations);
+        new CurrentTransaction(database.dataSource(), managers),
+        relays,
+        converter,
+        observations,
+        collisions);
   }
 }

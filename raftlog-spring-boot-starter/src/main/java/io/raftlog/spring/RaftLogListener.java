@@ -43,9 +43,10 @@ public @interface RaftLogListener {
   /**
    * The name of the consumer group. Instances with the same name share the records, and each record
    * is delivered at least once. Without a name, every instance receives all records, commits no
-   * offset, and begins at {@link #start} after each restart.
+   * offset, and begins at {@link #start} after each restart. Write {@code ""} to choose that
+   * behavior. Omitting the attribute has the same effect, but logs a warning at startup.
    */
-  String subscription() default "";
+  String subscription() default "\0";
 
   /** {@return where the listener begins if it has no committed offset} */
   Start start() default Start.EARLIEST;

@@ -5,6 +5,7 @@ import io.raftlog.jdbc.Outbox;
 import io.raftlog.jdbc.OutboxStatus;
 import io.raftlog.spring.internal.observation.Observations;
 import io.raftlog.spring.internal.payloads.Payloads;
+import io.raftlog.spring.internal.payloads.TypeCollisions;
 import io.raftlog.spring.internal.payloads.TypeNames;
 import io.raftlog.spring.internal.transactions.CurrentTransaction;
 import io.raftlog.spring.internal.transactions.OutboxRelays;
@@ -34,16 +35,19 @@ public final class RaftLogOutbox {
   private final OutboxRelays relays;
   private final PayloadConverter converter;
   private final Observations observations;
+  private final TypeCollisions collisions;
 
   RaftLogOutbox(
       CurrentTransaction transaction,
       OutboxRelays relays,
       PayloadConverter converter,
-      Observations observations) {
+      Observations observations,
+      TypeCollisions collisions) {
     this.transaction = transaction;
     this.relays = relays;
     this.converter = converter;
     this.observations = observations;
+    this.collisions = collisions;
   }
 
   /**
@@ -110,6 +114,7 @@ public final class RaftLogOutbox {
             : TypeNames.withTypeOf(value, Message.of(Payloads.write(value, converter)));
     Message keyed = key == null ? typed : typed.withKey(Payloads.writeKey(key));
     Outbox outbox = relays.outbox(logId);
+    collisions.checkValue(logId, value);
     return observations.add(logId, keyed, traced -> transaction.add(outbox, traced, due));
   }
 

@@ -20,6 +20,7 @@ import io.raftlog.junit.RaftLogCluster;
 import io.raftlog.junit.TestCluster;
 import io.raftlog.spring.internal.observation.Observations;
 import io.raftlog.spring.internal.payloads.JsonConverters;
+import io.raftlog.spring.internal.payloads.TypeCollisions;
 import io.raftlog.spring.internal.template.AppendFailures;
 import io.raftlog.spring.internal.template.LazyProducer;
 import io.raftlog.spring.internal.template.TemplateThreads;
@@ -132,7 +133,8 @@ class RaftLogTemplateTest {
             true,
             new JsonConverters.Missing(),
             Duration.ofMillis(10),
-            Observations.NONE)) {
+            Observations.NONE,
+            new TypeCollisions())) {
       cluster.await(template.append("test", "a"));
       cluster.isolate(client);
       var doubtful = template.append("test", "lost");

@@ -53,7 +53,7 @@ class Billing {
    * "billing" uses one slice, which bills the orders in offset order. With more slices, this method
    * would skip invoices that are not duplicates.
    */
-  @RaftLogListener(log = "invoices", batch = true)
+  @RaftLogListener(log = "invoices", subscription = "", batch = true)
   void count(List<Invoice> invoices) {
     for (Invoice invoice : invoices) {
       if (invoice.orderOffset() > lastOrderOffset) {

@@ -48,6 +48,9 @@ public record ListenerMethod(
     int concurrency,
     ConsumeOptions timing) {
 
+  /** The default of {@link RaftLogListener#subscription}, which differs from an explicit "". */
+  private static final String OMITTED = "\0";
+
   private static final int MAX_SHARED_NAME_BYTES = 240;
 
   /** Bounds the search through an exception's causes, which may form a cycle. */
@@ -85,10 +88,14 @@ public record ListenerMethod(
         new ListenerArguments(method, type, annotation.batch(), names, converter, rules),
         annotation,
         log,
-        names.apply(annotation.subscription()),
+        names.apply(subscriptionOf(annotation)),
         deadLetterLog,
         parseConcurrency(names.apply(annotation.concurrency())),
         parseTiming(annotation, names));
+  }
+
+  private static String subscriptionOf(RaftLogListener annotation) {
+    return annotation.subscription().equals(OMITTED) ? "" : annotation.subscription();
   }
 
   /** Returns the default options with the listener's delay, commit interval and handler timeout. */
@@ -100,7 +107,7 @@ public record ListenerMethod(
     Optional<Duration> interval =
         parseDuration("commitInterval", names.apply(annotation.commitInterval()));
     Assert.isTrue(
-        interval.isEmpty() || !annotation.subscription().isEmpty(),
+        interval.isEmpty() || !subscriptionOf(annotation).isEmpty(),
         "commitInterval needs a subscription");
     ConsumeOptions timing = interval.map(delayed::withCommitInterval).orElse(delayed);
     return parseDuration("handlerTimeout", names.apply(annotation.handlerTimeout()))
@@ -144,7 +151,7 @@ public record ListenerMethod(
         annotation.attempts() >= 0,
         "attempts must not be negative, but was " + annotation.attempts());
     Names.checkLog("log", log);
-    if (!annotation.subscription().isEmpty()) {
+    if (!subscriptionOf(annotation).isEmpty()) {
       Names.check("subscription", subscription);
     }
     if (subscription.isEmpty()) {
@@ -179,6 +186,10 @@ public record ListenerMethod(
       Names.check(
           "the dead-letter producer id", "dead-letters" + slice + "/" + log + "/" + subscription);
     }
+  }
+
+  boolean omitsSubscription() {
+    return annotation.subscription().equals(OMITTED);
   }
 
   boolean isDurable() {

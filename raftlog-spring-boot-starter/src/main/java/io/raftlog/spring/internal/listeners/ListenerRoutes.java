@@ -7,6 +7,7 @@ import io.raftlog.spring.RaftLogListener.UnknownTypes;
 import io.raftlog.spring.RaftLogType;
 import io.raftlog.spring.internal.payloads.PayloadReader;
 import io.raftlog.spring.internal.payloads.Payloads;
+import io.raftlog.spring.internal.payloads.TypeCollisions;
 import io.raftlog.spring.internal.payloads.TypeNames;
 import io.raftlog.spring.internal.payloads.TypeRules;
 import io.raftlog.spring.internal.payloads.UnconvertibleException;
@@ -16,6 +17,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.util.Assert;
 
@@ -23,6 +26,8 @@ import org.springframework.util.Assert;
 public final class ListenerRoutes {
   /** Consecutive records for the same method. */
   record Run(ListenerMethod method, List<LogRecord> records) {}
+
+  private static final Logger LOG = LoggerFactory.getLogger(ListenerRoutes.class);
 
   private final String name;
   private final List<ListenerMethod> methods;
@@ -92,6 +97,23 @@ public final class ListenerRoutes {
       throw new IllegalArgumentException(
           "%s and %s have the same subscription, and both accept %s; give each method its own payload class or its own subscription"
               .formatted(owner.name(), method.name(), types));
+    }
+  }
+
+  /** Warns of valid declarations that probably deliver more records than the user expects. */
+  public void warnOfLikelyMistakes(TypeCollisions collisions) {
+    if (first().omitsSubscription()) {
+      LOG.warn(
+          "log={} listener={} has no subscription, so every instance receives every record, and begins at {} again after each restart; name a subscription to share the records, or write subscription = \"\" to confirm",
+          first().log(),
+          name,
+          first().annotation().start());
+    }
+    for (ListenerMethod method : methods) {
+      method
+          .arguments()
+          .payload()
+          .ifPresent(reader -> collisions.checkReader(method.log(), reader));
     }
   }
 

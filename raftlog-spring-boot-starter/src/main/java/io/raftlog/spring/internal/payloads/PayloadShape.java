@@ -37,7 +37,7 @@ record PayloadShape(Class<?> type, List<DataField> fields, PayloadConverter conv
   static @Nullable PayloadShape of(Type type, PayloadConverter converter) {
     boolean isJackson = converter instanceof JsonConverters.Json;
     Class<?> raw = ResolvableType.forType(type).toClass();
-    Object blank = isJackson ? tryReadBlank(type, converter) : null;
+    Object blank = converter instanceof JsonConverters.Json json ? tryReadBlank(type, json) : null;
     List<DataField> fields = new ArrayList<>();
     try {
       ReflectionUtils.doWithFields(
@@ -50,9 +50,9 @@ record PayloadShape(Class<?> type, List<DataField> fields, PayloadConverter conv
     return new PayloadShape(raw, fields, converter);
   }
 
-  private static @Nullable Object tryReadBlank(Type type, PayloadConverter converter) {
+  private static @Nullable Object tryReadBlank(Type type, JsonConverters.Json converter) {
     try {
-      return converter.read(new byte[] {'{', '}'}, type);
+      return converter.readUnchanged(new byte[] {'{', '}'}, type);
     } catch (IOException | RuntimeException e) {
       // The class cannot be created from an empty JSON object, so its default field values are
       // unknown.

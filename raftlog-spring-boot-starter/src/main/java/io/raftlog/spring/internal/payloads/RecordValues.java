@@ -5,6 +5,7 @@ import io.raftlog.spring.PayloadConverter;
 import io.raftlog.spring.RaftLogListener.UnknownTypes;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
@@ -20,19 +21,14 @@ public final class RecordValues {
     this.converter = converter;
   }
 
-  /** Throws {@link IllegalArgumentException} if no record can be converted to a class. */
-  public void checkReadable(Class<?> type) {
-    var unused = readerOf(type);
-  }
-
   /** Converts a decider's event, which is either stored or about to be appended. */
   public <T> T readEvent(LogRecord event, Class<T> type) {
     return read(
         event,
         type,
         () ->
-            "nothing was stored; create each event with typedMessage. A new event, or the stored event at offset %s, cannot be converted to %s: "
-                .formatted(event.offset(), type.getName()));
+            "cannot convert the event at offset %s with the type %s to %s (a new event must come from typedMessage): "
+                .formatted(event.offset(), typeOf(event), type.getName()));
   }
 
   /** See {@link io.raftlog.spring.RaftLogTemplate#value}. */
@@ -61,14 +57,21 @@ public final class RecordValues {
       throw new IllegalArgumentException(
           failure.get()
               + "its type %s is not one of %s; add a class or a @RaftLogType alias for that type"
-                  .formatted(
-                      PayloadReader.cut(String.valueOf(TypeNames.in(record))), reader.typeNames()));
+                  .formatted(typeOf(record), reader.typeNames()));
     }
     return (T) value;
   }
 
-  /** With {@code SKIP}, the reader reports an unknown type without a listener's advice. */
-  private PayloadReader readerOf(Class<?> type) {
+  private static String typeOf(LogRecord record) {
+    return PayloadReader.cut(Objects.requireNonNullElse(TypeNames.in(record), "(none)"));
+  }
+
+  /**
+   * Returns the reader for a class, or throws {@link IllegalArgumentException} if no record can be
+   * converted to it. With {@code SKIP}, the reader reports an unknown type without a listener's
+   * advice.
+   */
+  public PayloadReader readerOf(Class<?> type) {
     PayloadReader reader = readers.get(type);
     if (reader == null) {
       // The converter may block, so it must not run inside the monitor of computeIfAbsent.

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.annotation.MergedAnnotations;
@@ -42,6 +43,21 @@ public final class TypeNames {
     return annotationOf(type).isPresent();
   }
 
+  /** Returns the names that are spelled out in a class's {@link RaftLogType}. */
+  static List<String> explicit(Class<?> type) {
+    MergedAnnotation<RaftLogType> declared = annotationOf(type);
+    return declared.isPresent()
+        ? Stream.concat(
+                Stream.of(declared.getString("value")),
+                Stream.of(declared.getStringArray("aliases")))
+            .toList()
+        : List.of();
+  }
+
+  static Class<?> classOf(Object value) {
+    return value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
+  }
+
   private static MergedAnnotation<RaftLogType> annotationOf(Class<?> type) {
     return MergedAnnotations.from(type, SearchStrategy.TYPE_HIERARCHY).get(RaftLogType.class);
   }
@@ -66,8 +82,7 @@ public final class TypeNames {
   }
 
   public static Message withTypeOf(Object value, Message message) {
-    List<String> names =
-        of(value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass());
+    List<String> names = of(classOf(value));
     return names.isEmpty()
         ? message
         : message.withHeader(RaftLogType.HEADER, names.get(0).getBytes(UTF_8));

@@ -1,0 +1,185 @@
+package io.raftlog.spring.internal.payloads;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.BeanProperty;
+import com.fasterxml.jackson.databind.DeserializationConfig;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.PropertyName;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
+import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.util.ClassUtil;
+import com.fasterxml.jackson.databind.util.TokenBuffer;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The Jackson 2 counterpart of {@link TolerantJackson3}. The two Jackson versions share no types
+ * except annotations.
+ */
+final class TolerantJackson2 extends BeanDeserializerModifier {
+  private static final long serialVersionUID = 1;
+
+  private final boolean fillsPrimitives;
+
+  private TolerantJackson2(boolean fillsPrimitives) {
+    this.fillsPrimitives = fillsPrimitives;
+  }
+
+  static ObjectMapper copyOf(ObjectMapper mapper, Strictness strictness) {
+    SimpleModule module = new SimpleModule(TolerantJackson2.class.getName());
+    module.setDeserializerModifier(new TolerantJackson2(!strictness.rejectsAbsentPrimitives()));
+    ObjectMapper copy = new MapperCopy(mapper).registerModule(module);
+    if (!strictness.rejectsExtraFields()) {
+      copy.disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+    }
+    return copy;
+  }
+
+  @Override
+  public JsonDeserializer<?> modifyDeserializer(
+      DeserializationConfig config, BeanDescription description, JsonDeserializer<?> deserializer) {
+    if (deserializer instanceof BeanDeserializerBase) {
+      Set<String> declared = new HashSet<>();
+      description.findProperties().forEach(property -> declared.add(property.getName()));
+      Set<String> ignored = new HashSet<>(description.getIgnoredPropertyNames());
+      ignored.addAll(
+          namesIn(
+              config.getDefaultPropertyIgnorals(
+                  description.getBeanClass(), description.getClassInfo())));
+      Stream.ofNullable(description.findBackReferences())
+          .flatMap(List::stream)
+          .forEach(property -> ignored.add(property.getName()));
+      return new RenameCheck(deserializer, declared, ignored);
+    }
+    return fillsPrimitives && description.getBeanClass().isPrimitive()
+        ? new ZeroIfAbsent(deserializer)
+        : deserializer;
+  }
+
+  private static Set<String> namesIn(JsonIgnoreProperties.@Nullable Value ignorals) {
+    return ignorals == null ? Set.of() : ignorals.findIgnoredForDeserialization();
+  }
+
+  /**
+   * Copies any mapper. {@link ObjectMapper#copy} fails for a subclass that does not override it.
+   */
+  @SuppressWarnings("serial") // Never serialized.
+  private static final class MapperCopy extends ObjectMapper {
+    MapperCopy(ObjectMapper source) {
+      super(source);
+    }
+  }
+
+  /** Reads an absent primitive as zero. Disabling Jackson's check would also accept a null. */
+  @SuppressWarnings("serial") // Never serialized.
+  private static final class ZeroIfAbsent extends DelegatingDeserializer {
+    ZeroIfAbsent(JsonDeserializer<?> delegate) {
+      super(delegate);
+    }
+
+    @Override
+    protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> delegate) {
+      return new ZeroIfAbsent(delegate);
+    }
+
+    @Override
+    public Object getAbsentValue(DeserializationContext context) {
+      return ClassUtil.defaultValue(handledType());
+    }
+  }
+
+  /** Checks each object's field names before Jackson creates the object. */
+  @SuppressWarnings("serial") // Never serialized.
+  private static final class RenameCheck extends DelegatingDeserializer {
+    /** All properties of the class, including computed properties, which are only written. */
+    private final Set<String> declared;
+
+    private final Set<String> ignored;
+
+    RenameCheck(JsonDeserializer<?> delegate, Set<String> declared, Set<String> ignored) {
+      super(delegate);
+      this.declared = declared;
+      this.ignored = ignored;
+    }
+
+    @Override
+    protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> delegate) {
+      return new RenameCheck(delegate, declared, ignored);
+    }
+
+    /** Adds the names that an annotation on the enclosing property ignores. */
+    @Override
+    public JsonDeserializer<?> createContextual(
+        DeserializationContext context, @Nullable BeanProperty owner) throws JsonMappingException {
+      Set<String> names = new HashSet<>(ignored);
+      if (owner != null && owner.getMember() != null) {
+        names.addAll(
+            namesIn(
+                context
+                    .getAnnotationIntrospector()
+                    .findPropertyIgnoralByName(context.getConfig(), owner.getMember())));
+      }
+      return new RenameCheck(
+          super.createContextual(context, owner).getDelegatee(), declared, names);
+    }
+
+    @Override
+    public Object deserialize(JsonParser parser, DeserializationContext context)
+        throws IOException {
+      // The parser is already at a field if Jackson has consumed a polymorphic type id.
+      boolean isObject =
+          parser.hasToken(JsonToken.START_OBJECT) || parser.hasToken(JsonToken.FIELD_NAME);
+      if (!isObject
+          || !(getDelegatee() instanceof BeanDeserializerBase bean)
+          || bean.getValueInstantiator().canCreateUsingDelegate()) {
+        return super.deserialize(parser, context);
+      }
+      TokenBuffer object = context.bufferForInputBuffering(parser).deserialize(parser, context);
+      FieldChanges changes = new FieldChanges(fieldsOf(object), bean.isCaseInsensitive());
+      changes.allow(declared);
+      changes.allow(ignored);
+      bean.properties()
+          .forEachRemaining(
+              property -> {
+                if (!property.isInjectionOnly() && !ignored.contains(property.getName())) {
+                  changes.expect(
+                      property.getName(),
+                      property.findAliases(context.getConfig()).stream()
+                          .map(PropertyName::getSimpleName)
+                          .toList());
+                }
+              });
+      changes.rejectRename(handledType());
+      try (JsonParser replay = object.asParserOnFirstToken()) {
+        return super.deserialize(replay, context);
+      }
+    }
+
+    private static List<String> fieldsOf(TokenBuffer object) throws IOException {
+      List<String> names = new ArrayList<>();
+      try (JsonParser parser = object.asParser()) {
+        parser.nextToken();
+        while (parser.nextToken() == JsonToken.FIELD_NAME) {
+          names.add(parser.currentName());
+          parser.nextToken();
+          parser.skipChildren();
+        }
+      }
+      return names;
+    }
+  }
+}

@@ -1,0 +1,165 @@
+package io.raftlog.spring.internal.payloads;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.raftlog.LogRecord;
+import io.raftlog.Message;
+import io.raftlog.spring.Contexts;
+import io.raftlog.spring.PayloadConverter;
+import io.raftlog.spring.RaftLogListener.UnknownTypes;
+import io.raftlog.spring.RaftLogType;
+import java.math.BigDecimal;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Reads the JSON of other releases with the default mappers of Jackson 2 and 3. */
+class FieldChangesTest {
+  record Paid(@JsonAlias("sum") long cents, boolean instant) {}
+
+  @JsonIgnoreProperties("removed")
+  record Priced(BigDecimal price, int count) {
+    public boolean isEmpty() {
+      return count == 0;
+    }
+  }
+
+  record Tree(int id, Map<String, List<Paid>> payments, List<Tree> children) {}
+
+  record Owner(@JsonIgnoreProperties("removed") Paid paid) {}
+
+  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
+  @JsonSubTypes(@JsonSubTypes.Type(value = Card.class, name = "card"))
+  static class Payment {
+    public long cents;
+  }
+
+  static class Card extends Payment {
+    public int digits = 4;
+  }
+
+  record Flat(@JsonUnwrapped Paid paid) {}
+
+  record Wallet(Payment payment, int version) {}
+
+  static List<PayloadConverter> converters() {
+    return List.of(converter(new ObjectMapper()), converter(new JsonMapper()));
+  }
+
+  @ParameterizedTest
+  @MethodSource("converters")
+  void shouldAcceptExtraOrAbsentFieldsInEachObject(PayloadConverter json) {
+    Paid paid = new Paid(5, false);
+    assertThat(read(json, "{'cents':5}", Paid.class)).isEqualTo(paid);
+    assertThat(read(json, "{'x':{'y':[1]},'sum':5,'instant':false}", Paid.class)).isEqualTo(paid);
+    assertThat(read(json, "{'x':1,'paid':{'cents':5,'removed':1}}", Owner.class).paid())
+        .isEqualTo(paid);
+    assertThat(
+            read(json, "{'id':1,'x':1,'payments':{'a':[{'sum':5}]},'children':[{}]}", Tree.class))
+        .isEqualTo(new Tree(1, Map.of("a", List.of(paid)), List.of(new Tree(0, null, null))));
+    assertThat(
+            read(json, "{'price':0.12345678901234567890,'removed':1,'empty':true}", Priced.class))
+        .isEqualTo(new Priced(new BigDecimal("0.12345678901234567890"), 0));
+    assertThat(
+            read(json, "{'payment':{'cents':5,'kind':'card','digits':1,'x':1}}", Wallet.class)
+                .payment()
+                .cents)
+        .isEqualTo(5);
+  }
+
+  @ParameterizedTest
+  @MethodSource("converters")
+  void shouldRejectARenameAtAnyDepth(PayloadConverter json) {
+    Map.<String, Class<?>>of(
+            "{'amount':5,'instant':true}",
+            Paid.class,
+            "{'children':[{'payments':{'a':[{'amount':5,'instant':true}]}}]}",
+            Tree.class,
+            "{'payment':{'kind':'card','amount':5,'digits':1}}",
+            Wallet.class)
+        .forEach(
+            (text, type) ->
+                assertThatThrownBy(() -> read(json, text, type))
+                    .hasMessageContainingAll(
+                        "offset 7",
+                        "type " + type.getSimpleName(),
+                        "[cents]",
+                        "[amount]",
+                        "@JsonAlias",
+                        "@JsonIgnoreProperties"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("converters")
+  void shouldNotTolerateTheFieldsOfAnotherType(PayloadConverter json) {
+    var reader =
+        new PayloadReader(
+            Owner.class, json, false, new TypeRules(UnknownTypes.CONVERT, false, new HashMap<>()));
+    assertThatThrownBy(() -> reader.read(recordOf("{'x':1,'paid':{}}", "Other")))
+        .hasMessageContaining("Owner");
+  }
+
+  @ParameterizedTest
+  @MethodSource("converters")
+  void shouldReadTheSubtypesOfAConcreteClass(PayloadConverter json) {
+    assertThat(new RecordValues(json).read(recordOf("{'kind':'card'}", "Card"), Payment.class))
+        .isInstanceOf(Card.class);
+  }
+
+  @Test
+  void shouldCheckUnwrappedFields() {
+    var json = converter(new JsonMapper());
+    assertThat(read(json, "{'cents':5}", Flat.class).paid()).isEqualTo(new Paid(5, false));
+    assertThatThrownBy(() -> read(json, "{'amount':5}", Flat.class))
+        .hasMessageContaining("@JsonAlias");
+  }
+
+  @Test
+  void shouldNotReadAnExplicitNullAsZero() {
+    assertThatThrownBy(() -> read(converter(new JsonMapper()), "{'cents':null}", Paid.class))
+        .hasMessageContaining("cents");
+  }
+
+  @Test
+  void shouldRespectExplicitSpringProperties() {
+    var two =
+        converter(
+            new ObjectMapper(), "SPRING_JACKSON_DESERIALIZATION_FAILONUNKNOWNPROPERTIES=true");
+    var three =
+        converter(
+            new JsonMapper(), "SPRING_JACKSON_DESERIALIZATION_FAIL_ON_NULL_FOR_PRIMITIVES=true");
+    assertThatThrownBy(() -> read(two, "{'cents':5,'instant':true,'note':1}", Paid.class))
+        .hasMessageContaining("note");
+    assertThatThrownBy(() -> read(three, "{'cents':5}", Paid.class))
+        .hasMessageContaining("instant");
+  }
+
+  private static PayloadConverter converter(Object mapper, String... variables) {
+    var beans = new DefaultListableBeanFactory();
+    beans.registerSingleton("mapper", mapper);
+    beans.registerSingleton("environment", Contexts.environment(variables));
+    return JsonConverters.find(beans);
+  }
+
+  private static <T> T read(PayloadConverter json, String text, Class<T> type) {
+    return new RecordValues(json).readEvent(recordOf(text, type.getSimpleName()), type);
+  }
+
+  private static LogRecord recordOf(String text, String type) {
+    Message message =
+        Message.ofText(text.replace('\'', '"')).withTextHeader(RaftLogType.HEADER, type);
+    return new LogRecord(7, 0, "p", 0, null, message.headers(), message.payload());
+  }
+}
