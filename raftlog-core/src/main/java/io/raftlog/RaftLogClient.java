@@ -1,5 +1,6 @@
 package io.raftlog;
 
+import io.raftlog.internal.node.ClassesByName;
 import io.raftlog.internal.node.Client;
 import io.raftlog.spi.ClientDialer;
 import io.raftlog.spi.NodeObserver;
@@ -295,6 +296,7 @@ public final class RaftLogClient implements RaftLogs {
      *
      * @return the running client
      * @throws IllegalArgumentException when the configuration is invalid
+     * @throws NodeStartException if a minimized jar lacks classes that the client needs
      */
     public RaftLogClient start() {
       List<String> found = new ArrayList<>();
@@ -311,6 +313,7 @@ public final class RaftLogClient implements RaftLogs {
       if (self == null || givenToken == null || dialer == null || !found.isEmpty()) {
         throw new IllegalArgumentException("client cannot start: " + String.join("; ", found));
       }
+      ClassesByName.load();
       return new RaftLogClient(
           Client.start(self, clusterId, givenToken, dialer, callbacks), closeTimeout);
     }
