@@ -8,6 +8,7 @@ import io.raftlog.RaftLogs;
 import io.raftlog.admin.AdminServer;
 import io.raftlog.spring.internal.InstanceHealth;
 import io.raftlog.spring.internal.StartFailure;
+import io.raftlog.spring.internal.SupportedBoot;
 import io.raftlog.spring.internal.node.ClientBuilders;
 import io.raftlog.spring.internal.node.KeepAlive;
 import io.raftlog.spring.internal.node.LogBeans;
@@ -58,6 +59,7 @@ import org.springframework.util.ClassUtils;
  */
 @AutoConfiguration(before = ApplicationAvailabilityAutoConfiguration.class)
 @ConditionalOnProperty(name = "raftlog.enabled", matchIfMissing = true)
+@Conditional(SupportedBoot.class)
 @EnableConfigurationProperties({RaftLogProperties.class, AddedProperties.class})
 @Import(LogBeans.class)
 public final class RaftLogAutoConfiguration {

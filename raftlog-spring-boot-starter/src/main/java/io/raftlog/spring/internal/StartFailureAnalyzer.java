@@ -15,6 +15,9 @@ public final class StartFailureAnalyzer implements FailureAnalyzer {
   @Override
   public @Nullable FailureAnalysis analyze(Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof SupportedBoot.TooOldException) {
+        return new FailureAnalysis(describe(cause), "Upgrade Spring Boot.", cause);
+      }
       if (cause instanceof StartFailure mistake) {
         return new FailureAnalysis(describe(mistake), mistake.action, mistake);
       }
