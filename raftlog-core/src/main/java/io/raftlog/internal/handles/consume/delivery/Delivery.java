@@ -10,6 +10,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntConsumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.MDC;
 
 /**
  * Passes the records of a slice's first buffered chunk to the handler, on a handler thread. The
@@ -114,6 +115,8 @@ final class Delivery {
       boolean isReleasing = slice.isRetired() || !mayHandle.test(call.nowNanos());
       failed = new Failed(batch, e, later != null || mayRetry(e), later, isReleasing);
       return false;
+    } finally {
+      MDC.clear(); // The entries describe this call's records only.
     }
   }
 
