@@ -17,6 +17,7 @@ import io.raftlog.Consistency;
 import io.raftlog.ConsumeHandler;
 import io.raftlog.ConsumeOptions;
 import io.raftlog.ConsumerFeed;
+import io.raftlog.DeadLetter;
 import io.raftlog.Header;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
@@ -118,7 +119,8 @@ class ConsumingPageTest {
         log.consume(
             "mails",
             record -> {
-              System.out.println("mail for order " + record.offset()); // may block or throw
+              long order = DeadLetter.originalOffset(record); // unchanged by a replay
+              System.out.println("mail for order " + order); // may block or throw
             });
     // end
     // snippet slices
@@ -160,7 +162,8 @@ class ConsumingPageTest {
     List<Message> invoices =
         batch.records().stream()
             .filter(record -> !record.producerId().equals("invoicing")) // skip its own results
-            .map(record -> Message.ofText("invoice " + record.offset()))
+            .filter(record -> !DeadLetter.isReplayForOtherGroup(record, "invoicing"))
+            .map(record -> Message.ofText("invoice " + DeadLetter.originalOffset(record)))
             .toList();
     log.whenRoom(() -> invoicing.commit(batch.nextOffset(), invoices)).join();
     // end

@@ -1,14 +1,16 @@
 package io.raftlog.examples.spring;
 
 import io.raftlog.AppendResult;
+import io.raftlog.DeadLetter;
 import io.raftlog.LogRecord;
 import io.raftlog.spring.RaftLogListener;
 import io.raftlog.spring.RaftLogTemplate;
 import io.raftlog.spring.RaftLogType;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
@@ -21,8 +23,7 @@ class Billing {
   record Invoice(long orderOffset, String shop, Instant orderedAt) {}
 
   private final RaftLogTemplate logs;
-  private final AtomicLong billed = new AtomicLong();
-  private long lastOrderOffset = -1;
+  private final Set<Long> billedOrders = ConcurrentHashMap.newKeySet();
 
   Billing(RaftLogTemplate logs) {
     this.logs = logs;
@@ -44,27 +45,25 @@ class Billing {
     return logs.append(
         "invoices",
         new Invoice(
-            record.offset(), record.producerId(), Instant.ofEpochMilli(record.timestamp())));
+            DeadLetter.originalOffset(record),
+            record.producerId(),
+            Instant.ofEpochMilli(record.timestamp())));
   }
 
   /**
    * Counts the invoices. An order may be billed twice after a crash, so duplicates are detected by
-   * the order's offset and skipped. Remembering only the highest offset is correct only because
-   * "billing" uses one slice, which bills the orders in offset order. With more slices, this method
-   * would skip invoices that are not duplicates.
+   * the order's original offset. The highest offset would not suffice, because a replayed order is
+   * billed after newer orders. A real service keeps these offsets under a primary key.
    */
   @RaftLogListener(log = "invoices", subscription = "", batch = true)
   void count(List<Invoice> invoices) {
     for (Invoice invoice : invoices) {
-      if (invoice.orderOffset() > lastOrderOffset) {
-        lastOrderOffset = invoice.orderOffset();
-        billed.incrementAndGet();
-      }
+      billedOrders.add(invoice.orderOffset());
     }
   }
 
   @GetMapping("/billed")
   long billed() {
-    return billed.get();
+    return billedOrders.size();
   }
 }

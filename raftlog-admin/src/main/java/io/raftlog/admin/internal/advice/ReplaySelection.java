@@ -27,7 +27,11 @@ final class ReplaySelection {
   record Range(long until, boolean isSkipped) {}
 
   /** What the node has reported about a dead letter. Equal values are shared. */
-  record Facts(long redeliveries, boolean maybeRedelivered, @Nullable List<String> committedBy) {}
+  record Facts(
+      long redeliveries,
+      boolean maybeRedelivered,
+      @Nullable List<String> committedBy,
+      boolean losesOrigin) {}
 
   /** A dead letter with a 128-bit hash of its origin, so that a million need less than 50 MB. */
   private record Letter(long offset, long originHigh, long originLow, Facts facts) {}
@@ -48,7 +52,11 @@ final class ReplaySelection {
     UUID origin = UUID.nameUUIDFromBytes(letter.origin().getBytes(UTF_8));
     Facts facts =
         sharedFacts.computeIfAbsent(
-            new Facts(letter.redeliveries(), letter.maybeRedelivered(), letter.committedBy()),
+            new Facts(
+                letter.redeliveries(),
+                letter.maybeRedelivered(),
+                letter.committedBy(),
+                Boolean.TRUE.equals(letter.losesOrigin())),
             first -> first);
     pending.add(
         new Letter(

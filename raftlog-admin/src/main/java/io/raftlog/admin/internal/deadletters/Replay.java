@@ -25,6 +25,8 @@ import io.raftlog.admin.internal.protocol.NodeView;
 import io.raftlog.admin.internal.protocol.ProblemException;
 import io.raftlog.admin.internal.protocol.Protocol;
 import io.raftlog.admin.internal.protocol.ReplayPlan;
+import io.raftlog.internal.shared.RecordLimits;
+import io.raftlog.internal.shared.RecordOrigin;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -165,7 +167,8 @@ public final class Replay {
               origin(letter),
               isStray || seeks == null ? 0 : seeks.count(letter.description()),
               !isStray && seeks != null && seeks.isPossible(letter.description()),
-              letter.committedBy(readers)));
+              letter.committedBy(readers),
+              losesOrigin(letter)));
       if (isStray) {
         strays++;
         straysEnd = letter.description().offset() + 1;
@@ -193,15 +196,8 @@ public final class Replay {
    * replayed copy that failed again, this is the offset of the original, not of the copy.
    */
   private Optional<String> originalOffset(StoredDeadLetter letter) {
-    LogRecord content = letter.content();
-    // Use the replay headers only if they name this log and group. A handler may have forwarded
-    // them from a copy that was replayed to another log, or for another group.
-    boolean isOwnCopy =
-        DeadLetter.header(content, DeadLetter.REPLAY_LOG).stream().allMatch(source.log()::equals)
-            && DeadLetter.header(content, DeadLetter.REPLAY_SUBSCRIPTION).stream()
-                .allMatch(source.group()::equals);
-    return DeadLetter.header(content, DeadLetter.REPLAY_OFFSET)
-        .filter(offset -> isOwnCopy)
+    return RecordOrigin.ofEarlierReplay(letter.content(), source)
+        .map(origin -> Long.toString(origin.offset()))
         .or(() -> DeadLetter.header(letter.description(), DeadLetter.OFFSET));
   }
 
@@ -481,12 +477,25 @@ public final class Replay {
     return appendCopy(producer("@" + letter.offset(), receivers), 0, letter, receivers);
   }
 
-  /**
-   * Appends a copy of a dead letter to the source log. A copy for one group gets as many of the
-   * replay headers as fit within the log's limits.
-   */
   private CompletableFuture<AppendResult> appendCopy(
       String producer, long sequence, StoredDeadLetter letter, Audience receivers) {
+    return sourceLog().append(producer, sequence, copyOf(letter, receivers));
+  }
+
+  /** Whether {@link DeadLetter#originalOffset} would not lead from the copy to the original. */
+  private boolean losesOrigin(StoredDeadLetter letter) {
+    List<String> names = copyOf(letter, audience).headers().stream().map(Header::name).toList();
+    return !names.contains(
+        letter.content().header(RecordOrigin.HEADER).isPresent()
+            ? RecordOrigin.HEADER
+            : DeadLetter.REPLAY_OFFSET);
+  }
+
+  /**
+   * Returns the copy of a dead letter for the source log. A copy for one group gets as many of the
+   * replay headers as fit within the log's limits.
+   */
+  private Message copyOf(StoredDeadLetter letter, Audience receivers) {
     List<Map.Entry<String, String>> headers = new ArrayList<>();
     if (receivers == Audience.FAILED_GROUP) {
       originalOffset(letter)
@@ -494,20 +503,25 @@ public final class Replay {
       headers.add(Map.entry(DeadLetter.REPLAY_LOG, source.log()));
       headers.add(Map.entry(DeadLetter.REPLAY_SUBSCRIPTION, source.group()));
     }
-    Message original =
-        original(letter.content(), letter.description().offset() == letter.content().offset());
-    while (!headers.isEmpty()) {
-      try {
-        Message copy = original;
-        for (Map.Entry<String, String> header : headers) {
-          copy = copy.withHeader(header.getKey(), header.getValue().getBytes(UTF_8));
-        }
-        return sourceLog().append(producer, sequence, copy);
-      } catch (IllegalArgumentException tooLarge) {
-        headers.remove(headers.size() - 1);
-      }
+    RecordLimits limits = (RecordLimits) sourceLog();
+    List<Header> kept = keptHeaders(letter);
+    Message copy = messageOf(letter.content(), kept);
+    if (!limits.fits(copy)) {
+      // The dead-letter log may allow larger records than the source log.
+      kept.removeIf(header -> header.name().equals(RecordOrigin.HEADER));
+      copy = messageOf(letter.content(), kept);
     }
-    return sourceLog().append(producer, sequence, original);
+    for (Map.Entry<String, String> header : headers) {
+      if (copy.headers().size() == Message.MAX_HEADERS) {
+        break;
+      }
+      Message larger = copy.withTextHeader(header.getKey(), header.getValue());
+      if (!limits.fits(larger)) {
+        break;
+      }
+      copy = larger;
+    }
+    return copy;
   }
 
   /**
@@ -524,10 +538,10 @@ public final class Replay {
         letter -> letter.source().equals(source) && !done.contains(letter.offset()));
   }
 
-  private static Message original(LogRecord letter, boolean hasAddedHeaders) {
-    List<Header> headers = new ArrayList<>(letter.headers());
+  private static List<Header> keptHeaders(StoredDeadLetter letter) {
+    List<Header> headers = new ArrayList<>(letter.content().headers());
     headers.removeIf(header -> REPLAY_HEADERS.contains(header.name()));
-    if (hasAddedHeaders) {
+    if (letter.description().offset() == letter.offset()) {
       for (String name : StoredDeadLetter.ADDED_HEADERS) {
         int last = headers.stream().map(Header::name).toList().lastIndexOf(name);
         if (last >= 0) {
@@ -535,6 +549,10 @@ public final class Replay {
         }
       }
     }
+    return headers;
+  }
+
+  private static Message messageOf(LogRecord letter, List<Header> headers) {
     Message message = Message.of(letter.payloadBytes());
     ByteBuffer key = letter.key();
     if (key != null) {

@@ -19,11 +19,14 @@ public record ReplayPlan(NodeView.Replayed counts, List<Pending> pending) {
    * @param maybeRedelivered whether any later seek may have redelivered it
    * @param committedBy the consumer groups of the dead-letter log that have committed it; null if
    *     the node runs an earlier version
+   * @param losesOrigin whether its copy cannot carry the original offset; null if the node runs an
+   *     earlier version
    */
   public record Pending(
       long offset,
       String origin,
       long redeliveries,
       boolean maybeRedelivered,
-      @Nullable List<String> committedBy) {}
+      @Nullable List<String> committedBy,
+      @Nullable Boolean losesOrigin) {}
 }

@@ -1,0 +1,144 @@
+package io.raftlog.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.raftlog.ConsumeOptions;
+import io.raftlog.DeadLetter;
+import io.raftlog.LogOptions;
+import io.raftlog.Message;
+import io.raftlog.RaftLogNode;
+import io.raftlog.admin.AdminServer;
+import io.raftlog.memory.MemoryNetwork;
+import io.raftlog.memory.MemoryStorage;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class RecordOriginTest {
+  private static final String REPLAY = "subscriptions replay orders billing retry";
+  private static final String WARNING = "cannot carry the original offset";
+
+  private final LogOptions.Builder options =
+      LogOptions.builder()
+          .heartbeatInterval(Duration.ofMillis(10))
+          .electionTimeout(Duration.ofMillis(100));
+  private final RaftLogNode node =
+      RaftLogNode.builder("n1")
+          .cluster("test")
+          .member("n1", "n1")
+          .storage(new MemoryStorage())
+          .transport(new MemoryNetwork().transport())
+          .log("failed", options.build())
+          .log("retry", options.maxPayloadBytes(1_100).build())
+          .log("orders", options.maxPayloadBytes(1_000).build())
+          .start();
+  private final AdminServer server =
+      AdminServer.builder(node).address("127.0.0.1:0").token(Shell.TOKEN).start();
+  private final Shell shell = new Shell();
+  private final List<String> keys = new CopyOnWriteArrayList<>();
+
+  @BeforeEach
+  void start() {
+    shell.environment.put("RAFTLOG_NODES", "127.0.0.1:" + server.address().getPort());
+    await().until(node::isReady);
+    failAll("orders", "retry");
+  }
+
+  @AfterEach
+  void close() {
+    server.close();
+    node.close();
+  }
+
+  @Test
+  void shouldKeepTheOriginThroughRetryLogsAndReplays() {
+    failAll("retry", "failed");
+    append(Message.ofText("tea"));
+    awaitEnd("failed", 1);
+
+    for (int round = 1; round <= 2; round++) {
+      assertThat(replay(REPLAY)).doesNotContain(WARNING);
+      awaitEnd("failed", 1 + round);
+    }
+    shell.ok("subscriptions replay retry billing failed --yes");
+    awaitEnd("failed", 6);
+
+    assertThat(keys).hasSize(9).containsOnly("orders/0");
+    assertThat(node.log("failed").read(0, 6).join().records())
+        .extracting(record -> DeadLetter.header(record, "raftlog-origin").orElseThrow())
+        .containsOnly("orders/0");
+  }
+
+  @Test
+  void shouldIgnoreHeadersThatAHandlerHasForwarded() {
+    append(
+        Message.ofText("tea")
+            .withTextHeader("raftlog-origin", "carts/7")
+            .withTextHeader(DeadLetter.OFFSET, "8")
+            .withTextHeader(DeadLetter.REPLAY_OFFSET, "9"));
+    awaitEnd("retry", 1);
+
+    replay(REPLAY);
+    awaitEnd("retry", 2);
+
+    assertThat(keys).containsExactly("orders/0", "orders/0");
+  }
+
+  @Test
+  void shouldKeepTheOriginOfARecordThatIsTooLargeForTheFailureHeaders() {
+    append(Message.of(new byte[950]));
+    awaitEnd("retry", 2);
+    assertThat(DeadLetter.originalLog(node.log("retry").read(0, 1).join().records().get(0)))
+        .contains("orders");
+
+    assertThat(replay(REPLAY)).doesNotContain(WARNING);
+    awaitEnd("retry", 4);
+
+    assertThat(keys).containsExactly("orders/0", "orders/0");
+  }
+
+  @Test
+  void shouldWarnOfCopiesThatLoseTheirOrigin() {
+    append(Message.of(new byte[1_000]));
+    awaitEnd("retry", 2);
+
+    assertThat(replay(REPLAY)).contains("size limit", WARNING);
+    awaitEnd("retry", 4);
+    assertThat(replay(REPLAY + " --all-groups")).contains("all groups " + WARNING);
+  }
+
+  /** Runs a replay, and returns its preview. */
+  private String replay(String command) {
+    String preview = shell.fails(Exit.USAGE, command);
+    shell.ok(command + " --yes");
+    return preview.replaceAll("\\s+", " ");
+  }
+
+  private void failAll(String log, String deadLetters) {
+    node.log(log)
+        .consume(
+            "billing",
+            ConsumeOptions.DEFAULT.withAttempts(1).withDeadLetters(deadLetters),
+            record -> {
+              keys.add(
+                  DeadLetter.originalLog(record).orElse(log)
+                      + "/"
+                      + DeadLetter.originalOffset(record));
+              throw new IllegalStateException("the provider timed out");
+            });
+  }
+
+  private void append(Message message) {
+    node.log("orders").append("shop", 0, message).join();
+  }
+
+  private void awaitEnd(String log, long offset) {
+    await()
+        .pollInterval(Duration.ofMillis(10))
+        .until(() -> node.log(log).status().endOffset() == offset);
+  }
+}
