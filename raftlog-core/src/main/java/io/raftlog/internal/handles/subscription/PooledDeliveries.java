@@ -18,6 +18,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.MDC;
 
 /**
  * Calls a node's subscribers, each on a thread of its own. The number of threads is bounded;
@@ -134,8 +135,9 @@ public final class PooledDeliveries implements DeliveryThreads {
     ClassLoader loader = thread.getContextClassLoader();
     for (Runnable next = first; next != null; next = nextOrLeave()) {
       Callbacks.run(next);
-      // A subscriber may have set its own loader, which must not reach other subscribers.
+      // A subscriber may have set a loader or MDC entries, which must not reach other subscribers.
       thread.setContextClassLoader(loader);
+      MDC.clear();
     }
   }
 
