@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A short name has only a few capitalizations (spellings). Their use is spread evenly over the
  * cache's lifetime, so that a burst of reconnects cannot cache the same outdated result for all of
  * them.
+ *
+ * <p>With six or more letters, a result is at most 500 ms old. Each missing letter doubles that
+ * time, up to 16 seconds for {@code n1}.
  */
 public final class UncachedLookup implements HostLookup {
   /**

@@ -13,6 +13,9 @@ import java.util.List;
  * <p>The log does not store who created an id. An id therefore belongs to the principal with the
  * most specific ACL pattern that matches it, or to several principals if their patterns are equal.
  * The id of conditional appends belongs to no principal.
+ *
+ * <p>The principals' patterns come from the rules, because a member may never have seen the owner
+ * connect.
  */
 final class ProducerOwnership {
   private final String logId;
