@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * consumers are preferred. A consumer is established if it joined no later than the consumer that
  * left, or has been in the group for {@link Timings#ESTABLISHED_NANOS}. Outside this cooldown,
  * every consumer counts as established. Used only by the timer thread on the leader.
+ *
+ * <p>The cooldown keeps slices away from an instance in a crash loop.
  */
 final class Seniority {
 

@@ -9,6 +9,10 @@ import java.util.Collection;
  * their commits share one log entry. All commit intervals of a process begin at the same times, so
  * that different groups share an entry and a sync too. Used only by the serial tasks of its {@code
  * GroupConsumer}.
+ *
+ * <p>A new owner of a backlog commits every 20 ms for two intervals plus a second. If a record
+ * crashes its consumers, the committed offset therefore gets close to that record, whatever the
+ * interval is.
  */
 public final class CommitSchedule {
 

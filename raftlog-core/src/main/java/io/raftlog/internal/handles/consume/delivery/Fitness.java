@@ -13,6 +13,11 @@ import org.jspecify.annotations.Nullable;
  * Decides whether an instance is fit (healthy enough) to own slices. The leader assigns slices to
  * an unfit consumer only if the group has no fit consumer. Used only by the serial tasks of its
  * {@code GroupConsumer}.
+ *
+ * <p>A single timeout does not make a consumer unfit, because a consumer without slices could not
+ * show that the record was the cause. The exception is a group with a dead-letter log and at most
+ * two attempts, where the first timeout already hands the record over. Timeouts after a record's
+ * second attempt are blamed on the record.
  */
 public final class Fitness {
   /**

@@ -15,6 +15,8 @@ import java.util.concurrent.TimeUnit;
  * other waits. An owner can miss a short pause, but every pause and resume changes the generation
  * of the log's last seek. That generation does not name a group, so a seek of another group also
  * ends a wait that is not stored, which costs one early call.
+ *
+ * <p>A wait after {@code UnfitInstanceException} is never stored.
  */
 final class RequestedWait {
   private final ConsumeCall call;

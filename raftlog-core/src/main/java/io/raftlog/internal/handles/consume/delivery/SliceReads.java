@@ -34,6 +34,19 @@ import org.jspecify.annotations.Nullable;
  * <p>A slow or blocked slice falls behind and then uses a separate read, so it delays no other
  * slice. Since every read scans the log, slices share a read again as soon as they are close to
  * each other.
+ *
+ * <p>Two rules keep the slices together when one slice is slow or blocked:
+ *
+ * <ul>
+ *   <li>A slice that is working on its last read shares the next read, even if the consumer has
+ *       reached its read-ahead limit of 8 MiB. Beyond that limit, only a slice without records
+ *       starts a read, and no slice accepts a third read. While readers hold more than half of the
+ *       instance's memory budget, such a slice accepts no second read either.
+ *   <li>A backlog is read unfiltered for more than three quarters of the slices. A member then
+ *       sends its entries as they are stored. The consumer discards the records of the other
+ *       slices, and reads them again when it needs them. In a balanced group of several consumers,
+ *       no consumer has that many slices.
+ * </ul>
  */
 public final class SliceReads {
   private static final int READ_RECORDS = ConsumeOptions.MAX_BATCH;

@@ -11,6 +11,10 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Ends the waits that a group's handlers have requested, and that their consumers have stored in
  * the log as {@linkplain AttemptMarker attempt markers}. Thread-safe.
+ *
+ * <p>Before {@code resume} lifts a pause, it claims each waiting slice with a marker that keeps the
+ * attempts and is already due. The caller does this instead of the owner, because the group may
+ * have no running consumer.
  */
 public record StoredWaits(LogPort log, ConsumerPorts ports) {
   /**
