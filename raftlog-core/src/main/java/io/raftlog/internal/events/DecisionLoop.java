@@ -32,6 +32,10 @@ import java.util.function.LongSupplier;
  *   <li>Report the refusal, unless one of several keys has changed; then go to 1. The keys were
  *       read at different moments, so their states may never have existed together.
  * </ol>
+ *
+ * <p>The request id is looked up only after a refusal or a {@code SequenceReusedException}, so the
+ * usual call needs one read and one append. The member hides another scoped principal's append from
+ * this lookup.
  */
 record DecisionLoop<S>(
     EventLog log,

@@ -14,6 +14,9 @@ import java.util.OptionalInt;
  * format. It is on the request's last event, and holds the fingerprint, a space, and the number of
  * events.
  *
+ * <p>A hash is the first 16 bytes of SHA-256, in hexadecimal, over parts that each follow their
+ * length as 4 bytes. Binary numbers are big-endian, numbers in text are decimal, and text is UTF-8.
+ *
  * @param fingerprint the hash of the keys and the request's text. The order of the keys counts,
  *     because a transfer in the other direction is another request
  */

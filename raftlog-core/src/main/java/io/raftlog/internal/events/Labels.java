@@ -18,6 +18,9 @@ import java.util.zip.CRC32C;
  * <p>A label is the first 16 bytes of the key's SHA-256, and 8 bytes that are 0 for an event, 1 for
  * a replayed dead letter, or the hash of an append's id with its highest bit set. Stored indexes
  * depend on these rules. To change them, raise {@link #FORMAT}, which makes members rebuild.
+ *
+ * <p>The request id's header, {@code raftlog-append-id}, is indexed only for the producer {@code
+ * raftlog-events}, because dead letters and forwarding consumers copy headers.
  */
 final class Labels {
   private static final long FORMAT = 1;

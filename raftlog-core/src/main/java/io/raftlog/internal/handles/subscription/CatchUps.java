@@ -11,7 +11,13 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/** The pending calls of one feed's {@link io.raftlog.Feed#caughtUp}. Thread-safe. */
+/**
+ * The pending calls of one feed's {@link io.raftlog.Feed#caughtUp}. Thread-safe.
+ *
+ * <p>For a subscriber, {@code LogSubscription} reports its next offset after each batch. It
+ * replaces its long poll with an immediate read while a call waits, because the remaining records
+ * may all be internal.
+ */
 public final class CatchUps {
   private static final class Call {
     final CompletableFuture<Void> result = new CompletableFuture<>();
