@@ -26,6 +26,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>As a result, no snapshot between a command and its skip is ever committed, and every state
  * machine that applies the command also reads the skip.
+ *
+ * <p>Members have 20 election timeouts to confirm, and overruled members have four to veto.
+ *
+ * <p>Unless a member is overruled, {@code skip} also checks the highest offset that any state
+ * machine has recorded as applied ({@code AppliedMark}). After a crash, that offset may be 6
+ * election timeouts old. A state machine that starts during a vote may have confirmed before its
+ * restart, so it serves no calls until its veto or the skip is in the log.
+ *
+ * <p>A state machine that has stopped at or before the command confirms, and one that has applied
+ * the command vetoes by writing a snapshot.
  */
 final class Skips {
   /**
