@@ -41,6 +41,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>This class only reads and marks files, so a wrong count cannot destroy an entry. It stores
  * nothing: after a crash or a failure, the next pass finds the files that are left.
+ *
+ * <p>Appends wait behind a move, so the pass pauses after each move for as long as the move took.
  */
 final class Eraser {
   /** How long a pass waits for a repair or a RocksDB flush before it fails. */

@@ -31,6 +31,10 @@ import org.jspecify.annotations.Nullable;
  * disk is <i>exhausted</i>, because the log cannot be trimmed without a new snapshot.
  *
  * <p>Sets of members are bit masks, as in {@link DiskReport}.
+ *
+ * <p>Appends that are already in flight, and internal records, may use the first half of the
+ * reserve. After that they wait until their {@code appendTimeout}, and later offset commits from
+ * the same node wait behind them.
  */
 final class DiskGuard {
   /**

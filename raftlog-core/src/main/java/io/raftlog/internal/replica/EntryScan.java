@@ -16,6 +16,8 @@ import java.util.concurrent.TimeUnit;
  * <p>A pass takes the same time for a log of any size, so a node reads all its data about once a
  * week. The wall clock tells a starting replica how far the current pass has come, so restarts
  * neither reset the scan nor need stored state.
+ *
+ * <p>After a repair, one pass runs without pauses.
  */
 final class EntryScan {
   /**

@@ -11,6 +11,9 @@ import java.util.concurrent.locks.ReentrantLock;
  *
  * <p>Handles are closed under the lock. When {@link #clear} returns, no other thread is therefore
  * still closing an idle iterator, and the caller may close the iterator's database.
+ *
+ * <p>The reclaimer closes idle files and iterators on each pass, normally once a second. Until
+ * then, reads may not notice that someone else has deleted a file.
  */
 public final class IdleHandles<T extends AutoCloseable> {
   /** Opens a handle. */

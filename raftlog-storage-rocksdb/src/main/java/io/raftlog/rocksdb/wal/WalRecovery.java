@@ -31,6 +31,13 @@ import org.slf4j.LoggerFactory;
  *
  * <p>One risk remains: after a power failure the mark may be stale. If the same failure corrupted
  * the very last record, that record cannot be distinguished from a torn write.
+ *
+ * <p>Before the replay, the last record is rewritten and synced, because after a failed sync the
+ * operating system may return cached pages that never reached the disk.
+ *
+ * <p>A record's checksum also covers the incarnation and the file. A corrupt record that was
+ * already flushed is skipped, with a warning, only if a later header shows where the record ends.
+ * Its entries are repaired when they are read.
  */
 public final class WalRecovery {
   /** Receives the records that RocksDB had not flushed. */
