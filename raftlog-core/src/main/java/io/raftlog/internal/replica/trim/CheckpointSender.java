@@ -20,6 +20,20 @@ import org.jspecify.annotations.Nullable;
  * <p>When a response is late, the sender does not resend the part, but sends an empty request that
  * asks how much has arrived. A transfer therefore resumes where it was interrupted, and a slow link
  * is not filled with copies.
+ *
+ * <p>Other events during a transfer have these results:
+ *
+ * <ul>
+ *   <li>The follower restarts, or the leader changes: An incomplete checkpoint is sent again from
+ *       its start. A transfer of entries resumes.
+ *   <li>The log is trimmed further: The leader keeps up to 256 MiB of entries for a responsive
+ *       follower. Beyond that amount, or if the entries are corrupt, it sends a new checkpoint.
+ *   <li>The follower has forwarded appends pending: The appends may be among the skipped entries,
+ *       so their outcome is unknown. A {@code Producer} retries them.
+ * </ul>
+ *
+ * <p>The checkpoint has the current tables. Sending the tables as of the base would require a
+ * second copy of the tables, maintained by reading from disk.
  */
 final class CheckpointSender {
   private static final int FIRST_PART_BYTES = 256 << 10;
