@@ -70,7 +70,7 @@ public interface KeyIndex {
   void add(List<Row> rows, long endOffset, long endChecksum);
 
   /**
-   * Returns the highest offset of a label below a limit.
+   * Returns the highest offset of a label below a limit. Many lookups are for labels without rows.
    *
    * @param label the label
    * @param toOffset the limit, exclusive
