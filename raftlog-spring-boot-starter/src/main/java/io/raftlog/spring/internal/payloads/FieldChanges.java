@@ -1,11 +1,15 @@
 package io.raftlog.spring.internal.payloads;
 
+import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /**
  * Compares the fields of one JSON object with the properties of its class. Another release may have
@@ -24,17 +28,21 @@ final class FieldChanges {
 
   private static final int MAX_REPORTED_FIELDS = 10;
 
-  private final Set<String> given;
+  private static final Pattern DEFAULT_VALUE = Pattern.compile("null|false|0(\\.0+)?");
+
+  /** The text of each field's first JSON token, by field name. */
+  private final Map<String, String> given;
+
   private final Set<String> extra;
   private final List<String> absent = new ArrayList<>();
 
-  FieldChanges(Collection<String> fields, boolean ignoresCase) {
+  FieldChanges(Map<String, String> fields, boolean ignoresCase) {
     Comparator<String> order =
         ignoresCase ? String.CASE_INSENSITIVE_ORDER : Comparator.naturalOrder();
-    given = new TreeSet<>(order);
-    given.addAll(fields);
+    given = new TreeMap<>(order);
+    given.putAll(fields);
     extra = new TreeSet<>(order);
-    extra.addAll(fields);
+    extra.addAll(fields.keySet());
   }
 
   /** Declares fields that the object may have or lack. */
@@ -46,9 +54,36 @@ final class FieldChanges {
   void expect(String name, List<String> aliases) {
     extra.remove(name);
     allow(aliases);
-    if (!given.contains(name) && aliases.stream().noneMatch(given::contains)) {
+    if (!given.containsKey(name) && aliases.stream().noneMatch(given::containsKey)) {
       absent.add(name);
     }
+  }
+
+  /**
+   * Counts a computed property as an extra field if reading has lost its stored value. That happens
+   * when a renamed field keeps a getter under its old name.
+   */
+  void checkComputed(String name, Method getter, Object target) {
+    if (!absent.isEmpty()
+        && !isDefault(given.getOrDefault(name, "null"))
+        && lacksValue(getter, target)) {
+      extra.add(name);
+    }
+  }
+
+  private static boolean lacksValue(Method getter, Object target) {
+    try {
+      // The getter may belong to a builder instead of the built object.
+      return getter.getDeclaringClass().isInstance(target)
+          && getter.trySetAccessible()
+          && isDefault(String.valueOf(getter.invoke(target)));
+    } catch (ReflectiveOperationException getterFailed) {
+      return true;
+    }
+  }
+
+  private static boolean isDefault(String text) {
+    return DEFAULT_VALUE.matcher(text).matches();
   }
 
   void rejectRename(Class<?> type) {

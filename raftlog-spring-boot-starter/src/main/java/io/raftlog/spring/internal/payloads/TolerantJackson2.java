@@ -15,13 +15,15 @@ import com.fasterxml.jackson.databind.PropertyName;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
+import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import com.fasterxml.jackson.databind.util.TokenBuffer;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -53,8 +55,7 @@ final class TolerantJackson2 extends BeanDeserializerModifier {
   public JsonDeserializer<?> modifyDeserializer(
       DeserializationConfig config, BeanDescription description, JsonDeserializer<?> deserializer) {
     if (deserializer instanceof BeanDeserializerBase) {
-      Set<String> declared = new HashSet<>();
-      description.findProperties().forEach(property -> declared.add(property.getName()));
+      List<BeanPropertyDefinition> declared = description.findProperties();
       Set<String> ignored = new HashSet<>(description.getIgnoredPropertyNames());
       ignored.addAll(
           namesIn(
@@ -106,11 +107,12 @@ final class TolerantJackson2 extends BeanDeserializerModifier {
   @SuppressWarnings("serial") // Never serialized.
   private static final class RenameCheck extends DelegatingDeserializer {
     /** All properties of the class, including computed properties, which are only written. */
-    private final Set<String> declared;
+    private final List<BeanPropertyDefinition> declared;
 
     private final Set<String> ignored;
 
-    RenameCheck(JsonDeserializer<?> delegate, Set<String> declared, Set<String> ignored) {
+    RenameCheck(
+        JsonDeserializer<?> delegate, List<BeanPropertyDefinition> declared, Set<String> ignored) {
       super(delegate);
       this.declared = declared;
       this.ignored = ignored;
@@ -150,7 +152,7 @@ final class TolerantJackson2 extends BeanDeserializerModifier {
       }
       TokenBuffer object = context.bufferForInputBuffering(parser).deserialize(parser, context);
       FieldChanges changes = new FieldChanges(fieldsOf(object), bean.isCaseInsensitive());
-      changes.allow(declared);
+      changes.allow(declared.stream().map(BeanPropertyDefinition::getName).toList());
       changes.allow(ignored);
       bean.properties()
           .forEachRemaining(
@@ -165,21 +167,35 @@ final class TolerantJackson2 extends BeanDeserializerModifier {
               });
       changes.rejectRename(handledType());
       try (JsonParser replay = object.asParserOnFirstToken()) {
-        return super.deserialize(replay, context);
+        Object value = super.deserialize(replay, context);
+        checkComputed(changes, value);
+        return value;
       }
     }
 
-    private static List<String> fieldsOf(TokenBuffer object) throws IOException {
-      List<String> names = new ArrayList<>();
+    private void checkComputed(FieldChanges changes, Object value) {
+      for (BeanPropertyDefinition property : declared) {
+        if (!property.couldDeserialize()
+            && property.hasGetter()
+            && !ignored.contains(property.getName())) {
+          changes.checkComputed(property.getName(), property.getGetter().getAnnotated(), value);
+        }
+      }
+      changes.rejectRename(handledType());
+    }
+
+    private static Map<String, String> fieldsOf(TokenBuffer object) throws IOException {
+      Map<String, String> fields = new HashMap<>();
       try (JsonParser parser = object.asParser()) {
         parser.nextToken();
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
-          names.add(parser.currentName());
+          String name = parser.currentName();
           parser.nextToken();
+          fields.put(name, parser.getText());
           parser.skipChildren();
         }
       }
-      return names;
+      return fields;
     }
   }
 }

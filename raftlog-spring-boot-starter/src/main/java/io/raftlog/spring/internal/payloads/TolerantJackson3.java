@@ -1,9 +1,10 @@
 package io.raftlog.spring.internal.payloads;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -151,7 +152,9 @@ final class TolerantJackson3 extends ValueDeserializerModifier {
       declareFields(changes, context, NameTransformer.NOP);
       changes.rejectRename(handledType());
       try (JsonParser replay = object.asParserOnFirstToken(context)) {
-        return super.deserialize(replay, context);
+        Object value = super.deserialize(replay, context);
+        checkComputed(changes, value);
+        return value;
       }
     }
 
@@ -192,17 +195,29 @@ final class TolerantJackson3 extends ValueDeserializerModifier {
       }
     }
 
-    private static List<String> fieldsOf(TokenBuffer object) {
-      List<String> names = new ArrayList<>();
+    private void checkComputed(FieldChanges changes, Object value) {
+      for (BeanPropertyDefinition property : declared) {
+        if (!property.couldDeserialize()
+            && property.hasGetter()
+            && !ignored.contains(property.getName())) {
+          changes.checkComputed(property.getName(), property.getGetter().getAnnotated(), value);
+        }
+      }
+      changes.rejectRename(handledType());
+    }
+
+    private static Map<String, String> fieldsOf(TokenBuffer object) {
+      Map<String, String> fields = new HashMap<>();
       try (JsonParser parser = object.asParser()) {
         parser.nextToken();
         while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
-          names.add(parser.currentName());
+          String name = parser.currentName();
           parser.nextToken();
+          fields.put(name, parser.getString());
           parser.skipChildren();
         }
       }
-      return names;
+      return fields;
     }
   }
 }

@@ -36,6 +36,12 @@ class FieldChangesTest {
     }
   }
 
+  record KeepsGetter(long cents) {
+    public long getAmount() {
+      return cents;
+    }
+  }
+
   record Tree(int id, Map<String, List<Paid>> payments, List<Tree> children) {}
 
   record Owner(@JsonIgnoreProperties("removed") Paid paid) {}
@@ -87,6 +93,8 @@ class FieldChangesTest {
             Paid.class,
             "{'children':[{'payments':{'a':[{'amount':5,'instant':true}]}}]}",
             Tree.class,
+            "{'amount':5}",
+            KeepsGetter.class,
             "{'payment':{'kind':'card','amount':5,'digits':1}}",
             Wallet.class)
         .forEach(
