@@ -1,6 +1,7 @@
 package io.raftlog.spring.internal.payloads;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.BeanDescription;
@@ -64,6 +65,13 @@ final class TolerantJackson2 extends BeanDeserializerModifier {
       Stream.ofNullable(description.findBackReferences())
           .flatMap(List::stream)
           .forEach(property -> ignored.add(property.getName()));
+      JsonTypeInfo typeId = description.getClassInfo().getAnnotation(JsonTypeInfo.class);
+      if (typeId != null && typeId.visible()) {
+        ignored.add(
+            typeId.property().isEmpty()
+                ? String.valueOf(typeId.use().getDefaultPropertyName())
+                : typeId.property());
+      }
       return new RenameCheck(deserializer, declared, ignored);
     }
     return fillsPrimitives && description.getBeanClass().isPrimitive()

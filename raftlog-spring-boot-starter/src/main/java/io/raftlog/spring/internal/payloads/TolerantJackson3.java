@@ -1,6 +1,7 @@
 package io.raftlog.spring.internal.payloads;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -66,6 +67,13 @@ final class TolerantJackson3 extends ValueDeserializerModifier {
       Stream.ofNullable(description.get().findBackReferences())
           .flatMap(List::stream)
           .forEach(property -> ignored.add(property.getName()));
+      JsonTypeInfo typeId = description.getClassInfo().getAnnotation(JsonTypeInfo.class);
+      if (typeId != null && typeId.visible()) {
+        ignored.add(
+            typeId.property().isEmpty()
+                ? String.valueOf(typeId.use().getDefaultPropertyName())
+                : typeId.property());
+      }
       return new RenameCheck(deserializer, declared, ignored);
     }
     return fillsPrimitives && description.getBeanClass().isPrimitive()

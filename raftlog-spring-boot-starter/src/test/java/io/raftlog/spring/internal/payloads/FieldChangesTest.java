@@ -42,6 +42,10 @@ class FieldChangesTest {
     }
   }
 
+  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind", visible = true)
+  @JsonSubTypes(@JsonSubTypes.Type(value = Refund.class, name = "refund"))
+  record Refund(long cents, boolean instant) {}
+
   record Tree(int id, Map<String, List<Paid>> payments, List<Tree> children) {}
 
   record Owner(@JsonIgnoreProperties("removed") Paid paid) {}
@@ -68,6 +72,8 @@ class FieldChangesTest {
   @MethodSource("converters")
   void shouldAcceptExtraOrAbsentFieldsInEachObject(PayloadConverter json) {
     Paid paid = new Paid(5, false);
+    assertThat(read(json, "{'kind':'refund','cents':5}", Refund.class))
+        .isEqualTo(new Refund(5, false));
     assertThat(read(json, "{'cents':5}", Paid.class)).isEqualTo(paid);
     assertThat(read(json, "{'x':{'y':[1]},'sum':5,'instant':false}", Paid.class)).isEqualTo(paid);
     assertThat(read(json, "{'x':1,'paid':{'cents':5,'removed':1}}", Owner.class).paid())
