@@ -135,10 +135,16 @@ class OneClusterTest {
     cluster.logs = WITH_TOPIC;
     cluster.bootstrap("a", "b", "c");
     cluster.logs = List.of(TestCluster.LOG);
+    // While no member declares the log, b loses its copy. Without c, it then has no majority.
+    List.of("a", "b", "c").forEach(cluster::stop);
+    cluster.start("a");
+    cluster.start("c");
+    cluster.startEmpty("b", "a", "c");
+    cluster.awaitReady();
     cluster.stop("c");
-    restart("b");
-    soon(() -> cluster.node("a").log("topic").status().leader().isEmpty());
     cluster.logs = WITH_TOPIC;
+    cluster.stop("a");
+    cluster.start("a");
 
     cluster.startEmpty("c", "a", "b");
 

@@ -10,6 +10,7 @@
  *       ChangeDriver}.
  *   <li>This node's disk and replicas: {@code Reconciler}. Its connections: {@code AddressBook} and
  *       {@code Gossip}.
+ *   <li>Logs that only some members declare: {@code Declarations}.
  * </ul>
  *
  * <p>The package reads no system clock and starts no thread, so the simulator can run it.

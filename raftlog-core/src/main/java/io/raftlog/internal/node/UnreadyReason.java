@@ -31,6 +31,7 @@ final class UnreadyReason {
     }
     List<LocalLog> sorted =
         logs.all().stream()
+            .filter(log -> !logs.isUndeclared(log))
             .sorted(
                 Comparator.comparing(UnreadyReason::isCatalog).thenComparing(log -> log.api.id()))
             .toList();

@@ -1,12 +1,15 @@
 package io.raftlog.internal.shared;
 
+import io.raftlog.NodeId;
+import java.util.List;
+
 /**
- * Something about one replica that every member's status shows: an unreadable entry, or the
- * progress of long work.
+ * Something about one replica that every member's status shows: a problem, the progress of long
+ * work, or the members that declare its log.
  *
  * @param text a phrase that follows the name of the member or of the log
- * @param offset the offset that the work has reached; 0 for an unreadable entry
- * @param left the entries left to copy, or the records left to index; 0 for an unreadable entry
+ * @param offset the offset that the work has reached; 0 for other notices
+ * @param left the entries left to copy, or the records left to index; 0 for other notices
  */
 public record ReplicaNotice(Kind kind, String logId, String text, long offset, long left) {
   /** Bounds a gossip message, although a storage's error message can have any length. */
@@ -16,17 +19,33 @@ public record ReplicaNotice(Kind kind, String logId, String text, long offset, l
   public enum Kind {
     UNREADABLE,
     COPYING,
-    INDEXING
+    INDEXING,
+    /** A log that only some members declare cannot run on this member. */
+    BLOCKED,
+    /** Only some members declare the log. The text lists them. */
+    DECLARED
   }
 
-  /** Shortens a long problem in the middle, because it ends with the remedy. */
   public static ReplicaNotice unreadable(String logId, String problem) {
+    return new ReplicaNotice(
+        Kind.UNREADABLE, logId, "has unreadable records: " + shorten(problem), 0, 0);
+  }
+
+  public static ReplicaNotice blocked(String logId, String problem) {
+    return new ReplicaNotice(Kind.BLOCKED, logId, shorten(problem), 0, 0);
+  }
+
+  public static ReplicaNotice declaredBy(String logId, List<NodeId> members) {
+    String names = String.join(", ", members.stream().map(NodeId::value).sorted().toList());
+    return new ReplicaNotice(Kind.DECLARED, logId, shorten(names), 0, 0);
+  }
+
+  /** Shortens a long text in the middle, because a problem ends with its remedy. */
+  private static String shorten(String text) {
     int half = MAX_PROBLEM_CHARS / 2;
-    String shown =
-        problem.length() <= MAX_PROBLEM_CHARS
-            ? problem
-            : problem.substring(0, half) + "..." + problem.substring(problem.length() - half);
-    return new ReplicaNotice(Kind.UNREADABLE, logId, "has unreadable records: " + shown, 0, 0);
+    return text.length() <= MAX_PROBLEM_CHARS
+        ? text
+        : text.substring(0, half) + "..." + text.substring(text.length() - half);
   }
 
   /** Counts entries, because a follower does not know its leader's end offset. */

@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  * operations} ({@link OperationsTrial}), {@code queues} ({@link QueueTrial}), {@code deadLetters}
  * ({@link DeadLetterTrial}), {@code progress} ({@link ProgressTrial}), {@code clients} ({@link
  * ClientTrial}), {@code events} ({@link EventsTrial}), {@code deciders} ({@link DeciderTrial}),
- * {@code readiness} ({@link ReadinessTrial}), {@code shutdown} ({@link ShutdownTrial}) and {@code
- * tables} ({@link TableTrial}). By default, consecutive seeds alternate between {@link Simulation}
- * and {@link OperationsTrial}.
+ * {@code readiness} ({@link ReadinessTrial}), {@code releases} ({@link ReleaseTrial}), {@code
+ * shutdown} ({@link ShutdownTrial}) and {@code tables} ({@link TableTrial}). By default,
+ * consecutive seeds alternate between {@link Simulation} and {@link OperationsTrial}.
  *
  * <p>The property {@code disks} selects {@link BootstrapTrial} with the value {@code bootstrap},
  * {@link OlderCopyTrial} with {@code copies}, and {@link TwoHistoriesTrial} with {@code histories}.
@@ -86,6 +86,9 @@ public final class SimulateMain {
     }
     if (System.getProperty("clients") != null) {
       return new ClientTrial(seed, seconds, trace);
+    }
+    if (System.getProperty("releases") != null) {
+      return new ReleaseTrial(seed, seconds, trace);
     }
     if (System.getProperty("shutdown") != null) {
       return new ShutdownTrial(seed, seconds, trace);

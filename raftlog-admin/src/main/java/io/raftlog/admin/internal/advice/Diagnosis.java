@@ -26,6 +26,7 @@ public final class Diagnosis {
     List<Finding> problems = new ArrayList<>(blockingUpdate(nodes, hasAllLogs));
     problems.addAll(NodeProblems.toleratedDuringUpdate(nodes, hasAllLogs));
     problems.addAll(Notices.unreadable(nodes));
+    problems.addAll(Notices.blocked(nodes).stream().filter(f -> !problems.contains(f)).toList());
     List<Finding> warnings = new ArrayList<>(MissingStateMachines.warnings(nodes));
     warnings.addAll(MachineLine.warnings(nodes));
     warnings.addAll(GroupWarnings.of(groups, nodes));

@@ -54,8 +54,8 @@ public final class NodeProblems {
   }
 
   /**
-   * Finds the statically configured logs that only some members run. A release may add or remove
-   * such a log on purpose, but a misspelled name looks the same.
+   * Finds the new logs that cannot bootstrap until more members declare them, as with an import or
+   * beside an older build.
    */
   private static List<Finding> partlyConfiguredLogs(Collection<NodeView> nodes) {
     Map<String, Set<String>> logsByNode = new TreeMap<>();
@@ -79,10 +79,6 @@ public final class NodeProblems {
           found.add(
               "log %s cannot bootstrap until it is also configured on %s; if it is not new, check its spelling"
                   .formatted(log.log(), without.isEmpty() ? "every member" : without));
-        } else if (!without.isEmpty()) {
-          found.add(
-              "log %s is not configured on %s; unless the release removes this log, fix that before you stop another member"
-                  .formatted(log.log(), without));
         }
       }
     }
@@ -175,6 +171,11 @@ public final class NodeProblems {
       }
       for (NodeView.Log log : node.logs()) {
         if (hasAllLogs && isBeingAdded(node, log)) {
+          continue;
+        }
+        Optional<String> blocked = Notices.blocked(node, log.log());
+        if (blocked.isPresent()) {
+          problems.add(blocked.get());
           continue;
         }
         Consumer<String> found =

@@ -54,9 +54,7 @@ public final class ImportState {
 
   /** Whether the log is a complete or interrupted import that has never been bootstrapped. */
   public static boolean isUnused(StoredState stored) {
-    return incomplete().equals(stored.hardState())
-        || (!hardState(stored).isBootstrapped()
-            && !hardState(stored).formation().equals(HardState.EMPTY.formation()));
+    return incomplete().equals(stored.hardState()) || hardState(stored).isUnusedImport();
   }
 
   /**

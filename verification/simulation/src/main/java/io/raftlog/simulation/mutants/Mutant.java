@@ -136,6 +136,11 @@ public record Mutant(String name, String bug, boolean slow, String run, List<Edi
     return new Mutant(name, bug, slow, "ShutdownTrial", edits);
   }
 
+  /** Returns this mutant for {@code ReleaseTrial}, whose members declare different logs. */
+  Mutant andChangesBuilders() {
+    return new Mutant(name, bug, slow, "ReleaseTrial", edits);
+  }
+
   @Override
   public String toString() {
     return name;

@@ -172,7 +172,10 @@ final class Operator {
     release.add(name);
     boolean losesMember = mayLoseMember && random.chance(0.3);
     for (Server server : site.members()) {
-      awaitReady();
+      // Beside a lost voter, the new log keeps updated members unready until all are updated.
+      if (member.isOn()) {
+        awaitReady();
+      }
       if (losesMember && server.equals(member)) {
         member.switchOff();
       } else {

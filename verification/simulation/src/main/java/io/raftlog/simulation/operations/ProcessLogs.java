@@ -27,6 +27,13 @@ final class ProcessLogs {
     return node.get().stream().flatMap(started -> started.localLogs().replicas()).toList().stream();
   }
 
+  /** Like {@link #replicas}, followed by the logs that only other members declare. */
+  Stream<Replica> withUndeclared() {
+    return Stream.concat(
+        replicas(),
+        node.get().stream().flatMap(started -> started.localLogs().undeclaredReplicas()));
+  }
+
   Optional<Replica> replica(String logId) {
     return node.get().flatMap(started -> started.localLogs().replica(logId));
   }

@@ -162,6 +162,15 @@ class ProcessRuntime implements InstanceRuntime {
     waitWhile(condition, process.nowNanos(), Long.MAX_VALUE);
   }
 
+  @Override
+  public void waitWhile(BooleanSupplier condition, long beganNanos, long limitNanos) {
+    BooleanSupplier waits =
+        () -> condition.getAsBoolean() && timer().nowNanos() - beganNanos < limitNanos;
+    if (waits.getAsBoolean()) {
+      currentThread().sleepWhile(waits, POLL_NANOS);
+    }
+  }
+
   private SimulatedThreads currentThread() {
     return threads.stream()
         .filter(thread -> thread.isBackground() || (thread.isUnwound() && thread.isBusy()))

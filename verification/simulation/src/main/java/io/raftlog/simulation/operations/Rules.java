@@ -49,7 +49,7 @@ final class Rules {
             : process.agent().map(ClusterAgent::isAlive).orElse(true),
         "NodesKeepRunning",
         () -> "has stopped: " + server);
-    for (Replica replica : process.logs.replicas().toList()) {
+    for (Replica replica : process.logs.withUndeclared().toList()) {
       LogStatus status = replica.status();
       Violation.unless(
           status.role() != LogStatus.Role.FAILED,

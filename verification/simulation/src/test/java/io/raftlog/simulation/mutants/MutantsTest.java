@@ -47,6 +47,7 @@ class MutantsTest {
               LifecycleMutants.ALL,
               DeadLetterMutants.ALL,
               DeciderMutants.ALL,
+              ReleaseMutants.ALL,
               ShutdownMutants.ALL)
           .flatMap(List::stream)
           .toList();

@@ -6,8 +6,11 @@ import io.raftlog.RaftLogNode;
 import io.raftlog.netty.NettyTransport;
 import io.raftlog.rocksdb.RocksDbStorage;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
@@ -27,8 +30,10 @@ public final class LoadedNode implements AutoCloseable, BooleanSupplier, LongSup
       Map<String, String> addresses,
       Path directory,
       long sequence,
-      boolean indexesKeys) {
+      boolean indexesKeys,
+      List<String> addedLogs) {
     RaftLogNode.Builder builder = builder(id, addresses, directory);
+    addedLogs.forEach(builder::log);
     if (indexesKeys) {
       builder.indexKeys("log").indexKeys(DecidedDeposits.LOG).indexKeys(DecidedDeposits.SNAPSHOTS);
     }
@@ -79,12 +84,21 @@ public final class LoadedNode implements AutoCloseable, BooleanSupplier, LongSup
     return acknowledged;
   }
 
+  public void awaitReady(Duration timeout) throws InterruptedException, TimeoutException {
+    node.awaitReady(timeout);
+  }
+
+  /** Appends a record to an added log, and returns its offset. */
+  public long appendTo(String logId, long sequence) {
+    return node.log(logId).append("added", sequence, new byte[1]).join().offset();
+  }
+
   /** Must be called on the leader. */
   public void transferLeadership(String next) {
     log().transferLeadership(next).join();
   }
 
-  void stopLoad() {
+  public void stopLoad() {
     stopped = true;
     load.join();
   }
