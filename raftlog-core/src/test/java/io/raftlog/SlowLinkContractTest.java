@@ -92,6 +92,31 @@ class SlowLinkContractTest {
     assertThat(cluster.network.bytes(leader, follower) - before).isLessThan(3L * count * 100 * KIB);
   }
 
+  @Test
+  void shouldKeepItsLeaderWhileABacklogFillsTheLinkToItsOnlyFollower() {
+    // given: the window takes four election timeouts to drain
+    cluster =
+        TestCluster.started(
+            3, plain().cacheBytes(MIB).electionTimeout(Duration.ofSeconds(1)).build());
+    String leader = cluster.awaitLeader();
+    String follower = cluster.others(leader).get(0);
+    String third = cluster.others(leader).get(1);
+    cluster.stop(follower);
+    int count = 120;
+    append(leader, count, 200 * KIB).forEach(TestCluster::get);
+    cluster.network.slow(leader, follower, 4_000_000);
+    long before = cluster.network.bytes(leader, follower);
+    long term = term();
+    // when
+    cluster.start(follower);
+    await().atMost(LONG).until(() -> cluster.log(follower).status().endOffset() > 0);
+    cluster.kill(third);
+    // then
+    await().atMost(LONG).until(() -> cluster.log(follower).status().endOffset() == count);
+    assertThat(term()).isEqualTo(term);
+    assertThat(cluster.network.bytes(leader, follower) - before).isLessThan(count * 300L * KIB);
+  }
+
   private List<CompletableFuture<AppendResult>> append(String id, int count, int bytes) {
     List<CompletableFuture<AppendResult>> appends = new ArrayList<>();
     for (int i = 0; i < count; i++) {
