@@ -4,6 +4,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.raftlog.ModuleWaits;
 import io.raftlog.RaftLogNode;
 import io.raftlog.admin.internal.protocol.Protocol;
+import io.raftlog.internal.shared.NodeInternals;
 import io.raftlog.tls.Certificates;
 import io.raftlog.tls.CredentialFiles;
 import java.io.IOException;
@@ -43,6 +44,7 @@ public final class AdminServer implements AutoCloseable {
   private final @Nullable TlsRelay relay;
   private final Certificates.@Nullable Use renewals;
   private final AtomicBoolean closed = new AtomicBoolean();
+  private volatile Runnable stopReportingCertificates = () -> {};
 
   private AdminServer(
       HttpServer http,
@@ -68,10 +70,12 @@ public final class AdminServer implements AutoCloseable {
   private void serve(
       RaftLogNode node, Access access, boolean hasConsole, @Nullable Certificates own) {
     UnaryOperator<SocketAddress> callers = relay == null ? seen -> seen : relay::callerBehind;
+    if (own != null) {
+      stopReportingCertificates = NodeInternals.of(node).reportCertificates(own::status);
+    }
     http.setExecutor(workers);
     http.createContext(
-        "/",
-        new RequestHandler(node, access, hasConsole, workers, new Operations(node, own), callers));
+        "/", new RequestHandler(node, access, hasConsole, workers, new Operations(node), callers));
     // Start the server from a worker thread. The server's own thread inherits the daemon flag from
     // the thread that starts it.
     ModuleWaits.join(CompletableFuture.runAsync(http::start, workers));
@@ -95,6 +99,7 @@ public final class AdminServer implements AutoCloseable {
   @Override
   public void close() {
     if (!closed.getAndSet(true)) {
+      stopReportingCertificates.run();
       if (renewals != null) {
         renewals.close();
       }
@@ -321,7 +326,10 @@ public final class AdminServer implements AutoCloseable {
       Workers workers = new Workers(node.id(), headerTimeout);
       TlsRelay relay = new TlsRelay(node.id(), listener, first, workers);
       return new AdminServer(
-          http, workers, relay, certificates == null ? null : certificates.use(null, relay::renew));
+          http,
+          workers,
+          relay,
+          certificates == null ? null : certificates.useAsServer(null, relay::renew));
     }
   }
 }

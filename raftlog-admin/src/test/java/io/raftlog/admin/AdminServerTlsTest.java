@@ -69,6 +69,20 @@ class AdminServerTlsTest {
   }
 
   @Test
+  void shouldReportASharedCertificateOnceUntilItsLastEndpointCloses() throws Exception {
+    Certificates certificates = read(folder);
+    AdminServer first = builder(node).tls(certificates).start();
+    try (first) {
+      AdminServer second = builder(node).tls(certificates).start();
+      try (second) {
+        assertThat(node.certificates()).isEqualTo(certificates.status());
+      }
+      assertThat(node.certificates()).isEqualTo(certificates.status());
+    }
+    assertThat(node.certificates()).isEmpty();
+  }
+
+  @Test
   void shouldRelayLargeBodiesAndLogTheClientsRealAddress() throws Exception {
     String text = "x".repeat(500_000);
     try (AdminServer server = builder(node).tls(read(folder)).start();

@@ -1,6 +1,8 @@
 package io.raftlog.spi;
 
+import io.raftlog.CertificateStatus;
 import io.raftlog.NodeId;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -40,5 +42,16 @@ public interface ClientAcceptor extends Executor, AutoCloseable {
    */
   default Optional<String> permanentFailure() {
     return Optional.empty();
+  }
+
+  /**
+   * Returns the status of the client port's certificates, for {@link
+   * io.raftlog.RaftLogNode#certificates}. Any thread may call this method at any time; it must not
+   * block.
+   *
+   * @return the certificates in any order; empty by default
+   */
+  default List<CertificateStatus> certificates() {
+    return List.of();
   }
 }

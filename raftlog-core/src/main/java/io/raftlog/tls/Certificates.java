@@ -36,8 +36,9 @@ import org.slf4j.LoggerFactory;
  * <p>A renewal is rejected if it cannot be read, is not currently valid, or has a key that does not
  * match the certificate. Two more checks apply, each only if the current certificate passes it. The
  * renewed certificate must name the node's host and the hosts that clients have dialed, and the
- * configured CAs must trust it for both server and client authentication. A rejection is logged and
- * shown in {@link #status}; the current keys stay in use, and the renewal is retried.
+ * configured CAs must trust it for server authentication. They must also trust it for client
+ * authentication, unless it is {@linkplain #useAsServer used only by servers}. A rejection is
+ * logged and shown in {@link #status}; the current keys stay in use, and the renewal is retried.
  */
 public final class Certificates {
   /**
@@ -177,7 +178,7 @@ public final class Certificates {
         return Optional.empty();
       }
       Inspection next = new Inspection(found);
-      Optional<String> fault = next.fault(now).or(() -> lostTrust(next));
+      Optional<String> fault = next.fault(now);
       return fault.isPresent() ? fault : offer(next);
     } catch (RuntimeException e) {
       return Optional.of(Objects.requireNonNullElse(e.getMessage(), e.toString()));
@@ -190,16 +191,27 @@ public final class Certificates {
    * the other members' certificates.
    */
   private Optional<String> lostTrust(Inspection next) {
-    return next.trustFailure
-        .filter(reason -> current.trustFailure.isEmpty())
+    // Before the first registration, a transport may still be about to dial with these keys.
+    boolean mayDial = uses.isEmpty() || uses.stream().anyMatch(use -> use.dials);
+    return next.serverTrustFailure
+        .filter(reason -> current.serverTrustFailure.isEmpty())
+        .or(
+            () ->
+                next.mutualTrustFailure.filter(
+                    reason -> mayDial && current.mutualTrustFailure.isEmpty()))
         .map(
             reason ->
                 "the configured certificate authorities do not accept the certificate: " + reason);
   }
 
   private Optional<String> offer(Inspection next) {
+    boolean needsNewAuthority = next.needsNewAuthority(current);
     lock.lock();
     try {
+      Optional<String> untrusted = lostTrust(next);
+      if (untrusted.isPresent()) {
+        return untrusted;
+      }
       for (Use use : uses) {
         if (use.host != null && current.failureWhenTrusted(use.host).isEmpty()) {
           Optional<String> failure = next.failureWhenTrusted(use.host);
@@ -217,6 +229,12 @@ public final class Certificates {
     }
     remindAt = Instant.MIN;
     LOG.info("certificates={} renewed expires={}", name, next.statuses.get(0).expiresAt());
+    if (needsNewAuthority) {
+      // Only a warning, because recovery from an expired CA needs such a renewal.
+      LOG.warn(
+          "certificates={} the certificate and its certificate authority (CA) were replaced in one step, so clients and members that trust only the old CA will fail at their next connection; add the new CA to the trust store (ca.crt) of every client and member now, and trust both CAs until all certificates are replaced",
+          name);
+    }
     return Optional.empty();
   }
 
@@ -237,22 +255,39 @@ public final class Certificates {
   }
 
   /**
-   * Registers a transport or server to receive the keys, immediately and after each renewal. The
-   * periodic checks run while at least one registration is open.
+   * Registers a transport, which both dials and accepts connections, to receive the keys,
+   * immediately and after each renewal. The periodic checks run while at least one registration is
+   * open.
    *
    * @param host the host name or IP address that peers connect to, or null if it is unknown
    * @param user creates TLS contexts from the keys, without blocking. If it throws, the renewal is
    *     rejected and retried
-   * @return the registration; close it when the transport or server stops
+   * @return the registration; close it when the transport stops
    */
   public Use use(@Nullable String host, Consumer<TlsKeys> user) {
+    return register(new Use(host, user, /* dials= */ true));
+  }
+
+  /**
+   * Like {@link #use}, for a server that never dials with these keys. Its renewed certificates need
+   * only the extended key usage {@code serverAuth}.
+   *
+   * @param host the host name or IP address that clients connect to, or null if it is unknown
+   * @param user creates TLS contexts from the keys, without blocking. If it throws, the renewal is
+   *     rejected and retried
+   * @return the registration; close it when the server stops
+   */
+  public Use useAsServer(@Nullable String host, Consumer<TlsKeys> user) {
+    return register(new Use(host, user, /* dials= */ false));
+  }
+
+  private Use register(Use use) {
     lock.lock();
     try {
-      user.accept(current.keys);
+      use.user.accept(current.keys);
       if (timer == null) {
         timer = startChecks();
       }
-      Use use = new Use(host, user);
       uses.add(use);
       return use;
     } finally {
@@ -287,10 +322,12 @@ public final class Certificates {
   public final class Use implements AutoCloseable {
     private final @Nullable String host;
     private final Consumer<TlsKeys> user;
+    private final boolean dials;
 
-    private Use(@Nullable String host, Consumer<TlsKeys> user) {
+    private Use(@Nullable String host, Consumer<TlsKeys> user, boolean dials) {
       this.host = host;
       this.user = user;
+      this.dials = dials;
     }
 
     /**

@@ -40,8 +40,11 @@ final class Inspection {
   /** The statuses of the node's certificate chain and the CAs, earliest expiry first. */
   final List<CertificateStatus> statuses;
 
-  /** Why the configured CAs rejected the node's certificate when it was read, if they did. */
-  final Optional<String> trustFailure;
+  /** Why the configured CAs rejected the certificate for a server when it was read, if they did. */
+  final Optional<String> serverTrustFailure;
+
+  /** Like {@link #serverTrustFailure}, but for both ends of a mutual TLS connection. */
+  final Optional<String> mutualTrustFailure;
 
   private final List<X509Certificate> nodeCertificates = new ArrayList<>();
 
@@ -78,7 +81,17 @@ final class Inspection {
             .map(CertificateStatus::of)
             .sorted(Comparator.comparing(CertificateStatus::expiresAt))
             .toList();
-    trustFailure = trusted == null ? Optional.empty() : handshakeFailure(keys, null, true);
+    serverTrustFailure = trusted == null ? Optional.empty() : handshakeFailure(keys, null, false);
+    mutualTrustFailure = trusted == null ? Optional.empty() : handshakeFailure(keys, null, true);
+  }
+
+  /** Whether this is a new certificate that its own CAs accept, but the previous CAs reject. */
+  boolean needsNewAuthority(Inspection previous) {
+    TrustManagerFactory previousCas = previous.keys.trusted();
+    return previousCas != null
+        && serverTrustFailure.isEmpty()
+        && !nodeCertificates.equals(previous.nodeCertificates)
+        && handshakeFailure(new TlsKeys(keys.own(), previousCas), null, false).isPresent();
   }
 
   /**

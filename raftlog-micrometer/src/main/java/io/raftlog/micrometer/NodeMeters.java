@@ -75,20 +75,23 @@ final class NodeMeters {
         node::eventLoopDelay);
     meters.gauge(
         "raftlog.clients", "Clients connected to this member", () -> node.clients().size());
-    if (!node.certificates().isEmpty()) {
-      meters.seconds(
-          "raftlog.certificate.expiry",
-          "Earliest expiry of a certificate or CA certificate, as Unix time",
-          () -> node.certificates().get(0).expiresAt().getEpochSecond());
-      meters.flag(
-          "raftlog.certificate.due",
-          "1 if a certificate or CA certificate expires soon, or has expired",
-          () -> node.certificates().stream().anyMatch(status -> status.isDue(Instant.now())));
-      meters.flag(
-          "raftlog.certificate.refused",
-          "1 if the node rejects a renewed certificate, and must not be restarted",
-          () -> node.certificates().stream().anyMatch(status -> status.refusal().isPresent()));
-    }
+    // Registered even without TLS, because a client or admin port may be opened later.
+    meters.seconds(
+        "raftlog.certificate.expiry",
+        "Earliest expiry of a certificate or CA certificate, as Unix time",
+        () ->
+            node.certificates().stream()
+                .mapToDouble(status -> (double) status.expiresAt().getEpochSecond())
+                .min()
+                .orElse(Double.NaN));
+    meters.flag(
+        "raftlog.certificate.due",
+        "1 if a certificate or CA certificate expires soon, or has expired",
+        () -> node.certificates().stream().anyMatch(status -> status.isDue(Instant.now())));
+    meters.flag(
+        "raftlog.certificate.refused",
+        "1 if the node rejects a renewed certificate, and must not be restarted",
+        () -> node.certificates().stream().anyMatch(status -> status.refusal().isPresent()));
   }
 
   private static Timer phase(MeterGroup meters, String phase) {

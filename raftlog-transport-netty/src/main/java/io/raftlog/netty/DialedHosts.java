@@ -53,9 +53,12 @@ final class DialedHosts {
   DialedHosts(Certificates certificates) {
     this.certificates = certificates;
     Set<String> hosts = new TreeSet<>();
-    certificates.use(null, keys -> addHosts(keys, hosts)).close();
+    certificates.useAsServer(null, keys -> addHosts(keys, hosts)).close();
     this.provisionalHosts =
-        hosts.stream().limit(MAX_HOSTS).map(host -> certificates.use(host, keys -> {})).toList();
+        hosts.stream()
+            .limit(MAX_HOSTS)
+            .map(host -> certificates.useAsServer(host, keys -> {}))
+            .toList();
   }
 
   private static void addHosts(TlsKeys keys, Set<String> hosts) {
@@ -110,7 +113,7 @@ final class DialedHosts {
     if (!channel.isActive() || byHost.size() >= MAX_HOSTS) {
       return;
     }
-    byHost.computeIfAbsent(hostOf(channel), host -> certificates.use(host, keys -> {}));
+    byHost.computeIfAbsent(hostOf(channel), host -> certificates.useAsServer(host, keys -> {}));
     if (isClosed) {
       close();
     } else if (hasProvisionalHosts) {

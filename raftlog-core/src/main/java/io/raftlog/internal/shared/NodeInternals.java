@@ -1,8 +1,10 @@
 package io.raftlog.internal.shared;
 
+import io.raftlog.CertificateStatus;
 import io.raftlog.RaftLogNode;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** What raftlog's other modules need from a node beyond the public API. Thread-safe. */
 public interface NodeInternals {
@@ -25,4 +27,10 @@ public interface NodeInternals {
    * an unknown log.
    */
   long repairs(String logId);
+
+  /**
+   * Adds a port's certificates to {@link RaftLogNode#certificates}, and returns an action that
+   * removes them.
+   */
+  Runnable reportCertificates(Supplier<List<CertificateStatus>> source);
 }
