@@ -86,5 +86,15 @@
         </dependency>
       </dependencies>
     </profile>
+    <profile>
+      <id>rocksdb</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.rocksdb</groupId>
+          <artifactId>rocksdbjni</artifactId>
+          <version>${host.version}</version>
+        </dependency>
+      </dependencies>
+    </profile>
   </profiles>
 </project>

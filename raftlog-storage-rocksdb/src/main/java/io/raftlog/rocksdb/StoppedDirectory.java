@@ -8,7 +8,7 @@ import io.raftlog.rocksdb.files.DurableFiles;
 import io.raftlog.rocksdb.files.FileDescriptors;
 import io.raftlog.rocksdb.files.StorageSettings;
 import io.raftlog.rocksdb.index.Database;
-import io.raftlog.rocksdb.index.DatabaseOptions;
+import io.raftlog.rocksdb.index.DowngradeCheck;
 import io.raftlog.rocksdb.index.ManifestCheck;
 import io.raftlog.rocksdb.index.NativeLibrary;
 import io.raftlog.rocksdb.index.RocksErrors;
@@ -66,7 +66,7 @@ public final class StoppedDirectory implements Closeable {
     NativeLibrary.load(path);
     ManifestCheck.run(directory.rocks());
     Path index = temporaryCopy(directory.rocks(), opened);
-    database = Database.open(directory.rocks(), index, new DatabaseOptions(settings));
+    database = DowngradeCheck.open(directory.rocks(), index, settings);
     opened.push(database::close);
     OpenStorage.check(database, directory.rocks(), identity.incarnation());
     try (DurableMark mark = DurableMark.openReadOnly(directory.durableMark());

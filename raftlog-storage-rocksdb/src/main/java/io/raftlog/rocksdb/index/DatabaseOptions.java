@@ -60,12 +60,6 @@ public final class DatabaseOptions implements AutoCloseable {
   private static final long TABLE_BYTES = 2L << 20;
 
   /**
-   * The format of new table files, which every supported version of RocksDB reads. RocksDB raises
-   * its default from time to time, and that would prevent a downgrade.
-   */
-  private static final int TABLE_FORMAT = 6;
-
-  /**
    * The block size. It is larger than RocksDB's default, because locations are read sequentially.
    */
   private static final long BLOCK_BYTES = 16L << 10;
@@ -173,8 +167,7 @@ public final class DatabaseOptions implements AutoCloseable {
 
   private ColumnFamilyOptions family(Cache cache) {
     BlockBasedTableConfig table =
-        new BlockBasedTableConfig()
-            .setFormatVersion(TABLE_FORMAT)
+        TableFormat.pinned()
             .setBlockCache(cache)
             .setCacheIndexAndFilterBlocks(true)
             .setBlockSize(BLOCK_BYTES);

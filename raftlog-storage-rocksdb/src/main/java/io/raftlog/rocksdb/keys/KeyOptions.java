@@ -1,6 +1,7 @@
 package io.raftlog.rocksdb.keys;
 
 import io.raftlog.rocksdb.files.StorageSettings;
+import io.raftlog.rocksdb.index.TableFormat;
 import io.raftlog.spi.KeyIndex;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -31,9 +32,6 @@ final class KeyOptions implements AutoCloseable {
   private static final long TABLE_BYTES = 16L << 20;
   private static final long FIRST_LEVEL_BYTES = 32L << 20;
 
-  /** Fixed, because RocksDB raises its default from time to time. */
-  private static final int TABLE_FORMAT = 6;
-
   /** The maximum size of a manifest and of a diagnostic file, and the size of a sync step. */
   private static final long SMALL_FILE_BYTES = 1L << 20;
 
@@ -56,8 +54,7 @@ final class KeyOptions implements AutoCloseable {
     // The filters cover whole labels, because most lookups are for the new id of an existing key.
     // Filters and block indexes are partitioned, so that a cache miss reads only a few KiB.
     BlockBasedTableConfig table =
-        new BlockBasedTableConfig()
-            .setFormatVersion(TABLE_FORMAT)
+        TableFormat.pinned()
             .setBlockCache(cache)
             .setCacheIndexAndFilterBlocks(true)
             .setFilterPolicy(filter)
