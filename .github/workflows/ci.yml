@@ -19,7 +19,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [scripts, lint, release, site, console, model, threads, test, long, simulation, kafka, programs, hosts, containers]
+        stage: [scripts, lint, release, site, console, model, threads, test, long, simulation, kafka, programs, hosts, containers, oldest]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
