@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** Checks that README's figures are copies of the warm figures on the generated page. */
 class ReadmeFiguresTest {
   private static final Path PROJECT = Path.of("..", "..");
-  private static final Pattern COMMIT = Pattern.compile("[Cc]ommit ([0-9a-f]{8,})");
+  private static final Pattern COMMIT = Pattern.compile("(?m)(?:[Cc]ommit|^\\|) ([0-9a-f]{8,})");
   private static final Pattern TABLE = Pattern.compile("(?m)(^\\|.*\\R?)+");
 
   private record Cell(String row, String column, String figure) {
