@@ -12,6 +12,7 @@ import java.util.Optional;
  * @hidden
  */
 @ModuleHook
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag hidden.
 public final class SkippedRecords {
   private final SeekHistory.Skips skips;
 

@@ -225,6 +225,7 @@ public final class Database {
    * @hidden
    */
   @ModuleHook
+  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag hidden.
   public ConsumeHandler<List<LogRecord>> transactional(
       RaftLog log,
       String name,
