@@ -33,4 +33,7 @@ public interface NodeInternals {
    * removes them.
    */
   Runnable reportCertificates(Supplier<List<CertificateStatus>> source);
+
+  /** Returns the cluster's name, as given to the builder. */
+  String clusterName();
 }
