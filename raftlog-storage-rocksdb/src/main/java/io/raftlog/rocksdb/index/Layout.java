@@ -85,12 +85,20 @@ public final class Layout {
   }
 
   public static int logNumberOf(byte[] key) {
-    return ByteBuffer.wrap(key).getInt();
+    return logNumberOf(ByteBuffer.wrap(key));
+  }
+
+  public static int logNumberOf(ByteBuffer key) {
+    return key.getInt(0);
   }
 
   /** The index or first offset of a key of {@code entries} or {@code offsets}. */
   public static long numberOf(byte[] key) {
-    return ByteBuffer.wrap(key).getLong(4);
+    return numberOf(ByteBuffer.wrap(key));
+  }
+
+  public static long numberOf(ByteBuffer key) {
+    return key.getLong(4);
   }
 
   public static byte[] metadataKey(int logNumber, byte kind) {

@@ -39,7 +39,10 @@ public record EntryLocation(long file, long position, int length, int crc) {
   }
 
   public static EntryLocation decode(byte[] value) {
-    ByteBuffer bytes = ByteBuffer.wrap(value);
+    return decode(ByteBuffer.wrap(value));
+  }
+
+  public static EntryLocation decode(ByteBuffer bytes) {
     return new EntryLocation(
         bytes.getLong(), Integer.toUnsignedLong(bytes.getInt()), bytes.getInt(), bytes.getInt());
   }

@@ -53,7 +53,7 @@ public record StructuredBody(@Nullable ByteBuffer key, List<Header> headers, Byt
     int keyLength = length(body, Integer.BYTES);
     ByteBuffer key = keyLength == NO_KEY ? null : view(body, keyLength);
     int count = length(body, 1);
-    List<Header> headers = new ArrayList<>(count);
+    List<Header> headers = count == 0 ? List.of() : new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       ByteBuffer name = view(body, length(body, 1));
       ByteBuffer value = view(body, length(body, Integer.BYTES));
@@ -102,6 +102,7 @@ public record StructuredBody(@Nullable ByteBuffer key, List<Header> headers, Byt
   private static ByteBuffer view(ByteBuffer body, int length) {
     int from = body.position();
     skip(body, length);
-    return body.slice(from, length).asReadOnlyBuffer();
+    ByteBuffer view = body.slice(from, length);
+    return view.isReadOnly() ? view : view.asReadOnlyBuffer();
   }
 }
