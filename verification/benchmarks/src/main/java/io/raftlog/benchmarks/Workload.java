@@ -14,6 +14,7 @@ import io.raftlog.benchmarks.scenario.ManyLogsScenario;
 import io.raftlog.benchmarks.scenario.MetricsScenario;
 import io.raftlog.benchmarks.scenario.MixedScenario;
 import io.raftlog.benchmarks.scenario.ReadScenario;
+import io.raftlog.benchmarks.scenario.RecoveryScenario;
 import io.raftlog.benchmarks.scenario.RestartScenario;
 import io.raftlog.benchmarks.scenario.RetentionScenario;
 import io.raftlog.benchmarks.scenario.Scenario;
@@ -43,6 +44,8 @@ enum Workload {
   READ,
   /** A node with many records is restarted. */
   RESTART,
+  /** A log of single-record entries is copied, indexed, backed up and restored. */
+  RECOVERY,
   /** Sixteen logs, idle and under load. */
   IDLE,
   /** A thousand idle logs, and the same load spread over 1, 16 and 256 logs. */
@@ -97,6 +100,7 @@ enum Workload {
       case COMPARISON, FAILOVER, FOOTPRINT -> Optional.empty();
       case READ -> Optional.of(new ReadScenario());
       case RESTART -> Optional.of(new RestartScenario());
+      case RECOVERY -> Optional.of(new RecoveryScenario());
       case IDLE -> Optional.of(new IdleScenario());
       case MANY_LOGS -> Optional.of(new ManyLogsScenario());
       case SLOW_FOLLOWER -> Optional.of(new SlowFollowerScenario());

@@ -36,6 +36,12 @@ public final class RaftLogNodes {
    */
   public static RaftLogNode start(
       Seat seat, List<String> logs, LogOptions options, UnaryOperator<NodeStorage> storage) {
+    return builder(seat, logs, options, storage).start();
+  }
+
+  /** Configures the node that {@link #start} would start. */
+  public static RaftLogNode.Builder builder(
+      Seat seat, List<String> logs, LogOptions options, UnaryOperator<NodeStorage> storage) {
     RaftLogNode.Builder builder =
         RaftLogNode.builder("n" + seat.replica())
             .cluster(CLUSTER)
@@ -46,7 +52,7 @@ public final class RaftLogNodes {
     for (int i = 0; i < seat.ports().size(); i++) {
       builder.member("n" + i, address(seat, i));
     }
-    return builder.start();
+    return builder;
   }
 
   /** Lets clients use all logs of a node, without TLS. Returns the address that is bound. */

@@ -28,6 +28,7 @@ final class ScenarioSection {
     Map<String, String> titles = new LinkedHashMap<>();
     titles.put("read", "Reading back, and following the tail");
     titles.put("restart", "Restarting a node");
+    titles.put("recovery", "Recovering a log of single-record entries");
     titles.put("idle", "Sixteen logs, idle and under load");
     titles.put("many-logs", "Many logs");
     titles.put("slow-follower", "A slow follower");

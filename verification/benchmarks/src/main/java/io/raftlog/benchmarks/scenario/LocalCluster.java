@@ -104,6 +104,10 @@ final class LocalCluster implements AutoCloseable {
     return new Seat(nodes.length, all, directory, false);
   }
 
+  List<Integer> ports() {
+    return ports;
+  }
+
   Path directory(int node) {
     return new Seat(node, ports, directory, false).directory();
   }

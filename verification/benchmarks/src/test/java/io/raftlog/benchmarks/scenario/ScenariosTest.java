@@ -57,6 +57,16 @@ class ScenariosTest {
   }
 
   @Test
+  void shouldMeasureEveryKindOfRecovery() throws Exception {
+    List<Observation> observations = new RecoveryScenario().run(setting("recovery"));
+
+    assertThat(observations)
+        .hasSameSizeAs(RECORDS)
+        .flatExtracting(o -> o.figures().values())
+        .allMatch(figure -> figure > 0);
+  }
+
+  @Test
   void shouldRestoreTheWholeMapAfterARestart() throws Exception {
     List<Observation> observations = new StateScenario().run(setting("state"));
 
