@@ -419,6 +419,8 @@ class GroupProgressContractTest {
     assertThat(DeadLetter.header(letter, DeadLetter.ROOT_CAUSE))
         .hasValue("java.io.IOException: inner");
     assertThat(DeadLetter.header(letter, DeadLetter.INSTANCE)).hasValue("a");
+    assertThat(DeadLetter.header(letter, "raftlog-frame").orElseThrow())
+        .contains("(GroupProgressContractTest.java:");
   }
 
   @Test

@@ -155,7 +155,7 @@ final class DeadLettersCommand extends Subcommand {
         letter.sourceOffset(),
         key == null ? null : RecordFormat.shownKey(key),
         state,
-        letter.rootCause());
+        letter.rootCause() + (letter.frame() == null ? "" : " at " + letter.frame()));
   }
 
   private static String state(DeadLetterView letter) {

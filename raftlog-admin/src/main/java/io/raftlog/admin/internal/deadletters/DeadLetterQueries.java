@@ -19,6 +19,7 @@ import io.raftlog.admin.internal.protocol.ProblemException;
 import io.raftlog.admin.internal.protocol.RecordView;
 import io.raftlog.admin.internal.protocol.Route;
 import io.raftlog.admin.internal.protocol.Words;
+import io.raftlog.internal.shared.DeadLetterFrame;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -89,6 +90,7 @@ public final class DeadLetterQueries {
               letter.sourceOffset().orElse(null),
               letter.exception(),
               letter.rootCause(),
+              DeadLetter.header(letter.description(), DeadLetterFrame.HEADER).orElse(null),
               DeadLetter.header(letter.description(), DeadLetter.INSTANCE).orElse(null),
               progress.isPending(letter.offset())
                   ? pendingState(letter, logEnd, seeks, committedBy)

@@ -13,6 +13,7 @@ import io.raftlog.Message;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogException;
 import io.raftlog.Redeliveries;
+import io.raftlog.SequenceReusedException;
 import io.raftlog.StartAt;
 import io.raftlog.SubscribeOptions;
 import io.raftlog.Subscription;
@@ -25,6 +26,7 @@ import io.raftlog.admin.internal.protocol.NodeView;
 import io.raftlog.admin.internal.protocol.ProblemException;
 import io.raftlog.admin.internal.protocol.Protocol;
 import io.raftlog.admin.internal.protocol.ReplayPlan;
+import io.raftlog.internal.shared.DeadLetterFrame;
 import io.raftlog.internal.shared.RecordLimits;
 import io.raftlog.internal.shared.RecordOrigin;
 import java.io.IOException;
@@ -105,6 +107,12 @@ public final class Replay {
 
   private static final List<String> REPLAY_HEADERS =
       List.of(DeadLetter.REPLAY_OFFSET, DeadLetter.REPLAY_LOG, DeadLetter.REPLAY_SUBSCRIPTION);
+
+  /** The headers that older versions remove from a copy. */
+  private static final List<String> OLDER_HEADERS =
+      StoredDeadLetter.ADDED_HEADERS.stream()
+          .filter(name -> !name.equals(DeadLetterFrame.HEADER))
+          .toList();
 
   private final Audience audience;
   private final RaftLog deadLetterLog;
@@ -479,12 +487,23 @@ public final class Replay {
 
   private CompletableFuture<AppendResult> appendCopy(
       String producer, long sequence, StoredDeadLetter letter, Audience receivers) {
-    return sourceLog().append(producer, sequence, copyOf(letter, receivers));
+    return sourceLog()
+        .append(producer, sequence, copyOf(letter, receivers, StoredDeadLetter.ADDED_HEADERS))
+        // An older version may have stored this copy, with the header that it does not know.
+        .exceptionallyCompose(
+            thrown ->
+                thrown instanceof SequenceReusedException
+                    ? sourceLog()
+                        .append(producer, sequence, copyOf(letter, receivers, OLDER_HEADERS))
+                    : CompletableFuture.failedFuture(thrown));
   }
 
   /** Whether {@link DeadLetter#originalOffset} would not lead from the copy to the original. */
   private boolean losesOrigin(StoredDeadLetter letter) {
-    List<String> names = copyOf(letter, audience).headers().stream().map(Header::name).toList();
+    List<String> names =
+        copyOf(letter, audience, StoredDeadLetter.ADDED_HEADERS).headers().stream()
+            .map(Header::name)
+            .toList();
     return !names.contains(
         letter.content().header(RecordOrigin.HEADER).isPresent()
             ? RecordOrigin.HEADER
@@ -495,7 +514,7 @@ public final class Replay {
    * Returns the copy of a dead letter for the source log. A copy for one group gets as many of the
    * replay headers as fit within the log's limits.
    */
-  private Message copyOf(StoredDeadLetter letter, Audience receivers) {
+  private Message copyOf(StoredDeadLetter letter, Audience receivers, List<String> removed) {
     List<Map.Entry<String, String>> headers = new ArrayList<>();
     if (receivers == Audience.FAILED_GROUP) {
       originalOffset(letter)
@@ -504,7 +523,7 @@ public final class Replay {
       headers.add(Map.entry(DeadLetter.REPLAY_SUBSCRIPTION, source.group()));
     }
     RecordLimits limits = (RecordLimits) sourceLog();
-    List<Header> kept = keptHeaders(letter);
+    List<Header> kept = keptHeaders(letter, removed);
     Message copy = messageOf(letter.content(), kept);
     if (!limits.fits(copy)) {
       // The dead-letter log may allow larger records than the source log.
@@ -538,11 +557,11 @@ public final class Replay {
         letter -> letter.source().equals(source) && !done.contains(letter.offset()));
   }
 
-  private static List<Header> keptHeaders(StoredDeadLetter letter) {
+  private static List<Header> keptHeaders(StoredDeadLetter letter, List<String> removed) {
     List<Header> headers = new ArrayList<>(letter.content().headers());
     headers.removeIf(header -> REPLAY_HEADERS.contains(header.name()));
     if (letter.description().offset() == letter.offset()) {
-      for (String name : StoredDeadLetter.ADDED_HEADERS) {
+      for (String name : removed) {
         int last = headers.stream().map(Header::name).toList().lastIndexOf(name);
         if (last >= 0) {
           headers.remove(last);

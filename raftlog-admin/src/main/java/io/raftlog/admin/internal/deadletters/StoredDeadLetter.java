@@ -9,6 +9,7 @@ import io.raftlog.LogRecord;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.RaftLog;
 import io.raftlog.admin.internal.node.AdminCall;
+import io.raftlog.internal.shared.DeadLetterFrame;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +27,8 @@ public record StoredDeadLetter(LogRecord content, LogRecord description, DeadLet
           DeadLetter.OFFSET,
           DeadLetter.EXCEPTION,
           DeadLetter.ROOT_CAUSE,
-          DeadLetter.INSTANCE);
+          DeadLetter.INSTANCE,
+          DeadLetterFrame.HEADER);
 
   long offset() {
     return content.offset();

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A record of a dead-letter log, with its cause and state.
  *
+ * @param frame the application's first stack frame, if it was stored
  * @param committedBy the consumer groups of the dead-letter log that have committed the record
  * @param failedAgainIn the groups of the dead-letter log that have dead-lettered this record again
  */
@@ -14,6 +15,7 @@ public record DeadLetterView(
     @Nullable Long sourceOffset,
     String exception,
     String rootCause,
+    @Nullable String frame,
     @Nullable String instance,
     State state,
     List<String> committedBy,
