@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class ReplicaNoticesTest {
   private static final long BAD_ENTRY = 10;
-  private static final StorageException CORRUPT = StorageException.corrupted("bad checksum", null);
+  private final StorageException corruption = StorageException.corrupted("bad checksum", null);
 
   private final MemoryNetwork network = new MemoryNetwork();
   private final List<Member> members = new ArrayList<>();
@@ -70,7 +70,7 @@ class ReplicaNoticesTest {
   void shouldReportAnEntryThatAllMembersHaveLostUntilItIsRepaired(@TempDir Path folder)
       throws Exception {
     appendLargeEntries(20);
-    members.forEach(member -> member.readFailure = CORRUPT);
+    members.forEach(member -> member.readFailure = corruption);
 
     assertThat(members.get(0).shell.fails(Exit.UNAVAILABLE, "backup", folder.resolve("backup")))
         .contains(
@@ -93,7 +93,7 @@ class ReplicaNoticesTest {
   @Test
   void shouldForgetALostEntryThatIsTrimmed(@TempDir Path folder) throws Exception {
     appendLargeEntries(20);
-    members.forEach(member -> member.readFailure = CORRUPT);
+    members.forEach(member -> member.readFailure = corruption);
     Shell shell = members.get(0).shell;
     String failure = shell.fails(Exit.UNAVAILABLE, "export orders", folder.resolve("export"));
 

@@ -70,6 +70,7 @@ class RocksDbDowngradeTest {
     }
   }
 
+  @SuppressWarnings("StreamResourceLeak") // The callers close the stream.
   private DirectoryStream<Path> files(String glob) throws IOException {
     return Files.newDirectoryStream(directory.resolve("rocksdb"), glob);
   }

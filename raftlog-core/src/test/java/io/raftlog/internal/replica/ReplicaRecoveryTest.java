@@ -186,7 +186,7 @@ class ReplicaRecoveryTest {
     List<Long> offsets = new ArrayList<>();
 
     for (int day = 0; day < 7; day++) {
-      long wallMillis = (1_000_000 + day * 24 * 60L) * stepNanos / 1_000_000;
+      long wallMillis = (1_000_000 + day * 24L * 60) * stepNanos / 1_000_000;
       stored.watch(write -> {}, bytes -> {});
       replica =
           Replicas.lonely(

@@ -7,8 +7,8 @@ import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.World;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -35,10 +35,10 @@ public final class ReleaseScenario {
   private final MemberWork members;
 
   /** The logs of the last release that reached every member. */
-  private final SortedSet<String> release = new TreeSet<>(Set.of(MAIN_LOG));
+  private final NavigableSet<String> release = new TreeSet<>(Set.of(MAIN_LOG));
 
   /** The logs that any member has ever declared, except for the misspelled log. */
-  private final SortedSet<String> allLogs = new TreeSet<>(release);
+  private final NavigableSet<String> allLogs = new TreeSet<>(release);
 
   private ReleaseScenario(World world) {
     this.world = world;
