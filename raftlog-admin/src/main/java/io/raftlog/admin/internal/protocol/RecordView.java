@@ -17,6 +17,16 @@ public record RecordView(
   /** The response to a read; see {@link io.raftlog.ReadResult}. */
   public record Page(List<RecordView> records, long nextOffset, long startOffset, long endOffset) {}
 
+  /**
+   * One step of a payload search, which covered {@code fromOffset} to the exclusive {@code
+   * toOffset}.
+   *
+   * @param records the matches, in offset order
+   * @param more whether older records remain to be searched
+   */
+  public record Matches(
+      List<RecordView> records, long fromOffset, long toOffset, long startOffset, boolean more) {}
+
   public static RecordView of(LogRecord record) {
     return of(record, Integer.MAX_VALUE);
   }

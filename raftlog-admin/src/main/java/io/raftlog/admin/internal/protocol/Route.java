@@ -33,6 +33,8 @@ public final class Route<T> {
       get("trace/offset", TraceView.class, Load.DATA);
   public static final Route<RecordView.Page> READ =
       get("records", RecordView.Page.class, Load.DATA);
+  public static final Route<RecordView.Matches> SEARCH =
+      get("search", RecordView.Matches.class, Load.DATA);
   public static final Route<Appends.Outcome> APPEND =
       post("records", Appends.Outcome.class, Load.DATA);
 

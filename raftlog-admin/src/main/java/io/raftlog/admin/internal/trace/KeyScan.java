@@ -22,9 +22,9 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The newest records with one key in a range of a log.
+ * The newest records with one key, or that match a filter, in a range of a log.
  *
- * @param matches the records with the key, in offset order
+ * @param matches the matching records, in offset order
  * @param fromOffset the lowest offset that was searched
  */
 record KeyScan(List<LogRecord> matches, long fromOffset) {

@@ -1,6 +1,6 @@
 /**
- * Traces what each consumer group has done with a key or a record. Start with {@link
- * io.raftlog.admin.internal.trace.Trace}. Only the server may depend on this package.
+ * Traces what each consumer group has done with a key or a record, and searches payloads. Start
+ * with {@link io.raftlog.admin.internal.trace.Trace}. Only the server may depend on this package.
  */
 @NullMarked
 package io.raftlog.admin.internal.trace;
