@@ -15,19 +15,16 @@ abstract class Action implements Callable<Integer> {
 
   abstract Exit run(Terminal terminal) throws IOException, InterruptedException;
 
-  static void confirm(boolean yes, String consequence) {
-    if (!yes) {
-      throw new Failure(Exit.USAGE, "%s; add --yes to confirm".formatted(consequence));
-    }
-  }
-
   /**
-   * Prints what a command is about to do. If {@code --yes} was not given, fails with a usage error
-   * that contains the same text, so that nothing is changed.
+   * Prints what a command is about to do, and in which cluster. If {@code --yes} was not given,
+   * fails with a usage error that contains the same text, so that nothing is changed.
    */
-  static void announce(boolean yes, String consequence, Terminal terminal) {
-    confirm(yes, consequence + ". Nothing was changed");
-    terminal.note(consequence);
+  static void announce(boolean yes, Cluster cluster, String consequence, Terminal terminal) {
+    String text = cluster.name().map(name -> "in cluster " + name + ", ").orElse("") + consequence;
+    if (!yes) {
+      throw new Failure(Exit.USAGE, text + ". Nothing was changed; add --yes to confirm");
+    }
+    terminal.note(text);
   }
 
   @Override

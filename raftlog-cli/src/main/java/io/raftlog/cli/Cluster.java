@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
@@ -51,6 +52,16 @@ final class Cluster {
         current = (current + 1) % endpoints.size();
         terminal.note("%s; trying %s".formatted(e.getMessage(), endpoints.get(current)));
       }
+    }
+  }
+
+  /** Returns the cluster's name, or nothing if the node is too old or unable to report it. */
+  Optional<String> name() {
+    try {
+      return Optional.ofNullable(any(node -> node.status(null)).cluster());
+    } catch (Failure e) {
+      terminal.note("cannot read the cluster's name: " + e.getMessage());
+      return Optional.empty();
     }
   }
 

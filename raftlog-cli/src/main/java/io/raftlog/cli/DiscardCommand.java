@@ -42,7 +42,7 @@ final class DiscardCommand extends DeadLetterChange {
     if (preview.steps().isEmpty()) {
       terminal.note(preview.text());
     } else {
-      announce(yes, preview.text(), terminal);
+      announce(yes, cluster, preview.text(), terminal);
     }
     NodeView.Replayed done = execute(cluster, preview.steps(), terminal);
     long count = offset == null ? preview.letters() : done.letters();

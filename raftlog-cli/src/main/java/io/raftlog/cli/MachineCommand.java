@@ -119,7 +119,7 @@ final class MachineCommand {
             ". It invalidates the responses that %s or an earlier release returned since that command"
                 .formatted(overruled);
       }
-      announce(yes, consequence, terminal);
+      announce(yes, nodes, consequence, terminal);
       post(nodes, query().with("offset", offset).with("overrule", overruled), terminal);
       terminal.text("Skipped offset %s.".formatted(offset));
       return Exit.OK;
@@ -142,6 +142,7 @@ final class MachineCommand {
           choose("was started", machine -> machine.phase() != StateStatus.Phase.CLOSED, terminal);
       announce(
           yes,
+          nodes,
           "this replaces the state of %s on every node. One node loads the last snapshot at or before offset %s, and applies the later commands with its current code"
               .formatted(log, offset),
           terminal);
@@ -165,12 +166,14 @@ final class MachineCommand {
         terminal.text("Log %s has no state machine.".formatted(log));
         return Exit.OK;
       }
+      Cluster nodes = withLongTimeout(survey.nodes().keySet(), terminal);
       announce(
           yes,
+          nodes,
           "this removes the state machine of %s from the cluster. Retention then applies to all records, and the state is lost once the log is trimmed"
               .formatted(log),
           terminal);
-      post(withLongTimeout(survey.nodes().keySet(), terminal), query(), terminal);
+      post(nodes, query(), terminal);
       terminal.text("Removed the state machine of log %s.".formatted(log));
       return Exit.OK;
     }

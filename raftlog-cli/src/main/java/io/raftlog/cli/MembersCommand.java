@@ -1,5 +1,6 @@
 package io.raftlog.cli;
 
+import io.raftlog.ClusterStatus;
 import io.raftlog.admin.internal.protocol.MembersView;
 import io.raftlog.admin.internal.protocol.NodeView;
 import io.raftlog.admin.internal.protocol.Route;
@@ -7,6 +8,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -85,7 +87,7 @@ final class MembersCommand {
     String address = "";
 
     @Override
-    Endpoint.Query<MembersView.Progress> request() {
+    Endpoint.Query<MembersView.Progress> request(Cluster cluster, Terminal terminal) {
       return CHANGE.with("id", id).with("address", address);
     }
   }
@@ -101,8 +103,15 @@ final class MembersCommand {
     String id = "";
 
     @Override
-    Endpoint.Query<MembersView.Progress> request() {
-      confirm(yes, "this removes %s, which can rejoin only with an empty directory".formatted(id));
+    Endpoint.Query<MembersView.Progress> request(Cluster cluster, Terminal terminal) {
+      if (!yes && othersAfterRemoval(cluster, id).stream().noneMatch(MembersView.Member::voting)) {
+        throw new Failure(Exit.FAILED, "the cluster would have no voter; add another node first");
+      }
+      announce(
+          yes,
+          cluster,
+          "this removes %s, which can rejoin only with an empty directory".formatted(id),
+          terminal);
       return CHANGE.with("id", id);
     }
   }
@@ -127,16 +136,30 @@ final class MembersCommand {
     String address = "";
 
     @Override
-    Endpoint.Query<MembersView.Progress> request() {
-      confirm(yes || oldId.equals(newId), "this removes " + oldId);
+    Endpoint.Query<MembersView.Progress> request(Cluster cluster, Terminal terminal) {
+      if (!oldId.equals(newId)) {
+        if (!yes) {
+          othersAfterRemoval(cluster, oldId).forEach(this::checkAddress);
+        }
+        announce(yes, cluster, "this removes " + oldId, terminal);
+      }
       return CHANGE.with("old", oldId).with("id", newId).with("address", address);
+    }
+
+    private void checkAddress(MembersView.Member other) {
+      if (other.node().equals(newId) != other.address().equals(address)) {
+        throw new Failure(
+            Exit.FAILED,
+            "node %s is already a member at %s; use another id and address"
+                .formatted(other.node(), other.address()));
+      }
     }
   }
 
   @Command(name = "cancel", description = "Cancel the membership change in progress.")
   static final class Cancel extends Change {
     @Override
-    Endpoint.Query<MembersView.Progress> request() {
+    Endpoint.Query<MembersView.Progress> request(Cluster cluster, Terminal terminal) {
       return CHANGE;
     }
   }
@@ -149,13 +172,14 @@ final class MembersCommand {
         description = "Stop waiting for a change after this long. Default: no limit.")
     @Nullable Duration maxWait;
 
-    abstract Endpoint.Query<MembersView.Progress> request();
+    abstract Endpoint.Query<MembersView.Progress> request(Cluster cluster, Terminal terminal);
 
     @Override
     Exit run(Terminal terminal) throws IOException {
-      Endpoint.Query<MembersView.Progress> change = request().with("action", commandName());
-      MembersView.Progress done =
-          connection.open(terminal).any(node -> follow(node, node.call(change), terminal));
+      Cluster cluster = connection.open(terminal);
+      Endpoint.Query<MembersView.Progress> change =
+          request(cluster, terminal).with("action", commandName());
+      MembersView.Progress done = cluster.any(node -> follow(node, node.call(change), terminal));
       terminal.data(done);
       String operands =
           Objects.requireNonNull(spec).positionalParameters().stream()
@@ -218,6 +242,29 @@ final class MembersCommand {
                         m.leads()))
             .toList(),
         view.change());
+  }
+
+  /**
+   * Returns the members that a removal leaves, or fails if it cannot begin. Only previews call this
+   * method: with {@code --yes} the cluster decides, and accepts the retry of a completed removal.
+   */
+  private static List<MembersView.Member> othersAfterRemoval(Cluster cluster, String id) {
+    MembersView view = cluster.any(node -> node.call(Endpoint.Query.of(Route.MEMBERS)));
+    List<String> ids = view.members().stream().map(MembersView.Member::node).toList();
+    if (!ids.contains(id)) {
+      throw new Failure(
+          Exit.FAILED, "node %s is not a member; the members are %s".formatted(id, ids));
+    }
+    MembersView.Change change = view.change();
+    if (change != null
+        && change.phase() != ClusterStatus.Phase.REVERTING
+        && !change.leaving().contains(id)) {
+      throw new Failure(
+          Exit.FAILED,
+          "another membership change is in progress; wait for it, or cancel it: "
+              + describe(change));
+    }
+    return view.members().stream().filter(member -> !member.node().equals(id)).toList();
   }
 
   private static Failure unfinished(String reason) {

@@ -16,18 +16,15 @@ record Place(NodeView.Log log, long offset) {
       "start, end, an offset, an age such as 1h30m, or a time such as 2026-01-31 or 2026-01-31T12:00Z";
 
   static Place find(Cluster cluster, String log, String text) {
-    boolean isOffset = text.matches("[0-9]+");
-    boolean isTime = !isOffset && !text.equals("start") && !text.equals("end");
-    NodeView.Current current = queryLog(cluster, log, isTime ? time(text) : null);
-    NodeView.Log status = current.status();
+    if (!text.matches("[0-9]+|start|end")) {
+      return at(cluster, log, time(text));
+    }
+    NodeView.Log status = current(cluster, log);
     long offset =
         switch (text) {
           case "start" -> status.startOffset();
           case "end" -> status.endOffset();
-          default ->
-              isOffset
-                  ? Values.offset(text)
-                  : Math.max(status.startOffset(), Objects.requireNonNull(current.offsetAtTime()));
+          default -> Values.offset(text);
         };
     if (offset > status.endOffset()) {
       throw new Failure(
@@ -36,6 +33,14 @@ record Place(NodeView.Log log, long offset) {
               .formatted(offset, log, status.endOffset()));
     }
     return new Place(status, offset);
+  }
+
+  /** Returns the place of the first retained record at or after a time. */
+  static Place at(Cluster cluster, String log, Instant time) {
+    NodeView.Current current = queryLog(cluster, log, time);
+    NodeView.Log status = current.status();
+    return new Place(
+        status, Math.max(status.startOffset(), Objects.requireNonNull(current.offsetAtTime())));
   }
 
   /** Returns the log's status, which includes everything that was committed before this call. */

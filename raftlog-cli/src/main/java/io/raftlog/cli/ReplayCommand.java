@@ -69,7 +69,7 @@ final class ReplayCommand extends DeadLetterChange {
     Optional<Preview> preview =
         onlyOffset == null ? planner.all() : Optional.of(planner.one(onlyOffset));
     if (preview.isPresent()) {
-      announce(yes, preview.get().text(), terminal);
+      announce(yes, cluster, preview.get().text(), terminal);
       return report(execute(cluster, preview.get().steps(), terminal), terminal);
     }
     if (yes && planner.hasBookmark()) {

@@ -7,18 +7,27 @@ import picocli.CommandLine;
 
 /**
  * Moves a subcommand directly after its command, where picocli expects it. This lets options
- * precede the subcommand, as in {@code logs --keep-for 7d create orders}. If the arguments name no
- * subcommand, the command's first subcommand is inserted as the default.
+ * precede the subcommand, as in {@code logs --keep-for 7d create orders}, and connection options
+ * precede the command. If the arguments name no subcommand, the command's first subcommand is
+ * inserted as the default.
  */
 final class SubcommandOrder {
   private SubcommandOrder() {}
 
   static String[] normalize(CommandLine root, String... args) {
     List<String> words = new ArrayList<>(List.of(args));
-    int at = nextOperand(words, 0, List.of(root));
+    int at = nextOperand(words, 0, List.of(root, new CommandLine(new Connection())));
     CommandLine command = at < words.size() ? root.getSubcommands().get(words.get(at)) : null;
-    if (command == null || command.getSubcommands().isEmpty()) {
+    if (command == null) {
       return args;
+    }
+    List<String> leading = words.subList(0, at);
+    if (!leading.contains("--version")) {
+      words.add(0, words.remove(at));
+      at = 0;
+    }
+    if (command.getSubcommands().isEmpty()) {
+      return words.toArray(String[]::new);
     }
     int subcommand = nextOperand(words, at + 1, command.getSubcommands().values());
     if (subcommand < words.size()) {

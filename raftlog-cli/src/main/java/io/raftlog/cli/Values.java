@@ -1,12 +1,15 @@
 package io.raftlog.cli;
 
+import io.raftlog.admin.internal.protocol.Words;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
@@ -72,6 +75,17 @@ final class Values {
     return duration.toMillis() + "ms";
   }
 
+  /** Spells out a duration, so that nobody mistakes 1m for a month. */
+  static String words(Duration duration) {
+    for (String unit : List.of("day", "hour", "minute", "second")) {
+      long millis = duration("1" + unit.charAt(0)).toMillis();
+      if (duration.toMillis() % millis == 0) {
+        return Words.count(duration.toMillis() / millis, unit);
+      }
+    }
+    return Words.count(duration.toMillis(), "millisecond");
+  }
+
   /** Formats a duration in its two largest units, such as 1h30m. */
   static String age(long millis) {
     Duration age = Duration.ofMillis(millis);
@@ -84,20 +98,28 @@ final class Values {
     return (age.toMinutes() > 0 ? age.toMinutes() + "m" : "") + age.toSecondsPart() + "s";
   }
 
-  /** Parses an age, a time with a zone offset, or a date, which means midnight UTC. */
+  /** Parses an age, a time, or a date, which means midnight UTC. */
   static Instant instant(String text) {
     try {
       if (DURATION.matcher(text).matches()) {
         return Instant.now().minus(duration(text));
       }
       return text.contains(":")
-          ? OffsetDateTime.parse(text).toInstant()
+          ? dateTime(text)
           : LocalDate.parse(text).atStartOfDay(ZoneOffset.UTC).toInstant();
     } catch (DateTimeException e) {
       throw new TypeConversionException(
           "'%s' is neither an age such as 1h30m nor a time such as 2026-01-31 or 2026-01-31T12:00Z"
               .formatted(text));
     }
+  }
+
+  /** Parses an ISO time with a zone offset, or the console's format, which is in local time. */
+  private static Instant dateTime(String text) {
+    String iso = text.strip().replaceFirst(" ", "T").replace(" ", "");
+    return text.strip().matches("[0-9-]+ [0-9:.]+")
+        ? LocalDateTime.parse(iso).atZone(ZoneId.systemDefault()).toInstant()
+        : OffsetDateTime.parse(iso).toInstant();
   }
 
   /**

@@ -15,7 +15,7 @@ class ArgumentsTest {
     assertThat(shell.ok("help append")).contains("--producer");
     assertThat(shell.fails(Exit.USAGE, "stauts")).contains("did you mean status");
     assertThat(shell.fails(Exit.USAGE, "help stauts")).contains("did you mean status");
-    assertThat(shell.fails(Exit.USAGE, "groups")).contains("did you mean subscriptions?");
+    assertThat(shell.fails(Exit.USAGE, "consumers")).contains("did you mean subscriptions?");
     assertThat(shell.fails(Exit.USAGE, "topics list")).contains("did you mean logs?");
     assertThat(shell.ok("help logs create")).contains("--max-size");
   }

@@ -100,8 +100,7 @@ class RepairCommandsTest {
     until(() -> feed.status().state() == ConsumerStatus.State.BLOCKED && position() == 1);
 
     assertThat(shell.fails(Exit.PROBLEM_FOUND, "status"))
-        .contains(
-            "consumer mails of log orders is blocked on n1 at offset 1", "IllegalStateException")
+        .contains("group mails of log orders is blocked on n1 at offset 1", "IllegalStateException")
         .contains("raftlog subscriptions skip orders mails 1 --yes")
         .doesNotContainIgnoringCase("healthy");
     assertThat(shell.ok("status --wait 1m")).contains("is blocked").doesNotContain("Healthy");

@@ -489,7 +489,8 @@ class FailedDeliveryTest {
         () -> {
           StatusRun run = status();
           assertThat(run.exitCode()).as(run.output()).isEqualTo(EXIT_HEALTHY);
-          assertThat(run.output()).doesNotContain("consumer " + GROUP);
+          assertThat(run.output())
+              .doesNotContainPattern("group " + GROUP + " of log \\S+ (on|is blocked|stopped)");
         });
   }
 

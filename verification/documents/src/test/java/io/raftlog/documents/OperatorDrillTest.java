@@ -54,7 +54,7 @@ class OperatorDrillTest {
             .until(() -> raftlog("status"), result -> result.output().contains("is blocked"));
     assertThat(status.exit()).isEqualTo(PROBLEM_FOUND);
     assertThat(status.output())
-        .contains("consumer mails of log orders", "at offset 1", "NumberFormatException")
+        .contains("group mails of log orders", "at offset 1", "NumberFormatException")
         .doesNotContain("Healthy");
 
     ok(status.output().replaceFirst("(?s).*: raftlog (subscriptions skip .*? --yes).*", "$1"));

@@ -134,7 +134,7 @@ public final class Blockages {
         reports,
         (each, instances) ->
             each.finding(
-                "consumer %s of log %s on %s (%s): %s%s"
+                "group %s of log %s on %s (%s): %s%s"
                     .formatted(
                         each.consumer().name(),
                         each.log().log(),
@@ -196,7 +196,7 @@ public final class Blockages {
   }
 
   private static String describe(NodeView.Log letters, String name, DeadLetterSource hold) {
-    return "consumer %s of log %s stopped while writing a dead letter, which prevents trimming of %s. Restart the consumer, or accept that this dead letter may be written twice: raftlog subscriptions remove %s %s --yes"
+    return "group %s of log %s stopped while writing a dead letter, which prevents trimming of %s. Restart the consumer, or accept that this dead letter may be written twice: raftlog subscriptions remove %s %s --yes"
         .formatted(
             hold.group(), hold.log(), letters.log(), Words.word(letters.log()), Words.word(name));
   }
@@ -222,7 +222,7 @@ public final class Blockages {
     Long offset = consumer.blockedOffset();
     Finding finding =
         report.finding(
-            "consumer %s of log %s is blocked on %s%s: %s%s"
+            "group %s of log %s is blocked on %s%s: %s%s"
                 .formatted(
                     consumer.name(),
                     report.log().log(),

@@ -74,7 +74,7 @@ class GroupFindingsTest {
         consumer("n2", "BLOCKED", problem) + ", " + consumer("n1", "BLOCKED", problem);
 
     assertThat(Finding.texts(Blockages.of(nodes("mails", 150, "null", consumers))))
-        .containsExactly("consumer mails of log orders is blocked on n1, n2: no database");
+        .containsExactly("group mails of log orders is blocked on n1, n2: no database");
   }
 
   @Test

@@ -1,0 +1,69 @@
+package io.raftlog.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class PreviewAndSearchTest extends OrdersNodeTest {
+  @Test
+  void shouldCountWhatADeletionDestroys() {
+    var unused = consume(ONE_ATTEMPT);
+    shell.ok("append orders bad1 bad2");
+    until(() -> failed.status().endOffset() == 2);
+
+    for (String command : List.of("trim failed --before end", "retention failed --max-size 1B")) {
+      assertThat(shell.fails(Exit.USAGE, command))
+          .contains("cluster test", "2 records", "2 pending dead letters of group mails");
+    }
+    assertThat(shell.fails(Exit.USAGE, "retention failed --keep-for 1h"))
+        .contains("1 hour", "no records")
+        .doesNotContain("mails");
+    assertThat(shell.fails(Exit.USAGE, "retention failed --keep-for 0s")).contains("no records");
+    shell.ok("logs create audit");
+    shell.ok("append audit a b c");
+    assertThat(shell.fails(Exit.USAGE, "logs delete audit")).contains("cluster test", "3 records");
+  }
+
+  @Test
+  void shouldNotPromiseAChangeThatTheClusterRejects() {
+    for (String command : List.of("logs delete orders", "members remove n1", "members remove n9")) {
+      assertThat(shell.fails(Exit.FAILED, command)).doesNotContain("--yes");
+      shell.fails(Exit.FAILED, command + " --yes");
+    }
+  }
+
+  @Test
+  void shouldFindTheLastMatchesAndReportTheSearchedOffsets() {
+    shell.ok("append orders --key k a b c");
+    shell.input = "other\n".repeat(1998);
+    shell.ok("append orders");
+
+    assertThat(shell.ok("tail orders --key k --raw").lines()).containsExactly("a", "b", "c");
+    assertThat(shell.ok("tail orders --key k --raw -n 1").lines()).containsExactly("c");
+    assertThat(shell.fails(Exit.OK, "tail orders --key x"))
+        .contains("0 records in offsets 0 to 2000");
+    assertThat(shell.fails(Exit.OK, "read orders --key k -n 2"))
+        .contains("2 records in offsets 0 to 1");
+  }
+
+  @Test
+  void shouldAcceptConnectionOptionsBeforeTheCommand() {
+    String nodes = shell.environment.remove("RAFTLOG_NODES");
+
+    assertThat(shell.ok("--node", nodes, "status")).contains("Cluster: test");
+    assertThat(shell.ok("--node", nodes, "groups"))
+        .isEqualTo(shell.ok("subscriptions list --node", nodes));
+  }
+
+  @Test
+  void shouldParseATimeFromTheConsole() {
+    Instant time = Instant.parse("2026-01-31T12:00:01.234Z");
+    String local = time.atZone(ZoneId.systemDefault()).toLocalDateTime().toString();
+
+    assertThat(Values.instant(local.replace('T', ' '))).isEqualTo(time);
+    assertThat(Values.instant("2026-01-31 13:00:01.234 +01:00")).isEqualTo(time);
+  }
+}
