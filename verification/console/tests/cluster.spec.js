@@ -54,5 +54,5 @@ test("the demo has dead letters, a lagging group and outboxes", ({ ui }) =>
     await expect(ui.link("order-1042")).toBeVisible();
     await ui.button("Discard all").click();
     await ui.confirm("Discard all", "Discarded the pending dead letters.");
-    await expect(ui.card("Oldest first")).toContainText("no pending dead letters");
+    await expect(ui.card("Newest first")).toContainText("no pending dead letters");
   }));

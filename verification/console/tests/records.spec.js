@@ -23,7 +23,7 @@ test("finds records by offset and by local time", async ({ ui, page, cluster }) 
 });
 
 test("formats JSON without changing it, and shortens large and binary payloads", async ({ ui, page, cluster }) => {
-  await ui.signIn(cluster, "#/records?log=formats");
+  await ui.signIn(cluster, "#/records?log=formats&from=0");
   for (const offset of [0, 1, 2]) await ui.button(`Details of offset ${offset}`).click();
 
   expect(await page.locator("pre").first().textContent()).toBe(
@@ -60,13 +60,20 @@ test("traces keys that cannot be typed as text", async ({ ui, page, cluster }) =
   }
 });
 
-test("traces a long log in several requests, and continues with older records", async ({ ui, page, cluster }) => {
+test("traces and searches a long log in several requests, and continues with older records", async ({
+  ui,
+  page,
+  cluster,
+}) => {
   await cluster.send("append 150000 clicks");
   await ui.signIn(cluster, "#/trace?log=clicks&key=click-7");
   await expect(page.getByRole("main")).toContainText(/Found 25 records in offsets \d+ to 149999/);
   await ui.link("Scan older records").click();
   await expect(page.getByRole("main")).toContainText("Found 5 records in offsets 0 to");
   await expect(page.locator("h2")).toHaveText([7, 5007, 10007, 15007, 20007].map((offset) => `Offset ${offset}`));
+
+  await ui.submit("Payload contains", "absent");
+  await expect(page.getByRole("status")).toContainText("Found 0 records in offsets 0 to 149999.");
 });
 
 test("shows and sends offsets beyond 2^53 exactly", async ({ ui, page, cluster }) => {

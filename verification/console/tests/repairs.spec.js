@@ -21,6 +21,14 @@ test("finds a failed order by its key, replays it, and sees it handled", async (
 test("discards one dead letter, and replays all the others", async ({ ui, page, cluster }) => {
   await ui.signIn(cluster, "#/dead-letters");
   await ui.link("30 dead letters").click();
+  await expect(ui.rows("Newest first").first()).toContainText(
+    /refund-29.*at io.raftlog.console.BrowserFixture.failIf/s,
+  );
+  await expect(ui.rows("Newest first").first()).toBeInViewport();
+  await ui.button("Older").press("Enter");
+  await expect(ui.rows("Newest first")).toContainText([4, 3, 2, 1, 0].map((offset) => `refund-${offset}`));
+  await expect(ui.button("Older")).toBeFocused();
+  await ui.button("Oldest").click();
   await expect(ui.rows("Oldest first", "the bank is closed")).toHaveCount(25);
   await expect(ui.rows("Pending by root cause")).toHaveText(/30\s*java.io.IOException/);
   await ui.button("Newer").click();
@@ -38,7 +46,7 @@ test("discards one dead letter, and replays all the others", async ({ ui, page, 
   await expect.poll(() => cluster.printed("refunded").map(Number)).toEqual(others);
   await expect(ui.card("Oldest first")).toContainText("no pending dead letters");
   await page.getByLabel("Include replayed and discarded").click();
-  await expect(ui.rows("Oldest first", "Replayed or discarded")).toHaveCount(25);
+  await expect(ui.rows("Newest first", "Replayed or discarded")).toHaveCount(25);
 });
 
 test("follows a finding to a blocked group, and skips the record", async ({ ui, page, cluster }) => {
@@ -79,4 +87,9 @@ test("pauses and resumes a group with the keyboard alone", async ({ ui, page, cl
     await page.keyboard.press("Enter");
     await expect(ui.figure("State")).toHaveText(state);
   }
+
+  // The log has now used the feature level of a pause.
+  await ui.button("Pause").click();
+  await expect(ui.dialog).toContainText("until you resume it");
+  await expect(ui.dialog).not.toContainText("feature level");
 });

@@ -40,7 +40,7 @@ test("lets a read-only token see records, but change nothing", async ({ ui, page
   await ui.button("Discard").click();
   await ui.confirm("Discard", "read-only");
   await page.reload();
-  await expect(ui.rows("Oldest first", "Pending")).toHaveCount(1);
+  await expect(ui.rows("Newest first", "Pending")).toHaveCount(1);
 });
 
 test("shows markup in every user-supplied field as text", async ({ ui, page, cluster }) => {
@@ -60,7 +60,7 @@ test("shows markup in every user-supplied field as text", async ({ ui, page, clu
   await expectText(page.locator("h1"));
 
   await ui.figure("Pending dead letters").getByRole("link").click();
-  await expectText(ui.card("Oldest first").getByRole("cell", { name: "IOException" }));
+  await expectText(ui.card("Newest first").getByRole("cell", { name: "IOException" }));
   await ui.button("Replay").click();
   await expectText(ui.dialog);
   await ui.confirm("Cancel");

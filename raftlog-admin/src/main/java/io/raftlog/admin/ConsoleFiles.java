@@ -13,8 +13,14 @@ import java.util.Set;
  * only looked up in a fixed list, so it cannot select any other resource. Thread-safe.
  */
 final class ConsoleFiles {
+  /** Permits the inline script of index.html, and must change with that script. */
+  private static final String REDIRECT_HASH =
+      "'sha256-HPsrPdez6wA1NxusSd1yPDtp4zNS+PT9MmiywLdAJj0='";
+
   private static final String POLICY =
-      "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self';"
+      "default-src 'none'; script-src 'self' "
+          + REDIRECT_HASH
+          + "; style-src 'self'; img-src 'self'; connect-src 'self';"
           + " base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
           + " require-trusted-types-for 'script'; trusted-types lit-html";
 
@@ -34,6 +40,7 @@ final class ConsoleFiles {
           "/links.js",
           "/lit-html.js",
           "/main.js",
+          "/paging.js",
           "/query.js",
           "/record.js",
           "/screen.js",
@@ -48,6 +55,7 @@ final class ConsoleFiles {
           "/view-outboxes.js",
           "/view-overview.js",
           "/view-records.js",
+          "/view-search.js",
           "/view-trace.js",
           "/widgets.js");
 

@@ -1,6 +1,7 @@
 /** @file The buttons for every change that the console can make. */
 /** @import { Bytes, DeadLetterSource, Group, Preview, StepResult } from "./types.js" */
 import { get, post, READ } from "./api.js";
+import { cluster } from "./cluster.js";
 import { changeButton } from "./dialog.js";
 import { messageOf, plural, sentence } from "./format.js";
 import { html } from "./lit-html.js";
@@ -9,6 +10,9 @@ import { banner } from "./widgets.js";
 
 const CONTESTED_DISCARD =
   "Discarded, but another replay or discard had already begun. Copies that it appends are still delivered.";
+
+const PAUSE_LEVEL = 10n;
+const NO_DOWNGRADE = `A pause uses feature level ${PAUSE_LEVEL}, so you cannot downgrade the members below that level afterwards.`;
 
 const LOSS_ON_RESUME =
   "Records that this group had not handled were trimmed, and resuming does not restore them. " +
@@ -19,13 +23,14 @@ export function pauseOrResumeButton({ log, name, paused }, hasLostRecords) {
   const label = paused ? "Resume" : "Pause";
   const effect = paused
     ? "continues from its committed offsets."
-    : "receives no records on any instance until you resume it. " +
-      "A pause uses feature level 10, so you cannot downgrade the members below that level afterwards.";
+    : "receives no records on any instance until you resume it.";
+  const usedLevel = cluster.overview?.logs.find((each) => each.log === log)?.usedFeatureLevel ?? 0n;
   return changeButton({
     label,
     title: `${label} the consumer group`,
     plan: async () => ({
       preview: html`<p>The group <b>${name}</b> of the log <b>${log}</b> ${effect}</p>
+        ${banner("warn", !paused && usedLevel < PAUSE_LEVEL && NO_DOWNGRADE)}
         ${banner("warn", paused && hasLostRecords && LOSS_ON_RESUME)}`,
       run: async () => void (await post("groups", { log, name, action: paused ? "resume" : "pause" })),
     }),

@@ -17,6 +17,10 @@ export const cluster = { receivedAt: 0, error: "" };
 let timer = 0;
 let latestPoll = 0;
 
+export function clusterName() {
+  return cluster.overview?.cluster || "unnamed";
+}
+
 export function isStale() {
   return cluster.error !== "" || Date.now() - cluster.receivedAt > STALE_MILLIS;
 }

@@ -1,5 +1,5 @@
 /** @file Previews a change in a modal dialog, and runs it after the user has confirmed. */
-import { cluster, poll } from "./cluster.js";
+import { cluster, clusterName, poll } from "./cluster.js";
 import { messageOf } from "./format.js";
 import { html, render } from "./lit-html.js";
 import { banner } from "./widgets.js";
@@ -35,6 +35,7 @@ async function confirmChange(change) {
   function show(content, run) {
     render(
       html`<h2>${change.title}</h2>
+        <p>In the cluster <b>${clusterName()}</b></p>
         <div aria-live="polite">${content}</div>
         <footer class="actions">
           <button @click=${() => dialog.close()}>${run ? "Cancel" : "Close"}</button>

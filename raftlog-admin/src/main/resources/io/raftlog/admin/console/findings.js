@@ -14,9 +14,14 @@ const SEVERITIES = /** @type {const} */ ([
 /** @param {PagedCard} list @param {Overview} overview */
 export function findingsCard(list, overview) {
   return list.render(bySeverity(overview), (row) => row.consoleText ?? row.text, [
-    ["Severity", (row) => badge(row.tone, row.label)],
-    ["Finding", describe, "wide"],
-    ["Details", subjectLink, "nowrap"],
+    [
+      "Severity",
+      (row) => badge(row.tone, row.label),
+      "plain",
+      (row) => SEVERITIES.findIndex(({ tone }) => tone === row.tone),
+    ],
+    ["Finding", describe, "wide", (row) => row.consoleText ?? row.text],
+    ["Details", subjectLink, "nowrap", (row) => row.group],
   ]);
 }
 

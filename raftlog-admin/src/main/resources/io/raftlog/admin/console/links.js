@@ -23,6 +23,21 @@ export function navigate(view, params) {
   else location.hash = target;
 }
 
+/** Returns the view and the parameters that the URL names. */
+export function address() {
+  const [, view = "", query] = /^#\/([^?]*)(.*)/.exec(location.hash) ?? [];
+  return { view, params: Object.fromEntries(new URLSearchParams(query)) };
+}
+
+/**
+ * Changes parameters in the URL, without reloading the view or adding to the browser's history.
+ * @param {Params} changed
+ */
+export function replaceParams(changed) {
+  const { view, params } = address();
+  history.replaceState(null, "", href(view, { ...params, ...changed }));
+}
+
 /** @param {string} log */
 export function logLink(log) {
   return html`<a href=${href("records", { log })}>${log}</a>`;

@@ -1,6 +1,7 @@
 /** @file Holds data that a view loads on demand. */
 import { messageOf, timeOfDay } from "./format.js";
 import { html } from "./lit-html.js";
+import { restorePagingFocus } from "./paging.js";
 import { redraw } from "./screen.js";
 import { banner, empty } from "./widgets.js";
 
@@ -35,6 +36,7 @@ export class Query {
     this.#error = result.status === "rejected" ? messageOf(result.reason) : "";
     this.isLoading = false;
     redraw();
+    restorePagingFocus();
   };
 
   /** @param {(value: Value) => unknown} template */

@@ -1,4 +1,4 @@
-/** @file The forms that find records by key, offset or time. */
+/** @file The forms that find records by key, payload, offset or time. */
 import { dateTime } from "./format.js";
 import { navigate } from "./links.js";
 import { html } from "./lit-html.js";
@@ -8,12 +8,16 @@ const OFFSET_PATTERN = String.raw`\s*(\d{1,19}|\d{1,3}([,._ ]\d{3}){1,6})\s*`;
 const TIME_ZONE = new Intl.DateTimeFormat().resolvedOptions().timeZone;
 
 /** @param {string} log @param {Partial<Record<string, string>>} current the parameters of the open view */
-export function searchForms(log, { key = "", from = "", sinceMillis }) {
+export function searchForms(log, { key = "", contains = "", from = "", sinceMillis }) {
   const since = sinceMillis ? dateTime(Number(sinceMillis)).slice(0, 16) : "";
   return html`<search class="card">
     <form @submit=${onSubmit((value) => navigate("trace", { log, key: value }))}>
       <label>Key <input required value=${key} spellcheck="false" placeholder="The exact key, or base64:…"></label>
       <button class="primary">Trace</button>
+    </form>
+    <form @submit=${onSubmit((value) => navigate("search", { log, contains: value }))}>
+      <label>Payload contains <input required value=${contains} spellcheck="false" placeholder="Case-sensitive"></label>
+      <button>Search</button>
     </form>
     <form @submit=${onSubmit((value) => navigate("records", { log, from: value.replace(/\D/g, "") }))}>
       <label>From offset

@@ -5,6 +5,7 @@ import { replayAndDiscardButtons } from "./changes.js";
 import { count, dateTime, plural } from "./format.js";
 import { deadLettersLink, groupLink, href, logLink, navigate, traceLink } from "./links.js";
 import { html } from "./lit-html.js";
+import { pageButton } from "./paging.js";
 import { Query } from "./query.js";
 import { ExpandedRecords, excerpt, keyLink } from "./record.js";
 import { PagedCard, table } from "./table.js";
@@ -27,30 +28,35 @@ export function deadLettersView() {
   return ({ deadLetters }) => [
     heading("Dead letters", "Records that a consumer group failed to handle"),
     list.render(deadLetters, (row) => `${row.name} ${row.log} ${row.deadLetterLog}`, [
-      ["Pending", (row) => deadLettersLink(row, plural(row.count, "dead letter"))],
-      ["Group", groupLink],
-      ["Source log", (row) => logLink(row.log)],
-      ["Dead-letter log", (row) => logLink(row.deadLetterLog)],
+      ["Pending", (row) => deadLettersLink(row, plural(row.count, "dead letter")), "plain", (row) => row.count],
+      ["Group", groupLink, "plain", (row) => row.name],
+      ["Source log", (row) => logLink(row.log), "plain", (row) => row.log],
+      ["Dead-letter log", (row) => logLink(row.deadLetterLog), "plain", (row) => row.deadLetterLog],
     ]),
   ];
 }
 
 /** @type {View} */
-export function deadLetterListView({ log = "", name = "", letters = "", from, all }) {
+export function deadLetterListView({ log = "", name = "", letters = "", from, before, all }) {
+  const newestFirst = from === undefined;
+  /** @param {DeadLetterPage} page */
+  const hasMore = (page) => (newestFirst ? page.nextOffset > 0n : page.nextOffset < page.endOffset);
+  /** @param {DeadLetterPage} page */
+  const following = (page) => (newestFirst ? { before: page.nextOffset } : { from: page.nextOffset });
   const source = { log, name, letters };
   const expanded = new ExpandedRecords();
   const query = new Query(async () => {
-    const request = { ...READ, ...source, all, limit: PAGE_SIZE };
-    let page = await get("dead-letters", { ...request, from, causes: true });
+    const request = { ...READ, ...source, all, newestFirst, limit: PAGE_SIZE };
+    let page = await get("dead-letters", { ...request, from, before, causes: true });
     const { causes } = page;
     // A page is empty if the scanned range contains only records of other groups.
     for (let requests = 1; requests < MAX_REQUESTS && page.letters.length === 0 && hasMore(page); requests++) {
-      page = await get("dead-letters", { ...request, from: page.nextOffset });
+      page = await get("dead-letters", { ...request, ...following(page) });
     }
-    return { ...page, causes };
+    return { ...page, causes, letters: newestFirst ? page.letters.toReversed() : page.letters };
   });
 
-  /** @param {{from?: bigint, all?: true}} changed */
+  /** @param {{from?: bigint, before?: bigint, all?: true}} changed */
   const open = (changed) => () => navigate("dead-letter-list", { ...source, all, ...changed });
 
   /** @param {DeadLetterPage} page */
@@ -76,9 +82,10 @@ export function deadLetterListView({ log = "", name = "", letters = "", from, al
 
   /** @param {DeadLetterPage} page */
   function listCard(page) {
-    const range = from || hasMore(page) ? ` between offsets ${from ?? 0} and ${page.nextOffset}` : "";
+    const [low, high] = newestFirst ? [page.nextOffset, before ?? page.endOffset] : [from, page.nextOffset];
+    const range = from || before || hasMore(page) ? ` between offsets ${low} and ${high}` : "";
     return card(
-      "Oldest first",
+      newestFirst ? "Newest first" : "Oldest first",
       page.letters.length > 0
         ? html`<div class="stacked">${deadLetterTable(source, page.letters, expanded, query.refresh)}</div>`
         : empty(`The group has no ${all ? "" : "pending "}dead letters${range}.`),
@@ -86,8 +93,9 @@ export function deadLetterListView({ log = "", name = "", letters = "", from, al
           <input type="checkbox" .checked=${Boolean(all)} @change=${open({ all: all ? undefined : true })}>
           Include replayed and discarded
         </label>
-        <button ?disabled=${!from} @click=${open({})}>Oldest</button>
-        <button ?disabled=${!hasMore(page)} @click=${open({ from: page.nextOffset })}>Newer</button>`,
+        ${pageButton("Oldest", from !== "0", open({ from: 0n }))}
+        ${pageButton(newestFirst ? "Older" : "Newer", hasMore(page), open(following(page)))}
+        ${pageButton("Newest", Boolean(from || before), open({}))}`,
     );
   }
 
@@ -96,13 +104,8 @@ export function deadLetterListView({ log = "", name = "", letters = "", from, al
       query.refreshButton(),
       replayAndDiscardButtons(source, undefined, query.refresh),
     ]),
-    query.render((page) => [causesCard(page), listCard(page)]),
+    query.render((page) => [html`<div class="brief">${causesCard(page)}</div>`, listCard(page)]),
   ];
-}
-
-/** @param {DeadLetterPage} page */
-function hasMore(page) {
-  return page.nextOffset < page.endOffset;
 }
 
 /**
@@ -114,7 +117,8 @@ function deadLetterTable(source, rows, expanded, refresh) {
   const original = ({ record, sourceOffset }) => html`${keyLink(source.log, record.key, sourceOffset)}
     <p class="muted">offset ${sourceOffset === undefined ? "unknown" : traceLink(source.log, sourceOffset)}</p>`;
   /** @param {DeadLetter} row */
-  const cause = ({ record, rootCause, instance }) => html`${excerpt({ text: rootCause }, 300)}
+  const cause = ({ record, rootCause, frame, instance }) => html`${excerpt({ text: rootCause }, 300)}
+    ${frame && html`<p>at <code>${frame}</code></p>`}
     <p class="muted">${dateTime(record.timestamp)} ${instance && `on ${instance}`}</p>`;
   /** @param {DeadLetter} row */
   const status = ({ state, committedBy, failedAgainIn }) =>

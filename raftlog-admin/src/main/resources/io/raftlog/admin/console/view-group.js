@@ -6,7 +6,7 @@ import { count, duration } from "./format.js";
 import { lagBar, lagOf, lagPlot } from "./lag.js";
 import { logLink, offsetLink, traceLink } from "./links.js";
 import { html } from "./lit-html.js";
-import { table } from "./table.js";
+import { sortableTable, table } from "./table.js";
 import { groupState, pendingDeadLetters } from "./view-groups.js";
 import { badge, banner, card, empty, figures, heading } from "./widgets.js";
 
@@ -107,26 +107,27 @@ function slicesTable(group) {
   const longest = lagOf(group);
   /** @param {{slice: bigint}} row */
   const owner = ({ slice }) => group.consumers.find((consumer) => consumer.slices.includes(slice))?.node;
-  return table(group.slices, [
+  return sortableTable("slices", group.slices, [
     ["Slice", (row) => row.slice, "number"],
-    ["Owner", (row) => owner(row) ?? badge("neutral", "None"), "nowrap"],
-    ["Committed offset", (row) => offsetLink(group.log, row.position), "number"],
-    ["Lag", (row) => lagBar(row.lag, longest), "wide"],
+    ["Owner", (row) => owner(row) ?? badge("neutral", "None"), "nowrap", (row) => owner(row)],
+    ["Committed offset", (row) => offsetLink(group.log, row.position), "number", (row) => row.position],
+    ["Lag", (row) => lagBar(row.lag, longest), "wide", (row) => row.lag],
   ]);
 }
 
 /** @param {Consumer[]} consumers */
 function consumersTable(consumers) {
   if (consumers.length === 0) return empty("This member hears from no consumer of the group.");
-  return table(
+  return sortableTable(
+    "consumers",
     consumers.toSorted((a, b) => a.node.localeCompare(b.node)),
     [
       ["Instance", (consumer) => consumer.node],
-      ["State", (consumer) => STATES[consumer.state]],
+      ["State", (consumer) => STATES[consumer.state], "plain", (row) => row.state],
       ["Slices", (consumer) => consumer.slices.join(", ") || "none"],
-      ["Handled", (consumer) => count(consumer.handled), "number"],
-      ["Failed attempts", (consumer) => count(consumer.failures), "number"],
-      ["Dead-lettered", (consumer) => count(consumer.deadLetters), "number"],
+      ["Handled", (consumer) => count(consumer.handled), "number", (row) => row.handled],
+      ["Failed attempts", (consumer) => count(consumer.failures), "number", (row) => row.failures],
+      ["Dead-lettered", (consumer) => count(consumer.deadLetters), "number", (row) => row.deadLetters],
     ],
   );
 }

@@ -32,20 +32,25 @@ export function groupsView({ log }) {
     return [
       heading("Consumer groups", subtitle),
       list.render(worstFirst(groups, overview), (group) => `${group.name} ${group.log}`, [
-        ["Group", groupLink],
-        ["State", (group) => groupState(group, overview)],
-        ["Lag", (group) => lagBar(lagOf(group), longest)],
-        ["Time behind", (group) => duration(group.lagMillis), "number"],
-        ["Log", (group) => logLink(group.log)],
+        ["Group", groupLink, "plain", (row) => row.name],
+        ["State", (group) => groupState(group, overview), "plain", (row) => stateOf(row, overview).rank],
+        ["Lag", (group) => lagBar(lagOf(group), longest), "plain", (row) => lagOf(row)],
+        ["Time behind", (group) => duration(group.lagMillis), "number", (row) => row.lagMillis],
+        ["Log", (group) => logLink(group.log), "plain", (row) => row.log],
         ["Consumers", (group) => group.consumers.length, "number"],
-        ["Dead letters", (group) => pendingDeadLetters(group, overview), "number"],
+        [
+          "Dead letters",
+          (group) => pendingDeadLetters(group, overview),
+          "number",
+          (row) => deadLettersOf(row, overview).reduce((sum, each) => sum + each.count, 0n),
+        ],
       ]),
     ];
   };
 }
 
 /** @param {Group} group @param {Overview} overview */
-function stateOf(group, overview) {
+export function stateOf(group, overview) {
   if (hasFinding(group, overview, "TRIMMED")) return STATES.lost;
   if (group.paused) return STATES.paused;
   if (group.consumers.some((consumer) => consumer.state === "BLOCKED")) return STATES.blocked;
@@ -76,12 +81,17 @@ function worstFirst(groups, overview) {
     .map(({ group }) => group);
 }
 
+/** @param {Group} group @param {Overview} overview */
+function deadLettersOf({ log, name }, { deadLetters }) {
+  return deadLetters.filter((source) => source.log === log && source.name === name);
+}
+
 /**
  * Shows one linked count for each dead-letter log that the group has used.
  * @param {Group} group @param {Overview} overview
  */
-export function pendingDeadLetters({ log, name }, { deadLetters }) {
-  const sources = deadLetters.filter((source) => source.log === log && source.name === name);
+export function pendingDeadLetters(group, overview) {
+  const sources = deadLettersOf(group, overview);
   if (sources.length === 0) return 0;
   return sources.map((source, index) => [index > 0 ? " + " : "", deadLettersLink(source, count(source.count))]);
 }

@@ -3,7 +3,7 @@
 import { count, duration } from "./format.js";
 import { groupLink, logLink } from "./links.js";
 import { PagedCard } from "./table.js";
-import { groupState } from "./view-groups.js";
+import { groupState, stateOf } from "./view-groups.js";
 import { badge, heading } from "./widgets.js";
 
 /** @type {View} */
@@ -19,13 +19,23 @@ export function outboxesView() {
     return [
       heading("Outboxes", "Database rows that are waiting to be appended to a log"),
       list.render(rows, (row) => `${row.name} ${row.log}`, [
-        ["Outbox", groupLink],
-        ["Log", (row) => logLink(row.log)],
-        ["State", (row) => groupState(row, overview)],
-        ["Relay", (row) => row.relay ?? badge("warn", "None")],
-        ["Backlog", ({ outbox }) => (outbox ? count(outbox.backlog) : "unknown"), "number"],
-        ["Oldest age", ({ outbox }) => duration(outbox?.oldestMillis), "number"],
-        ["Delayed rows", ({ outbox }) => (outbox ? count(outbox.delayed) : "unknown"), "number"],
+        ["Outbox", groupLink, "plain", (row) => row.name],
+        ["Log", (row) => logLink(row.log), "plain", (row) => row.log],
+        ["State", (row) => groupState(row, overview), "plain", (row) => stateOf(row, overview).rank],
+        ["Relay", (row) => row.relay ?? badge("warn", "None"), "plain", (row) => row.relay],
+        [
+          "Backlog",
+          ({ outbox }) => (outbox ? count(outbox.backlog) : "unknown"),
+          "number",
+          (row) => row.outbox?.backlog,
+        ],
+        ["Oldest age", ({ outbox }) => duration(outbox?.oldestMillis), "number", (row) => row.outbox?.oldestMillis],
+        [
+          "Delayed rows",
+          ({ outbox }) => (outbox ? count(outbox.delayed) : "unknown"),
+          "number",
+          (row) => row.outbox?.delayed,
+        ],
       ]),
     ];
   };

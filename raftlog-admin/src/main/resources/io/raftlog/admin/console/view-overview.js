@@ -5,7 +5,7 @@ import { findingsCard } from "./findings.js";
 import { byteSize, count, plural } from "./format.js";
 import { href, logLink } from "./links.js";
 import { html } from "./lit-html.js";
-import { PagedCard, table } from "./table.js";
+import { PagedCard, sortableTable } from "./table.js";
 import { logsCard } from "./view-logs.js";
 import { badge, card, figures, heading } from "./widgets.js";
 
@@ -32,7 +32,7 @@ export function overviewView() {
       machineLines.length === 0
         ? ""
         : machineList.render(machineLines, (line) => `${line.log} ${line.text}`, [
-            ["Log", (line) => logLink(line.log)],
+            ["Log", (line) => logLink(line.log), "plain", (row) => row.log],
             ["State", (line) => line.text, "wide"],
           ]),
     ];
@@ -59,10 +59,10 @@ function membersTable({ node, members }) {
     if (member.node === node) return badge("neutral", "This member");
     return member.connected ? badge(member.problem ? "bad" : "good", "Connected") : badge("bad", "Unreachable");
   };
-  return table(members, [
+  return sortableTable("members", members, [
     ["Member", (member) => member.node, "nowrap"],
-    ["Connection", (member) => html`${connection(member)} ${member.problem}`, "wide"],
-    ["Free disk", freeDisk, "number"],
-    ["Leader of", (member) => plural(member.leads, "log"), "number"],
+    ["Connection", (member) => html`${connection(member)} ${member.problem}`, "wide", (row) => row.connected],
+    ["Free disk", freeDisk, "number", (row) => row.disk?.freeBytes],
+    ["Leader of", (member) => plural(member.leads, "log"), "number", (row) => row.leads],
   ]);
 }

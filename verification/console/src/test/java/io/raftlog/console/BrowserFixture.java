@@ -5,11 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftlog.ConsumeOptions;
 import io.raftlog.DeadLetter;
+import io.raftlog.LogOptions;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
 import io.raftlog.Producer;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
+import io.raftlog.Retention;
 import io.raftlog.examples.console.DemoCluster;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -51,6 +53,15 @@ public final class BrowserFixture {
                 .toList()
                 .forEach(CompletableFuture::join);
         case "append 150000 clicks" -> appendClicks(node.createLog("clicks").join());
+        case "create sessions" ->
+            append(
+                node.createLog(
+                        "sessions",
+                        LogOptions.builder()
+                            .retention(Retention.ofAge(Duration.ofHours(36)))
+                            .build())
+                    .join(),
+                List.of(message("123e4567-e89b-12d3-a456-426614174000", "{}")));
         default -> throw new IllegalArgumentException("unknown command: " + command);
       }
       System.out.println("done: " + command);

@@ -21,11 +21,14 @@ import io.raftlog.admin.internal.protocol.Route;
 import io.raftlog.admin.internal.protocol.Words;
 import io.raftlog.internal.shared.DeadLetterFrame;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +38,9 @@ import org.jspecify.annotations.Nullable;
 public final class DeadLetterQueries {
   /** The count of causes stops when it has found more classes than this. */
   private static final int MAX_CAUSES = 100;
+
+  /** The number of offsets by which a listing steps backwards. */
+  private static final int WINDOW_OFFSETS = 200;
 
   private final RaftLogNode node;
 
@@ -65,20 +71,16 @@ public final class DeadLetterQueries {
         Math.max(
             request.number("from", 0, end).orElse(0L),
             all ? deadLetterLog.status().startOffset() : progress.firstOffset());
-    long to = Math.min(end, from + ScanBudget.MAX_OFFSETS);
-    ScanBudget budget = new ScanBudget(request);
-    DeadLetterReader reader = new DeadLetterReader(deadLetterLog, from, to, request, any -> true);
-    List<StoredDeadLetter> letters = new ArrayList<>();
-    for (StoredDeadLetter letter = reader.next(); letter != null; letter = reader.next()) {
-      if (letter.source().equals(source) && (all || progress.isPending(letter.offset()))) {
-        letters.add(letter);
-        budget.keep(letter.content());
-      }
-      if (budget.isSpent()) {
-        to = letter.offset() + 1;
-        break;
-      }
-    }
+    Predicate<StoredDeadLetter> isListed =
+        letter -> letter.source().equals(source) && (all || progress.isPending(letter.offset()));
+    Found found =
+        request.flag("newestFirst")
+            ? newest(
+                from,
+                Math.min(end, request.number("before", 0, Long.MAX_VALUE).orElse(end)),
+                isListed)
+            : oldest(from, end, isListed);
+    List<StoredDeadLetter> letters = found.letters();
     DeadLetterSearch retries =
         DeadLetterSearch.ofRetries(node, deadLetterLog, letters, readers, request);
     List<DeadLetterView> views = new ArrayList<>();
@@ -99,7 +101,62 @@ public final class DeadLetterQueries {
               retries.failedGroups(letter.offset())));
     }
     return new DeadLetterView.Page(
-        views, to, end, request.flag("causes") ? countCauses(progress, end) : null);
+        views, found.nextOffset(), end, request.flag("causes") ? countCauses(progress, end) : null);
+  }
+
+  /** Dead letters in offset order, and the offset at which their listing continues. */
+  private record Found(List<StoredDeadLetter> letters, long nextOffset) {}
+
+  private Found oldest(long from, long end, Predicate<StoredDeadLetter> isListed)
+      throws IOException {
+    long to = Math.min(end, from + ScanBudget.MAX_OFFSETS);
+    ScanBudget budget = new ScanBudget(request);
+    DeadLetterReader reader = new DeadLetterReader(deadLetterLog, from, to, request, any -> true);
+    List<StoredDeadLetter> letters = new ArrayList<>();
+    for (StoredDeadLetter letter = reader.next(); letter != null; letter = reader.next()) {
+      if (isListed.test(letter)) {
+        letters.add(letter);
+        budget.keep(letter.content());
+      }
+      if (budget.isSpent()) {
+        to = letter.offset() + 1;
+        break;
+      }
+    }
+    return new Found(letters, to);
+  }
+
+  /** Lists backwards. The result's next offset is 0 if no older records remain. */
+  private Found newest(long from, long before, Predicate<StoredDeadLetter> isListed)
+      throws IOException {
+    ScanBudget budget = new ScanBudget(request);
+    Deque<StoredDeadLetter> letters = new ArrayDeque<>();
+    long lowest = Math.max(from, before - ScanBudget.MAX_OFFSETS);
+    long reached = before;
+    while (reached > lowest && (reached == before || !budget.isSpent())) {
+      long first = Math.max(lowest, reached - WINDOW_OFFSETS);
+      // Keep only the window's offsets, because its records may be large.
+      Deque<Long> offsets = new ArrayDeque<>();
+      DeadLetterReader reader =
+          new DeadLetterReader(deadLetterLog, first, reached, request, isListed);
+      for (StoredDeadLetter letter = reader.next(); letter != null; letter = reader.next()) {
+        offsets.addFirst(letter.offset());
+      }
+      reached = first;
+      for (long offset : offsets) {
+        StoredDeadLetter letter =
+            new DeadLetterReader(deadLetterLog, offset, offset + 1, request, isListed).next();
+        if (letter != null) {
+          letters.addFirst(letter);
+          budget.keep(letter.content());
+        }
+        if (budget.isSpent()) {
+          reached = offset;
+          break;
+        }
+      }
+    }
+    return new Found(List.copyOf(letters), reached > from ? reached : 0);
   }
 
   /** Counts the causes of all pending dead letters, as far as one scan's budget allows. */
