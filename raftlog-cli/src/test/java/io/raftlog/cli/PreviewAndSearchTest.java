@@ -19,7 +19,7 @@ class PreviewAndSearchTest extends OrdersNodeTest {
           .contains("cluster test", "2 records", "2 pending dead letters of group mails");
     }
     assertThat(shell.fails(Exit.USAGE, "retention failed --keep-for 1h"))
-        .contains("1 hour", "no records")
+        .contains("1 hour", "no records", "2 pending dead letters")
         .doesNotContain("mails");
     assertThat(shell.fails(Exit.USAGE, "retention failed --keep-for 0s")).contains("no records");
     shell.ok("logs create audit");
