@@ -40,7 +40,7 @@ public final class ShiftedStorage implements LogStorage {
   public StoredState storedState() {
     StoredState stored = storage.storedState();
     ByteBuffer hardState = stored.hardState() == null ? null : stored.hardState().slice();
-    if (hardState == null || hardState.limit() < PREFIX_BYTES || hardState.get(4) != VERSION) {
+    if (hardState == null || prefixBytes(hardState) == 0) {
       return stored;
     }
     if (hardState.getInt(0) != HardStateCodec.crc(hardState)) {
@@ -83,6 +83,16 @@ public final class ShiftedStorage implements LogStorage {
             entries,
             write.checkpoint(),
             Math.max(0, write.trimBefore() - by.indexes())));
+  }
+
+  /**
+   * Returns how many bytes at the start of a stored hard state hold the shift; 0 if it has none.
+   */
+  public static int prefixBytes(ByteBuffer hardState) {
+    return hardState.remaining() >= PREFIX_BYTES
+            && hardState.get(hardState.position() + 4) == VERSION
+        ? PREFIX_BYTES
+        : 0;
   }
 
   private static ByteBuffer prefixed(ByteBuffer hardState, Shift by) {

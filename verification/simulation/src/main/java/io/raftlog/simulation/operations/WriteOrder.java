@@ -2,11 +2,14 @@ package io.raftlog.simulation.operations;
 
 import io.raftlog.internal.core.state.HardState;
 import io.raftlog.internal.replica.log.ImportState;
+import io.raftlog.internal.replica.log.ShiftedStorage;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.spi.StorageWrite;
 import io.raftlog.spi.StoredEntry;
 import io.raftlog.spi.StoredState;
+import java.nio.ByteBuffer;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that each write of a log continues the earlier writes, even if a reopened replica makes
@@ -20,16 +23,14 @@ final class WriteOrder {
 
   WriteOrder(String name, StoredState stored) {
     this.name = name;
-    this.hardState = ImportState.hardState(stored);
+    this.hardState = decode(stored.hardState());
     this.firstIndex = stored.firstIndex();
     this.lastIndex = stored.lastIndex();
   }
 
   void check(StorageWrite write) {
     if (write.hardState() != null) {
-      HardState next =
-          ImportState.hardState(
-              new StoredState(write.hardState().duplicate(), null, 1, 0, List.of()));
+      HardState next = decode(write.hardState());
       boolean keepsVote =
           hardState.votedFor() == null || hardState.votedFor().equals(next.votedFor());
       Violation.unless(
@@ -49,5 +50,11 @@ final class WriteOrder {
       lastIndex++;
     }
     firstIndex = Math.max(firstIndex, write.trimBefore());
+  }
+
+  private static HardState decode(@Nullable ByteBuffer stored) {
+    ByteBuffer plain =
+        stored == null ? null : stored.slice().position(ShiftedStorage.prefixBytes(stored)).slice();
+    return ImportState.hardState(new StoredState(plain, null, 1, 0, List.of()));
   }
 }
