@@ -104,15 +104,28 @@ final class MembersCommand {
 
     @Override
     Endpoint.Query<MembersView.Progress> request(Cluster cluster, Terminal terminal) {
-      if (!yes && othersAfterRemoval(cluster, id).stream().noneMatch(MembersView.Member::voting)) {
+      String effect =
+          "this removes %s, which can rejoin only with an empty directory".formatted(id);
+      announce(yes, cluster, yes ? effect : effect + majorityWarning(cluster), terminal);
+      return CHANGE.with("id", id);
+    }
+
+    /** Returns a warning if the removal would wait for a majority. Fails if it leaves no voter. */
+    private String majorityWarning(Cluster cluster) {
+      List<MembersView.Member> voters =
+          othersAfterRemoval(cluster, id).stream().filter(MembersView.Member::voting).toList();
+      if (voters.isEmpty()) {
         throw new Failure(Exit.FAILED, "the cluster would have no voter; add another node first");
       }
-      announce(
-          yes,
-          cluster,
-          "this removes %s, which can rejoin only with an empty directory".formatted(id),
-          terminal);
-      return CHANGE.with("id", id);
+      List<String> unreachable =
+          voters.stream()
+              .filter(voter -> !voter.connected())
+              .map(MembersView.Member::node)
+              .toList();
+      return 2 * unreachable.size() < voters.size()
+          ? ""
+          : ". The removal will wait until a majority of the remaining voters is up; first start or remove the unreachable members "
+              + unreachable;
     }
   }
 
