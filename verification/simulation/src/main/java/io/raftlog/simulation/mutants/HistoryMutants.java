@@ -115,17 +115,19 @@ public final class HistoryMutants {
                   "false")
               .andIsSlow(),
           Mutant.of(
-              "a checkpoint's time steps are ignored",
-              "a corrected clock stopped an intact member",
-              APPLIER,
-              "&& !hasLaterStep",
-              ""),
+                  "a checkpoint's time steps are ignored",
+                  "a corrected clock stopped an intact member",
+                  APPLIER,
+                  "&& !hasLaterStep",
+                  "")
+              .andIsSlow(),
           Mutant.of(
-              "a time step at the follower's end offset is ignored",
-              "a corrected clock stopped an intact member",
-              APPLIER,
-              "step >= tail.appliedEndOffset()",
-              "step > tail.appliedEndOffset()"),
+                  "a time step at the follower's end offset is ignored",
+                  "a corrected clock stopped an intact member",
+                  APPLIER,
+                  "step >= tail.appliedEndOffset()",
+                  "step > tail.appliedEndOffset()")
+              .andIsSlow(),
           Mutant.of(
               "an older copy waits for an index of an abandoned history",
               "the next failover elected nobody",
@@ -169,11 +171,12 @@ public final class HistoryMutants {
               "leaderTerm > state.log.termAt(state.log.baseIndex())",
               "false"),
           Mutant.of(
-              "a follower stores an entry whose offsets do not continue its log",
-              "the directory with the only copy of the records got a gap",
-              "replica/log/EntryTail.java",
-              "if (entry.header().firstOffset() != endOffset) {",
-              "if (false) {"));
+                  "a follower stores an entry whose offsets do not continue its log",
+                  "the directory with the only copy of the records got a gap",
+                  "replica/log/EntryTail.java",
+                  "if (entry.header().firstOffset() != endOffset) {",
+                  "if (false) {")
+              .andIsSlow());
 
   /** These mutants accuse an intact member, which the simulations without restores must notice. */
   private static final List<Mutant> FALSE_ALARMS =

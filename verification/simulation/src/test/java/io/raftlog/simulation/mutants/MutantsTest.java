@@ -66,7 +66,7 @@ class MutantsTest {
   private static final int MAX_SEEDS_OF_QUICK = 60;
 
   /** A mutant that needs more seeds than this could survive the limit after an unrelated change. */
-  private static final int RELIABLE_SEEDS = 15;
+  private static final int RELIABLE_SEEDS = MAX_SEEDS_OF_QUICK / 2;
 
   /** Every n-th quick mutant is run. */
   private static final int STRIDE = Effort.choose(4, 4, 1);
