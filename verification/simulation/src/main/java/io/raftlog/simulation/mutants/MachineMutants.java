@@ -177,11 +177,12 @@ public final class MachineMutants {
                   "? snapshotOffset > loadedOffset()",
                   "? false"),
               Mutant.of(
-                  "a save that hangs keeps its lease",
-                  "one stuck node stopped the snapshots of all",
-                  "machine/SnapshotWriter.java",
-                  "!job.hangs && nowNanos",
-                  "nowNanos"),
+                      "a save that hangs keeps its lease",
+                      "one stuck node stopped the snapshots of all",
+                      "machine/SnapshotWriter.java",
+                      "!job.hangs && nowNanos",
+                      "nowNanos")
+                  .andIsSlow(),
               Mutant.of(
                       "a save that failed writes into the log again",
                       "failed snapshots filled the disk",
