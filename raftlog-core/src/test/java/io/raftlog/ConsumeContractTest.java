@@ -219,7 +219,9 @@ class ConsumeContractTest {
     awaitPosition("b", 7);
     assertThat(cluster.log("a").consumers().get(0))
         .returns(OptionalLong.of(7), ConsumerStatus::blockedOffset)
-        .returns("java.io.IOException", ConsumerStatus::problem);
+        .extracting(ConsumerStatus::problem)
+        .asString()
+        .matches("java\\.io\\.IOException at \\S+\\(ConsumeContractTest\\.java:\\d+\\)");
 
     get(cluster.log("b").skip("g", 7));
 
