@@ -19,10 +19,10 @@ import java.util.OptionalLong;
  *     RaftLog#skip}; empty if no single record is known to be the cause. {@link
  *     RaftLog#failingRecords} lists the records of all slices
  * @param problem why the consumer is blocked, retrying, waiting or without slices, or else empty.
- *     It names only the classes of a handler's exception and its root cause, because a message may
- *     contain a payload. A consumer without another problem may show a {@linkplain Batch#warn
- *     warning}, which begins with {@code warning:}. Programs should use {@link #problemKind}
- *     instead of parsing the text
+ *     It names only the classes of a handler's exception and its root cause, and the application's
+ *     first stack frame, because a message may contain a payload. A consumer without another
+ *     problem may show a {@linkplain Batch#warn warning}, which begins with {@code warning:}.
+ *     Programs should use {@link #problemKind} instead of parsing the text
  */
 public record ConsumerStatus(
     String name,

@@ -66,7 +66,8 @@ class DeadLettersTest {
     assertThat(texts(letters)).containsExactly("-2", "x");
     assertThat(letters.get(0).key()).isEqualTo(keyed.key());
     assertThat(letters.get(0).headers())
-        .extracting(header -> UTF_8.decode(header.value()).toString())
+        .extracting(
+            header -> UTF_8.decode(header.value()).toString().replaceAll("java:\\d+", "java:LINE"))
         .containsExactly(
             "t",
             "orders",
@@ -74,7 +75,8 @@ class DeadLettersTest {
             "1",
             "java.lang.IllegalStateException: negative",
             "java.lang.IllegalStateException: negative",
-            "n1");
+            "n1",
+            "io.raftlog.spring.DeadLettersTest$Billing.bill(DeadLettersTest.java:LINE)");
     assertThat(DeadLetter.header(letters.get(1), DeadLetter.EXCEPTION))
         .hasValue("java.lang.NumberFormatException: For input string: \"x\"");
   }
