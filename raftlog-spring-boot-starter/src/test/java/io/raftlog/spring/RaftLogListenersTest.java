@@ -78,7 +78,9 @@ class RaftLogListenersTest {
       cluster.await(application.template.appendAll("test", List.of("a", "b")));
       cluster.await(() -> calls.size() > 6);
       assertThat(calls).containsOnly("a");
-      assertThat(application.status().problem()).isEqualTo("java.io.IOException at offset 0");
+      assertThat(application.status().problem())
+          .matches(
+              "java\\.io\\.IOException at \\S+\\(RaftLogListenersTest\\.java:\\d+\\) at offset 0");
 
       outcome = CompletableFuture.completedFuture(null);
 

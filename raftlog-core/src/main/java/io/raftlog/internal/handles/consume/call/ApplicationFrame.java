@@ -34,7 +34,10 @@ public final class ApplicationFrame {
     if (traces.isEmpty()) {
       return Optional.empty();
     }
-    List<String> domain = domainOf(traces.get(0).get(traces.get(0).size() - 1));
+    // An exception from another thread has no handler frame, so use the frame that created it.
+    boolean hasHandler =
+        frames(thrown).anyMatch(frame -> frame.getClassName().startsWith("io.raftlog.internal."));
+    List<String> domain = domainOf(traces.get(0).get(hasHandler ? traces.get(0).size() - 1 : 0));
     return traces.stream()
         .flatMap(trace -> trace.stream().filter(frame -> domainOf(frame).equals(domain)).limit(1))
         .reduce((outer, inner) -> inner)
@@ -42,11 +45,14 @@ public final class ApplicationFrame {
   }
 
   private static List<StackTraceElement> candidates(Throwable thrown) {
-    // A mocked exception returns null.
-    return Stream.<StackTraceElement[]>ofNullable(thrown.getStackTrace())
-        .flatMap(Stream::of)
+    return frames(thrown)
         .filter(frame -> !CALLERS.matcher(frame.getClassName()).matches())
         .toList();
+  }
+
+  private static Stream<StackTraceElement> frames(Throwable thrown) {
+    // A mocked exception returns null.
+    return Stream.<StackTraceElement[]>ofNullable(thrown.getStackTrace()).flatMap(Stream::of);
   }
 
   private static List<String> domainOf(StackTraceElement frame) {

@@ -33,6 +33,12 @@ class ApplicationFrameTest {
     assertThat(ApplicationFrame.of(thrownIn())).isEmpty();
   }
 
+  @Test
+  void shouldNotMistakeAnotherThreadsPoolForTheApplication() {
+    assertThat(ApplicationFrame.of(thrownIn("com.shop.Mail", "io.netty.Loop")))
+        .hasValue("com.shop.Mail.run(File.java:7)");
+  }
+
   private static Throwable thrownIn(String... classes) {
     Throwable thrown = new IllegalStateException("secret");
     thrown.setStackTrace(
