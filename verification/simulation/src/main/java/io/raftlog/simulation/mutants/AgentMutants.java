@@ -30,7 +30,8 @@ public final class AgentMutants {
                   .and(
                       "cluster/Reconciler.java",
                       "return node.builderLogs().containsKey(log.name());",
-                      "return false;"),
+                      "return false;")
+                  .andIsSlow(),
               Mutant.of(
                   "a node that has just returned names a new log's voters",
                   "a created log never got a leader",
