@@ -120,7 +120,7 @@ class StartTest {
     }
   }
 
-  private static int statusCode(AdminServer server, String method, String path, String token)
+  static int statusCode(AdminServer server, String method, String path, String token)
       throws IOException {
     URI uri = URI.create("http://127.0.0.1:" + server.address().getPort() + path);
     var http = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
