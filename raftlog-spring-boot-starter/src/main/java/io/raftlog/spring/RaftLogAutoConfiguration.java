@@ -1,6 +1,7 @@
 package io.raftlog.spring;
 
 import io.raftlog.ClientAccess;
+import io.raftlog.ClientEndpoint;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogClient;
 import io.raftlog.RaftLogNode;
@@ -15,6 +16,7 @@ import io.raftlog.spring.internal.node.LogBeans;
 import io.raftlog.spring.internal.node.NodeAvailability;
 import io.raftlog.spring.internal.node.NodeBuilders;
 import io.raftlog.spring.internal.node.ServedClients;
+import io.raftlog.spring.internal.node.ShutdownOrder;
 import io.raftlog.spring.internal.node.StateMachineBeans;
 import io.raftlog.spring.internal.observation.MicrometerObservations;
 import io.raftlog.spring.internal.observation.Observations;
@@ -30,7 +32,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
-import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
@@ -39,15 +40,12 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.ApplicationAvailabilityBean;
-import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
-import org.springframework.context.annotation.Role;
-import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
@@ -60,19 +58,12 @@ import org.springframework.util.ClassUtils;
 @AutoConfiguration(before = ApplicationAvailabilityAutoConfiguration.class)
 @ConditionalOnProperty(name = "raftlog.enabled", matchIfMissing = true)
 @Conditional(SupportedBoot.class)
-@EnableConfigurationProperties({RaftLogProperties.class, AddedProperties.class})
-@Import(LogBeans.class)
+@EnableConfigurationProperties
+@Import({PropertiesBinding.class, LogBeans.class})
 public final class RaftLogAutoConfiguration {
   private static final Logger LOG = LoggerFactory.getLogger(RaftLogAutoConfiguration.class);
 
   RaftLogAutoConfiguration() {}
-
-  @Bean
-  @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-  static ConfigurationPropertiesBindHandlerAdvisor raftLogPropertiesBinding(
-      ConfigurableEnvironment environment) {
-    return handler -> new PropertiesBinding(handler, environment);
-  }
 
   @Bean
   static StateMachineBeans raftLogMachineBeans(Environment environment) {
@@ -132,6 +123,7 @@ public final class RaftLogAutoConfiguration {
   @Bean
   @Lazy(false)
   @ConditionalOnRaftLogMember
+  @ConditionalOnMissingBean(ClientEndpoint.class)
   @Conditional(Conditions.Serve.class)
   @Nullable ServedClients raftLogClientEndpoint(
       RaftLogs logs,
@@ -216,6 +208,12 @@ public final class RaftLogAutoConfiguration {
               observations,
               collisions);
         });
+  }
+
+  @Bean
+  @Lazy(false)
+  ShutdownOrder raftLogShutdownOrder(ConfigurableListableBeanFactory beans) {
+    return new ShutdownOrder(beans);
   }
 
   @Bean

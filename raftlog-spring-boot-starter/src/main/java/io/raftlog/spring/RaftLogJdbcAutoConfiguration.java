@@ -8,14 +8,14 @@ import io.raftlog.spring.internal.observation.Observations;
 import io.raftlog.spring.internal.payloads.TypeCollisions;
 import io.raftlog.spring.internal.properties.AddedProperties;
 import io.raftlog.spring.internal.transactions.ApplicationDatabase;
-import io.raftlog.spring.internal.transactions.CurrentTransaction;
+import io.raftlog.spring.internal.transactions.DeferredOutbox;
 import io.raftlog.spring.internal.transactions.OutboxRelays;
 import io.raftlog.spring.internal.transactions.SpringTransactions;
 import java.util.Objects;
 import javax.sql.DataSource;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -23,9 +23,9 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandi
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.transaction.PlatformTransactionManager;
 
 /**
  * Adds the {@link RaftLogOutbox} and transactional listeners to an application with spring-jdbc and
@@ -38,6 +38,9 @@ import org.springframework.transaction.PlatformTransactionManager;
       "org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration",
       "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration"
     })
+// Spring Boot satisfies afterName by moving its DataSource configuration before this class. At an
+// earlier position, Boot's default DataSource would then displace the one of another starter.
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @ConditionalOnClass(JdbcTemplate.class)
 @ConditionalOnBean(RaftLogListeners.class)
 @ConditionalOnSingleCandidate(DataSource.class)
@@ -97,25 +100,22 @@ public final class RaftLogJdbcAutoConfiguration {
   }
 
   @Bean
+  @Lazy(false)
+  DeferredOutbox raftLogDeferredOutbox(ConfigurableListableBeanFactory beans) {
+    return new DeferredOutbox(beans);
+  }
+
+  @Bean
   @Lazy
-  @DependsOnDatabaseInitialization
   RaftLogOutbox raftLogOutbox(
-      ApplicationDatabase database,
-      OutboxRelays relays,
+      DeferredOutbox deferred,
       PayloadConverter converter,
       Observations observations,
       TypeCollisions collisions,
-      ObjectProvider<PlatformTransactionManager> managers) {
-    StartFailure.ofProperties(
-        () -> {
-          relays.enable();
-          return relays;
-        });
-    return new RaftLogOutbox(
-        new CurrentTransaction(database.dataSource(), managers),
-        relays,
-        converter,
-        observations,
-        collisions);
+      ConfigurableListableBeanFactory beans) {
+    // Close the beans that use the outbox before its relays, the node and the data source.
+    beans.registerDependentBean("raftLogOutboxRelays", "raftLogOutbox");
+    deferred.enable();
+    return new RaftLogOutbox(deferred, converter, observations, collisions);
   }
 }

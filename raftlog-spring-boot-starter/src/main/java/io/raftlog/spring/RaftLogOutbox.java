@@ -8,7 +8,7 @@ import io.raftlog.spring.internal.payloads.Payloads;
 import io.raftlog.spring.internal.payloads.TypeCollisions;
 import io.raftlog.spring.internal.payloads.TypeNames;
 import io.raftlog.spring.internal.transactions.CurrentTransaction;
-import io.raftlog.spring.internal.transactions.OutboxRelays;
+import io.raftlog.spring.internal.transactions.DeferredOutbox;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
@@ -31,20 +31,17 @@ import org.jspecify.annotations.Nullable;
  * therefore works while the cluster is unavailable.
  */
 public final class RaftLogOutbox {
-  private final CurrentTransaction transaction;
-  private final OutboxRelays relays;
+  private final DeferredOutbox deferred;
   private final PayloadConverter converter;
   private final Observations observations;
   private final TypeCollisions collisions;
 
   RaftLogOutbox(
-      CurrentTransaction transaction,
-      OutboxRelays relays,
+      DeferredOutbox deferred,
       PayloadConverter converter,
       Observations observations,
       TypeCollisions collisions) {
-    this.transaction = transaction;
-    this.relays = relays;
+    this.deferred = deferred;
     this.converter = converter;
     this.observations = observations;
     this.collisions = collisions;
@@ -107,13 +104,14 @@ public final class RaftLogOutbox {
   private UUID insert(String logId, @Nullable Object key, Object value, @Nullable Instant due) {
     Objects.requireNonNull(logId, "logId must not be null");
     Objects.requireNonNull(value, "value must not be null");
+    CurrentTransaction transaction = deferred.transaction();
     transaction.checkWritable();
     Message typed =
         value instanceof Message message
             ? message
             : TypeNames.withTypeOf(value, Message.of(Payloads.write(value, converter)));
     Message keyed = key == null ? typed : typed.withKey(Payloads.writeKey(key));
-    Outbox outbox = relays.outbox(logId);
+    Outbox outbox = deferred.relays().outbox(logId);
     collisions.checkValue(logId, value);
     return observations.add(logId, keyed, traced -> transaction.add(outbox, traced, due));
   }
@@ -123,6 +121,6 @@ public final class RaftLogOutbox {
    * database.
    */
   public Map<String, OutboxStatus> statuses() {
-    return relays.statuses();
+    return deferred.relays().statuses();
   }
 }

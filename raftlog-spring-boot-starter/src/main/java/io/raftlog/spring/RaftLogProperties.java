@@ -48,7 +48,7 @@ import org.springframework.util.unit.DataSize;
  * @param client Settings that apply if this process is a client.
  * @param serve Endpoint on which a member accepts clients.
  */
-@ConfigurationProperties(prefix = "raftlog", ignoreUnknownFields = false)
+@ConfigurationProperties(prefix = "raftlog")
 public record RaftLogProperties(
     @DefaultValue("true") boolean enabled,
     @Nullable String id,

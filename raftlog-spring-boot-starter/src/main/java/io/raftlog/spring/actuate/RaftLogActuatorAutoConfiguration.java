@@ -17,6 +17,7 @@ import org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnable
 import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -25,12 +26,15 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandi
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.Ordered;
 
 /**
  * Adds the health indicator, the metrics and the endpoints. Spring Boot 3 and 4 have their health
  * classes in different packages.
  */
 @AutoConfiguration(after = {RaftLogAutoConfiguration.class, RaftLogJdbcAutoConfiguration.class})
+// An earlier position would pull RaftLogJdbcAutoConfiguration forward too.
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @ConditionalOnBean(RaftLogListeners.class)
 public final class RaftLogActuatorAutoConfiguration {
   RaftLogActuatorAutoConfiguration() {}
