@@ -47,7 +47,7 @@ class DeciderContractTest {
   }
 
   private Decider<Long> bank(String member) {
-    return cluster.instance(member).decider(LOG, () -> 0L, Bank::apply);
+    return Decider.of(cluster.instance(member), LOG, () -> 0L, Bank::apply);
   }
 
   private Decider<Long> bank(int number) {

@@ -34,6 +34,20 @@ class ThreadsAfterCloseTest {
   }
 
   @Test
+  void shouldWaitForAThreadThatEndsSlowly() {
+    CompletableFuture<Thread> handler = new CompletableFuture<>();
+    get(log.consume("g", record -> handler.complete(Thread.currentThread())).subscribed());
+    get(log.append("p", 0, bytes("a")));
+    Thread thread = get(handler);
+
+    // An ending thread stays alive until it gets its own monitor, which only a join releases here.
+    synchronized (thread) {
+      node.close();
+      assertThat(thread.isAlive()).isFalse();
+    }
+  }
+
+  @Test
   void shouldEndAllThreadsOfANodeWithAConsumer() {
     CompletableFuture<Void> handled = new CompletableFuture<>();
     get(log.consume("g", ConsumeOptions.DEFAULT, record -> handled.complete(null)).subscribed());

@@ -31,11 +31,15 @@ class DeclaredLogTest {
       "0000000100000000000000070026000000020000000000000003"
           + "000100046e6f6e65000000000000000000000000000000000000";
   private static final String GOLDEN =
-      "00000002" + "000161010000" + OPTIONS_HEX + "000162000001" + OPTIONS_HEX;
+      "00000003"
+          + ("000161010000" + OPTIONS_HEX)
+          + ("000162000001" + OPTIONS_HEX)
+          + ("000163010100" + OPTIONS_HEX);
   private static final List<DeclaredLog> LOGS =
       List.of(
           new DeclaredLog("a", true, false, false, OPTIONS),
-          new DeclaredLog("b", false, false, true, OPTIONS));
+          new DeclaredLog("b", false, false, true, OPTIONS),
+          new DeclaredLog("c", true, true, false, OPTIONS));
 
   @Test
   void shouldWriteTheGoldenBytes() {

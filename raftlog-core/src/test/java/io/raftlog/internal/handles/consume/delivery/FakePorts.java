@@ -14,11 +14,12 @@ import java.util.Objects;
 import java.util.function.Function;
 
 /** Builds a consumer's ports from the few methods that a test needs. The clock stands still. */
-final class FakePorts {
+public final class FakePorts {
   private FakePorts() {}
 
   /** Returns a call whose log and ports implement the named methods, given their arguments. */
-  static ConsumeCall call(ConsumeOptions options, Map<String, Function<Object[], Object>> methods) {
+  public static ConsumeCall call(
+      ConsumeOptions options, Map<String, Function<Object[], Object>> methods) {
     Object ports =
         Proxy.newProxyInstance(
             LogPort.class.getClassLoader(),
