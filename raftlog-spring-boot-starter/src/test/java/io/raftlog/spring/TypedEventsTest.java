@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.springframework.util.ReflectionUtils.findMethod;
 import static org.springframework.util.ReflectionUtils.invokeMethod;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.raftlog.Decider;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
@@ -41,6 +44,24 @@ class TypedEventsTest {
   record Credited(long cents) {}
 
   record Frozen(long cents) {}
+
+  sealed interface Fee {}
+
+  /** Jackson does not take {@code cents()} for a getter, because this class is not a record. */
+  static final class Charged implements Fee {
+    private final long cents;
+
+    @JsonCreator
+    Charged(@JsonProperty("amount") long cents) {
+      this.cents = cents;
+    }
+
+    long cents() {
+      return cents;
+    }
+  }
+
+  record Waived(@JsonInclude(JsonInclude.Include.NON_DEFAULT) long cents) implements Fee {}
 
   static final class Listeners {
     final BlockingQueue<Event> deposits = new LinkedBlockingQueue<>();
@@ -136,6 +157,32 @@ class TypedEventsTest {
     }
 
     assertThat(bank.state("b")).isZero();
+  }
+
+  @Test
+  void shouldRejectANewEventWithoutAGetterButReadAStoredOne() throws Exception {
+    Decider<Long> fees = fees().withTimeout(Duration.ofMinutes(1));
+    List<Message> events = List.of(template.typedMessage(new Charged(5)).withTextKey("c"));
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> fees.decide("id", "c", "", count -> events))
+        .withMessageContainingAll("amount", "Charged", "getter");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> fees.decide("id", List.of("c"), "", counts -> events));
+
+    context.getBean(RaftLogs.class).events("other").append("c", 0, events).get(1, TimeUnit.MINUTES);
+    assertThat(fees.state("c")).isEqualTo(1);
+  }
+
+  @Test
+  void shouldStoreAnEventThatOmitsADefaultValue() throws Exception {
+    fees().decide("id", "d", "", count -> List.of(template.typedMessage(new Waived(0))));
+
+    assertThat(fees().state("d")).isEqualTo(1);
+  }
+
+  private static Decider<Long> fees() {
+    return template.decider("other", Fee.class, () -> 0L, (count, fee) -> count + 1);
   }
 
   @Test

@@ -52,6 +52,11 @@ final class FieldChanges {
     names.forEach(extra::remove);
   }
 
+  /** Declares that the object may have any field that its class does not know. */
+  void allowAllUnknown() {
+    extra.clear();
+  }
+
   /** Declares a field that the class reads. */
   void expect(String name, List<String> aliases) {
     extra.remove(name);

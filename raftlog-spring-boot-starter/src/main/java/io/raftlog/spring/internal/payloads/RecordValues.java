@@ -1,6 +1,7 @@
 package io.raftlog.spring.internal.payloads;
 
 import io.raftlog.LogRecord;
+import io.raftlog.Message;
 import io.raftlog.spring.PayloadConverter;
 import io.raftlog.spring.RaftLogListener.UnknownTypes;
 import java.io.IOException;
@@ -29,6 +30,14 @@ public final class RecordValues {
         () ->
             "cannot convert the event at offset %s with the type %s to %s (a new event must come from typedMessage): "
                 .formatted(event.offset(), typeOf(event), type.getName()));
+  }
+
+  /** Rejects a decision's event if its conversion to JSON has lost a value. */
+  public void checkNewEvent(Message event, Class<?> type) {
+    if (converter instanceof JacksonConverter json && Payloads.needsConverter(type)) {
+      LogRecord record = new LogRecord(0, 0, "new", 0, null, event.headers(), event.payload());
+      json.checkComplete(record.payloadBytes(), readerOf(type).typeNamedIn(record));
+    }
   }
 
   /** See {@link io.raftlog.spring.RaftLogTemplate#value}. */

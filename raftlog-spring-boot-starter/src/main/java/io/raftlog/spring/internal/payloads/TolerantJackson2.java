@@ -58,10 +58,8 @@ final class TolerantJackson2 extends BeanDeserializerModifier {
     if (deserializer instanceof BeanDeserializerBase) {
       List<BeanPropertyDefinition> declared = description.findProperties();
       Set<String> ignored = new HashSet<>(description.getIgnoredPropertyNames());
-      ignored.addAll(
-          namesIn(
-              config.getDefaultPropertyIgnorals(
-                  description.getBeanClass(), description.getClassInfo())));
+      JsonIgnoreProperties.Value ignorals =
+          config.getDefaultPropertyIgnorals(description.getBeanClass(), description.getClassInfo());
       Stream.ofNullable(description.findBackReferences())
           .flatMap(List::stream)
           .forEach(property -> ignored.add(property.getName()));
@@ -72,22 +70,22 @@ final class TolerantJackson2 extends BeanDeserializerModifier {
                 ? String.valueOf(typeId.use().getDefaultPropertyName())
                 : typeId.property());
       }
-      return new RenameCheck(deserializer, declared, ignored);
+      boolean hasAnySetter =
+          description.findAnySetterAccessor() != null
+              || IgnoredFields.hasAnySetterParameter(description.getBeanClass());
+      return new RenameCheck(
+          deserializer, declared, new IgnoredFields(ignored, hasAnySetter).with(ignorals));
     }
     return fillsPrimitives && description.getBeanClass().isPrimitive()
         ? new ZeroIfAbsent(deserializer)
         : deserializer;
   }
 
-  private static Set<String> namesIn(JsonIgnoreProperties.@Nullable Value ignorals) {
-    return ignorals == null ? Set.of() : ignorals.findIgnoredForDeserialization();
-  }
-
   /**
    * Copies any mapper. {@link ObjectMapper#copy} fails for a subclass that does not override it.
    */
   @SuppressWarnings("serial") // Never serialized.
-  private static final class MapperCopy extends ObjectMapper {
+  static final class MapperCopy extends ObjectMapper {
     MapperCopy(ObjectMapper source) {
       super(source);
     }
@@ -117,10 +115,12 @@ final class TolerantJackson2 extends BeanDeserializerModifier {
     /** All properties of the class, including computed properties, which are only written. */
     private final List<BeanPropertyDefinition> declared;
 
-    private final Set<String> ignored;
+    private final IgnoredFields ignored;
 
     RenameCheck(
-        JsonDeserializer<?> delegate, List<BeanPropertyDefinition> declared, Set<String> ignored) {
+        JsonDeserializer<?> delegate,
+        List<BeanPropertyDefinition> declared,
+        IgnoredFields ignored) {
       super(delegate);
       this.declared = declared;
       this.ignored = ignored;
@@ -135,16 +135,14 @@ final class TolerantJackson2 extends BeanDeserializerModifier {
     @Override
     public JsonDeserializer<?> createContextual(
         DeserializationContext context, @Nullable BeanProperty owner) throws JsonMappingException {
-      Set<String> names = new HashSet<>(ignored);
-      if (owner != null && owner.getMember() != null) {
-        names.addAll(
-            namesIn(
-                context
-                    .getAnnotationIntrospector()
-                    .findPropertyIgnoralByName(context.getConfig(), owner.getMember())));
-      }
+      JsonIgnoreProperties.Value ignorals =
+          owner == null || owner.getMember() == null
+              ? null
+              : context
+                  .getAnnotationIntrospector()
+                  .findPropertyIgnoralByName(context.getConfig(), owner.getMember());
       return new RenameCheck(
-          super.createContextual(context, owner).getDelegatee(), declared, names);
+          super.createContextual(context, owner).getDelegatee(), declared, ignored.with(ignorals));
     }
 
     @Override
@@ -162,11 +160,14 @@ final class TolerantJackson2 extends BeanDeserializerModifier {
       FieldChanges changes =
           new FieldChanges(fieldsOf(object), bean.isCaseInsensitive(), movedIn(context));
       changes.allow(declared.stream().map(BeanPropertyDefinition::getName).toList());
-      changes.allow(ignored);
+      changes.allow(ignored.names());
+      if (ignored.allUnknown()) {
+        changes.allowAllUnknown();
+      }
       bean.properties()
           .forEachRemaining(
               property -> {
-                if (!property.isInjectionOnly() && !ignored.contains(property.getName())) {
+                if (!property.isInjectionOnly() && !ignored.names().contains(property.getName())) {
                   changes.expect(
                       property.getName(),
                       property.findAliases(context.getConfig()).stream()
@@ -194,7 +195,7 @@ final class TolerantJackson2 extends BeanDeserializerModifier {
       for (BeanPropertyDefinition property : declared) {
         if (!property.couldDeserialize()
             && property.hasGetter()
-            && !ignored.contains(property.getName())) {
+            && !ignored.names().contains(property.getName())) {
           changes.checkComputed(property.getName(), property.getGetter().getAnnotated(), value);
         }
       }

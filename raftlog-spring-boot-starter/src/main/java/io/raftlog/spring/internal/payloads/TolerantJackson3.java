@@ -60,10 +60,8 @@ final class TolerantJackson3 extends ValueDeserializerModifier {
     if (deserializer instanceof BeanDeserializerBase) {
       List<BeanPropertyDefinition> declared = description.get().findProperties();
       Set<String> ignored = new HashSet<>(description.get().getIgnoredPropertyNames());
-      ignored.addAll(
-          namesIn(
-              config.getDefaultPropertyIgnorals(
-                  description.getBeanClass(), description.getClassInfo())));
+      JsonIgnoreProperties.Value ignorals =
+          config.getDefaultPropertyIgnorals(description.getBeanClass(), description.getClassInfo());
       Stream.ofNullable(description.get().findBackReferences())
           .flatMap(List::stream)
           .forEach(property -> ignored.add(property.getName()));
@@ -74,15 +72,15 @@ final class TolerantJackson3 extends ValueDeserializerModifier {
                 ? String.valueOf(typeId.use().getDefaultPropertyName())
                 : typeId.property());
       }
-      return new RenameCheck(deserializer, declared, ignored);
+      boolean hasAnySetter =
+          description.get().findAnySetterAccessor() != null
+              || IgnoredFields.hasAnySetterParameter(description.getBeanClass());
+      return new RenameCheck(
+          deserializer, declared, new IgnoredFields(ignored, hasAnySetter).with(ignorals));
     }
     return fillsPrimitives && description.getBeanClass().isPrimitive()
         ? new ZeroIfAbsent(deserializer)
         : deserializer;
-  }
-
-  private static Set<String> namesIn(JsonIgnoreProperties.@Nullable Value ignorals) {
-    return ignorals == null ? Set.of() : ignorals.findIgnoredForDeserialization();
   }
 
   /** Reads an absent primitive as zero. Disabling Jackson's check would also accept a null. */
@@ -107,10 +105,12 @@ final class TolerantJackson3 extends ValueDeserializerModifier {
     /** All properties of the class, including computed properties, which are only written. */
     private final List<BeanPropertyDefinition> declared;
 
-    private final Set<String> ignored;
+    private final IgnoredFields ignored;
 
     RenameCheck(
-        ValueDeserializer<?> delegate, List<BeanPropertyDefinition> declared, Set<String> ignored) {
+        ValueDeserializer<?> delegate,
+        List<BeanPropertyDefinition> declared,
+        IgnoredFields ignored) {
       super(delegate);
       this.declared = declared;
       this.ignored = ignored;
@@ -133,16 +133,14 @@ final class TolerantJackson3 extends ValueDeserializerModifier {
     @Override
     public ValueDeserializer<?> createContextual(
         DeserializationContext context, @Nullable BeanProperty owner) {
-      Set<String> names = new HashSet<>(ignored);
-      if (owner != null && owner.getMember() != null) {
-        names.addAll(
-            namesIn(
-                context
-                    .getAnnotationIntrospector()
-                    .findPropertyIgnoralByName(context.getConfig(), owner.getMember())));
-      }
+      JsonIgnoreProperties.Value ignorals =
+          owner == null || owner.getMember() == null
+              ? null
+              : context
+                  .getAnnotationIntrospector()
+                  .findPropertyIgnoralByName(context.getConfig(), owner.getMember());
       return new RenameCheck(
-          super.createContextual(context, owner).getDelegatee(), declared, names);
+          super.createContextual(context, owner).getDelegatee(), declared, ignored.with(ignorals));
     }
 
     @Override
@@ -170,8 +168,11 @@ final class TolerantJackson3 extends ValueDeserializerModifier {
     /** Declares the fields of this class, including the fields of its unwrapped properties. */
     private void declareFields(
         FieldChanges changes, DeserializationContext context, NameTransformer names) {
-      changes.allow(ignored.stream().map(names::transform).toList());
-      Set<String> optional = new HashSet<>(ignored);
+      if (ignored.allUnknown()) {
+        changes.allowAllUnknown();
+      }
+      changes.allow(ignored.names().stream().map(names::transform).toList());
+      Set<String> optional = new HashSet<>(ignored.names());
       for (BeanPropertyDefinition property : declared) {
         changes.allow(List.of(names.transform(property.getName())));
         NameTransformer unwrapper =
@@ -216,7 +217,7 @@ final class TolerantJackson3 extends ValueDeserializerModifier {
       for (BeanPropertyDefinition property : declared) {
         if (!property.couldDeserialize()
             && property.hasGetter()
-            && !ignored.contains(property.getName())) {
+            && !ignored.names().contains(property.getName())) {
           changes.checkComputed(property.getName(), property.getGetter().getAnnotated(), value);
         }
       }

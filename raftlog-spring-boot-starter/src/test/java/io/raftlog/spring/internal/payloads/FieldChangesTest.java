@@ -1,17 +1,27 @@
 package io.raftlog.spring.internal.payloads;
 
+import static com.fasterxml.jackson.databind.DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static tools.jackson.databind.DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
 import io.raftlog.spring.Contexts;
+import io.raftlog.spring.LogLines;
 import io.raftlog.spring.PayloadConverter;
 import io.raftlog.spring.RaftLogListener.UnknownTypes;
 import io.raftlog.spring.RaftLogType;
@@ -68,6 +78,31 @@ class FieldChangesTest {
     public long getCents() {
       return paid.cents();
     }
+  }
+
+  @JsonIgnoreProperties(ignoreUnknown = true)
+  record View(long cents) {}
+
+  record Open(long cents, @JsonAnySetter Map<String, Object> others) {}
+
+  static class OpenBean {
+    public long cents;
+    @JsonAnySetter final Map<String, Object> others = new HashMap<>();
+  }
+
+  record Views(
+      View view, Open open, OpenBean bean, @JsonIgnoreProperties(ignoreUnknown = true) Paid paid) {}
+
+  @JsonIgnoreProperties("removed")
+  record Confirmed(
+      @JsonSetter(nulls = Nulls.AS_EMPTY) long cents, @JsonIgnore int cached, String note) {}
+
+  record Required(@JsonProperty(required = true) long cents) {}
+
+  static List<PayloadConverter> lenientConverters() {
+    return List.of(
+        converter(new ObjectMapper().disable(FAIL_ON_UNKNOWN_PROPERTIES)),
+        converter(JsonMapper.builder().disable(FAIL_ON_NULL_FOR_PRIMITIVES).build()));
   }
 
   static List<PayloadConverter> converters() {
@@ -151,6 +186,76 @@ class FieldChangesTest {
   void shouldReadTheSubtypesOfAConcreteClass(PayloadConverter json) {
     assertThat(new RecordValues(json).read(recordOf("{'kind':'card'}", "Card"), Payment.class))
         .isInstanceOf(Card.class);
+  }
+
+  @ParameterizedTest
+  @MethodSource({"converters", "lenientConverters"})
+  void shouldLogEachDifferenceOnceWithoutItsValue(PayloadConverter json) {
+    try (var lines = new LogLines(Differences.class.getName())) {
+      for (int i = 0; i < 2; i++) {
+        read(json, "{'paid':{'cents':5}}", Owner.class);
+        read(json, "{'cents':5,'instant':true,'note':'secret'}", Paid.class);
+      }
+
+      assertThat(lines.warnings())
+          .satisfiesExactly(
+              line -> assertThat(line).contains("instant", "$Paid", "AS_EMPTY"),
+              line ->
+                  assertThat(line)
+                      .contains("note", "$Paid", "@JsonAlias")
+                      .doesNotContain("secret"));
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource({"converters", "lenientConverters"})
+  void shouldObeyTheAnnotationsThatTheWarningsSuggest(PayloadConverter json) {
+    try (var lines = new LogLines(Differences.class.getName())) {
+      assertThat(read(json, "{'removed':1}", Confirmed.class)).isEqualTo(new Confirmed(0, 0, null));
+      assertThat(read(json, "{'cents':5,'x':1}", View.class).cents()).isEqualTo(5);
+      assertThat(read(json, "{'sum':5,'instant':true}", Paid.class).cents()).isEqualTo(5);
+      assertThatThrownBy(() -> read(json, "{}", Required.class)).hasMessageContaining("cents");
+
+      assertThat(lines.warnings()).isEmpty();
+    }
+  }
+
+  @Test
+  void shouldLimitTheLoggedFields() {
+    var json = converter(new JsonMapper());
+    try (var lines = new LogLines(Differences.class.getName())) {
+      for (int i = 0; i <= Differences.MAX_LOGGED; i++) {
+        read(json, "{'cents':5,'x" + i + "':1}", Required.class);
+      }
+
+      assertThat(lines.warnings()).hasSize(Differences.MAX_LOGGED);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("converters")
+  void shouldSeeNoRenameInAClassThatExpectsUnknownFields(PayloadConverter json) {
+    Views views =
+        read(
+            json,
+            "{'y':1,'view':{'x':1},'open':{'x':1},'bean':{'x':1},'paid':{'x':1}}",
+            Views.class);
+
+    assertThat(List.of(views.open().others(), views.bean().others)).containsOnly(Map.of("x", 1));
+  }
+
+  @Test
+  void shouldReadThroughTheOverridesOfAMapperSubclass() {
+    @SuppressWarnings("serial") // Never serialized.
+    var mapper =
+        new ObjectMapper() {
+          @Override
+          protected Object _readMapAndClose(JsonParser parser, JavaType type) {
+            return new View(42);
+          }
+        };
+
+    assertThat(read(converter(mapper), "{'cents':5}", View.class).cents()).isEqualTo(42);
   }
 
   @Test

@@ -1,0 +1,64 @@
+package io.raftlog.spring.internal.payloads;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import io.raftlog.spring.LogLines;
+import io.raftlog.spring.PayloadConverter;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+
+/** Checks which of an application's Jackson 2 mappers the starter uses. */
+class JsonConvertersTest {
+  record Order(int id) {}
+
+  @SuppressWarnings("serial") // Never serialized.
+  private static final class FakeXmlFactory extends JsonFactory {
+    @Override
+    public String getFormatName() {
+      return "XML";
+    }
+  }
+
+  /** Its output is recognizable by the capitalized field names. */
+  private final ObjectMapper xml =
+      new ObjectMapper(new FakeXmlFactory())
+          .setPropertyNamingStrategy(PropertyNamingStrategies.UPPER_CAMEL_CASE);
+
+  @Test
+  void shouldChooseTheJsonMapperBesideAnXmlMapper() throws IOException {
+    assertThat(find(xml, new ObjectMapper()).write(new Order(1))).asString(UTF_8).contains("id");
+  }
+
+  @Test
+  void shouldKeepTheOnlyMapperAndWarnOfItsFormat() throws IOException {
+    try (var lines = new LogLines(JsonConverters.class.getName())) {
+      PayloadConverter converter = find(xml);
+      byte[] payload = converter.write(new Order(1));
+
+      assertThat(payload).asString(UTF_8).contains("Id");
+      assertThat(converter.read(payload, Order.class)).isEqualTo(new Order(1));
+      assertThat(lines.warnings()).singleElement().asString().contains("XML", "PayloadConverter");
+    }
+  }
+
+  @Test
+  void shouldNotGuessBetweenTwoJsonMappers() {
+    assertThatThrownBy(() -> find(xml, new ObjectMapper(), new ObjectMapper()))
+        .isInstanceOf(NoUniqueBeanDefinitionException.class);
+  }
+
+  private static PayloadConverter find(ObjectMapper... mappers) {
+    var beans = new DefaultListableBeanFactory();
+    for (int i = 0; i < mappers.length; i++) {
+      beans.registerSingleton("mapper" + i, mappers[i]);
+    }
+    return JsonConverters.find(beans);
+  }
+}
