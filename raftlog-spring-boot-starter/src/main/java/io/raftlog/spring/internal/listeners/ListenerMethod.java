@@ -14,6 +14,7 @@ import io.raftlog.spring.RaftLogProperties;
 import io.raftlog.spring.internal.Names;
 import io.raftlog.spring.internal.payloads.TypeRules;
 import io.raftlog.spring.internal.payloads.UnconvertibleException;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.time.Duration;
@@ -31,6 +32,8 @@ import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.Assert;
 import org.springframework.util.ReflectionUtils;
@@ -206,6 +209,18 @@ public record ListenerMethod(
    */
   boolean isHandler() {
     return AnnotatedElementUtils.hasAnnotation(method, RaftLogHandler.class);
+  }
+
+  /**
+   * Whether the method or its class has a retry annotation. Compares simple names, which covers
+   * Spring Retry, Spring Framework 7 and Resilience4j without depending on them.
+   */
+  boolean hasRetryAnnotation() {
+    Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
+    return Stream.<AnnotatedElement>of(AopUtils.getMostSpecificMethod(method, type), type)
+        .flatMap(element -> MergedAnnotations.from(element, SearchStrategy.TYPE_HIERARCHY).stream())
+        .map(found -> found.getType().getSimpleName())
+        .anyMatch(simpleName -> simpleName.equals("Retryable") || simpleName.equals("Retry"));
   }
 
   boolean startsAtEnd() {

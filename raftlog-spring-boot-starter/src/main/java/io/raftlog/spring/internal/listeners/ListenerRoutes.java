@@ -110,6 +110,12 @@ public final class ListenerRoutes {
           first().annotation().start());
     }
     for (ListenerMethod method : methods) {
+      if (method.annotation().transactional() && method.hasRetryAnnotation()) {
+        LOG.warn(
+            "log={} listener={} is transactional and has @Retryable or @Retry, whose attempts share one transaction, so the changes of failed attempts can be committed too; remove that annotation, because the listener itself retries in a new transaction",
+            method.log(),
+            method.name());
+      }
       method
           .arguments()
           .payload()

@@ -1,0 +1,101 @@
+package io.raftlog.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlog.junit.RaftLogCluster;
+import io.raftlog.junit.TestCluster;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.slf4j.MDC;
+import org.springframework.objenesis.ObjenesisStd;
+import org.springframework.transaction.annotation.Transactional;
+
+/**
+ * Runs listeners beside an application's logging, retries and mocks. The CI stage "spring" covers
+ * Spring Security.
+ */
+@RaftLogCluster(nodes = 1, logs = "test")
+class ListenerContextTest {
+  static final class Logging {
+    final List<String> inherited = new CopyOnWriteArrayList<>();
+
+    @RaftLogListener(log = "test", subscription = "")
+    void print(String order) {
+      inherited.add(String.valueOf(MDC.get("order")));
+      MDC.put("order", order);
+    }
+
+    @RaftLogListener(log = "test", subscription = "billing")
+    void bill(String order) {
+      print(order);
+    }
+
+    @RaftLogListener(log = "test", subscription = "shipping")
+    void ship(String order) {
+      print(order);
+    }
+  }
+
+  @Retention(RetentionPolicy.RUNTIME)
+  @interface Retryable {}
+
+  static class RetryingMethods {
+    @Retryable
+    @RaftLogListener(log = "test", subscription = "a", transactional = true)
+    void bill(String order) {}
+
+    @Transactional
+    @RaftLogListener(log = "test", subscription = "b", transactional = true)
+    void ship(String order) {}
+
+    @Retryable
+    @RaftLogListener(log = "test", subscription = "c")
+    void mail(String order) {}
+  }
+
+  @Retryable
+  static class RetryingClass {
+    @RaftLogListener(log = "test", subscription = "d", transactional = true)
+    void bill(String order) {}
+  }
+
+  @Test
+  void shouldNotPassMdcEntriesToTheNextRecordOrListener(TestCluster cluster) {
+    Logging listeners = new Logging();
+    try (var context = Contexts.on(cluster.leader(), listeners)) {
+      cluster.await(
+          context.getBean(RaftLogTemplate.class).appendAll("test", List.of("a", "b", "c")));
+      cluster.await(() -> listeners.inherited.size() >= 9);
+    }
+
+    assertThat(listeners.inherited).containsOnly("null");
+  }
+
+  @Test
+  void shouldWarnOfRetriesInsideTheListenersTransaction(TestCluster cluster) {
+    for (Object bean : List.of(new RetryingMethods(), new RetryingClass())) {
+      try (var lines = new LogLines();
+          var database = new TestDatabase()) {
+        database.start(cluster.leader(), bean, "listener.auto-startup=false").close();
+
+        assertThat(lines.warnings())
+            .filteredOn(line -> line.contains("@Retryable"))
+            .singleElement()
+            .asString()
+            .contains("bean.bill", "remove");
+      }
+    }
+  }
+
+  @Test
+  void shouldNotCallAMockOfTheTemplate(TestCluster cluster) {
+    // Like a mock, this instance has no field values, so its methods would throw.
+    RaftLogTemplate mock = new ObjenesisStd().newInstance(RaftLogTemplate.class);
+    try (var context = Contexts.on(cluster.leader(), mock)) {
+      assertThat(context.getBean(RaftLogListeners.class).templates()).isEmpty();
+    }
+  }
+}
