@@ -77,23 +77,22 @@ public final class NativeLibrary {
               + (module.isNamed() ? module.getName() : "ALL-UNNAMED"),
           e);
     } catch (IOException | RuntimeException | UnsatisfiedLinkError e) {
-      throw new NodeStartException(
-          Reason.OTHER, loadFailure(RocksDB.class.getPackageName()) + ": " + e.getMessage(), e);
+      throw new NodeStartException(Reason.OTHER, loadFailure(RocksDB.class.getPackageName(), e), e);
     } finally {
       LOADING.unlock();
     }
   }
 
-  /** Names the likely cause of a failed load, given the package in which RocksDB's classes are. */
-  static String loadFailure(String rocksPackage) {
+  /** Describes a failed load, given the package in which RocksDB's classes are. */
+  static String loadFailure(String rocksPackage, Throwable cause) {
     // Joined at runtime, because a relocation would also rewrite a constant.
     String original = String.join(".", "org", "rocksdb");
     if (!rocksPackage.equals(original)) {
-      return "cannot load RocksDB's native library, because the package %s was relocated to %s (exclude it from the relocations of your shaded jar)"
-          .formatted(original, rocksPackage);
+      return "cannot load RocksDB's native library, because the package %s was relocated to %s (exclude it from the relocations of your shaded jar): %s"
+          .formatted(original, rocksPackage, cause);
     }
-    return "cannot load RocksDB's native library, which is unpacked to %s or else to the data directory (one of them must be writable and not mounted noexec; the environment variable %s selects another folder)"
-        .formatted(System.getProperty("java.io.tmpdir"), LIBRARY_DIR_VARIABLE);
+    return "cannot load RocksDB's native library: %s. The library needs libstdc++ (on Alpine, run apk add libstdc++). It is unpacked to %s or else to the data directory, so one of them must be writable and not mounted noexec; the environment variable %s selects another folder"
+        .formatted(cause, System.getProperty("java.io.tmpdir"), LIBRARY_DIR_VARIABLE);
   }
 
   private static void unpackAndLoad(Path dataDirectory) throws IOException {
