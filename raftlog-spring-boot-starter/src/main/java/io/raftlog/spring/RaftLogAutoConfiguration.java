@@ -24,6 +24,7 @@ import io.raftlog.spring.internal.payloads.JsonConverters;
 import io.raftlog.spring.internal.payloads.TypeCollisions;
 import io.raftlog.spring.internal.properties.AddedProperties;
 import io.raftlog.spring.internal.properties.Conditions;
+import io.raftlog.spring.internal.properties.FrozenSettings;
 import io.raftlog.spring.internal.properties.PropertiesBinding;
 import io.raftlog.spring.internal.tls.BundleCertificates;
 import java.util.Objects;
@@ -59,7 +60,7 @@ import org.springframework.util.ClassUtils;
 @ConditionalOnProperty(name = "raftlog.enabled", matchIfMissing = true)
 @Conditional(SupportedBoot.class)
 @EnableConfigurationProperties
-@Import({PropertiesBinding.class, LogBeans.class})
+@Import({PropertiesBinding.class, LogBeans.class, FrozenSettings.Registrar.class})
 public final class RaftLogAutoConfiguration {
   private static final Logger LOG = LoggerFactory.getLogger(RaftLogAutoConfiguration.class);
 
@@ -131,7 +132,11 @@ public final class RaftLogAutoConfiguration {
       RaftLogProperties properties,
       AddedProperties added,
       BundleCertificates bundles,
-      ObjectProvider<ClientAccess> accessBean) {
+      ObjectProvider<ClientAccess> accessBean,
+      Environment environment) {
+    if (!new Conditions.Serve().holds(environment)) {
+      return null;
+    }
     RaftLogNode node = logs instanceof RaftLogNode member ? member : nodes.getIfAvailable();
     if (node == null) {
       return null; // The application has its own client bean, and clients ignore raftlog.serve.
@@ -149,9 +154,9 @@ public final class RaftLogAutoConfiguration {
 
   @Bean
   @Lazy(false)
-  @ConditionalOnProperty(name = "spring.main.keep-alive", matchIfMissing = true)
-  KeepAlive raftLogKeepAlive(RaftLogs node) {
-    return new KeepAlive(node);
+  @Conditional(Conditions.KeepAlive.class)
+  @Nullable KeepAlive raftLogKeepAlive(RaftLogs node, Environment environment) {
+    return new Conditions.KeepAlive().holds(environment) ? new KeepAlive(node) : null;
   }
 
   @Bean
@@ -258,9 +263,12 @@ public final class RaftLogAutoConfiguration {
 
   @Bean
   @ConditionalOnMissingBean(ApplicationAvailability.class)
-  @ConditionalOnProperty(name = "raftlog.probes", matchIfMissing = true)
-  ApplicationAvailabilityBean applicationAvailability(ObjectProvider<InstanceHealth> health) {
-    return new NodeAvailability(health);
+  @Conditional(Conditions.Probes.class)
+  ApplicationAvailabilityBean applicationAvailability(
+      ObjectProvider<InstanceHealth> health, Environment environment) {
+    return new Conditions.Probes().holds(environment)
+        ? new NodeAvailability(health)
+        : new ApplicationAvailabilityBean();
   }
 
   @Bean
@@ -271,7 +279,11 @@ public final class RaftLogAutoConfiguration {
       RaftLogs logs,
       RaftLogProperties properties,
       AddedProperties added,
-      BundleCertificates bundles) {
+      BundleCertificates bundles,
+      Environment environment) {
+    if (!new Conditions.Admin().holds(environment)) {
+      return null;
+    }
     if (!(logs instanceof RaftLogNode node)) {
       LOG.info(
           "client={} ignores raftlog.admin.enabled and raftlog.admin.console, because only members have an admin endpoint",

@@ -7,6 +7,7 @@ import io.raftlog.spring.internal.listeners.ListenerTransactions;
 import io.raftlog.spring.internal.observation.Observations;
 import io.raftlog.spring.internal.payloads.TypeCollisions;
 import io.raftlog.spring.internal.properties.AddedProperties;
+import io.raftlog.spring.internal.properties.Conditions;
 import io.raftlog.spring.internal.transactions.ApplicationDatabase;
 import io.raftlog.spring.internal.transactions.DeferredOutbox;
 import io.raftlog.spring.internal.transactions.OutboxRelays;
@@ -56,14 +57,15 @@ public final class RaftLogJdbcAutoConfiguration {
       DataSource dataSource,
       RaftLogProperties properties,
       AddedProperties added,
-      ConfigurableListableBeanFactory beans) {
+      ConfigurableListableBeanFactory beans,
+      Environment environment) {
     // The log is private to this application context if it is in memory and no other context can
     // reach it. Other contexts can reach it if the application defines its own node bean, or serves
     // clients.
     boolean isLogPrivate =
         properties.inMemory()
             && beans.containsBeanDefinition("raftLogNode")
-            && !beans.containsBeanDefinition("raftLogClientEndpoint");
+            && !new Conditions.Serve().holds(environment);
     return new ApplicationDatabase(dataSource, added.jdbc(), isLogPrivate);
   }
 

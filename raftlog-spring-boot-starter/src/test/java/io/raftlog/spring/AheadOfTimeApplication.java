@@ -1,8 +1,16 @@
 package io.raftlog.spring;
 
+import io.raftlog.ClientEndpoint;
+import io.raftlog.RaftLog;
 import io.raftlog.TypedReplicated;
+import io.raftlog.admin.AdminServer;
+import io.raftlog.spring.internal.StartFailure;
+import io.raftlog.spring.internal.node.KeepAlive;
+import io.raftlog.spring.internal.node.NodeAvailability;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.context.annotation.Bean;
@@ -31,15 +39,28 @@ public class AheadOfTimeApplication {
     HEARD.complete(text);
   }
 
-  public static void main(String[] args) {
-    try (var context =
-        SpringApplication.run(
-            AheadOfTimeApplication.class,
-            "--raftlog.in-memory=true",
-            "--raftlog.logs=texts",
-            "--spring.main.web-application-type=none")) {
-      System.out.println(
-          context.getBean("response") + " and " + HEARD.orTimeout(1, TimeUnit.MINUTES).join());
+  /** Starts once for each argument, which lists a deployment's settings, and prints the result. */
+  public static void main(String[] deployments) {
+    for (String settings : deployments) {
+      SpringApplication application = new SpringApplication(AheadOfTimeApplication.class);
+      application.setDefaultProperties(
+          Map.of("raftlog.logs", "texts", "spring.main.web-application-type", "none"));
+      try (var context = application.run(settings.split(" ", -1))) {
+        System.out.println(
+            context.getBean("response")
+                + " and "
+                + HEARD.orTimeout(1, TimeUnit.MINUTES).join()
+                + Stream.of(
+                        RaftLog.class,
+                        ClientEndpoint.class,
+                        AdminServer.class,
+                        KeepAlive.class,
+                        NodeAvailability.class)
+                    .map(type -> type.getSimpleName() + "=" + context.getBeansOfType(type).size())
+                    .toList());
+      } catch (StartFailure e) {
+        System.out.println(e.getMessage());
+      }
     }
   }
 }

@@ -39,7 +39,7 @@ class AheadOfTimeTest {
   }
 
   @Test
-  void shouldRunAStateMachineAndAListener() throws Exception {
+  void shouldApplyOrRejectTheSettingsOfEachDeployment() throws Exception {
     String application = AheadOfTimeApplication.class.getName();
     run(
         "java",
@@ -50,7 +50,8 @@ class AheadOfTimeTest {
             out.toString(),
             out.toString(),
             "test",
-            "test"));
+            "test",
+            "--raftlog.in-memory=true"));
     try (Stream<Path> files = Files.walk(out)) {
       run(
           "javac",
@@ -60,7 +61,46 @@ class AheadOfTimeTest {
               .toList());
     }
 
-    assertThat(run("java", List.of("-Dspring.aot.enabled=true", application)))
-        .contains("AOT-processed", "hello! and hello");
+    String endpoints =
+        " --raftlog.serve.address=127.0.0.1:0 --raftlog.serve.token=0123456789abcdef"
+            + " --raftlog.admin.enabled=true --raftlog.admin.address=127.0.0.1:0 --raftlog.admin.token=0123456789abcdef";
+    String output =
+        run(
+            "java",
+            List.of(
+                "-Dspring.aot.enabled=true",
+                application,
+                "--raftlog.in-memory=true",
+                "--raftlog.in-memory=true --raftlog.logs=texts,more --raftlog.probes=false --spring.main.keep-alive=false"
+                    + endpoints,
+                "--raftlog.servers=unused",
+                "--raftlog.table.log=shared",
+                "--raftlog.enabled=false"));
+
+    assertThat(output)
+        .containsSubsequence(
+            "AOT-processed",
+            "hello! and hello[RaftLog=1, ClientEndpoint=0, AdminServer=0, KeepAlive=1, NodeAvailability=1]",
+            "hello! and hello[RaftLog=2, ClientEndpoint=1, AdminServer=1, KeepAlive=0, NodeAvailability=0]",
+            "(Spring AOT) as a member without a table, and cannot start as a client",
+            "cannot start as a member with a table",
+            "cannot start with raftlog.enabled=false");
+  }
+
+  @Test
+  void shouldTrainWithoutAMembersVariablesAndData() throws Exception {
+    Path data = out.resolve("data");
+
+    String output =
+        run(
+            "java",
+            List.of(
+                "-Dspring.context.exit=onRefresh",
+                "-Draftlog.data=" + data,
+                AheadOfTimeApplication.class.getName(),
+                "--raftlog.id=${UNSET_ID} --raftlog.members=${UNSET_MEMBERS} --raftlog.producer-id=${UNSET_ID} --raftlog.admin.enabled=true"));
+
+    assertThat(output).contains("training run").doesNotContain("FAILED");
+    assertThat(data).doesNotExist();
   }
 }

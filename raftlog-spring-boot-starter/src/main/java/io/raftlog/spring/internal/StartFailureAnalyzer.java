@@ -50,7 +50,7 @@ public final class StartFailureAnalyzer implements FailureAnalyzer {
       case ADDRESS_IN_USE ->
           "Check raftlog.id, raftlog.members and raftlog.transport.bind-address, or stop the process that is using the address. In a test, set raftlog.in-memory=true.";
       case DIRECTORY_LOCKED ->
-          "Give each node its own raftlog.data, or stop the other process. In a test, set raftlog.in-memory=true.";
+          "Stop the other process, or check raftlog.id and raftlog.data. Run a one-off job as a client: set raftlog.servers in place of raftlog.id, with spring.main.keep-alive=false and raftlog.listener.auto-startup=false. In a test, set raftlog.in-memory=true.";
       case WRONG_NODE -> "Check raftlog.id and raftlog.data.";
       case WRONG_CLUSTER ->
           "Check raftlog.data and raftlog.cluster, which defaults to spring.application.name.";

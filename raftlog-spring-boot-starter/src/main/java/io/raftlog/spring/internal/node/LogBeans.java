@@ -2,8 +2,11 @@ package io.raftlog.spring.internal.node;
 
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogs;
+import io.raftlog.spring.internal.properties.ImageBuild;
 import java.util.Set;
 import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.beans.factory.aot.BeanRegistrationAotProcessor;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.RuntimeBeanReference;
 import org.springframework.beans.factory.support.AutowireCandidateQualifier;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
@@ -18,6 +21,9 @@ import org.springframework.core.type.AnnotationMetadata;
  * Registers a {@link RaftLog} bean for each of {@code raftlog.logs}, with the log's id as its
  * qualifier. The log that stores the replicated table ({@code raftlog.table.log}) gets no bean,
  * because only the table may write to it.
+ *
+ * <p>An application that was processed ahead of time (AOT) runs no registrars. Its log beans are
+ * left out of the generated code, and {@link #afterAot} registers those of the deployment.
  */
 public final class LogBeans implements ImportBeanDefinitionRegistrar {
   private final Environment environment;
@@ -29,6 +35,25 @@ public final class LogBeans implements ImportBeanDefinitionRegistrar {
   @Override
   public void registerBeanDefinitions(
       AnnotationMetadata metadata, BeanDefinitionRegistry registry) {
+    register(environment, registry);
+    if (ImageBuild.isAotProcessing()) {
+      RootBeanDefinition definition = new RootBeanDefinition(LogBeans.class);
+      definition.setTargetType(BeanFactoryPostProcessor.class);
+      definition.setUniqueFactoryMethodName("afterAot");
+      definition.setAutowireMode(RootBeanDefinition.AUTOWIRE_CONSTRUCTOR);
+      registry.registerBeanDefinition("raftLogLogBeans", definition);
+    }
+  }
+
+  static BeanFactoryPostProcessor afterAot(Environment environment) {
+    return beans -> {
+      if (!ImageBuild.isAotProcessing()) {
+        register(environment, (BeanDefinitionRegistry) beans);
+      }
+    };
+  }
+
+  private static void register(Environment environment, BeanDefinitionRegistry registry) {
     String tableLog = Binder.get(environment).bind("raftlog.table.log", String.class).orElse("");
     for (String id :
         Binder.get(environment)
@@ -45,6 +70,7 @@ public final class LogBeans implements ImportBeanDefinitionRegistrar {
           .addIndexedArgumentValue(0, new RuntimeBeanReference(RaftLogs.class));
       definition.getConstructorArgumentValues().addIndexedArgumentValue(1, id);
       definition.addQualifier(new AutowireCandidateQualifier(Qualifier.class, id));
+      definition.setAttribute(BeanRegistrationAotProcessor.IGNORE_REGISTRATION_ATTRIBUTE, true);
       registry.registerBeanDefinition("raftLog." + id, definition);
     }
   }

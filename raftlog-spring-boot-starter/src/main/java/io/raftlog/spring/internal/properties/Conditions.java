@@ -3,9 +3,11 @@ package io.raftlog.spring.internal.properties;
 import java.util.List;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
+import org.springframework.boot.context.properties.bind.BindResult;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.ConditionContext;
+import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
@@ -15,13 +17,54 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 public final class Conditions {
   private Conditions() {}
 
-  private abstract static class OfProperties extends SpringBootCondition {
+  /** A condition that depends only on properties. */
+  public abstract static class OfProperties extends SpringBootCondition {
     abstract ConditionOutcome outcome(Binder properties);
+
+    public boolean holds(Environment environment) {
+      return outcome(Binder.get(environment)).isMatch();
+    }
 
     @Override
     public ConditionOutcome getMatchOutcome(
         ConditionContext context, AnnotatedTypeMetadata metadata) {
       return outcome(Binder.get(context.getEnvironment()));
+    }
+  }
+
+  /**
+   * The condition of a bean that each deployment may turn on or off. Spring AOT evaluates
+   * conditions only during the build, so there it always matches. The bean's method must call
+   * {@link #holds}.
+   */
+  public abstract static class OfDeployment extends OfProperties {
+    @Override
+    public ConditionOutcome getMatchOutcome(
+        ConditionContext context, AnnotatedTypeMetadata metadata) {
+      return ImageBuild.isAotProcessing()
+          ? ConditionOutcome.match()
+          : super.getMatchOutcome(context, metadata);
+    }
+  }
+
+  public static final class KeepAlive extends OfDeployment {
+    @Override
+    ConditionOutcome outcome(Binder properties) {
+      return isNotFalse(properties, "spring.main.keep-alive");
+    }
+  }
+
+  public static final class Probes extends OfDeployment {
+    @Override
+    ConditionOutcome outcome(Binder properties) {
+      return isNotFalse(properties, "raftlog.probes");
+    }
+  }
+
+  public static final class Enabled extends OfProperties {
+    @Override
+    ConditionOutcome outcome(Binder properties) {
+      return isNotFalse(properties, "raftlog.enabled");
     }
   }
 
@@ -45,7 +88,7 @@ public final class Conditions {
     }
   }
 
-  public static final class Admin extends OfProperties {
+  public static final class Admin extends OfDeployment {
     @Override
     ConditionOutcome outcome(Binder properties) {
       String enabled = text(properties, "raftlog.admin.enabled");
@@ -59,7 +102,7 @@ public final class Conditions {
     }
   }
 
-  public static final class Serve extends OfProperties {
+  public static final class Serve extends OfDeployment {
     @Override
     ConditionOutcome outcome(Binder properties) {
       return text(properties, "raftlog.serve.address").isEmpty()
@@ -80,7 +123,8 @@ public final class Conditions {
   private static boolean isClient(Binder properties) {
     List<String> servers =
         properties.bind("raftlog.servers", Bindable.listOf(String.class)).orElse(List.of());
-    return !isInMemory(properties) && !String.join("", servers).isBlank();
+    // A training run keeps the role, because the application's beans may depend on it.
+    return !inMemory(properties).orElse(false) && !String.join("", servers).isBlank();
   }
 
   /**
@@ -88,14 +132,21 @@ public final class Conditions {
    * because Spring keeps several test contexts open concurrently.
    */
   private static ConditionOutcome mayListen(Binder properties, String address) {
-    return isInMemory(properties) && !text(properties, address).endsWith(":0")
+    return inMemory(properties).orElse(ImageBuild.isTrainingRun())
+            && !text(properties, address).endsWith(":0")
         ? ConditionOutcome.noMatch(
             "raftlog.in-memory is true, and the port of " + address + " is not 0")
         : ConditionOutcome.match();
   }
 
-  private static boolean isInMemory(Binder properties) {
-    return properties.bind("raftlog.in-memory", Boolean.class).orElse(false);
+  static BindResult<Boolean> inMemory(Binder properties) {
+    return properties.bind("raftlog.in-memory", Boolean.class);
+  }
+
+  private static ConditionOutcome isNotFalse(Binder properties, String name) {
+    return text(properties, name).equalsIgnoreCase("false")
+        ? ConditionOutcome.noMatch(name + " is false")
+        : ConditionOutcome.match();
   }
 
   private static String text(Binder properties, String name) {
