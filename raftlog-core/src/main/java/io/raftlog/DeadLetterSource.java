@@ -55,6 +55,10 @@ public record DeadLetterSource(String log, String group) {
      * @param name a subscription's name or a producer id
      */
     public Optional<DeadLetterSource> parse(String name) {
+      // A quota check parses every name of a log, and few names have the prefix.
+      if (!name.startsWith(prefix)) {
+        return Optional.empty();
+      }
       Matcher parts = pattern.matcher(name);
       return parts.matches()
           ? Optional.of(new DeadLetterSource(parts.group(1), parts.group(2)))
