@@ -61,7 +61,7 @@ class CaughtUpContractTest {
 
   @Test
   void shouldSeeEachAppendOfAnotherMember() {
-    try (TestCluster cluster = TestCluster.started(3)) {
+    try (TestCluster cluster = TestCluster.started(3, TestCluster.CALM)) {
       String leader = cluster.awaitLeader();
       Feed feed = cluster.log(cluster.other(leader)).subscribe(StartAt.earliest(), this::see);
       for (int i = 0; i < 20; i++) {
@@ -114,7 +114,7 @@ class CaughtUpContractTest {
   @Test
   @Tag("slow")
   void shouldWaitUntilEverySliceIsCommittedOnAnyInstance() {
-    try (TestCluster cluster = TestCluster.started(3)) {
+    try (TestCluster cluster = TestCluster.started(3, TestCluster.CALM)) {
       ConsumeOptions options = ConsumeOptions.DEFAULT.withSlices(2);
       ConsumerFeed first = cluster.log("n1").consume("g", options, this::seeOnceReleased);
       ConsumerFeed second = cluster.log("n2").consume("g", options, this::seeOnceReleased);

@@ -139,8 +139,9 @@ class ClientHandoverTest {
 
     released.complete(null);
     get(open);
+    // The member may have reported the blocked state machine as stalled, until its next reply.
+    await().atMost(SOON).until(() -> client.problem().isEmpty());
     assertThat(isOn(client, "n1")).isTrue();
-    assertThat(client.problem()).isEmpty();
   }
 
   @Test

@@ -34,7 +34,7 @@ class ConsumeContractTest {
 
   private static final List<String> NODES = List.of("a", "b", "c");
 
-  private final ElasticCluster cluster = new ElasticCluster();
+  private final ElasticCluster cluster = ElasticCluster.calm();
   private final Queue<Long> handled = new ConcurrentLinkedQueue<>();
   private long appended;
 
@@ -192,6 +192,7 @@ class ConsumeContractTest {
 
   @Test
   void shouldFailOverWhenTheOwnerIsPartitioned() {
+    cluster.options = TestCluster.FAST;
     cluster.bootstrap("a", "b", "c");
     ConsumeOptions options = QUICK.withLease(Duration.ofSeconds(1));
     append("a", 5);

@@ -32,6 +32,9 @@ final class ElasticCluster implements AutoCloseable {
   /** The statically configured logs of nodes that are started from now on. */
   List<String> logs = List.of(TestCluster.LOG);
 
+  /** The options of the logs that are configured or created from now on. */
+  LogOptions options = TestCluster.FAST;
+
   /** Whether nodes that are started from now on treat their transport as a real network. */
   boolean isNetwork;
 
@@ -46,6 +49,13 @@ final class ElasticCluster implements AutoCloseable {
   private final Map<String, RaftLogNode> nodes = new ConcurrentHashMap<>();
 
   private final Map<String, RaftLogClient> clients = new ConcurrentHashMap<>();
+
+  /** Returns a cluster for tests that need no election; see {@link TestCluster#CALM}. */
+  static ElasticCluster calm() {
+    ElasticCluster cluster = new ElasticCluster();
+    cluster.options = TestCluster.CALM;
+    return cluster;
+  }
 
   void bootstrap(String... ids) {
     for (String id : ids) {
@@ -101,7 +111,7 @@ final class ElasticCluster implements AutoCloseable {
             .transport(isNetwork ? asNetwork(network.transport()) : network.transport())
             .storage(storages.get(id));
     configured.get(id).forEach(member -> builder.member(member, "at-" + member));
-    logs.forEach(log -> builder.log(log, TestCluster.FAST));
+    logs.forEach(log -> builder.log(log, options));
     nodes.put(id, builder.start());
     if (OnClients.isOn()) {
       clients.put(id, OnClients.clientOf(node(id)));
@@ -151,7 +161,7 @@ final class ElasticCluster implements AutoCloseable {
   }
 
   RaftLog create(String id, String log) {
-    return get(node(id).createLog(log, TestCluster.FAST));
+    return get(node(id).createLog(log, options));
   }
 
   ClusterStatus status(String id) {

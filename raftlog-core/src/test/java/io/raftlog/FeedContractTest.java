@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests record and status listeners, and that nodes agree on the formation id and end offset. */
 class FeedContractTest {
-  private final TestCluster cluster = TestCluster.started(3);
+  private final TestCluster cluster = TestCluster.started(3, TestCluster.CALM);
   private final RaftLog log = cluster.log("n1");
 
   @AfterEach

@@ -28,7 +28,7 @@ class GroupProgressContractTest {
           .withBackoff(Duration.ofMillis(1), Duration.ofMillis(20))
           .withLease(Duration.ofMinutes(1));
 
-  private final ElasticCluster cluster = new ElasticCluster();
+  private final ElasticCluster cluster = ElasticCluster.calm();
   private final Queue<Long> handled = new ConcurrentLinkedQueue<>();
 
   @AfterEach

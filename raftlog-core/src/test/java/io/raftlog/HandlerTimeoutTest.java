@@ -21,7 +21,7 @@ class HandlerTimeoutTest {
           .withHandlerTimeout(Duration.ofMillis(100))
           .withBackoff(Duration.ofMillis(1), Duration.ofMillis(1));
 
-  private final ElasticCluster cluster = new ElasticCluster();
+  private final ElasticCluster cluster = ElasticCluster.calm();
   private final Semaphore never = new Semaphore(0);
   private final AtomicInteger calls = new AtomicInteger();
 

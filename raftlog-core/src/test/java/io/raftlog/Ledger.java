@@ -52,7 +52,10 @@ final class Ledger implements StateMachine {
     out.writeInt(lines.size());
     for (String line : lines) {
       hook.accept("save");
-      out.writeUTF(line);
+      // writeUTF encodes one character at a time, which takes seconds for a large snapshot.
+      byte[] encoded = bytes(line);
+      out.writeShort(encoded.length);
+      out.write(encoded);
     }
   }
 
@@ -61,7 +64,9 @@ final class Ledger implements StateMachine {
     alarm = in.readLong();
     for (int left = in.readInt(); left > 0; left--) {
       hook.accept("load");
-      lines.add(in.readUTF());
+      byte[] encoded = new byte[in.readUnsignedShort()];
+      in.readFully(encoded);
+      lines.add(new String(encoded, StandardCharsets.UTF_8));
     }
   }
 }

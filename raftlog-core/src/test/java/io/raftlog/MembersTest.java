@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Members that are added, removed and replaced at run time. */
 class MembersTest {
   private final ElasticCluster cluster = new ElasticCluster();
+  private final AtomicLong sequence = new AtomicLong();
 
   @AfterEach
   void close() {
@@ -24,30 +25,34 @@ class MembersTest {
 
   @Test
   void shouldGrowToFiveAndShrinkToOneWithoutAFailedAppend() {
+    cluster.options = TestCluster.CALM;
     cluster.bootstrap("a");
     List<RaftLog> logs = List.of(cluster.log("a"), cluster.create("a", "t"));
     List<String> others = List.of("b", "c", "d", "e");
-    CompletableFuture<Void> changes =
-        CompletableFuture.runAsync(
-            () -> {
-              others.forEach(id -> cluster.add(id, "a"));
-              soon(() -> cluster.voters("e").size() == 5);
-              others.forEach(id -> get(cluster.members(id).remove(id)));
-            },
-            task -> new Thread(task).start());
 
-    AtomicLong sequence = new AtomicLong();
+    for (String id : others) {
+      appendDuring(logs, () -> cluster.add(id, "a"));
+    }
+    appendDuring(logs, () -> soon(() -> cluster.voters("e").size() == 5));
+    for (String id : others) {
+      appendDuring(logs, () -> get(cluster.members(id).remove(id)));
+    }
+
+    assertThat(others).allMatch(id -> cluster.members(id).isRemoved());
+    soon(() -> cluster.voters("a").equals(List.of("a")));
+  }
+
+  private void appendDuring(List<RaftLog> logs, Runnable step) {
+    CompletableFuture<Void> done =
+        CompletableFuture.runAsync(step, task -> new Thread(task).start());
     soon(
         () -> {
           long next = sequence.getAndIncrement();
           logs.forEach(
               log -> TestCluster.assertAppended(next, get(log.append("p", next, bytes("x")))));
-          return changes.isDone();
+          return done.isDone();
         });
-
-    get(changes);
-    assertThat(others).allMatch(id -> cluster.members(id).isRemoved());
-    soon(() -> cluster.voters("a").equals(List.of("a")));
+    get(done);
   }
 
   @Test

@@ -27,7 +27,7 @@ class NewGroupContractTest {
 
   @Test
   void shouldDeliverTheNextAppendsInOrderAndNoEarlierRecord() {
-    try (TestCluster cluster = TestCluster.started(3)) {
+    try (TestCluster cluster = TestCluster.started(3, TestCluster.CALM)) {
       RaftLog log = cluster.log(cluster.other(cluster.awaitLeader()));
       Producer producer = get(log.producer("registered"));
       get(producer.append(bytes("old")));
@@ -125,7 +125,7 @@ class NewGroupContractTest {
 
   @Test
   void shouldDeliverACommandThatFollowsConsume() {
-    try (TestCluster cluster = TestCluster.started(3)) {
+    try (TestCluster cluster = TestCluster.started(3, TestCluster.CALM)) {
       cluster
           .members()
           .forEach(
@@ -143,7 +143,7 @@ class NewGroupContractTest {
 
   @Test
   void shouldDeliverToManySlicedGroupsThatAreCreatedConcurrently() {
-    try (TestCluster cluster = TestCluster.started(3)) {
+    try (TestCluster cluster = TestCluster.started(3, TestCluster.CALM)) {
       RaftLog log = cluster.log("n1");
       IntStream.range(0, 30).forEach(i -> log.consume("g" + i, LATEST.withSlices(4), this::handle));
 

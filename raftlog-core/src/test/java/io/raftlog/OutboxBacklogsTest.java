@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** The backlog that a consumer publishes reaches every member. */
 class OutboxBacklogsTest {
-  private final ServedCluster cluster = new ServedCluster(TestCluster.FAST);
+  private final ServedCluster cluster = new ServedCluster(TestCluster.CALM);
 
   @AfterEach
   void close() {

@@ -46,7 +46,7 @@ class ReadWaitContractTest {
   @Test
   void shouldCompleteALongPollAsSoonAsARecordArrives() {
     // given
-    cluster = TestCluster.started(3);
+    cluster = TestCluster.started(3, TestCluster.CALM);
     for (int i = 0; i < 20; i++) {
       List<CompletableFuture<ReadResult>> reads = new ArrayList<>();
       cluster.awaitLevel();
@@ -244,7 +244,7 @@ class ReadWaitContractTest {
   @Test
   void shouldReadWhatWasWrittenElsewhereWithAtLeast() {
     // given
-    cluster = TestCluster.started(3);
+    cluster = TestCluster.started(3, TestCluster.CALM);
     for (int i = 0; i < 50; i++) {
       String writer = cluster.members().get(i % 3);
       long offset = get(log(writer).append("p", i, bytes("" + i))).offset();

@@ -21,7 +21,7 @@ class ShortRetryTest {
   private static final ConsumeOptions OPTIONS =
       ConsumeOptions.DEFAULT.withLease(Duration.ofMinutes(1));
 
-  private final ElasticCluster cluster = new ElasticCluster();
+  private final ElasticCluster cluster = ElasticCluster.calm();
   private final CompletableFuture<Void> recovered = new CompletableFuture<>();
   private final AtomicInteger calls = new AtomicInteger();
   private RaftLog log;

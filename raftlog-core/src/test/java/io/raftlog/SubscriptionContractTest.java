@@ -255,7 +255,7 @@ class SubscriptionContractTest {
 
   @Test
   void shouldFailWhenTheStartIsBeyondTheEnd() {
-    cluster = TestCluster.started(3);
+    cluster = TestCluster.started(3, TestCluster.CALM);
     append(0, 5);
     for (String id : cluster.members()) {
       OffsetOutOfRangeException beyond =

@@ -23,7 +23,11 @@ import java.util.function.Supplier;
 final class TestCluster implements AutoCloseable {
   static final String LOG = "orders";
 
-  /** Options with a short election timeout that a busy host can usually still meet. */
+  /**
+   * Options with a short election timeout, for tests that wait for a failover, or for work that is
+   * scheduled in election timeouts, such as retention and snapshots. Such a test must tolerate an
+   * election at any time.
+   */
   static final LogOptions FAST = fast().build();
 
   /**

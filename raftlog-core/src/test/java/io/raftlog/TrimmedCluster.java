@@ -73,10 +73,15 @@ final class TrimmedCluster implements AutoCloseable {
       assertThat(failure(log.read(start - 1), OffsetTrimmedException.class).startOffset())
           .isEqualTo(start);
       assertThat(get(log.offsetAt(Instant.EPOCH))).isEqualTo(start);
-      for (long offset = start; offset < appended; offset++) {
-        assertThat(get(log.read(offset, 1)).records().get(0).payloadBytes())
-            .isEqualTo(payload(offset));
-      }
+      assertRecordsFrom(log, start);
+    }
+  }
+
+  /** Reads each record separately, because a longer read may end where the cached entries end. */
+  void assertRecordsFrom(RaftLog log, long start) {
+    for (long offset = start; offset < appended; offset++) {
+      assertThat(get(log.read(offset, 1)).records().get(0).payloadBytes())
+          .isEqualTo(payload(offset));
     }
   }
 
