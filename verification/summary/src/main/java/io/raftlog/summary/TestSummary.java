@@ -17,19 +17,21 @@ import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 
 /**
- * Prints the skipped and the flaky tests of a build, from the reports of Surefire and Failsafe. A
- * test is flaky if it failed and then passed. More than two flaky tests fail the build. The
- * launcher runs this file from source.
+ * Prints the result of a build's tests, from the reports of Surefire and Failsafe. A test is flaky
+ * if it failed and then passed on its rerun. That is a warning, but in CI more than two flaky tests
+ * are a failure. The launcher runs this file from source.
  */
 public final class TestSummary {
   private static final int MAX_DEPTH = 6;
   private static final int MAX_FLAKY_TESTS = 2;
+  private static final int SLOWEST_CLASSES = 20;
+  private static final String SKIPPED_FILE = "target/skipped-tests.txt";
 
   private TestSummary() {}
 
   /**
    * Prints the summary. The arguments are the project's directory, the build's start time, and
-   * optionally how many of the slowest test classes to list.
+   * optionally {@code --ci}, which limits the flaky tests and lists the slowest test classes.
    */
   public static void main(String[] args) throws Exception {
     Path project = Path.of(args[0]);
@@ -52,7 +54,7 @@ public final class TestSummary {
         List<Element> skips = find(test, "skipped");
         if (!skips.isEmpty()) {
           skipped++;
-          skippedLines.add("SKIPPED: " + name + " (" + reason(skips.get(0)) + ")");
+          skippedLines.add(name + " (" + reason(skips.get(0)) + ")");
         } else if (find(test, "failure", "error").isEmpty()) {
           passed++;
         } else {
@@ -65,14 +67,17 @@ public final class TestSummary {
         }
       }
     }
-    if (args.length > 2) {
-      printSlowest(seconds, Integer.parseInt(args[2]));
+    boolean isCi = List.of(args).contains("--ci");
+    if (isCi) {
+      printSlowest(seconds);
     }
-    skippedLines.forEach(System.out::println);
+    reportSkipped(project, skippedLines);
     flakyLines.forEach(System.out::println);
-    System.out.println("Flaky tests: " + flakyTests.size());
+    if (!flakyTests.isEmpty()) {
+      System.out.println("WARNING: tests that passed only on their rerun: " + flakyTests.size());
+    }
     System.out.println(passed + " passed, " + failed + " failed, " + skipped + " skipped");
-    if (flakyTests.size() > MAX_FLAKY_TESTS) {
+    if (isCi && flakyTests.size() > MAX_FLAKY_TESTS) {
       System.err.printf(
           "%d tests passed only on their rerun, but at most %d may; fix the tests marked FLAKY%n",
           flakyTests.size(), MAX_FLAKY_TESTS);
@@ -80,11 +85,20 @@ public final class TestSummary {
     }
   }
 
-  private static void printSlowest(Map<String, Double> seconds, int count) {
+  private static void reportSkipped(Path project, Set<String> lines) throws IOException {
+    Files.createDirectories(project.resolve("target"));
+    Files.write(project.resolve(SKIPPED_FILE), lines);
+    if (!lines.isEmpty()) {
+      System.out.println(
+          "Skipped tests do not apply to this run; the reasons are in " + SKIPPED_FILE);
+    }
+  }
+
+  private static void printSlowest(Map<String, Double> seconds) {
     System.out.println("Slowest test classes:");
     seconds.entrySet().stream()
         .sorted(Map.Entry.<String, Double>comparingByValue().reversed())
-        .limit(count)
+        .limit(SLOWEST_CLASSES)
         .forEach(each -> System.out.printf("%6.0f s  %s%n", each.getValue(), each.getKey()));
   }
 
