@@ -1,8 +1,10 @@
 package io.raftlog.internal.replica.tables;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlog.internal.format.entry.LogSettings;
+import io.raftlog.internal.format.entry.MalformedEntryException;
 import io.raftlog.internal.format.entry.ProducerId;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -11,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ProducerTableEncoderTest {
   @Test
@@ -56,6 +60,19 @@ class ProducerTableEncoderTest {
         .isEqualTo(new Check(Check.Kind.REUSED, 1, 1, 0));
     assertThat(decoded.check(producer, 0, 2, new int[] {99}))
         .isEqualTo(new Check(Check.Kind.DUPLICATE, 0, -1, 0));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {-1, 2, Integer.MAX_VALUE})
+  void shouldRejectARunWithMoreRecordsThanChecksums(int count) {
+    ProducerTable table = new ProducerTable(new LogSettings(10, 50));
+    table.apply(ProducerId.of("p"), 0, new int[] {10}, 0, 1);
+    ByteBuffer encoded = ByteBuffer.wrap(joined(table.encoder().step(Long.MAX_VALUE)));
+    encoded.putInt(encoded.limit() - 2 * Integer.BYTES, count);
+
+    assertThatThrownBy(() -> ProducerTableCodec.decode(encoded, 1))
+        .isInstanceOf(MalformedEntryException.class)
+        .hasMessageContaining("only 4 bytes remain");
   }
 
   private static byte[] joined(List<byte[]> parts) {
