@@ -3,6 +3,7 @@ package io.raftlog.jdbc;
 import io.raftlog.Failure;
 import io.raftlog.RetryLaterException;
 import io.raftlog.UnfitInstanceException;
+import io.raftlog.internal.shared.Causes;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Objects;
@@ -18,9 +19,6 @@ final class Problems {
    */
   static final String MOVE_TOOLS =
       ". Without code, use /actuator/raftlogmove or run io.raftlog.jdbc.MoveTo";
-
-  /** Bounds the search through causes, which may form a cycle. */
-  private static final int MAX_CAUSES = 16;
 
   private Problems() {}
 
@@ -91,9 +89,6 @@ final class Problems {
    * itself, outermost first.
    */
   static <T> Stream<T> find(Throwable failure, Class<T> type) {
-    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-        .limit(MAX_CAUSES)
-        .filter(type::isInstance)
-        .map(type::cast);
+    return Causes.of(failure).filter(type::isInstance).map(type::cast);
   }
 }

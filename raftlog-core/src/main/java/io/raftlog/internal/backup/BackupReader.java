@@ -4,6 +4,7 @@ import io.raftlog.LogBackup;
 import io.raftlog.internal.format.entry.MalformedEntryException;
 import io.raftlog.internal.replica.log.LogEntry;
 import io.raftlog.internal.replica.log.UnknownLevelException;
+import io.raftlog.internal.support.Sha256;
 import io.raftlog.spi.StorageWrite;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -28,7 +29,7 @@ final class BackupReader {
   private static final String REMEDY = "; copy the file again, or use another export";
 
   final BackupScan scan;
-  private final MessageDigest digest = BackupWriter.newDigest();
+  private final MessageDigest digest = Sha256.newDigest();
   private final DataInputStream in;
 
   private BackupReader(String activity, String file, InputStream bytes) throws IOException {

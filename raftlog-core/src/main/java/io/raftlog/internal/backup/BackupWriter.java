@@ -1,5 +1,6 @@
 package io.raftlog.internal.backup;
 
+import io.raftlog.internal.support.Sha256;
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -9,7 +10,6 @@ import java.nio.channels.Channels;
 import java.nio.channels.WritableByteChannel;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * Writes the bytes of an exported log. Owned by one thread.
@@ -23,7 +23,7 @@ final class BackupWriter {
   static final int VERSION = 1;
   static final int BUFFER_BYTES = 64 << 10;
 
-  private final MessageDigest digest = newDigest();
+  private final MessageDigest digest = Sha256.newDigest();
   private final DataOutputStream out;
   private final WritableByteChannel blocks;
 
@@ -32,14 +32,6 @@ final class BackupWriter {
         new DataOutputStream(
             new DigestOutputStream(new BufferedOutputStream(target, BUFFER_BYTES), digest));
     blocks = Channels.newChannel(out);
-  }
-
-  static MessageDigest newDigest() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK must have SHA-256", e);
-    }
   }
 
   void writeHeader(BackupHeader header) throws IOException {

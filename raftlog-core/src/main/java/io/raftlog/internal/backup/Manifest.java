@@ -5,6 +5,7 @@ import io.raftlog.LogBackup;
 import io.raftlog.internal.cluster.catalog.LogTemplate;
 import io.raftlog.internal.format.entry.Fields;
 import io.raftlog.internal.format.entry.MalformedEntryException;
+import io.raftlog.internal.support.Sha256;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -62,7 +63,7 @@ record Manifest(String clusterId, List<Log> logs, List<String> omissions) {
     return Fields.encode(
         out -> {
           out.write(fields);
-          out.write(BackupWriter.newDigest().digest(fields));
+          out.write(Sha256.newDigest().digest(fields));
         });
   }
 
@@ -104,7 +105,7 @@ record Manifest(String clusterId, List<Log> logs, List<String> omissions) {
   }
 
   String checksum() {
-    return HexFormat.of().formatHex(BackupWriter.newDigest().digest(fields()));
+    return HexFormat.of().formatHex(Sha256.newDigest().digest(fields()));
   }
 
   /** Describes the backup. {@code contents} must be in the order of {@link #logs}. */

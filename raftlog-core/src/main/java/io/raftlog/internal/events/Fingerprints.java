@@ -1,8 +1,8 @@
 package io.raftlog.internal.events;
 
+import io.raftlog.internal.support.Sha256;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 
@@ -14,12 +14,7 @@ final class Fingerprints {
 
   /** Returns the start of the SHA-256 of the parts, each preceded by its length, in hexadecimal. */
   static String of(List<ByteBuffer> parts) {
-    MessageDigest sha256;
-    try {
-      sha256 = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this JVM lacks SHA-256, which every JVM must have", e);
-    }
+    MessageDigest sha256 = Sha256.newDigest();
     for (ByteBuffer part : parts) {
       sha256.update(ByteBuffer.allocate(Integer.BYTES).putInt(0, part.remaining()));
       sha256.update(part.duplicate());

@@ -3,10 +3,10 @@ package io.raftlog.internal.events;
 import io.raftlog.DeadLetter;
 import io.raftlog.LogRecord;
 import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.support.Sha256;
 import io.raftlog.spi.KeyIndex;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -28,15 +28,7 @@ final class Labels {
   private static final long REPLAY = 1;
   private static final String EVENTS_PRODUCER = ProducerId.EVENTS.toString();
 
-  private final MessageDigest sha256;
-
-  Labels() {
-    try {
-      sha256 = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JVM has SHA-256", e);
-    }
-  }
+  private final MessageDigest sha256 = Sha256.newDigest();
 
   /** Returns the label of a key's events. */
   byte[] ofEvents(ByteBuffer key) {

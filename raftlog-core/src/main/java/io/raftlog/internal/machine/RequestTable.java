@@ -4,13 +4,13 @@ import io.raftlog.Answer;
 import io.raftlog.BackpressureException;
 import io.raftlog.LogRecord;
 import io.raftlog.SequenceReusedException;
+import io.raftlog.internal.support.Sha256;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -85,7 +85,7 @@ final class RequestTable {
   /** Maps an id's text to the scoped ids with that text, oldest first. */
   private final Map<String, List<RequestId>> scopedByText = new HashMap<>();
 
-  private final MessageDigest sha256;
+  private final MessageDigest sha256 = Sha256.newDigest();
   private boolean hasScopes;
   private long bytes;
 
@@ -94,14 +94,6 @@ final class RequestTable {
 
   private long latestExpiryNanos = Long.MIN_VALUE;
   private boolean isOutOfOrder;
-
-  RequestTable() {
-    try {
-      sha256 = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
-    }
-  }
 
   /** Forgets expired requests. */
   void advanceTo(long logTimeNanos) {

@@ -9,11 +9,11 @@ import io.raftlog.internal.handles.subscription.DeliveryThreads;
 import io.raftlog.internal.handles.subscription.PooledDeliveries;
 import io.raftlog.internal.replica.memory.ReadLease;
 import io.raftlog.internal.shared.ThreadSet;
+import io.raftlog.internal.shared.Uninterruptibly;
 import io.raftlog.internal.support.Callbacks;
 import io.raftlog.internal.support.SliceFilter;
 import io.raftlog.internal.support.TaskTimer;
 import io.raftlog.internal.support.threads.CallbackQueue;
-import io.raftlog.internal.support.threads.NodeThreads;
 import io.raftlog.internal.support.threads.NodeTimer;
 import io.raftlog.internal.support.threads.SharedCallbacks;
 import java.util.SplittableRandom;
@@ -110,18 +110,18 @@ class SystemRuntime implements InstanceRuntime {
 
   @Override
   public void sleep(long nanos) {
-    NodeThreads.uninterruptibly(() -> TimeUnit.NANOSECONDS.sleep(nanos));
+    Uninterruptibly.await(() -> TimeUnit.NANOSECONDS.sleep(nanos));
   }
 
   @Override
   public void awaitDone(CompletableFuture<?> future) {
-    NodeThreads.uninterruptibly(latchOf(future)::await);
+    Uninterruptibly.await(latchOf(future)::await);
   }
 
   @Override
   public boolean awaitDone(CompletableFuture<?> future, long timeoutNanos) {
     CountDownLatch done = latchOf(future);
-    NodeThreads.uninterruptibly(
+    Uninterruptibly.await(
         () -> {
           var unused = done.await(timeoutNanos, TimeUnit.NANOSECONDS);
         });

@@ -69,16 +69,11 @@ public final class ThreadSet {
 
   /** Joins a thread until a deadline of {@link System#nanoTime}. Keeps, but ignores, interrupts. */
   public static void join(Thread thread, long deadlineNanos) {
-    boolean interrupted = false;
-    while (thread.isAlive() && deadlineNanos - System.nanoTime() > 0) {
-      try {
-        TimeUnit.NANOSECONDS.timedJoin(thread, deadlineNanos - System.nanoTime());
-      } catch (InterruptedException e) {
-        interrupted = true;
-      }
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
-    }
+    Uninterruptibly.await(
+        () -> {
+          while (thread.isAlive() && deadlineNanos - System.nanoTime() > 0) {
+            TimeUnit.NANOSECONDS.timedJoin(thread, deadlineNanos - System.nanoTime());
+          }
+        });
   }
 }

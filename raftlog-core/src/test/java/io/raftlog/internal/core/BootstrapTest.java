@@ -398,7 +398,7 @@ final class BootstrapTest {
             new PreVoteRequest(99, 99, 99, List.of()),
             new VoteRequest(99, 99, 99, true, List.of()),
             new VoteResponse(99, true),
-            new AppendRequest(99, 1, 1, 1, 1, false, List.of()),
+            new AppendRequest(99, 1, 1, 1, 1, false, 0, false, List.of()),
             new AppendResponse(99, 1, false, 0, 0, 0, 0, 0, false, false),
             new TimeoutNow(1));
 
@@ -416,7 +416,7 @@ final class BootstrapTest {
   void shouldIgnoreMessagesThatNodesCannotSendBeforeBootstrap() {
     LoneCore lone = LoneCore.voter(3, 1, "1");
 
-    lone.receiveUnbootstrapped("n2", new AppendRequest(99, 1, 0, 0, 0, false, List.of()));
+    lone.receiveUnbootstrapped("n2", new AppendRequest(99, 1, 0, 0, 0, false, 0, false, List.of()));
     lone.receiveUnbootstrapped("n2", new TimeoutNow(1));
     lone.receiveUnbootstrapped("n2", new VoteRequest(99, 99, 99, true, List.of()));
     lone.advance(1);

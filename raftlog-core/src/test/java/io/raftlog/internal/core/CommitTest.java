@@ -194,7 +194,7 @@ final class CommitTest {
         CoreCluster.FORMATION,
         leader.member().incarnation(),
         CoreCluster.incarnation(to, 1),
-        new AppendRequest(leader.core().term(), 1, 1, 1, 0, false, List.of(second)));
+        new AppendRequest(leader.core().term(), 1, 1, 1, 0, false, 0, false, List.of(second)));
   }
 
   @Test

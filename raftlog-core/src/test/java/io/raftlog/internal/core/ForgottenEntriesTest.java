@@ -17,7 +17,8 @@ final class ForgottenEntriesTest {
   /** Creates a heartbeat for a follower that has acknowledged entries up to the given index. */
   private static AppendRequest heartbeat(
       long term, long prevIndex, long prevTerm, long acknowledged) {
-    return new AppendRequest(term, 1, prevIndex, prevTerm, 0, false, acknowledged, List.of());
+    return new AppendRequest(
+        term, 1, prevIndex, prevTerm, 0, false, acknowledged, false, List.of());
   }
 
   private static void assertStops(LoneCore lone, AppendRequest request) {

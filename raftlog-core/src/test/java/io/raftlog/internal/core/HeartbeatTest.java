@@ -84,12 +84,12 @@ final class HeartbeatTest {
   void shouldDeferAResponseOnlyIfTheRequestIsDeferrableAndNoCallerWaits() {
     LoneCore lone = LoneCore.voter(3, 2, "1 2");
 
-    lone.receive("n2", new AppendRequest(2, 1, 2, 2, 2, true, List.of()));
+    lone.receive("n2", new AppendRequest(2, 1, 2, 2, 2, true, 0, false, List.of()));
     assertThat(lone.only(AppendResponse.class).isDeferrable()).isTrue();
-    lone.receive("n2", new AppendRequest(2, 2, 2, 2, 2, false, List.of()));
+    lone.receive("n2", new AppendRequest(2, 2, 2, 2, 2, false, 0, false, List.of()));
     assertThat(lone.only(AppendResponse.class).isDeferrable()).isFalse();
     lone.core().wantCommit(true);
-    lone.receive("n2", new AppendRequest(2, 3, 2, 2, 2, true, List.of()));
+    lone.receive("n2", new AppendRequest(2, 3, 2, 2, 2, true, 0, false, List.of()));
     assertThat(lone.only(AppendResponse.class).isDeferrable()).isFalse();
   }
 

@@ -96,7 +96,15 @@ final class LoneCore {
   AppendRequest append(
       long term, long requestId, long prevIndex, long prevTerm, long commit, String terms) {
     return new AppendRequest(
-        term, requestId, prevIndex, prevTerm, commit, false, cluster.extents(prevIndex + 1, terms));
+        term,
+        requestId,
+        prevIndex,
+        prevTerm,
+        commit,
+        false,
+        0,
+        false,
+        cluster.extents(prevIndex + 1, terms));
   }
 
   static AppendResponse acknowledgement(long term, long requestId, long matchIndex) {

@@ -26,7 +26,7 @@ final class ReadIndexTest {
     // n1 led term 2 and sent many requests; now it leads term 4. The last of the old requests
     // reaches n2 only now, which refuses it in term 4.
     LoneCore old = LoneCore.voter(3, 4, "1");
-    old.receive("n2", new AppendRequest(2, 1000, 1, 1, 0, false, List.of()));
+    old.receive("n2", new AppendRequest(2, 1000, 1, 1, 0, false, 0, false, List.of()));
     old.advance(1);
     AppendResponse refusal = old.only(AppendResponse.class);
     assertThat(refusal.term()).isEqualTo(4);

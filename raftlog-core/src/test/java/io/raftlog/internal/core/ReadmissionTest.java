@@ -454,7 +454,7 @@ final class ReadmissionTest {
     Server fresh = cluster.wipe("n3");
     UUID lost = new UUID(9, 9);
     NodeId n2 = new NodeId("n2");
-    AppendRequest late = new AppendRequest(7, 1, 0, 0, 0, false, List.of());
+    AppendRequest late = new AppendRequest(7, 1, 0, 0, 0, false, 0, false, List.of());
 
     cluster.deliver(
         new Envelope(

@@ -221,7 +221,7 @@ final class VoteTest {
         new VoteResponse(9, false),
         new PreVoteResponse(9, 3, false),
         new VoteRequest(9, 5, 5, true, List.of()),
-        new AppendRequest(9, 1, 1, 1, 0, false, List.of()));
+        new AppendRequest(9, 1, 1, 1, 0, false, 0, false, List.of()));
   }
 
   @ParameterizedTest

@@ -70,6 +70,7 @@ class OverlappingRequestTest {
             request.commitIndex(),
             false,
             0,
+            false,
             List.of());
     to.receive(envelope.with(longer, envelope.featureLevel()), List.copyOf(sent.values()));
   }

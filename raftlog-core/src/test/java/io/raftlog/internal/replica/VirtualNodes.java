@@ -8,6 +8,8 @@ import io.raftlog.internal.core.state.CoreConfig;
 import io.raftlog.internal.format.message.Envelope;
 import io.raftlog.internal.format.wire.WireCodec;
 import io.raftlog.internal.replica.log.Journal;
+import io.raftlog.internal.replica.memory.MemoryBudget;
+import io.raftlog.internal.replica.port.ReadPauses;
 import io.raftlog.internal.replica.port.ReplicaConfig;
 import io.raftlog.internal.replica.port.ReplicaPorts;
 import io.raftlog.internal.support.Callbacks;
@@ -19,6 +21,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.UUID;
@@ -59,7 +62,11 @@ final class VirtualNodes {
               Runnable::run,
               () -> 1,
               new SplittableRandom(config.session()),
-              this::wakeUp);
+              this::wakeUp,
+              Map::of,
+              () -> false,
+              MemoryBudget.unlimited(),
+              ReadPauses.NONE);
       replica = new Replica(config, codec, ports, journal, now);
       dueNanos = now;
     }

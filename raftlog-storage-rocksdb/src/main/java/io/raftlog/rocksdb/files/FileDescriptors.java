@@ -1,5 +1,6 @@
 package io.raftlog.rocksdb.files;
 
+import io.raftlog.internal.shared.Causes;
 import io.raftlog.internal.shared.RateLimit;
 import io.raftlog.spi.StorageException;
 import java.io.FileNotFoundException;
@@ -64,7 +65,7 @@ public final class FileDescriptors {
     if (failure instanceof StorageException storage && storage.isCorruption()) {
       return false;
     }
-    for (Throwable e = failure; e != null; e = e.getCause()) {
+    for (Throwable e : Causes.of(failure).toList()) {
       if (e instanceof RocksDBException rocks) {
         Status status = rocks.getStatus();
         return (status == null || status.getSubCode() == Status.SubCode.None)

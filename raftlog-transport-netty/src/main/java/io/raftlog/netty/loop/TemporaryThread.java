@@ -1,6 +1,7 @@
 package io.raftlog.netty.loop;
 
 import io.raftlog.ModuleThreads;
+import io.raftlog.internal.shared.Uninterruptibly;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -39,7 +40,7 @@ public final class TemporaryThread {
       task.run(); // A process that has run out of threads must still be able to close its sockets.
       return;
     }
-    awaitEnd(thread);
+    Uninterruptibly.await(thread::join);
     Throwable thrown = failure.get();
     if (thrown instanceof Error error) {
       throw error;
@@ -48,20 +49,6 @@ public final class TemporaryThread {
       throw thrown instanceof RuntimeException unchecked
           ? unchecked
           : new IllegalStateException(thrown);
-    }
-  }
-
-  private static void awaitEnd(Thread thread) {
-    boolean interrupted = false;
-    while (thread.isAlive()) {
-      try {
-        thread.join();
-      } catch (InterruptedException e) {
-        interrupted = true;
-      }
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
     }
   }
 }

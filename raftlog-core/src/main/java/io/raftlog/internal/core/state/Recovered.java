@@ -23,15 +23,4 @@ public record Recovered(
     List<EntryLog.MembershipAt> memberships,
     long commitIndex,
     long snapshotIndex,
-    long storedByAll) {
-  /** Creates the state of a log that is not behind an installed snapshot. */
-  public Recovered(
-      HardState hardState,
-      long firstIndex,
-      long lastIndex,
-      List<TermStart> terms,
-      List<EntryLog.MembershipAt> memberships,
-      long commitIndex) {
-    this(hardState, firstIndex, lastIndex, terms, memberships, commitIndex, 0, 0);
-  }
-}
+    long storedByAll) {}

@@ -32,40 +32,6 @@ public record AppendRequest(
     boolean isPlanned,
     List<Extent> entries)
     implements RaftMessage {
-  /** Creates a request with {@code isPlanned} set to false. */
-  public AppendRequest(
-      long term,
-      long requestId,
-      long prevIndex,
-      long prevTerm,
-      long commitIndex,
-      boolean isDeferrable,
-      long acknowledgedIndex,
-      List<Extent> entries) {
-    this(
-        term,
-        requestId,
-        prevIndex,
-        prevTerm,
-        commitIndex,
-        isDeferrable,
-        acknowledgedIndex,
-        false,
-        entries);
-  }
-
-  /** A request to a follower that has acknowledged nothing. */
-  public AppendRequest(
-      long term,
-      long requestId,
-      long prevIndex,
-      long prevTerm,
-      long commitIndex,
-      boolean isDeferrable,
-      List<Extent> entries) {
-    this(term, requestId, prevIndex, prevTerm, commitIndex, isDeferrable, 0, entries);
-  }
-
   /**
    * Returns a copy of this request with the given entries.
    *

@@ -46,10 +46,6 @@ public final class PooledDeliveries implements DeliveryThreads {
   /** The number of threads that are running tasks or being started. Guarded by the lock. */
   private int running;
 
-  public PooledDeliveries(NodeId node, int maxRunning, NodeTimer timer) {
-    this(node, maxRunning, timer, threadsOf(node));
-  }
-
   /**
    * Creates a pool that starts threads on demand. Its queue is a SynchronousQueue, since a timed
    * poll of a LinkedTransferQueue may spin forever on JDK 17 (JDK-8301341).

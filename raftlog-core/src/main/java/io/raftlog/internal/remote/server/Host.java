@@ -29,10 +29,6 @@ public interface Host {
    * @param events serves {@link io.raftlog.Events}; null if the host has no key indexes
    */
   record Log(ReplicaBackend backend, Machine machine, @Nullable MemberEvents events) {
-    public Log(ReplicaBackend backend, Machine machine) {
-      this(backend, machine, null);
-    }
-
     /** Returns the state of the log's key index; empty if this member does not index the log. */
     Optional<MemberEvents.IndexStatus> keyIndex() {
       return Optional.ofNullable(events).flatMap(MemberEvents::status);

@@ -47,31 +47,6 @@ public record ReplicaPorts(
     BooleanSupplier isLoopStuck,
     MemoryBudget memory,
     ReadPauses readPauses) {
-  /** Creates ports without a node-wide memory budget, read throttling or connection status. */
-  public ReplicaPorts(
-      BiConsumer<NodeId, Frame> send,
-      LogStorage storage,
-      Callbacks callbacks,
-      Executor blockingReads,
-      Executor catchUpReads,
-      LongSupplier wallMillis,
-      RandomGenerator random,
-      Runnable wakeUp) {
-    this(
-        send,
-        storage,
-        callbacks,
-        blockingReads,
-        catchUpReads,
-        wallMillis,
-        random,
-        wakeUp,
-        Map::of,
-        () -> false,
-        MemoryBudget.unlimited(),
-        ReadPauses.NONE);
-  }
-
   /** Returns a copy of these ports with another storage. */
   public ReplicaPorts with(LogStorage other) {
     return new ReplicaPorts(

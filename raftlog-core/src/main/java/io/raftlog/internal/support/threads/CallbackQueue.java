@@ -3,6 +3,7 @@ package io.raftlog.internal.support.threads;
 import io.raftlog.NodeId;
 import io.raftlog.internal.shared.RateLimit;
 import io.raftlog.internal.shared.ThreadSet;
+import io.raftlog.internal.shared.Uninterruptibly;
 import io.raftlog.internal.support.Callbacks;
 import java.util.Deque;
 import java.util.List;
@@ -74,12 +75,8 @@ public final class CallbackQueue implements Callbacks {
    * Creates a queue, which starts its thread on first use.
    *
    * @param onEnd runs when the queue has been closed and no callback is running any more
+   * @param threads the set to which the queue adds its threads
    */
-  public CallbackQueue(NodeId node, Runnable onEnd) {
-    this(node, onEnd, new ThreadSet());
-  }
-
-  /** Creates a queue that adds its threads to a set. */
   public CallbackQueue(NodeId node, Runnable onEnd, ThreadSet threads) {
     this.node = node;
     this.pool = threads.track(NodeThreads.callbacks(node, onEnd));
@@ -289,7 +286,7 @@ public final class CallbackQueue implements Callbacks {
     if (tryPassOnFromCaller()) {
       long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(NodeThreads.MAX_SECONDS_TO_END);
       while (!pool.isShutdown() && System.nanoTime() - end < 0) {
-        NodeThreads.uninterruptibly(() -> Thread.sleep(1));
+        Uninterruptibly.await(() -> Thread.sleep(1));
         watch(System.nanoTime());
       }
     } else {

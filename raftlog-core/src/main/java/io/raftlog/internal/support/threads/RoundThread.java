@@ -1,5 +1,6 @@
 package io.raftlog.internal.support.threads;
 
+import io.raftlog.internal.shared.Uninterruptibly;
 import io.raftlog.internal.support.Rounds;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -108,7 +109,7 @@ public final class RoundThread implements Rounds {
   @Override
   public void awaitEnd(long deadlineNanos) {
     if (!Thread.currentThread().equals(thread)) {
-      NodeThreads.uninterruptibly(
+      Uninterruptibly.await(
           () -> TimeUnit.NANOSECONDS.timedJoin(thread, deadlineNanos - System.nanoTime()));
       thread.interrupt();
     }

@@ -54,10 +54,18 @@ class WireCodecTest {
   @Test
   void shouldLeaveEntriesToTheBody() {
     // given
-    AppendRequest empty = new AppendRequest(1, 2, 3, 1, 3, false, List.of());
+    AppendRequest empty = new AppendRequest(1, 2, 3, 1, 3, false, 0, false, List.of());
     AppendRequest full =
         new AppendRequest(
-            1, 2, 3, 1, 3, false, List.of(new Extent(4, 1, EntryLayout.HEADER_BYTES, null)));
+            1,
+            2,
+            3,
+            1,
+            3,
+            false,
+            0,
+            false,
+            List.of(new Extent(4, 1, EntryLayout.HEADER_BYTES, null)));
 
     // when
     ByteBuffer header = codec.encode("orders", envelope(full));
@@ -70,8 +78,8 @@ class WireCodecTest {
   @Test
   void shouldAddNothingToARequestButAFieldThatOlderNodesIgnore() throws Exception {
     // given
-    AppendRequest told = new AppendRequest(1, 2, 3, 1, 3, false, 3, List.of());
-    AppendRequest untold = new AppendRequest(1, 2, 3, 1, 3, false, List.of());
+    AppendRequest told = new AppendRequest(1, 2, 3, 1, 3, false, 3, false, List.of());
+    AppendRequest untold = new AppendRequest(1, 2, 3, 1, 3, false, 0, false, List.of());
 
     // when
     Header withField = Header.parseFrom(codec.encode("orders", envelope(told)));

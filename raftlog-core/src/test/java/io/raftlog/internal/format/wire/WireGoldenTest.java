@@ -144,7 +144,7 @@ class WireGoldenTest {
       case VOTE_REQUEST -> bootstrapped(new VoteRequest(7, 1000, 6, true, List.of(N1, N2, N3)));
       case VOTE_RESPONSE -> bootstrapped(new VoteResponse(7, true));
       case APPEND_REQUEST ->
-          bootstrapped(new AppendRequest(7, 300, 1000, 6, 999, false, List.of()));
+          bootstrapped(new AppendRequest(7, 300, 1000, 6, 999, false, 0, false, List.of()));
       case APPEND_RESPONSE ->
           bootstrapped(new AppendResponse(7, 300, true, 1010, 1005, 1004, 5, 990, true, false));
       case TRIM_REQUEST ->

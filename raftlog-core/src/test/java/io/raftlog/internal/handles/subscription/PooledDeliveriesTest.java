@@ -26,7 +26,9 @@ class PooledDeliveriesTest {
   private static final int MAX = 3;
 
   private final NodeTimer timer = new NodeTimer(new NodeId("n1"));
-  private final PooledDeliveries deliveries = new PooledDeliveries(new NodeId("n1"), MAX, timer);
+  private final PooledDeliveries deliveries =
+      new PooledDeliveries(
+          new NodeId("n1"), MAX, timer, PooledDeliveries.threadsOf(new NodeId("n1")));
   private final CountDownLatch gate = new CountDownLatch(1);
   private final AtomicInteger running = new AtomicInteger();
   private final AtomicInteger done = new AtomicInteger();
@@ -150,7 +152,9 @@ class PooledDeliveriesTest {
     List<PooledDeliveries> pools = new ArrayList<>();
     Set<Thread> threads = ConcurrentHashMap.newKeySet();
     for (int i = 0; i < 50; i++) {
-      PooledDeliveries pool = new PooledDeliveries(new NodeId("idle"), MAX, timer);
+      PooledDeliveries pool =
+          new PooledDeliveries(
+              new NodeId("idle"), MAX, timer, PooledDeliveries.threadsOf(new NodeId("idle")));
       pools.add(pool);
       for (int task = 0; task < 5 * MAX; task++) {
         pool.execute(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlog.NodeId;
+import io.raftlog.internal.shared.ThreadSet;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,7 +26,7 @@ class CallbackQueueTest {
 
   private final AtomicBoolean ended = new AtomicBoolean();
   private final CallbackQueue callbacks =
-      new CallbackQueue(new NodeId("n1"), () -> ended.set(true));
+      new CallbackQueue(new NodeId("n1"), () -> ended.set(true), new ThreadSet());
   private final List<Integer> ran = Collections.synchronizedList(new ArrayList<>());
   private final CompletableFuture<Void> joined = new CompletableFuture<>();
   private final CountDownLatch blocking = new CountDownLatch(1);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlog.internal.shared.ThreadSet;
+import io.raftlog.internal.shared.Uninterruptibly;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +56,7 @@ class RejectedCallbacksTest {
       callbacks.execute(
           () -> {
             threads.add(Thread.currentThread());
-            NodeThreads.uninterruptibly(gate::await);
+            Uninterruptibly.await(gate::await);
             ran.incrementAndGet();
           });
     }

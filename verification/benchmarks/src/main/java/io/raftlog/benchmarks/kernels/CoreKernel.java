@@ -98,7 +98,9 @@ public class CoreKernel {
             1,
             List.of(new TermStart(1, 1)),
             List.of(new EntryLog.MembershipAt(1, membership)),
-            1);
+            1,
+            0,
+            0);
     return new RaftCore(config, recovered, new Random(1), 0);
   }
 

@@ -71,7 +71,8 @@ final class Host {
             replica,
             replica.config().maxBatchBytes() / 2,
             Callbacks.onOneThread(threads::callBackLater),
-            threads);
+            threads,
+            () -> true);
     machine =
         new ReplicatedMachine<>(
             machineLog, this::newState, hosts.optionsOf(node), new RequestHeap(Long.MAX_VALUE));

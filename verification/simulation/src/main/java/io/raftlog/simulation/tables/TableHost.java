@@ -38,7 +38,8 @@ final class TableHost {
             replica,
             replica.config().maxBatchBytes() / 2,
             Callbacks.onOneThread(threads::callBackLater),
-            threads);
+            threads,
+            () -> true);
     // The default request limits depend on the heap size, which must not influence a run.
     var options =
         TableMachine.OPTIONS

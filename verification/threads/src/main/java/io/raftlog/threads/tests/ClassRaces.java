@@ -6,6 +6,7 @@ import static io.raftlog.threads.Race.resultOf;
 import io.raftlog.NodeId;
 import io.raftlog.internal.replica.memory.ReadBudget;
 import io.raftlog.internal.replica.memory.ReadLease;
+import io.raftlog.internal.shared.ThreadSet;
 import io.raftlog.internal.support.AppendGate;
 import io.raftlog.internal.support.Callbacks;
 import io.raftlog.internal.support.TaskTimer;
@@ -110,7 +111,8 @@ public final class ClassRaces {
   @Schedules(300)
   public static void takeoverRunsCallbacksOnce() throws Exception {
     CompletableFuture<Void> ended = new CompletableFuture<>();
-    CallbackQueue queue = new CallbackQueue(new NodeId("a"), () -> ended.complete(null));
+    CallbackQueue queue =
+        new CallbackQueue(new NodeId("a"), () -> ended.complete(null), new ThreadSet());
     CompletableFuture<Void> blocked = new CompletableFuture<>();
     CompletableFuture<Void> unblock = new CompletableFuture<>();
     Queue<Integer> ran = new ConcurrentLinkedQueue<>();

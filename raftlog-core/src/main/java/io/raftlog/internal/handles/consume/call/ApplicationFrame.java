@@ -1,5 +1,6 @@
 package io.raftlog.internal.handles.consume.call;
 
+import io.raftlog.internal.shared.Causes;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;

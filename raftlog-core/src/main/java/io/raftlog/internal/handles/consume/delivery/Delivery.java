@@ -2,8 +2,8 @@ package io.raftlog.internal.handles.consume.delivery;
 
 import io.raftlog.LogRecord;
 import io.raftlog.RetryLaterException;
-import io.raftlog.internal.handles.consume.call.Causes;
 import io.raftlog.internal.handles.consume.call.ConsumeCall;
+import io.raftlog.internal.shared.Causes;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;

@@ -1,13 +1,13 @@
-package io.raftlog.internal.handles.consume.call;
+package io.raftlog.internal.shared;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Lists the causes of an exception that an application's code has thrown. */
+/** Lists the causes of an exception. */
 public final class Causes {
   /** Bounds the search through an exception's causes, which may form a cycle. */
-  private static final int MAX_CAUSES = 16;
+  private static final int MAX_CAUSES = 100;
 
   private Causes() {}
 
