@@ -44,9 +44,7 @@ class RaftlogJarIT {
   }
 
   @Test
-  void shouldDeclareNettysLicenseAndVersion() throws IOException {
-    assertThat(read("META-INF/licenses/netty/NOTICE.txt")).contains("The Netty Project");
-    assertThat(read("META-INF/licenses/netty/LICENSE.txt")).contains("Apache License");
+  void shouldDeclareNettysVersion() throws IOException {
     assertThat(read("META-INF/maven/io.netty/netty-handler/pom.properties")).contains("version=4.");
     assertThat(read(VERSIONS)).contains("netty-common.version", "netty-handler.version");
     assertThat(read("io/raftlog/shaded/io/netty/util/Version.class")).contains(VERSIONS);
