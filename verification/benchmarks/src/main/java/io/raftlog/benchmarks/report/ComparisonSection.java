@@ -127,40 +127,49 @@ final class ComparisonSection {
         periods.stream().map(one -> one.figures().get(figure)).filter(Objects::nonNull).toList());
   }
 
-  /** Returns one line of a table. The best median is bold, if there is more than one. */
+  /** Returns one line of a table. A median is bold if its whole range beats all other ranges. */
   private List<String> cells(
       String name,
       Row row,
       String figure,
       List<String> contenders,
       Function<Series, List<Period>> periods) {
-    List<Double> medians =
-        of(row)
-            .flatMap(one -> spread(periods.apply(one), figure).stream())
-            .map(Spread::median)
-            .sorted(bestFirst(figure))
-            .toList();
-    String best = medians.size() > 1 ? Figures.number(medians.get(0)) : "";
+    List<Spread> spreads =
+        of(row).flatMap(one -> spread(periods.apply(one), figure).stream()).toList();
     List<String> cells = new ArrayList<>(List.of(name));
     for (String contender : contenders) {
       cells.add(
           Results.latest(series, row, contender)
               .map(
-                  one -> spread(periods.apply(one), figure).map(s -> text(s, best)).orElse(REFUSED))
+                  one ->
+                      spread(periods.apply(one), figure)
+                          .map(s -> text(s, leads(s, spreads, figure)))
+                          .orElse(REFUSED))
               .orElse(Figures.NONE));
     }
     return cells;
   }
 
-  private static String text(Spread spread, String best) {
+  private static String text(Spread spread, boolean isBold) {
     String text = spread.text(Figures::number);
-    return Figures.number(spread.median()).equals(best)
-        ? "**" + best + "**" + text.substring(best.length())
-        : text;
+    String median = Figures.number(spread.median());
+    return isBold ? "**" + median + "**" + text.substring(median.length()) : text;
   }
 
-  private static Comparator<Double> bestFirst(String figure) {
-    return figure.equals(Row.RATE) ? Comparator.reverseOrder() : Comparator.naturalOrder();
+  /** Whether one of a row's spreads beats all the others, of which there must be at least one. */
+  private static boolean leads(Spread spread, List<Spread> row, String figure) {
+    long beaten =
+        row.stream()
+            .filter(
+                other -> figure.equals(Row.RATE) ? isBelow(other, spread) : isBelow(spread, other))
+            .count();
+    return beaten > 0 && beaten == row.size() - 1;
+  }
+
+  /** Whether one range ends before another begins, even after both are rounded for the page. */
+  private static boolean isBelow(Spread lower, Spread upper) {
+    return lower.max() < upper.min()
+        && !Figures.number(lower.max()).equals(Figures.number(upper.min()));
   }
 
   private Stream<Series> of(Row row) {

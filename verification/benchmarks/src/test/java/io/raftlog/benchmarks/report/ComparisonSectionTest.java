@@ -34,6 +34,16 @@ class ComparisonSectionTest {
   }
 
   @Test
+  void shouldMarkNoContenderIfThePrintedRangesOverlap() throws IOException {
+    String page =
+        pageOf(
+            series(Row.LIVE, "kafka", WARM, 301, 500, 600),
+            series(Row.LIVE, "raftlog", WARM, 299, 100, 200));
+
+    assertThat(page).contains("records/s | 200 (100–300) | 500 (300–600) |");
+  }
+
+  @Test
   void shouldRefuseColdAndFailedSeriesExceptInTheRowOfTheFirstMinute() throws IOException {
     String page =
         pageOf(
