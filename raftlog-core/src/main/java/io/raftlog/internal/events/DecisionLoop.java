@@ -33,9 +33,8 @@ import java.util.function.LongSupplier;
  *       read at different moments, so their states may never have existed together.
  * </ol>
  *
- * <p>The request id is looked up only after a refusal or a {@code SequenceReusedException}, so the
- * usual call needs one read and one append. The member hides another scoped principal's append from
- * this lookup.
+ * <p>The usual call ends at step 3, and so needs one read and one append. The member hides another
+ * scoped principal's append from the lookup of an id.
  */
 record DecisionLoop<S>(
     EventLog log,

@@ -19,23 +19,17 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>A background job acquires the {@link SnapshotLease}, checks that the newest snapshot
  *       precedes the command, and appends a {@link Signal.Kind#SKIP_INTENT}.
- *   <li>Each member confirms the skip, or objects by acquiring the lease itself ({@link SkipVote}).
- *   <li>When all members have confirmed or are overruled by the caller, the job checks the {@link
- *       AppliedMark}, and appends the skip under the lease.
+ *   <li>Each member votes ({@link SkipVote}). A state machine that has stopped at or before the
+ *       command confirms. One that has applied the command objects by acquiring the lease and
+ *       writing a snapshot. One that starts during the vote may have confirmed before its restart,
+ *       so it serves no calls until its objection or the skip is in the log.
+ *   <li>When all members have confirmed or are overruled by the caller, the job appends the skip
+ *       under the lease. Unless a member is overruled, it first checks the {@link AppliedMark},
+ *       which may be 6 election timeouts old after a crash.
  * </ol>
  *
  * <p>As a result, no snapshot between a command and its skip is ever committed, and every state
  * machine that applies the command also reads the skip.
- *
- * <p>Members have 20 election timeouts to confirm, and overruled members have four to veto.
- *
- * <p>Unless a member is overruled, {@code skip} also checks the highest offset that any state
- * machine has recorded as applied ({@code AppliedMark}). After a crash, that offset may be 6
- * election timeouts old. A state machine that starts during a vote may have confirmed before its
- * restart, so it serves no calls until its veto or the skip is in the log.
- *
- * <p>A state machine that has stopped at or before the command confirms, and one that has applied
- * the command vetoes by writing a snapshot.
  */
 final class Skips {
   /**

@@ -14,19 +14,9 @@ import java.util.Set;
  * writing. After each failed attempt the backoff doubles, and a different node goes first. Used
  * only by the apply thread.
  *
- * <p>The turns are two election timeouts apart.
- *
- * <p>Failures are handled as follows:
- *
- * <ul>
- *   <li>The writer is silent for 6 election timeouts: The next node takes its turn.
- *   <li>{@code save} throws: The backoff doubles, up to 96 election timeouts. Another node goes
- *       first, and does a dry run of {@code save} so that repeated failures do not fill the log.
- *   <li>{@code save} writes nothing for 20 election timeouts: The writer gives up. If that {@code
- *       save} continues later, the node doubles this timeout.
- *   <li>{@code save} hangs on all other members, and there are at least two of them: The last node
- *       starts no snapshot automatically, so that one state machine keeps running.
- * </ul>
+ * <p>After {@code save} has thrown, the next writer does a dry run, so that repeated failures do
+ * not fill the log. If {@code save} hangs on all other members, and there are at least two of them,
+ * the last node starts no snapshot automatically, so that one state machine keeps running.
  */
 final class SnapshotSchedule {
   /**

@@ -28,13 +28,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A <i>full</i> disk has only its reserve left, and causes the application's records to be
  * rejected. A state machine's internal records, such as snapshots, may use the reserve until the
- * disk is <i>exhausted</i>, because the log cannot be trimmed without a new snapshot.
+ * disk is <i>exhausted</i>, because the log cannot be trimmed without a new snapshot. Appends that
+ * are already in flight may use it too. Once half of the reserve is used, both wait until their
+ * {@code appendTimeout}, and later offset commits from the same node wait behind them.
  *
  * <p>Sets of members are bit masks, as in {@link DiskReport}.
- *
- * <p>Appends that are already in flight, and internal records, may use the first half of the
- * reserve. After that they wait until their {@code appendTimeout}, and later offset commits from
- * the same node wait behind them.
  */
 final class DiskGuard {
   /**

@@ -25,10 +25,6 @@ import org.rocksdb.RocksObject;
  * The number of tables in level 0 never stops a write, because that would stop the log. Writes stop
  * only for lack of memory, when all {@value #WRITE_BUFFERS} write buffers of a column family are
  * full and the disk is too slow.
- *
- * <p>From 64 KiB, RocksDB keeps a checkpoint in a small blob file, which other lookups never read.
- * RocksDB's table files are small, so a compaction rewrites little data. RocksDB starts a new
- * manifest at 4 MiB, and keeps four diagnostic log files of 4 MiB each.
  */
 public final class DatabaseOptions implements AutoCloseable {
   /** How many write buffers a column family has, the one that is being filled included. */

@@ -14,8 +14,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Reads the write-ahead log when a storage is opened. It decides whether a crash can explain the
  * state of the log, and replays the records that RocksDB had not flushed. A torn last record is
- * dropped; a corrupt record that was already flushed is skipped; any other corruption fails
- * startup. Owned by the thread that opens the storage, or by the writer thread.
+ * dropped; a corrupt record that was already flushed is skipped if a later header shows where it
+ * ends, and its entries are repaired when they are read; any other corruption fails startup. Owned
+ * by the thread that opens the storage, or by the writer thread.
  *
  * <p>The log ends where no intact record has the next number. This is a normal end, and not
  * corruption, if all of the following hold:
@@ -25,8 +26,8 @@ import org.slf4j.LoggerFactory;
  *   <li>neither the {@link DurableMark} nor RocksDB shows that the missing record was synced;
  *   <li>no header of a record with a higher number follows. Such a record is written only when the
  *       missing one has been synced. The remains of a torn record cannot be mistaken for such a
- *       header, even if they contain a copy of one, because a header's checksum covers its
- *       position.
+ *       header, even if they contain a copy of one, because a header's checksum covers the
+ *       incarnation, the file and the position.
  * </ul>
  *
  * <p>One risk remains: after a power failure the mark may be stale. If the same failure corrupted
@@ -34,10 +35,6 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Before the replay, the last record is rewritten and synced, because after a failed sync the
  * operating system may return cached pages that never reached the disk.
- *
- * <p>A record's checksum also covers the incarnation and the file. A corrupt record that was
- * already flushed is skipped, with a warning, only if a later header shows where the record ends.
- * Its entries are repaired when they are read.
  */
 public final class WalRecovery {
   /** Receives the records that RocksDB had not flushed. */

@@ -8,9 +8,6 @@ import io.raftlog.internal.remote.wire.Messages;
  * balance the load or to reach a working state machine or key index. Used only by the thread that
  * serves clients.
  *
- * <p>A member has clearly fewer clients if the difference is at least 3, and at least an eighth of
- * the current member's clients.
- *
  * <p>A member counts an accepted client immediately, which limits how many clients move at once.
  */
 record Moves(Endpoint endpoint) {

@@ -14,13 +14,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends the frames of a connection that carry records: compressed, split into parts, and paced by a
  * {@link SendWindow}. These frames keep their order. All other frames bypass this class, so pings,
- * leases and commits overtake the records. Not thread-safe; the connection's lock or thread guards
- * it.
+ * leases and commits overtake even a large record. Not thread-safe; the connection's lock or thread
+ * guards it.
  *
  * <p>A frame is compressed with LZ4, unless it is small or recent frames did not shrink. The
- * receiver checks both sizes before it allocates memory. Because of the parts, even one large
- * record delays no control frame. A member that has no memory for another large upload replies to
- * its first part with {@code Later}.
+ * receiver checks both sizes before it allocates memory. A member that has no memory for another
+ * large upload replies to its first part with {@code Later}.
  */
 public final class BulkSender {
   /**

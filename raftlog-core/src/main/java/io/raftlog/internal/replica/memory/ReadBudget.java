@@ -34,8 +34,7 @@ import org.jspecify.annotations.Nullable;
  * pool and the reserve each leave a sixteenth of the budget as headroom for that result. When no
  * pool has capacity, subscribers wait in arrival order.
  *
- * <p>The reserve is 3/16 of the budget, and the pool for small results is another 1/16. The limit
- * for a small result is 1/2048 of the budget, and so at least 8 KiB.
+ * <p>The reserve is 3/16 of the budget, and the pool for small results is another 1/16.
  */
 public final class ReadBudget {
   /** The approximate heap size of the objects of one record or one header, without its data. */

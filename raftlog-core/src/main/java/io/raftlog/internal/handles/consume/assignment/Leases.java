@@ -28,23 +28,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>An owner counts its lease from when it sent a heartbeat, whereas the leader counts it from
- *       the heartbeat's arrival, so the lease expires on the owner first.
+ *       the heartbeat's arrival, so the lease expires on the owner first. Each assignment names
+ *       that heartbeat.
  *   <li>A leader renews leases only while a majority has recently confirmed its leadership; see
  *       {@link Tenure}.
  *   <li>A new leader does not know the leases of unreachable nodes. Until those leases are certain
  *       to have expired, it assigns a free slice only after it has heard from all nodes, or from
- *       the slice's last owner.
+ *       the slice's last owner. The last heartbeat of a member that closed just before the election
+ *       counts too, so an orderly handover does not wait.
  * </ol>
- *
- * <p>An assignment names the last heartbeat that the leader received from the owner. Without rule
- * 2, a partitioned leader could keep renewing leases while its successor reassigns the slices. No
- * lease begins later than three Raft heartbeat intervals after the leader sent its last confirmed
- * message. For a sleeping log, the heartbeats between nodes echo a timestamp, and so confirm the
- * leader without waking the log.
- *
- * <p>The wait of rule 3 ends at most a lease and those three intervals after the election. The last
- * heartbeat of a member that closed just before the election counts as its response, so an orderly
- * handover does not wait.
  */
 public final class Leases {
   /** A live consumer, and the node that reports it. */

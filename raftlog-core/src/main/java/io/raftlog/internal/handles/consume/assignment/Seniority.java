@@ -8,14 +8,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which consumers a rebalance should prefer, so that a group's slices (its partitions) do
- * not bounce from one short-lived instance to the next.
+ * not bounce from one short-lived instance to the next, as in a crash loop.
  *
  * <p>For {@link Timings#DEPARTURE_COOLDOWN_NANOS} after a consumer leaves, <i>established</i>
  * consumers are preferred. A consumer is established if it joined no later than the consumer that
  * left, or has been in the group for {@link Timings#ESTABLISHED_NANOS}. Outside this cooldown,
  * every consumer counts as established. Used only by the timer thread on the leader.
- *
- * <p>The cooldown keeps slices away from an instance in a crash loop.
  */
 final class Seniority {
 
