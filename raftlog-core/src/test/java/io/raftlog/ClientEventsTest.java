@@ -16,10 +16,9 @@ import io.raftlog.internal.replica.append.AppendAccumulator;
 import io.raftlog.memory.MemoryStorage;
 import io.raftlog.spi.ClientChannel;
 import io.raftlog.spi.ClientDialer;
+import io.raftlog.spi.KeyIndex;
 import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.StorageException;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -27,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
@@ -203,21 +203,12 @@ class ClientEventsTest {
   }
 
   private static NodeStorage withBrokenKeyIndex() {
-    NodeStorage disk = new MemoryStorage();
-    return (NodeStorage)
-        Proxy.newProxyInstance(
-            NodeStorage.class.getClassLoader(),
-            new Class<?>[] {NodeStorage.class},
-            (proxy, method, arguments) -> {
-              if (method.getName().equals("openKeyIndex")) {
-                throw new StorageException("read-only directory", null);
-              }
-              try {
-                return method.invoke(disk, arguments);
-              } catch (InvocationTargetException e) {
-                throw e.getCause();
-              }
-            });
+    return new ForwardingStorage(new MemoryStorage()) {
+      @Override
+      public Optional<KeyIndex> openKeyIndex(String logId, UUID formation) {
+        throw new StorageException("read-only directory", null);
+      }
+    };
   }
 
   @Test

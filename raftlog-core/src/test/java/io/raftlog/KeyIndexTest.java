@@ -10,13 +10,12 @@ import io.raftlog.memory.MemoryStorage;
 import io.raftlog.spi.KeyIndex;
 import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.StorageException;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -56,35 +55,71 @@ class KeyIndexTest {
             .cluster("test")
             .member("n1", "a")
             .transport(new MemoryNetwork().transport())
-            .storage(intercept(NodeStorage.class, disk, this::onStorageCall))
+            .storage(faultyStorage())
             .log(LOG, options);
     node = (isIndexed ? builder.indexKeys(LOG) : builder).start();
     return node.events(LOG);
   }
 
-  private Object onStorageCall(String method, Object result) {
-    if (method.equals("dropKeyIndex")) {
-      drops.incrementAndGet();
-    }
-    return method.equals("openKeyIndex")
-        ? ((Optional<?>) fault.apply(method, result))
-            .map(index -> intercept(KeyIndex.class, index, (name, own) -> fault.apply(name, own)))
-        : result;
+  private NodeStorage faultyStorage() {
+    return new ForwardingStorage(disk) {
+      @Override
+      public Optional<KeyIndex> openKeyIndex(String logId, UUID formation) {
+        Object opened = fault.apply("openKeyIndex", super.openKeyIndex(logId, formation));
+        return ((Optional<?>) opened).map(index -> new FaultyIndex((KeyIndex) index));
+      }
+
+      @Override
+      public void dropKeyIndex(String logId) {
+        super.dropKeyIndex(logId);
+        drops.incrementAndGet();
+      }
+    };
   }
 
-  private static <T> T intercept(
-      Class<T> type, Object target, BiFunction<String, Object, Object> results) {
-    return type.cast(
-        Proxy.newProxyInstance(
-            type.getClassLoader(),
-            new Class<?>[] {type},
-            (proxy, method, arguments) -> {
-              try {
-                return results.apply(method.getName(), method.invoke(target, arguments));
-              } catch (InvocationTargetException e) {
-                throw e.getCause();
-              }
-            }));
+  /** Passes the result of each call through {@link #fault}. */
+  private final class FaultyIndex implements KeyIndex {
+    private final KeyIndex index;
+
+    FaultyIndex(KeyIndex index) {
+      this.index = index;
+    }
+
+    @Override
+    public long startOffset() {
+      return (long) fault.apply("startOffset", index.startOffset());
+    }
+
+    @Override
+    public long endOffset() {
+      return (long) fault.apply("endOffset", index.endOffset());
+    }
+
+    @Override
+    public long endChecksum() {
+      return (long) fault.apply("endChecksum", index.endChecksum());
+    }
+
+    @Override
+    public long last(byte[] label, long toOffset) {
+      return (long) fault.apply("last", index.last(label, toOffset));
+    }
+
+    @Override
+    public long[] list(byte[] label, long fromOffset, long toOffset, int max) {
+      return (long[]) fault.apply("list", index.list(label, fromOffset, toOffset, max));
+    }
+
+    @Override
+    public boolean trim(long startOffset) {
+      return (boolean) fault.apply("trim", index.trim(startOffset));
+    }
+
+    @Override
+    public void add(List<Row> rows, long endOffset, long endChecksum) {
+      index.add(rows, endOffset, endChecksum);
+      var unused = fault.apply("add", null);
+    }
   }
 
   private static List<Long> offsets(Events events, String key) {

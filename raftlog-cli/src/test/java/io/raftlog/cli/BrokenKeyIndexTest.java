@@ -3,27 +3,24 @@ package io.raftlog.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.RaftLogNode;
-import io.raftlog.memory.MemoryStorage;
+import io.raftlog.spi.KeyIndex;
 import io.raftlog.spi.NodeStorage;
-import java.lang.reflect.Proxy;
+import java.util.Optional;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** Tests the commands on a log whose key index cannot be opened. */
 class BrokenKeyIndexTest extends OrdersNodeTest {
   @Override
   RaftLogNode.Builder configure(RaftLogNode.Builder builder) {
-    NodeStorage memory = new MemoryStorage();
-    Object broken =
-        Proxy.newProxyInstance(
-            NodeStorage.class.getClassLoader(),
-            new Class<?>[] {NodeStorage.class},
-            (proxy, method, arguments) -> {
-              if (method.getName().equals("openKeyIndex")) {
-                throw new IllegalStateException("bad block");
-              }
-              return method.invoke(memory, arguments);
-            });
-    return builder.storage((NodeStorage) broken).indexKeys("orders");
+    NodeStorage broken =
+        new TestStorage() {
+          @Override
+          public Optional<KeyIndex> openKeyIndex(String logId, UUID formation) {
+            throw new IllegalStateException("bad block");
+          }
+        };
+    return builder.storage(broken).indexKeys("orders");
   }
 
   @Test

@@ -5,10 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlog.RaftLogNode;
 import io.raftlog.admin.AdminServer;
 import io.raftlog.memory.MemoryNetwork;
-import io.raftlog.memory.MemoryStorage;
 import io.raftlog.spi.NodeStorage;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -70,26 +67,21 @@ class EraseCommandTest {
   }
 
   private NodeStorage storage(String id) {
-    NodeStorage memory = new MemoryStorage();
-    InvocationHandler handler =
-        (proxy, method, arguments) -> {
-          if (method.getName().equals("eraseRemoved")) {
-            erased.add(id);
-            return id.equals(unsupported)
-                ? InvocationHandler.invokeDefault(proxy, method, arguments)
-                : pass;
-          }
-          if (method.getName().equals("remainingErasureBytes")) {
-            if (erased.equals(List.of("n1")) && polls.incrementAndGet() == 3) {
-              pass.complete(null);
-            }
-            return OptionalLong.of(5 << 20);
-          }
-          return method.invoke(memory, arguments);
-        };
-    return (NodeStorage)
-        Proxy.newProxyInstance(
-            NodeStorage.class.getClassLoader(), new Class<?>[] {NodeStorage.class}, handler);
+    return new TestStorage() {
+      @Override
+      public CompletableFuture<Void> eraseRemoved() {
+        erased.add(id);
+        return id.equals(unsupported) ? super.eraseRemoved() : pass;
+      }
+
+      @Override
+      public OptionalLong remainingErasureBytes() {
+        if (erased.equals(List.of("n1")) && polls.incrementAndGet() == 3) {
+          pass.complete(null);
+        }
+        return OptionalLong.of(5 << 20);
+      }
+    };
   }
 
   @AfterEach

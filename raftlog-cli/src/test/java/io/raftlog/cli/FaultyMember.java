@@ -7,14 +7,11 @@ import io.raftlog.admin.AdminServer;
 import io.raftlog.admin.internal.protocol.Overview;
 import io.raftlog.admin.internal.protocol.Route;
 import io.raftlog.memory.MemoryNetwork;
-import io.raftlog.memory.MemoryStorage;
 import io.raftlog.spi.Frame;
 import io.raftlog.spi.LogStorage;
-import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.PeerConnection;
 import io.raftlog.spi.StorageListener;
 import io.raftlog.spi.StorageWrite;
-import io.raftlog.spi.StoredState;
 import io.raftlog.spi.Transport;
 import io.raftlog.spi.TransportContext;
 import io.raftlog.spi.TransportListener;
@@ -23,11 +20,9 @@ import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -98,33 +93,20 @@ final class FaultyMember implements AutoCloseable {
     node.close();
   }
 
-  private final class FaultyStorage implements NodeStorage {
-    private final MemoryStorage memory = new MemoryStorage();
-
-    @Override
-    public UUID open(String clusterId, NodeId nodeId) {
-      return memory.open(clusterId, nodeId);
-    }
-
+  private final class FaultyStorage extends TestStorage {
     @Override
     public LogStorage openLog(String logId, StorageListener listener) {
-      return new FaultyLog(memory.openLog(logId, listener), listener, logId.contains("catalog"));
-    }
-
-    @Override
-    public void close() {
-      memory.close();
+      return new FaultyLog(super.openLog(logId, listener), listener, logId.contains("catalog"));
     }
   }
 
-  private final class FaultyLog implements LogStorage {
-    private final LogStorage memory;
+  private final class FaultyLog extends ForwardingLog {
     private final StorageListener listener;
     private final boolean isCatalog;
 
     FaultyLog(LogStorage memory, StorageListener listener, boolean isCatalog) {
+      super(memory);
       this.isCatalog = isCatalog;
-      this.memory = memory;
       this.listener = listener;
     }
 
@@ -132,9 +114,9 @@ final class FaultyMember implements AutoCloseable {
     public void write(StorageWrite write) {
       synchronized (hungWrites) {
         switch (affectsOnlyCatalog && !isCatalog ? Disk.HEALTHY : disk) {
-          case HEALTHY, FULL -> memory.write(write);
+          case HEALTHY, FULL -> super.write(write);
           case FAILED -> listener.onFailure(write.writeId(), new IOException("I/O error"));
-          case HUNG -> hungWrites.add(() -> memory.write(write));
+          case HUNG -> hungWrites.add(() -> super.write(write));
         }
       }
     }
@@ -145,21 +127,6 @@ final class FaultyMember implements AutoCloseable {
           disk == Disk.FULL
               ? new DiskSpace(DiskSpace.Level.FULL, 0, 1L << 40)
               : new DiskSpace(DiskSpace.Level.OK, 1L << 39, 1L << 40));
-    }
-
-    @Override
-    public StoredState storedState() {
-      return memory.storedState();
-    }
-
-    @Override
-    public List<ByteBuffer> read(long fromIndex, int maxBytes) {
-      return memory.read(fromIndex, maxBytes);
-    }
-
-    @Override
-    public long indexOf(long offset) {
-      return memory.indexOf(offset);
     }
   }
 

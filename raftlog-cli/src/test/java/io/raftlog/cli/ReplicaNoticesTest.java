@@ -11,13 +11,12 @@ import io.raftlog.admin.AdminServer;
 import io.raftlog.internal.shared.NodeInternals;
 import io.raftlog.internal.shared.ReplicaNotice;
 import io.raftlog.memory.MemoryNetwork;
-import io.raftlog.memory.MemoryStorage;
 import io.raftlog.spi.KeyIndex;
 import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.StorageException;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
+import io.raftlog.spi.StorageListener;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +24,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -231,7 +231,7 @@ class ReplicaNoticesTest {
               .cluster("test")
               .members("n1=n1,n2=n2,n3=n3")
               .transport(network.transport())
-              .storage(faulty(NodeStorage.class, new MemoryStorage()))
+              .storage(faultyStorage())
               .log("orders", Shell.QUICK)
               .indexKeys("orders")
               .start();
@@ -243,48 +243,87 @@ class ReplicaNoticesTest {
       return NodeInternals.of(node).notices().stream().anyMatch(notice -> notice.kind() == kind);
     }
 
-    private <T> T faulty(Class<T> type, Object target) {
-      return type.cast(
-          Proxy.newProxyInstance(
-              type.getClassLoader(),
-              new Class<?>[] {type},
-              (proxy, method, arguments) -> {
-                if (method.getName().equals("repair")) {
-                  readFailure = null;
-                  return null;
-                }
-                try {
-                  return alter(method.getName(), arguments, method.invoke(target, arguments));
-                } catch (InvocationTargetException e) {
-                  throw e.getTargetException();
-                }
-              }));
+    private NodeStorage faultyStorage() {
+      return new TestStorage() {
+        @Override
+        public LogStorage openLog(String logId, StorageListener listener) {
+          return faultyLog(super.openLog(logId, listener));
+        }
+
+        @Override
+        public Optional<KeyIndex> openKeyIndex(String logId, UUID formation) {
+          return super.openKeyIndex(logId, formation)
+              .map(index -> new WatchedIndex(index, () -> onIndexing.run()));
+        }
+      };
     }
 
-    private Object alter(String method, Object[] arguments, Object result) {
-      return switch (method) {
-        case "openLog" -> faulty(LogStorage.class, result);
-        case "openKeyIndex" -> ((Optional<?>) result).map(index -> faulty(KeyIndex.class, index));
-        case "canRepair" -> true;
-        case "add" -> {
-          onIndexing.run();
-          yield result;
-        }
-        case "read" -> {
+    private LogStorage faultyLog(LogStorage memory) {
+      return new ForwardingLog(memory) {
+        @Override
+        public List<ByteBuffer> read(long fromIndex, int maxBytes) {
+          List<ByteBuffer> entries = super.read(fromIndex, maxBytes);
           onRead.run();
           StorageException failure = readFailure;
-          if (failure != null && (long) arguments[0] == BAD_ENTRY) {
+          if (failure != null && fromIndex == BAD_ENTRY) {
             throw failure;
           }
-          yield ((List<?>) result).subList(0, 1);
+          return entries.subList(0, 1);
         }
-        default -> result;
+
+        @Override
+        public boolean canRepair() {
+          return true;
+        }
+
+        @Override
+        public void repair(long fromIndex, List<ByteBuffer> entries) {
+          readFailure = null;
+        }
       };
     }
 
     void close() {
       server.close();
       node.close();
+    }
+  }
+
+  private record WatchedIndex(KeyIndex index, Runnable onAdd) implements KeyIndex {
+    @Override
+    public void add(List<Row> rows, long endOffset, long endChecksum) {
+      index.add(rows, endOffset, endChecksum);
+      onAdd.run();
+    }
+
+    @Override
+    public long startOffset() {
+      return index.startOffset();
+    }
+
+    @Override
+    public long endOffset() {
+      return index.endOffset();
+    }
+
+    @Override
+    public long endChecksum() {
+      return index.endChecksum();
+    }
+
+    @Override
+    public long last(byte[] label, long toOffset) {
+      return index.last(label, toOffset);
+    }
+
+    @Override
+    public long[] list(byte[] label, long fromOffset, long toOffset, int max) {
+      return index.list(label, fromOffset, toOffset, max);
+    }
+
+    @Override
+    public boolean trim(long startOffset) {
+      return index.trim(startOffset);
     }
   }
 }

@@ -28,9 +28,7 @@ import io.raftlog.StateMachine;
 import io.raftlog.Subscription;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
-import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.NodeStorage;
-import io.raftlog.spi.StorageException;
 import io.raftlog.spi.Transport;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -105,7 +103,7 @@ class RaftLogMetricsTest {
   @Tag("slow")
   void shouldCountARepair() throws Exception {
     AtomicBoolean isCorrupt = new AtomicBoolean();
-    NodeStorage faulty = corruptible(NodeStorage.class, new MemoryStorage(), isCorrupt);
+    NodeStorage faulty = new CorruptibleStorage(new MemoryStorage(), isCorrupt);
     for (String id : List.of("n1", "n2")) {
       nodes.add(
           RaftLogNode.builder(id)
@@ -124,26 +122,6 @@ class RaftLogMetricsTest {
     ClusterBackup.exportTo(member, OutputStream.nullOutputStream());
 
     until(() -> count("raftlog.storage.repairs") == 1);
-  }
-
-  /** Wraps a storage, whose reads fail while the flag is set. A repair clears the flag. */
-  private static <T> T corruptible(Class<T> type, T storage, AtomicBoolean isCorrupt) {
-    InvocationHandler handler =
-        (proxy, method, arguments) -> {
-          String name = method.getName();
-          if (name.equals("read") && isCorrupt.get()) {
-            throw StorageException.corrupted("bad checksum", null);
-          }
-          if (name.equals("repair")) {
-            isCorrupt.set(false);
-            return null;
-          }
-          Object result = name.equals("canRepair") ? true : method.invoke(storage, arguments);
-          return result instanceof LogStorage log
-              ? corruptible(LogStorage.class, log, isCorrupt)
-              : result;
-        };
-    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
   @Test
