@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks that each jar with other projects' classes carries their licenses and notices. */
+/** Checks that each jar with other projects' code carries their licenses and notices. */
 class BundledLicensesIT {
   /** A text that a file in META-INF must contain if the jar has classes in a folder. */
   private record Credit(String folder, String file, String text) {
@@ -38,6 +38,7 @@ class BundledLicensesIT {
           new Credit("org/rocksdb/", "licenses/rocksdb/xxhash.txt", "Yann Collet"),
           new Credit("org/rocksdb/", "licenses/rocksdb/zlib.txt", "Mark Adler"),
           new Credit("org/rocksdb/", "licenses/rocksdb/zstd.txt", "Meta Platforms"),
+          new Credit("io/raftlog/admin/", "licenses/lit-html.txt", "Google"),
           new Credit("org/slf4j/", "licenses/slf4j.txt", "QOS.ch"),
           new Credit("org/jspecify/", "NOTICE", "JSpecify"),
           new Credit("com/google/gson/", "NOTICE", "Gson"),
@@ -49,6 +50,7 @@ class BundledLicensesIT {
     return Stream.concat(
         Stream.of(
             jar("raftlog-core/target/raftlog-core-VERSION.jar"),
+            jar("raftlog-admin/target/raftlog-admin-VERSION.jar"),
             jar("raftlog/target/raftlog-VERSION.jar"),
             jar("raftlog-kafka-connect/target/plugin/raftlog-kafka-connect-VERSION-plugin.jar")),
         Stream.of(jar("raftlog-cli/target/raftlog-cli-VERSION-all.jar")).filter(Files::exists));
