@@ -10,6 +10,16 @@ class ArgumentsTest {
   private final Shell shell = new Shell();
 
   @Test
+  void shouldPrintTheVersionAndHelpWithoutRunningACommand() {
+    shell.environment.clear();
+
+    assertThat(shell.ok("--version")).startsWith("raftlog ").hasLineCount(1);
+    assertThat(shell.ok("--help")).isEqualTo(shell.ok("help"));
+    assertThat(shell.ok("append -h")).contains("--producer");
+    assertThat(shell.ok("members replace --help")).contains("OLD-ID");
+  }
+
+  @Test
   void shouldPrintHelpAndSuggestACommandForATypo() {
     assertThat(shell.ok("help")).contains("Exit codes");
     assertThat(shell.ok("help append")).contains("--producer");
