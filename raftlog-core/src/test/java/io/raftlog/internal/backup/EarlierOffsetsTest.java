@@ -114,6 +114,38 @@ class EarlierOffsetsTest {
     assertThat(tables.positions().get(GROUP).confirmed()).isEqualTo(6);
   }
 
+  @Test
+  void shouldKeepACommitWithResultsWhenTheOwnerChanges() {
+    rewindAfter(
+        new ControlRun.Position(GROUP, 1, 30, 1, ByteBuffer.allocate(9)),
+        new ControlRun.Claim(GROUP, 1, 7, 0));
+
+    assertThat(tables.positions().positionOf(GROUP)).isEqualTo(30);
+  }
+
+  @Test
+  void shouldNotRewindAStateMachineThatExistedBeforeTheBackup() {
+    tables.apply(new ControlRun.Claim(SubscriptionId.SNAPSHOT, 0, 7, 5), 1);
+
+    rewindAfter(new ControlRun.Position(SubscriptionId.SNAPSHOT, 1, 50));
+
+    assertThat(tables.positions().trimLimit()).isEqualTo(50);
+  }
+
+  @Test
+  void shouldDropTheProgressOfAGroupThatALaterEntryRemoves() {
+    tables.apply(new ControlRun.Claim(GROUP, 0, 1, 10), 1);
+    tables.positions().marks().addProgress(GROUP.slice(1, 2), 40);
+    EarlierOffsets offsets = new EarlierOffsets(tables);
+    LogEntry removal = StoppedReplica.control(2, 0, new ControlRun.Removal(GROUP, 1));
+    tables.feed(removal, subject -> {});
+
+    offsets.add(removal);
+    offsets.rewind(tables);
+
+    assertThat(tables.positions().marks().progressOf(GROUP)).isEmpty();
+  }
+
   /** Creates two slices at the offsets 10 and 40. */
   private void divideWithLag() {
     tables.apply(new ControlRun.Seek(0, 7, GROUP, ControlRun.Seek.Mode.SLICE, 2, 10), 1);

@@ -10,6 +10,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlog.ClusterBackup;
 import io.raftlog.LogBackup;
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.replica.log.Checkpoint;
 import io.raftlog.internal.replica.log.HardStates;
 import io.raftlog.internal.replica.log.ImportState;
@@ -21,6 +23,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -117,6 +120,33 @@ class LogImportTest {
           .hasMessageContaining("nothing was changed");
       assertThat(texts(storage, 0, 9)).hasSize(2);
     }
+  }
+
+  @Test
+  void shouldRestoreOffsetsAfterTheCheckpointButNoUnfinishedDeadLetter() throws IOException {
+    replica
+        .checkpoint(0)
+        .append(
+            StoppedReplica.control(
+                4, 2, new ControlRun.Claim(SubscriptionId.of("billing"), 0, 7, 1)))
+        .append(
+            StoppedReplica.control(
+                5, 2, new ControlRun.Claim(SubscriptionId.of("dead-letters/mails/send"), 0, 8, 2)));
+
+    ClusterBackup.restore(target, "shop", "n1", backUp("backup"));
+
+    assertThat(Checkpoint.decode(state(target).checkpoint()).tables().positions().groupPositions())
+        .isEqualTo(Map.of("billing", 1L));
+  }
+
+  @Test
+  void shouldCountEachEntryOnceForRetention() throws IOException {
+    replica.checkpoint(2).append(1, "c");
+
+    importInto(target);
+
+    assertThat(Checkpoint.decode(state(target).checkpoint()).marks().retainedBytes())
+        .hasValue(2L * entry(3, 1, 1, 3, "b").length());
   }
 
   private Path backUp(String name) throws IOException {

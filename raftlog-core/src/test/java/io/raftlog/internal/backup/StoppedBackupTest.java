@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.raftlog.ClusterBackup;
 import io.raftlog.LogBackup;
+import io.raftlog.LogOptions;
+import io.raftlog.internal.cluster.catalog.CatalogState;
+import io.raftlog.internal.cluster.catalog.LogTemplate;
 import io.raftlog.internal.cluster.catalog.StoredCatalog;
 import io.raftlog.internal.core.state.HardState;
 import io.raftlog.memory.MemoryStorage;
@@ -18,6 +21,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -164,6 +169,27 @@ class StoppedBackupTest {
         .isThrownBy(() -> ClusterBackup.salvage(storage, "shop", "n1", file()))
         .withMessageContaining("the list of created logs cannot be read");
     assertThat(folder).isEmptyDirectory();
+  }
+
+  @Test
+  void shouldIncludeACreatedLogThatOnlyOneNodeHas() throws IOException {
+    CatalogState catalog =
+        CatalogState.restored(Map.of("audit", LogTemplate.ofBackup(LogOptions.builder().build())));
+    MemoryStorage creator =
+        replica("x", "y").storage(catalog.log("audit").orElseThrow().storageId());
+    try (MemoryStorage storage = StoppedReplica.open(creator)) {
+      new StoredCatalog(storage).write(new StoredCatalog.Copy(catalog, List.of(), false));
+    }
+
+    try (MemoryStorage first = StoppedReplica.open(replica("a").storage());
+        MemoryStorage second = StoppedReplica.open(creator)) {
+      var sources = List.of(StoppedBackup.Source.of(first), StoppedBackup.Source.of(second));
+      assertThat(
+              StoppedBackup.write("shop", sources, false, OutputStream.nullOutputStream()).logs())
+          .map(log -> log.contents().logId() + " " + log.contents().endOffset())
+          .containsExactly("audit 2", "orders 1");
+      assertThat(first.logIds()).contains(Set.of(LOG));
+    }
   }
 
   private static StoppedReplica replica(String... textsOfFirstTerm) {

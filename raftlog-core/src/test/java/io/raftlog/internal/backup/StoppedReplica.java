@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.state.HardState;
+import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.format.entry.EntryDraft;
 import io.raftlog.internal.format.entry.EntryHeader;
 import io.raftlog.internal.format.entry.EntryKind;
@@ -57,6 +58,15 @@ final class StoppedReplica {
     return LogEntry.seal(
         new EntryHeader(EntryKind.RECORDS, body.limit(), 1, index, term, offset, timestamp, 0),
         body);
+  }
+
+  /** Returns an entry of term 1 that has an operation instead of a record. */
+  static LogEntry control(long index, long offset, ControlRun run) {
+    EntryDraft draft = new EntryDraft(0);
+    draft.append(run);
+    ByteBuffer body = draft.finish();
+    return LogEntry.seal(
+        new EntryHeader(EntryKind.RECORDS, body.limit(), 0, index, 1, offset, index, 0), body);
   }
 
   /** Appends records, each with its entry's index as the timestamp. */
@@ -117,11 +127,15 @@ final class StoppedReplica {
 
   /** Returns a new storage with this replica. */
   MemoryStorage storage() {
+    return storage(LOG);
+  }
+
+  MemoryStorage storage(String storageId) {
     MemoryStorage storage = new MemoryStorage();
     long term = entries.get(entries.size() - 1).term();
     ByteBuffer hardState = HardStates.encode(new HardState(term, null, formation), commitIndex);
-    write(storage, LOG, new StorageWrite(1, hardState, 0, entries, null, 0));
-    write(storage, LOG, new StorageWrite(1, null, 0, List.of(), checkpoint, trimBefore));
+    write(storage, storageId, new StorageWrite(1, hardState, 0, entries, null, 0));
+    write(storage, storageId, new StorageWrite(1, null, 0, List.of(), checkpoint, trimBefore));
     return storage.reopened();
   }
 

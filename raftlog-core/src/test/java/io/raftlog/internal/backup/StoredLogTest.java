@@ -11,6 +11,7 @@ import io.raftlog.internal.replica.log.ImportState;
 import io.raftlog.memory.MemoryStorage;
 import io.raftlog.spi.StorageException;
 import io.raftlog.spi.StorageWrite;
+import io.raftlog.spi.StoredEntry;
 import java.nio.file.Path;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -54,6 +55,17 @@ class StoredLogTest {
             () -> ClusterBackup.exportStopped(storage.reopened(), "shop", "n1", file))) {
       assertThatThrownBy(call).hasMessageContaining("its import was interrupted");
     }
+  }
+
+  @Test
+  void shouldReportARecordThatTheOffsetIndexLacks() {
+    StoppedReplica untrimmed = new StoppedReplica().append(1, "a");
+    assertThat(verify(untrimmed.storage()).endOffset()).isEqualTo(1);
+    MemoryStorage storage = untrimmed.storage();
+    var unindexed = new StoredEntry(3, 1, 1, 0, StoppedReplica.entry(3, 1, 1, 3, "b").bytes());
+    StoppedReplica.write(storage, LOG, new StorageWrite(1, null, 0, List.of(unindexed), null, 0));
+
+    assertThatThrownBy(() -> verify(storage)).hasMessageContaining("the index lacks offset 1");
   }
 
   private static StoredLog.Extent verify(MemoryStorage storage) {
