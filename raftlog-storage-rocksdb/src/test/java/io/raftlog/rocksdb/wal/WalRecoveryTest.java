@@ -420,6 +420,24 @@ class WalRecoveryTest {
   }
 
   @Test
+  void shouldRejectALostRecordThatOnlyTheNextFilesHeaderProves() throws Exception {
+    try (WriteAheadLog log = open(0, 0)) {
+      log.beginFile();
+    }
+
+    CrashImage.flip(file(1), startOf(LAST));
+
+    assertRejected(0, 0);
+  }
+
+  @Test
+  void shouldRejectARenamedFile() throws Exception {
+    Files.move(file(1), file(2));
+
+    assertRejected(0, 0);
+  }
+
+  @Test
   void shouldDiscardAPartiallyCreatedFile() throws Exception {
     Files.write(directory.resolve("000002.wal.new"), new byte[100]);
 
