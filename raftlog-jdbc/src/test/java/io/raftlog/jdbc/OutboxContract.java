@@ -19,6 +19,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Tag;
@@ -44,6 +45,23 @@ abstract class OutboxContract extends DatabaseFixture {
 
     assertRelayed("a", "b", "late");
     assertThat(outbox.status().relayed()).isEqualTo(3);
+  }
+
+  @Test
+  void shouldRelayAtMostMaxBatchRowsInOneAppend() throws Exception {
+    Outbox outbox = closeLater(db.outbox(log, "shop", OutboxOptions.DEFAULT.withMaxBatch(2)));
+    List<Long> batchEnds = new CopyOnWriteArrayList<>();
+    pool.hook =
+        (call, physical) -> {
+          if (call.startsWith("DELETE")) {
+            batchEnds.add(log.status().endOffset());
+          }
+        };
+
+    commit(outbox, items(0, 5));
+
+    assertRelayed(items(0, 5));
+    cluster.awaitAsserted(() -> assertThat(batchEnds).containsSubsequence(2L, 4L, 5L));
   }
 
   @Test
