@@ -10,6 +10,7 @@ import io.raftlog.RaftLogNode;
 import io.raftlog.StartAt;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -19,7 +20,7 @@ import org.slf4j.MDC;
 /** Tests core's delivery threads. It is in this module because core's tests have no MDC. */
 class MdcTest {
   @Test
-  void shouldNotPassMdcEntriesToAnotherHandler() {
+  void shouldNotPassMdcEntriesToAnotherHandlerOrCall() {
     List<String> seen = new CopyOnWriteArrayList<>();
     Consumer<LogRecord> handler =
         record -> {
@@ -32,6 +33,7 @@ class MdcTest {
             .cluster("mdc")
             .member("n1", "n1")
             .log("orders")
+            .log("backlog")
             .transport(new MemoryNetwork().transport())
             .storage(new MemoryStorage())
             .start()) {
@@ -42,6 +44,12 @@ class MdcTest {
         log.consume("group-" + i, handler::accept);
       }
       await().until(() -> seen.size() >= 40);
+
+      // One task delivers consecutive records of a group.
+      RaftLog backlog = node.log("backlog");
+      backlog.appendMessages("shop", 0, Collections.nCopies(10, Message.ofText("tea"))).join();
+      backlog.consume("group", handler::accept);
+      await().until(() -> seen.size() >= 50);
     }
 
     assertThat(seen).containsOnly("null then tea");
