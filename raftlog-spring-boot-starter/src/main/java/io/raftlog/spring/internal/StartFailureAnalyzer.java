@@ -1,6 +1,7 @@
 package io.raftlog.spring.internal;
 
 import io.raftlog.NodeStartException;
+import io.raftlog.internal.shared.Causes;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,7 @@ import org.springframework.boot.diagnostics.FailureAnalyzer;
 public final class StartFailureAnalyzer implements FailureAnalyzer {
   @Override
   public @Nullable FailureAnalysis analyze(Throwable failure) {
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+    for (Throwable cause : Causes.of(failure).toList()) {
       if (cause instanceof SupportedBoot.TooOldException) {
         return new FailureAnalysis(describe(cause), "Upgrade Spring Boot.", cause);
       }
@@ -35,7 +36,7 @@ public final class StartFailureAnalyzer implements FailureAnalyzer {
    */
   private static String describe(Throwable failure) {
     List<String> lines = new ArrayList<>();
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+    for (Throwable cause : Causes.of(failure).toList()) {
       String message = cause.getMessage();
       if (message != null && lines.stream().noneMatch(line -> line.contains(message))) {
         lines.add(lines.isEmpty() ? message : "Caused by: " + cause);

@@ -6,6 +6,7 @@ import io.raftlog.ConsumeOptions;
 import io.raftlog.ModuleWaits;
 import io.raftlog.RetryLaterException;
 import io.raftlog.StartAt;
+import io.raftlog.internal.shared.Causes;
 import io.raftlog.spring.PayloadConverter;
 import io.raftlog.spring.RaftLogHandler;
 import io.raftlog.spring.RaftLogListener;
@@ -55,9 +56,6 @@ public record ListenerMethod(
   private static final String OMITTED = "\0";
 
   private static final int MAX_SHARED_NAME_BYTES = 240;
-
-  /** Bounds the search through an exception's causes, which may form a cycle. */
-  private static final int MAX_CAUSES = 100;
 
   public static ListenerMethod of(
       String beanName,
@@ -257,19 +255,15 @@ public record ListenerMethod(
   }
 
   private static boolean matches(Throwable failure, Class<?>[] classes) {
-    return causesOf(failure)
+    return Causes.of(failure)
         .anyMatch(cause -> Stream.of(classes).anyMatch(type -> type.isInstance(cause)));
   }
 
   public static Optional<RetryLaterException> findRetryLater(Throwable failure) {
-    return causesOf(failure)
+    return Causes.of(failure)
         .filter(RetryLaterException.class::isInstance)
         .map(RetryLaterException.class::cast)
         .findFirst();
-  }
-
-  public static Stream<Throwable> causesOf(Throwable failure) {
-    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES);
   }
 
   static Duration atMostADay(Duration backoff) {

@@ -1,5 +1,6 @@
 package io.raftlog.spring.internal.transactions;
 
+import io.raftlog.internal.shared.Causes;
 import io.raftlog.spring.internal.listeners.ListenerMethod;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
@@ -33,7 +34,7 @@ final class SqlStates {
     }
     // The text omits the failure's message, which may contain data of the record.
     String text = failure.getClass().getName();
-    if (ListenerMethod.causesOf(failure).anyMatch(SqlStates::isFailureToConnect)) {
+    if (Causes.of(failure).anyMatch(SqlStates::isFailureToConnect)) {
       // A failure to connect is never the record's fault, so override any SQL state that it has,
       // such as the one for a wrong password.
       return new SQLTransientConnectionException(text, NO_CONNECTION, failure);
@@ -48,17 +49,16 @@ final class SqlStates {
     if (hasState(failure)) {
       return failure;
     }
-    if (ListenerMethod.causesOf(failure).anyMatch(SqlStates::isResourceFailure)) {
+    if (Causes.of(failure).anyMatch(SqlStates::isResourceFailure)) {
       return new SQLException(text, CONNECTION_LOST, failure);
     }
-    return ListenerMethod.causesOf(failure)
-            .anyMatch(PessimisticLockingFailureException.class::isInstance)
+    return Causes.of(failure).anyMatch(PessimisticLockingFailureException.class::isInstance)
         ? new SQLException(text, LOCK_CONFLICT, failure)
         : failure;
   }
 
   private static boolean hasState(Throwable failure) {
-    return ListenerMethod.causesOf(failure)
+    return Causes.of(failure)
         .anyMatch(cause -> cause instanceof SQLException sql && sql.getSQLState() != null);
   }
 
