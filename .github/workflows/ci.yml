@@ -19,7 +19,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [scripts, lint, release, site, console, model, threads, test, long, simulation, kafka, programs, hosts, containers, oldest]
+        stage: [scripts, lint, release, site, console, model, threads, test, long, simulation, kafka, programs, hosts, spring, containers, oldest]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
@@ -59,5 +59,6 @@ jobs:
             **/target/failsafe-reports*
             verification/connect/target/*.log
             verification/console/target/results
+            verification/spring/target/*.log
           if-no-files-found: ignore
           retention-days: 7
