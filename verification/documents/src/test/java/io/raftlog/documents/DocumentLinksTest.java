@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -75,6 +76,13 @@ class DocumentLinksTest {
   private static final Set<String> FOREIGN =
       Set.of("CodedOutputStream", "Error", "OutOfMemoryError", "RandomAccessFile");
 
+  private static Map<String, String> sources;
+
+  @BeforeAll
+  static void readSources() throws IOException {
+    sources = sourcesByType();
+  }
+
   @Test
   void shouldHaveNoBrokenLinks() throws IOException {
     List<Path> pages = pages();
@@ -131,7 +139,11 @@ class DocumentLinksTest {
     List<String> named = new ArrayList<>();
     List<String> broken = new ArrayList<>();
     for (Path file : files(PROJECT, skipped, TEXT_FILE)) {
-      Matcher path = PAGE_PATH.matcher(Files.readString(file));
+      String text = Files.readString(file);
+      if (!text.contains("docs/")) {
+        continue; // much faster than the pattern
+      }
+      Matcher path = PAGE_PATH.matcher(text);
       while (path.find()) {
         named.add(path.group());
         if (!leadsSomewhere(PROJECT.resolve("README.md"), path.group())) {
@@ -146,7 +158,6 @@ class DocumentLinksTest {
 
   @Test
   void shouldReferOnlyToExistingClassesAndMembers() throws IOException {
-    Map<String, String> sources = sourcesByType();
     List<String> missing = new ArrayList<>();
     for (String page : ABOUT_CODE) {
       Matcher name = NAME.matcher(Files.readString(PROJECT.resolve("docs/design").resolve(page)));
@@ -166,7 +177,7 @@ class DocumentLinksTest {
 
   @Test
   void shouldReferOnlyToExistingTests() throws IOException {
-    Set<String> types = sourcesByType().keySet();
+    Set<String> types = sources.keySet();
     List<String> named = new ArrayList<>();
     for (Path page : pages()) {
       Matcher test = TEST.matcher(Files.readString(page));
