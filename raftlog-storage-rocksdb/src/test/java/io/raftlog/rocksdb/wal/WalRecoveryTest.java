@@ -304,6 +304,16 @@ class WalRecoveryTest {
   }
 
   @Test
+  void shouldReplayARecordThatEndsAtTheLastByteOfTheFile() throws Exception {
+    int end = startOf(LAST) + WalFile.RECORD_HEADER_BYTES + record(value(LAST)).length();
+    Files.write(file(1), Arrays.copyOf(intact, end));
+
+    WalRecovery.inspect("n1", new WalDirectory(directory), INCARNATION, 0, 0, this::accept);
+
+    assertThat(replayed.get((long) LAST)).isEqualTo(value(LAST));
+  }
+
+  @Test
   void shouldRejectALogThatIsOlderThanTheTables() throws Exception {
     open(LAST, 0).close();
     assertRejected(LAST + 1, 0);
