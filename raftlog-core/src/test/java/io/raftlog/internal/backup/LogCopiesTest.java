@@ -11,6 +11,7 @@ import io.raftlog.memory.MemoryStorage;
 import io.raftlog.spi.StorageWrite;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class LogCopiesTest {
@@ -22,23 +23,27 @@ class LogCopiesTest {
     var marker = new StorageWrite(1, ImportState.incomplete(), 0, List.of(), null, 0);
     StoppedReplica.write(storage, LOG, marker);
 
-    assertThatThrownBy(() -> read(storage, 1, 4)).hasMessageContaining("import was interrupted");
+    assertThatThrownBy(() -> read(1, 4, storage)).hasMessageContaining("import was interrupted");
   }
 
   @Test
   void shouldStopAtTheLastRequestedIndex() throws IOException {
-    assertThat(read(replica.storage(), 2, 3)).containsExactly(2L, 3L);
+    assertThat(read(2, 3, replica.storage())).containsExactly(2L, 3L);
   }
 
   @Test
-  void shouldReadTheIntactEntryBeforeACorruptEntry() throws IOException {
-    assertThat(read(replica.corrupt(1).storage(), 2, 4)).containsExactly(2L);
+  void shouldReadASingleEntryFromAnotherCopyIfTheNewestIsCorrupt() throws IOException {
+    MemoryStorage older = replica.storage();
+    MemoryStorage newest = replica.append(1, "d").corrupt(0).storage();
+
+    assertThat(read(2, 4, newest, older)).containsExactly(2L);
   }
 
-  private static List<Long> read(MemoryStorage storage, long from, long to) throws IOException {
-    try (MemoryStorage opened = StoppedReplica.open(storage)) {
-      var copies = new LogCopies(LOG, List.of(opened.openLog(LOG, new WriteWaiter(""))));
-      return copies.read(from, to).stream().map(LogEntry::index).toList();
-    }
+  private static List<Long> read(long from, long to, MemoryStorage... storages) throws IOException {
+    var logs =
+        Stream.of(storages)
+            .map(storage -> StoppedReplica.open(storage).openLog(LOG, new WriteWaiter("")))
+            .toList();
+    return new LogCopies(LOG, logs).read(from, to).stream().map(LogEntry::index).toList();
   }
 }
