@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>A copy of the application's mapper reads the payload, and collects its {@link Differences}
- *       from the class. Usually there are none, and the read is complete.
+ *       from the class. If there are none, and the copy is exact, the read is complete.
  *   <li>Otherwise the application's mapper reads the payload, so that its own settings decide.
  *   <li>If that mapper rejects the payload, a tolerant copy accepts added or removed fields, but no
  *       {@linkplain FieldChanges rename}.
@@ -28,14 +28,14 @@ abstract class JacksonConverter implements JsonConverters.Json {
   /** Runs steps 2 and 3. */
   abstract @Nullable Object readTolerantly(byte[] payload, Type type) throws IOException;
 
-  /** Whether the mapper is of a subclass. A copy lacks the methods that the subclass overrides. */
-  abstract boolean isMapperSubclassed();
+  /** Whether a copy of the mapper may read another value than the mapper itself. */
+  abstract boolean mayDifferFromCopy();
 
   @Override
   public final @Nullable Object read(byte[] payload, Type type) throws IOException {
     Differences differences = new Differences();
     Object value = tryCompare(payload, type, differences);
-    if (value == null || !differences.isEmpty() || isMapperSubclassed()) {
+    if (value == null || !differences.isEmpty() || mayDifferFromCopy()) {
       value = readTolerantly(payload, type);
       differences.logOnce(logged);
     }

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import io.raftlog.spring.LogLines;
 import io.raftlog.spring.PayloadConverter;
 import java.io.IOException;
+import java.math.BigDecimal;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
@@ -46,6 +48,18 @@ class JsonConvertersTest {
       assertThat(converter.read(payload, Order.class)).isEqualTo(new Order(1));
       assertThat(lines.warnings()).singleElement().asString().contains("XML", "PayloadConverter");
     }
+  }
+
+  @Test
+  void shouldFollowAMapperThatIsReconfiguredAfterTheFirstRead() throws IOException {
+    ObjectMapper mapper = new ObjectMapper();
+    PayloadConverter converter = find(mapper);
+    byte[] payload = "0.1".getBytes(UTF_8);
+    assertThat(converter.read(payload, Object.class)).isInstanceOf(Double.class);
+
+    mapper.enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
+
+    assertThat(converter.read(payload, Object.class)).isEqualTo(new BigDecimal("0.1"));
   }
 
   @Test
