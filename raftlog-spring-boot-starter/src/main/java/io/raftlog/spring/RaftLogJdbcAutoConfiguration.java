@@ -4,10 +4,12 @@ import io.raftlog.RaftLogs;
 import io.raftlog.jdbc.Database;
 import io.raftlog.spring.internal.StartFailure;
 import io.raftlog.spring.internal.listeners.ListenerTransactions;
+import io.raftlog.spring.internal.node.ClientBuilders;
 import io.raftlog.spring.internal.observation.Observations;
 import io.raftlog.spring.internal.payloads.TypeCollisions;
 import io.raftlog.spring.internal.properties.AddedProperties;
 import io.raftlog.spring.internal.properties.Conditions;
+import io.raftlog.spring.internal.properties.ImageBuild;
 import io.raftlog.spring.internal.transactions.ApplicationDatabase;
 import io.raftlog.spring.internal.transactions.DeferredOutbox;
 import io.raftlog.spring.internal.transactions.OutboxRelays;
@@ -61,11 +63,11 @@ public final class RaftLogJdbcAutoConfiguration {
       Environment environment) {
     // The log is private to this application context if it is in memory and no other context can
     // reach it. Other contexts can reach it if the application defines its own node bean, or serves
-    // clients.
+    // clients outside a training run.
     boolean isLogPrivate =
         properties.inMemory()
             && beans.containsBeanDefinition("raftLogNode")
-            && !new Conditions.Serve().holds(environment);
+            && (ImageBuild.isTrainingRun() || !new Conditions.Serve().holds(environment));
     return new ApplicationDatabase(dataSource, added.jdbc(), isLogPrivate);
   }
 
@@ -97,8 +99,14 @@ public final class RaftLogJdbcAutoConfiguration {
         Objects.requireNonNullElseGet(
             added.outbox().name(),
             () -> environment.getProperty("spring.application.name", "application"));
+    // A training run may commit to a real database, but discards its logs. Its rows therefore keep
+    // their real name, and wait for the deployment, because its relays reach no log.
+    boolean isTraining = ImageBuild.isTrainingRun();
+    RaftLogs target = isTraining ? ClientBuilders.unconnected() : node;
+    ApplicationDatabase tables =
+        isTraining ? new ApplicationDatabase(database.dataSource(), added.jdbc(), false) : database;
     return StartFailure.ofProperties(
-        () -> new OutboxRelays(node, database, name, properties, added.outbox().pollInterval()));
+        () -> new OutboxRelays(target, tables, name, properties, added.outbox().pollInterval()));
   }
 
   @Bean
@@ -114,7 +122,14 @@ public final class RaftLogJdbcAutoConfiguration {
       PayloadConverter converter,
       Observations observations,
       TypeCollisions collisions,
-      ConfigurableListableBeanFactory beans) {
+      ConfigurableListableBeanFactory beans,
+      Environment environment) {
+    // Create the tables before a transaction holds a connection. With this property, that must wait
+    // for JPA, whose entity listeners may need this bean.
+    if (!environment.getProperty(
+        "spring.jpa.defer-datasource-initialization", Boolean.class, false)) {
+      beans.getBean(ApplicationDatabase.class).open();
+    }
     // Close the beans that use the outbox before its relays, the node and the data source.
     beans.registerDependentBean("raftLogOutboxRelays", "raftLogOutbox");
     deferred.enable();

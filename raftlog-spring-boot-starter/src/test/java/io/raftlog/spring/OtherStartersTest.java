@@ -8,6 +8,7 @@ import io.raftlog.RaftLogs;
 import io.raftlog.table.Table;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -27,8 +28,10 @@ import org.springframework.boot.context.properties.bind.AbstractBindHandler;
 import org.springframework.boot.jdbc.init.DataSourceScriptDatabaseInitializer;
 import org.springframework.boot.sql.init.DatabaseInitializationSettings;
 import org.springframework.boot.sql.init.dependency.DatabaseInitializationDependencyConfigurer;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.util.ClassUtils;
 
@@ -154,6 +157,7 @@ class OtherStartersTest {
             Contexts.start(
                 beans -> {
                   beans.register(LikeJpa.class);
+                  deferInitialization(beans);
                   database.addTo(beans);
                 },
                 "in-memory=true",
@@ -165,6 +169,38 @@ class OtherStartersTest {
               () -> database.commit(() -> TestDatabase.afterCommit(() -> outbox.add("a", "late"))))
           .hasMessageContaining("after the transaction has completed");
       database.commit(() -> outbox.add("a", "in time"));
+    }
+  }
+
+  private static void deferInitialization(AnnotationConfigApplicationContext context) {
+    context
+        .getEnvironment()
+        .getPropertySources()
+        .addLast(
+            new MapPropertySource(
+                "jpa", Map.of("spring.jpa.defer-datasource-initialization", true)));
+  }
+
+  /** Lists raftlog's outbox rows as soon as the outbox is injected. */
+  static class EarlyOutboxUser {
+    @Bean
+    List<String> earlyRows(TestDatabase database, RaftLogOutbox outbox) {
+      return database.jdbc.queryForList("SELECT name FROM raftlog_outbox", String.class);
+    }
+  }
+
+  @Test
+  void shouldCreateTheTablesBeforeTheOutboxIsInjected() {
+    try (TestDatabase database = new TestDatabase();
+        var context =
+            Contexts.start(
+                beans -> {
+                  beans.register(EarlyOutboxUser.class);
+                  database.addTo(beans);
+                },
+                "in-memory=true",
+                "logs=a")) {
+      assertThat(context.getBean("earlyRows")).isEqualTo(List.of());
     }
   }
 

@@ -2,6 +2,7 @@ package io.raftlog.spring.internal.node;
 
 import io.raftlog.RaftLogs;
 import io.raftlog.spring.RaftLogNodeCustomizer;
+import io.raftlog.spring.RaftLogOutbox;
 import io.raftlog.spring.RaftLogTemplate;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -17,9 +18,9 @@ import org.springframework.scheduling.TaskScheduler;
 import org.springframework.util.ClassUtils;
 
 /**
- * Makes Spring close the application's executors and schedulers before the templates and the node,
- * so that a task that they wait for can still append. An executor that the node depends on keeps
- * its place, because it may have to complete the node's futures. Stateless.
+ * Makes Spring close the application's executors and schedulers before the templates, the outbox
+ * and the node, so that a task that they wait for can still append. An executor that the node
+ * depends on keeps its place, because it may have to complete the node's futures. Stateless.
  */
 public final class ShutdownOrder implements ApplicationListener<ContextClosedEvent> {
   private static final String QUARTZ = "org.quartz.Scheduler";
@@ -42,14 +43,14 @@ public final class ShutdownOrder implements ApplicationListener<ContextClosedEve
       executors.addAll(namesOf(ClassUtils.resolveClassName(QUARTZ, beans.getBeanClassLoader())));
     }
     Set<String> needed = new HashSet<>();
-    namesOf(RaftLogTemplate.class, RaftLogs.class, RaftLogNodeCustomizer.class)
+    namesOf(RaftLogTemplate.class, RaftLogOutbox.class, RaftLogs.class, RaftLogNodeCustomizer.class)
         .forEach(name -> addWithDependencies(name, needed));
     executors.removeAll(needed);
     // Keep Spring's order among the executors, which is the reverse of their creation.
     List<String> ordered = new ArrayList<>(List.of(beans.getSingletonNames()));
     ordered.retainAll(executors);
     Collections.reverse(ordered);
-    for (String closedLater : namesOf(RaftLogTemplate.class, RaftLogs.class)) {
+    for (String closedLater : namesOf(RaftLogTemplate.class, RaftLogOutbox.class, RaftLogs.class)) {
       ordered.forEach(executor -> beans.registerDependentBean(closedLater, executor));
     }
   }

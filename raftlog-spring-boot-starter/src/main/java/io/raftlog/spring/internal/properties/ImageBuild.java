@@ -12,7 +12,7 @@ public final class ImageBuild {
   }
 
   /** Whether Spring halts the JVM once the beans exist, to record a CDS archive or an AOT cache. */
-  static boolean isTrainingRun() {
+  public static boolean isTrainingRun() {
     return "onRefresh".equalsIgnoreCase(SpringProperties.getProperty("spring.context.exit"));
   }
 }
