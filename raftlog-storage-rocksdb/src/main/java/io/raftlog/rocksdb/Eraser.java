@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * <p>This class only reads and marks files, so a wrong count cannot destroy an entry. It stores
  * nothing: after a crash or a failure, the next pass finds the files that are left.
  *
- * <p>Appends wait behind a move, so the pass pauses after each move for as long as the move took.
+ * <p>Appends wait behind a move, so the pass rests between moves ({@link MovePacer}).
  */
 final class Eraser {
   /** How long a pass waits for a repair or a RocksDB flush before it fails. */
@@ -95,6 +95,7 @@ final class Eraser {
   private final Path directory;
   private final WalDirectory files;
   private final EntryMover mover;
+  private final MovePacer pacer;
   private final DiskGauge gauge;
   private final RunningRepairs repairs;
   private final ErasureRequests requests = new ErasureRequests();
@@ -109,12 +110,14 @@ final class Eraser {
       Path directory,
       WalDirectory files,
       EntryMover mover,
+      MovePacer pacer,
       DiskGauge gauge,
       RunningRepairs repairs) {
     this.node = node;
     this.directory = directory;
     this.files = files;
     this.mover = mover;
+    this.pacer = pacer;
     this.gauge = gauge;
     this.repairs = repairs;
   }
@@ -140,6 +143,7 @@ final class Eraser {
       failOnFullDisk();
     } else {
       mover.endFile();
+      pacer.reset();
       pass = new Pass(currentFile.getAsLong(), repairs.watchCurrent());
       LOG.info("node={} began to erase removed entries path={}", node, directory);
     }
@@ -248,19 +252,19 @@ final class Eraser {
     if (current.marked.stream().anyMatch(file -> usage.liveEntries(file) == 0)) {
       return Step.NOTHING; // Wait for the reclaimer to delete that file, to limit the extra space.
     }
+    long restNanos = pacer.restNanos();
+    if (restNanos > 0) {
+      current.nextStepNanos = System.nanoTime() + restNanos;
+      return Step.PROGRESS; // A rest does not count as a stall.
+    }
     long neededBytes = usage.liveBytes(current.marked.first()) + EntryMover.SPARE_BYTES;
     if (gauge.isFull() || neededBytes > gauge.bytesAboveReserve()) {
       failOnFullDisk();
       return Step.NOTHING;
     }
-    long start = System.nanoTime();
     FileUsage.Choice choice =
         usage.chooseOldest(current.marked, gauge.isShort() ? 0 : WINDOW_BYTES);
-    Step step = mover.move(usage, choice, this::failOnCorruptEntry);
-    // Appends wait behind a move, so leave the disk to them for as long as the move took.
-    long end = System.nanoTime();
-    current.nextStepNanos = end + (end - start);
-    return step;
+    return mover.move(usage, pacer, choice, this::failOnCorruptEntry);
   }
 
   /** Called when the reclaimer could not delete an unused file. */

@@ -46,9 +46,13 @@ final class WriterGate implements StorageListener {
   }
 
   static boolean isReclaimerWaitingForWriter() {
+    return isReclaimerIn("join");
+  }
+
+  static boolean isReclaimerIn(String method) {
     return Thread.getAllStackTraces().entrySet().stream()
         .filter(thread -> thread.getKey().getName().endsWith("storage-reclaimer"))
         .flatMap(thread -> Arrays.stream(thread.getValue()))
-        .anyMatch(frame -> frame.getMethodName().equals("join"));
+        .anyMatch(frame -> frame.getMethodName().equals(method));
   }
 }
