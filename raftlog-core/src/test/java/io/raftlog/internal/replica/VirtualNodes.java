@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.concurrent.Executor;
 
 /** A cluster of replicas in virtual time, each with a simulated event loop. */
 final class VirtualNodes {
@@ -47,6 +48,7 @@ final class VirtualNodes {
     final Replica replica;
     private long dueNanos;
     int rounds;
+    Executor catchUpReads = Runnable::run;
 
     private Loop(ReplicaConfig config) {
       Journal journal = new Journal(this::wakeUp);
@@ -59,7 +61,7 @@ final class VirtualNodes {
               log,
               Callbacks.onOneThread(Runnable::run),
               Runnable::run,
-              Runnable::run,
+              task -> catchUpReads.execute(task),
               () -> 1,
               new SplittableRandom(config.session()),
               this::wakeUp,
