@@ -3,6 +3,7 @@ package io.raftlog.internal.events;
 import io.raftlog.BackpressureException;
 import io.raftlog.NoLeaderException;
 import io.raftlog.internal.handles.ReplicaBackend;
+import io.raftlog.internal.support.BargingLock;
 import io.raftlog.internal.support.TaskTimer;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -23,7 +24,7 @@ final class PendingCalls {
   private final ReplicaBackend log;
   private final TaskTimer timer;
   private final String label;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = new BargingLock();
 
   /** The calls in the order of their deadlines. The lock guards this and the next fields. */
   private final Set<EventCall<?>> calls = new LinkedHashSet<>();

@@ -3,6 +3,7 @@ package io.raftlog.internal.handles;
 import io.raftlog.Producer;
 import io.raftlog.internal.format.entry.ClientNonces;
 import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.support.BargingLock;
 import io.raftlog.internal.support.TaskTimer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -27,7 +28,7 @@ final class OpenProducers {
 
   private final LogBackend log;
   private final TaskTimer timer;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = new BargingLock();
 
   /**
    * The open producers. The references are weak, so that a producer which the application drops

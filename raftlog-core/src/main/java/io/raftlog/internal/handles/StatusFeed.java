@@ -6,6 +6,7 @@ import io.raftlog.LogStatus;
 import io.raftlog.NodeClosedException;
 import io.raftlog.RaftLogException;
 import io.raftlog.internal.replica.StatusListeners;
+import io.raftlog.internal.support.BargingLock;
 import io.raftlog.internal.support.FeedEnd;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
@@ -35,7 +36,7 @@ final class StatusFeed implements Feed {
   private final Executor threads;
   private final Consumer<? super LogStatus> listener;
   private final FeedEnd ended;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = new BargingLock();
 
   /**
    * The statuses to deliver, in order. The first status stays in the queue while it is being

@@ -68,7 +68,7 @@ public final class AppendGate {
   private final Limits log;
   private final TaskTimer timer;
   private final Callbacks callbacks;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = new BargingLock();
   private final ArrayDeque<Waiting> queue = new ArrayDeque<>(0);
 
   /** The sequence numbers of the barriers whose futures have not completed yet. */

@@ -1,5 +1,6 @@
 package io.raftlog.internal.replica.memory;
 
+import io.raftlog.internal.support.BargingLock;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -17,7 +18,7 @@ public final class InFlightShare {
 
   private final AtomicLong ownBytes;
   private final AtomicLong lendableBytes;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = new BargingLock();
 
   /** The bytes that this log has borrowed from the shared pool. Changed under the lock. */
   private volatile long borrowedBytes;

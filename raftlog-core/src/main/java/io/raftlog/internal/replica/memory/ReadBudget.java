@@ -1,6 +1,7 @@
 package io.raftlog.internal.replica.memory;
 
 import io.raftlog.LogRecord;
+import io.raftlog.internal.support.BargingLock;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -120,7 +121,7 @@ public final class ReadBudget {
   }
 
   private final long capacityBytes;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = new BargingLock();
   private final Pool common;
   private final Pool reserve;
   private final Pool small;

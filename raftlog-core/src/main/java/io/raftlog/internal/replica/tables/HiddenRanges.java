@@ -1,5 +1,6 @@
 package io.raftlog.internal.replica.tables;
 
+import io.raftlog.internal.support.BargingLock;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.TreeMap;
@@ -20,7 +21,7 @@ public final class HiddenRanges {
   static final int MAX_RANGES = 4096;
 
   private final Supplier<PositionTable> positions;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = new BargingLock();
 
   /** Each range's exclusive end, by its first offset. No two ranges touch. */
   private final TreeMap<Long, Long> ranges = new TreeMap<>();

@@ -12,12 +12,15 @@ import io.raftlog.internal.format.entry.RecordBodies;
 import io.raftlog.internal.format.entry.RunCursor;
 import io.raftlog.internal.replica.Configs;
 import io.raftlog.internal.replica.memory.MemoryBudget;
+import io.raftlog.internal.support.StalledWaiter;
+import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.Test;
 
 class AppendAccumulatorTest {
@@ -25,6 +28,17 @@ class AppendAccumulatorTest {
 
   private final AppendAccumulator accumulator =
       new AppendAccumulator(Configs.single(), MemoryBudget.unlimited(), () -> {});
+
+  @Test
+  void shouldDrainAheadOfAQueuedCallerThatCannotRun() throws Exception {
+    append(0, 700, 'a');
+    Field lock = AppendAccumulator.class.getDeclaredField("lock");
+    lock.setAccessible(true);
+
+    StalledWaiter.assertOvertakenBy(
+        (ReentrantLock) lock.get(accumulator),
+        () -> assertThat(bodyOf(takeOne().encoded())).hasSize(700));
+  }
 
   @Test
   void shouldNotChangeAnEncodedBatchWhenItsBufferIsReused() {
