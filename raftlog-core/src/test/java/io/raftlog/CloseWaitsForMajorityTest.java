@@ -102,6 +102,19 @@ class CloseWaitsForMajorityTest {
   }
 
   @Test
+  @Tag("slow")
+  void shouldStopAllVotersWhileALearnerKeepsRunning() {
+    cluster.bootstrap("a", "b", "c");
+    cluster.startEmpty("d", "a");
+    get(cluster.members("a").addLearner("d", "at-d"));
+    cluster.awaitReady();
+
+    get(CompletableFuture.allOf(beginClose("a"), beginClose("b"), beginClose("c")));
+
+    assertThat(cluster.node("d").isAlive()).isTrue();
+  }
+
+  @Test
   void shouldRejectANegativeLimit() {
     cluster.majorityWait = Duration.ofSeconds(-1);
 

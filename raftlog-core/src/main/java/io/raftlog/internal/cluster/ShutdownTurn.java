@@ -132,29 +132,41 @@ public final class ShutdownTurn {
   }
 
   /**
-   * Whether no member remains that a wait would keep in service. Missing responses alone do not
-   * prove that, because a ready member's response may be lost, or its connection interrupted.
+   * Whether no voter remains that a wait would keep in service. Missing responses alone do not
+   * prove that, because a ready voter's response may be lost, or its connection interrupted. An
+   * unready voter may serve again at any moment, as long as a log has a leader.
    */
   private boolean isClusterStopping(List<NodeId> voters, StatusPolls.Responses responses) {
     Map<NodeId, LogsReport> reports = responses.reports();
     if (!responses.isFinal()
-        || hasSilentMember(reports)
-        || reports.values().stream().anyMatch(report -> report.health() == MemberHealth.READY)) {
+        || hasSilentVoter(reports)
+        || anyVoterReports(MemberHealth.READY, reports)) {
       return false;
     }
+    if (node.logs().replicas().allMatch(replica -> replica.status().leader().isEmpty())) {
+      return true;
+    }
     long outOfService = 1 + voters.stream().filter(reports::containsKey).count();
-    return outOfService > voters.size() / 2
-        || node.logs().replicas().allMatch(replica -> replica.status().leader().isEmpty());
+    return outOfService > voters.size() / 2 && !anyVoterReports(MemberHealth.NOT_READY, reports);
+  }
+
+  private boolean anyVoterReports(MemberHealth health, Map<NodeId, LogsReport> reports) {
+    return reports.entrySet().stream()
+        .anyMatch(report -> isVoter(report.getKey()) && report.getValue().health() == health);
   }
 
   /**
-   * Whether a connected member has not responded. If the transport does not report its connections,
+   * Whether a connected voter has not responded. If the transport does not report its connections,
    * silence is the only sign of a member that is down, so it does not count here.
    */
-  private boolean hasSilentMember(Map<NodeId, LogsReport> reports) {
+  private boolean hasSilentVoter(Map<NodeId, LogsReport> reports) {
     return node.transport().connections().entrySet().stream()
         .filter(peer -> peer.getValue().connected())
         .map(Map.Entry::getKey)
-        .anyMatch(id -> roster.get().member(id).isPresent() && !reports.containsKey(id));
+        .anyMatch(id -> isVoter(id) && !reports.containsKey(id));
+  }
+
+  private boolean isVoter(NodeId member) {
+    return voterSets().anyMatch(voters -> voters.contains(member));
   }
 }

@@ -19,5 +19,6 @@ class ShutdownTrialTest {
     }
 
     assertThat(total.of("shutdown.waited")).isPositive();
+    assertThat(total.of("shutdown.unready")).isPositive();
   }
 }

@@ -19,7 +19,7 @@ public final class ShutdownMutants {
                       "a silent member counts as down",
                       "lost responses look like the shutdown of the whole cluster",
                       TURN,
-                      "|| hasSilentMember(reports)",
+                      "|| hasSilentVoter(reports)",
                       "")
                   .andIsSlow(),
               Mutant.of(
@@ -28,6 +28,12 @@ public final class ShutdownMutants {
                   TURN,
                   "-> own != MemberHealth.READY;",
                   "-> true;"),
+              Mutant.of(
+                  "an unready voter counts as stopping",
+                  "a slow snapshot on another member ends the wait",
+                  TURN,
+                  "&& !anyVoterReports(MemberHealth.NOT_READY, reports)",
+                  ""),
               Mutant.of(
                   "a waiting member keeps its claim",
                   "two closing members block each other until the limit",

@@ -104,6 +104,9 @@ public final class ShutdownScenario {
     int needed = Math.max(majority, staying.size());
     requirePromptly("UnneededMembersStop", () -> running(healthy).size() <= needed);
     script.sleep(2 * Site.SECOND);
+    if (!running(closing).isEmpty()) {
+      interruptReadiness(staying);
+    }
     // No closed member has restarted yet, so one check covers the whole time since the closes.
     Violation.unless(
         running(healthy).size() >= majority,
@@ -111,6 +114,21 @@ public final class ShutdownScenario {
         () -> "too many members have stopped" + site);
     appendOn(staying.get(0));
     replace(running(closing));
+  }
+
+  /** Makes members unready for longer than a closing member's backoff. They keep replicating. */
+  private void interruptReadiness(List<Server> members) {
+    script.note("unready", members.size());
+    List<Runnable> releases =
+        members.stream()
+            .map(member -> member.process().orElseThrow().runtime.blockCallbacks())
+            .toList();
+    script.await(
+        "LastingFaultsMakeMembersUnready",
+        () -> "the blocked members",
+        () -> members.stream().noneMatch(Server::isReady));
+    script.sleep(3 * Site.SECOND);
+    releases.forEach(Runnable::run);
   }
 
   /** Restores all other members, so that the waiting members can stop in turn. */
