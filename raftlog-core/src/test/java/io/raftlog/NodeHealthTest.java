@@ -78,6 +78,34 @@ class NodeHealthTest {
     assertThat(cluster.node("n1").isAlive()).isTrue();
   }
 
+  /** This transport does not report its connections. */
+  @Test
+  @Tag("slow")
+  void shouldNotBeReadyAfterARestartUntilItCanSendToItsLeader() {
+    // given
+    cluster.startAll();
+    String follower = cluster.other(cluster.awaitLeader());
+    awaitReady();
+    cluster.stop(follower);
+    // when
+    cluster.others(follower).forEach(peer -> cluster.network.cut(follower, peer));
+    RaftLogNode node = cluster.start(follower);
+    // The peers' own polls tell the node their logs, but do not prove that it can send.
+    cluster.others(follower).forEach(peer -> get(cluster.node(peer).members().status()));
+    // then
+    await()
+        .atMost(SOON)
+        .untilAsserted(
+            () ->
+                assertThatThrownBy(() -> node.awaitReady(Duration.ZERO))
+                    .hasMessageContaining("has not responded to it"));
+    assertThat(node.isReady()).isFalse();
+    // when
+    cluster.network.heal();
+    // then
+    awaitReady();
+  }
+
   @Test
   void shouldAllowAGracePeriodInProbesButNotInAwaitReady() {
     // given

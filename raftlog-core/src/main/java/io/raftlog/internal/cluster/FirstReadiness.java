@@ -9,9 +9,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what a starting node waits for because the members declare different logs. These rules
- * end with the node's first readiness, or one bad canary could take every member out of service.
- * Any thread may call this class.
+ * Decides what a starting node waits for besides its own replicas: a response from their leaders,
+ * and the logs that only some members declare. These rules end with the node's first readiness, or
+ * one bad canary could take every member out of service. Any thread may call this class.
  */
 final class FirstReadiness {
   private final ClusterContext node;
@@ -38,7 +38,28 @@ final class FirstReadiness {
 
   /** Says what the node waits for. Call this only once its bootstrapped logs are ready. */
   Optional<String> obstacle(DesiredState local) {
-    return missingReplica(local).or(() -> swapReason(local)).or(() -> awaitedBootstrap(local));
+    return missingReplica(local)
+        .or(() -> swapReason(local))
+        .or(() -> unreachedLeader(local))
+        .or(() -> awaitedBootstrap(local));
+  }
+
+  /**
+   * Names a leader that may not receive this node's messages. A heartbeat alone makes the replica
+   * of an idle log ready, although a node that cannot send does not count towards a majority.
+   */
+  private Optional<String> unreachedLeader(DesiredState local) {
+    List<NodeId> unreached = declarations.unreachedPeers(local.roster());
+    return node.logs()
+        .replicas()
+        .filter(replica -> !node.logs().isDeleted(replica))
+        .flatMap(replica -> replica.status().leader().stream())
+        .filter(unreached::contains)
+        .findFirst()
+        .map(
+            leader ->
+                "its leader %s has not responded to it; check that this node can send to that member's address"
+                    .formatted(leader));
   }
 
   /** Says why this node may not yet replicate all the logs that its peers declare. */

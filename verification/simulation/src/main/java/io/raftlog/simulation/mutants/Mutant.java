@@ -131,6 +131,11 @@ public record Mutant(String name, String bug, boolean slow, String run, List<Edi
     return new Mutant(name, bug, slow, "DeciderTrial", edits);
   }
 
+  /** Returns this mutant for {@code ReadinessTrial}, which probes members during lasting faults. */
+  Mutant andProbesReadiness() {
+    return new Mutant(name, bug, slow, "ReadinessTrial", edits);
+  }
+
   /** Returns this mutant for {@code ShutdownTrial}, whose members wait for a majority. */
   Mutant andClosesMembers() {
     return new Mutant(name, bug, slow, "ShutdownTrial", edits);

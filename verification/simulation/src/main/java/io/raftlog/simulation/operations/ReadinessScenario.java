@@ -59,6 +59,8 @@ public final class ReadinessScenario {
         () -> {
           run.site.startMembers(List.of(LOG));
           run.awaitReady();
+          run.restartWithOneWayLinks();
+          run.awaitReady();
           run.makeOrdinaryChanges();
           FAULTS.get(Math.floorMod(seed, COUNT)).accept(run);
           run.awaitReady();
@@ -172,6 +174,24 @@ public final class ReadinessScenario {
     victim.switchOn();
     requireUnready("wipeDisk", victim, 0);
     site.starved.clear();
+  }
+
+  /** A follower of an idle log restarts, and then receives messages but cannot send any. */
+  private void restartWithOneWayLinks() {
+    script.sleep(ELECTION_NANOS);
+    Server victim = follower();
+    victim.switchOff();
+    if (random.chance(0.5)) {
+      site.muted.add(victim.id);
+    } else {
+      site.members().forEach(peer -> site.network.cut(victim.id, peer.id));
+    }
+    victim.switchOn();
+    requireUnready("oneWayLinks", victim, 0);
+    // Probe again, because the wait for the peers' declarations ends after six election timeouts.
+    requireUnready("oneWayLinks", victim, 0);
+    site.muted.clear();
+    site.network.heal();
   }
 
   /** Returns a follower of {@link #LOG}. */

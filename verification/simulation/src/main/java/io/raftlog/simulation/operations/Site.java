@@ -81,6 +81,9 @@ final class Site {
   /** The servers that receive heartbeats, but no entries. */
   final Set<NodeId> starved = new HashSet<>();
 
+  /** The servers whose frames are all lost, although their transports report no problem. */
+  final Set<NodeId> muted = new HashSet<>();
+
   /** The server that, in half of the runs, has a round-trip time of 160 to 300 ms to all others. */
   private final NodeId far;
 

@@ -48,7 +48,8 @@ class MutantsTest {
               DeadLetterMutants.ALL,
               DeciderMutants.ALL,
               ReleaseMutants.ALL,
-              ShutdownMutants.ALL)
+              ShutdownMutants.ALL,
+              ReadinessMutants.ALL)
           .flatMap(List::stream)
           .toList();
 
