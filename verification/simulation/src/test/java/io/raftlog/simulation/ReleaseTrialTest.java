@@ -20,5 +20,6 @@ class ReleaseTrialTest {
     }
 
     assertThat(total.of("release.addLog")).isPositive();
+    assertThat(total.of("release.trim")).isPositive();
   }
 }

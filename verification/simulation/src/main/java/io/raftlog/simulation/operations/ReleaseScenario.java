@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 
 /**
  * Rolls out and undoes releases that add, drop or misspell a log, first under faults and then
- * without. The last release declares every log again, and must find every acknowledged record.
+ * without. The last release declares every log again, and must find every acknowledged record that
+ * was not trimmed.
  */
 public final class ReleaseScenario {
   private static final String MAIN_LOG = "orders";
@@ -164,6 +165,7 @@ public final class ReleaseScenario {
       } else {
         deploy(canary, next);
         appendOn(canary);
+        trimOn(canary);
       }
       script.note("undo", canary.id);
       deploy(canary, release);
@@ -182,6 +184,7 @@ public final class ReleaseScenario {
     allLogs.add(random.pick(OPTIONAL_LOGS));
     deploy(canary, allLogs);
     appendOn(canary);
+    trimOn(canary);
     awaitReplicated();
     Server wiped = random.pick(site.members());
     script.note("newDisk", wiped.id);
@@ -238,6 +241,13 @@ public final class ReleaseScenario {
             return application.append(process, process.logs.replica(name).orElseThrow());
           });
     }
+  }
+
+  /** Members that do not declare a trimmed log must later reopen it, or copy it to a new disk. */
+  private void trimOn(Server member) {
+    OPTIONAL_LOGS.stream()
+        .filter(member.logs::contains)
+        .forEach(name -> rules.trim(script, member, name));
   }
 
   private void awaitReplicated() {

@@ -30,6 +30,9 @@ final class Rules {
   private final Application application;
   private final Map<String, UUID> formationByStorageId = new HashMap<>();
 
+  /** The records that {@link #trim} has deleted from each log, by the log's name. */
+  private final Map<String, List<RecordKey>> trimmed = new HashMap<>();
+
   Rules(World world, Site site, Application application) {
     this.world = world;
     this.site = site;
@@ -126,8 +129,21 @@ final class Rules {
     return member.process().orElseThrow().logs.replica(name).orElseThrow();
   }
 
+  /** Trims a random part of a log, and remembers those records for {@link #checkSettled}. */
+  void trim(Script script, Server member, String name) {
+    List<RecordKey> records = readAll(script, member, name);
+    int offset =
+        (int) script.random.between(trimmed.getOrDefault(name, List.of()).size(), records.size());
+    script.note("trim", name + " before " + offset);
+    trimmed.put(name, List.copyOf(records.subList(0, offset)));
+    script.insist(
+        "trim " + name,
+        () -> List.of(member),
+        agent -> member.process().orElseThrow().log(name).trimBefore(offset));
+  }
+
   private List<RecordKey> readAll(Script script, Server member, String name) {
-    List<RecordKey> records = new ArrayList<>();
+    List<RecordKey> records = new ArrayList<>(trimmed.getOrDefault(name, List.of()));
     for (int before = -1; records.size() > before; ) {
       before = records.size();
       script.insist(
