@@ -9,7 +9,7 @@ x-environment: &environment
   BROKER_MEMBERS: n1=n1:7400,n2=n2:7400,n3=n3:7400,n4=n4:7400,n5=n5:7400
   BROKER_URLS: n1=http://localhost:8081,n2=http://localhost:8082,n3=http://localhost:8083,n4=http://localhost:8084,n5=http://localhost:8085
   BROKER_PUSH_ALLOW: ${BROKER_PUSH_ALLOW:-}
-  JAVA_TOOL_OPTIONS: -Xmx512m
+  JAVA_TOOL_OPTIONS: -Xmx512m -XX:+ExitOnOutOfMemoryError
 x-client: &client
   <<: *node
   profiles: [clients]

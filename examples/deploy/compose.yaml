@@ -21,7 +21,7 @@ x-secrets: &secrets
   bind: { create_host_path: false }
 x-environment: &environment
   MEMBERS: n1=n1:7400,n2=n2:7400,n3=n3:7400
-  JAVA_TOOL_OPTIONS: -Xmx512m
+  JAVA_TOOL_OPTIONS: -Xmx512m -XX:+ExitOnOutOfMemoryError
   TLS_DIR: /run/secrets
   RAFTLOG_TOKEN_FILE: /run/secrets/token
   ADMIN_ADDRESS: 0.0.0.0:7500
@@ -52,7 +52,7 @@ services:
     mem_limit: 512m
     environment:
       SERVERS: n1:7600,n2:7600,n3:7600
-      JAVA_TOOL_OPTIONS: -Xmx256m
+      JAVA_TOOL_OPTIONS: -Xmx256m -XX:+ExitOnOutOfMemoryError
       TLS_DIR: /run/secrets
       CLIENT_TOKEN_FILE: /run/secrets/token
     volumes:

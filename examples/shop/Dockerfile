@@ -6,5 +6,5 @@ COPY target/lib /app
 RUN mkdir -p /data && chown 1000:1000 /data
 USER 1000:1000
 # The container's command supplies any further system properties, followed by the main class.
-ENTRYPOINT ["java", "-Xmx512m", "-Ddata=/data", "-Dhost=0.0.0.0", "-cp", "/app/*"]
+ENTRYPOINT ["java", "-Xmx512m", "-XX:+ExitOnOutOfMemoryError", "-Ddata=/data", "-Dhost=0.0.0.0", "-cp", "/app/*"]
 CMD ["io.raftlog.examples.shop.ShopService"]
