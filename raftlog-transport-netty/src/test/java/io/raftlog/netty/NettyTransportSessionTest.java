@@ -13,6 +13,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Tests how n1 handles several processes that claim to be n2, dead connections, and invalid
@@ -58,7 +60,7 @@ final class NettyTransportSessionTest {
 
           // then
           assertThat(answer.kind()).isEqualTo(Kind.NODE_ID_IN_USE);
-          assertThat(answer.detail()).contains("same incarnation");
+          assertThat(answer.detail()).contains("they share a node id");
         }
       }
       assertThat(pings.isOpen()).isTrue();
@@ -106,18 +108,32 @@ final class NettyTransportSessionTest {
   }
 
   @Test
-  void shouldReplaceTheConnectionOfAnotherIncarnation() throws IOException {
-    // given
-    try (RawPeer older = welcomed(RawPeer.identity("n2", UUID.randomUUID()));
-        // when
-        RawPeer newer = welcomed(RawPeer.identity("n2", UUID.randomUUID()))) {
-      newer.write(PacketsForTest.frame("of the wiped node", ""));
+  void shouldRejectASecondProcessWithAnotherDisk() throws IOException {
+    try (RawPeer member = welcomed(RawPeer.identity("n2", UUID.randomUUID()))) {
+      assertThat(kindOfAnswer(RawPeer.identity("n2", UUID.randomUUID())))
+          .isEqualTo(Kind.NODE_ID_IN_USE);
+
+      member.write(PacketsForTest.frame("still connected", ""));
+      await().until(() -> cluster.node("n1").listener().received().size() == 1);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"WELCOME", "NODE_ID_IN_USE"})
+  void shouldPreferTheProcessAtTheMembersAddress(Kind response) throws IOException {
+    // given: a job has connected while the member was down
+    PeerIdentity member = RawPeer.identity("n2", UUID.randomUUID());
+    try (RawPeer job = welcomed(RawPeer.identity("n2", UUID.randomUUID()));
+        RawPeer atAddress = RawPeer.accept(cluster.portOf("n2"))) {
+      assertThat(kindOfAnswer(member)).isEqualTo(Kind.NODE_ID_IN_USE);
+
+      // when
+      NodeId dialer = atAddress.readGreeting().from();
+      atAddress.write(HandshakeMessage.of(response, member, dialer, "").encode());
 
       // then
-      RecordingListener listener = cluster.node("n1").listener();
-      await().until(() -> listener.received().size() == 1);
-      assertThat(older.drain()).isZero();
-      assertThat(log.linesWith("peer=n2", "they share a node id")).hasSize(1);
+      await().until(() -> kindOfAnswer(member) == Kind.WELCOME);
+      assertThat(job.drain()).isNotNegative();
     }
   }
 
