@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Explains what a node that is alive but not ready is waiting for. {@link Node#isReady} alone
- * decides whether the node is ready. Any thread may call this class.
+ * Explains what a node is waiting for, or why it has stopped. {@link Node#isReady} alone decides
+ * whether the node is ready. Any thread may call this class.
  */
 final class UnreadyReason {
   private UnreadyReason() {}
@@ -60,6 +60,22 @@ final class UnreadyReason {
             .orElse(
                 "it is waiting to become a voter, or to catch up with the cluster's list of logs and members");
     return reason + absentMembers(transport);
+  }
+
+  /** Explains why a node is not alive although its storage and transport work. */
+  static String ofStoppedNode(LocalLogs logs) {
+    return logs.all().stream()
+        .filter(log -> !logs.isUndeclared(log))
+        .flatMap(
+            log ->
+                log
+                    .replica
+                    .status()
+                    .failure()
+                    .map(why -> nameOf(log) + " has stopped: " + why)
+                    .stream())
+        .findFirst()
+        .orElse("it was removed from the cluster, or failed to apply a change; see its log");
   }
 
   private static boolean isCatalog(LocalLog log) {

@@ -3,6 +3,7 @@ package io.raftlog.internal.shared;
 import io.raftlog.CertificateStatus;
 import io.raftlog.RaftLogNode;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -18,6 +19,12 @@ public interface NodeInternals {
 
   /** Whether {@code close} has been called, even if the node still waits for a majority. */
   boolean isClosing();
+
+  /**
+   * Returns why the node is not ready, in the words of its log output and of {@code awaitReady}, or
+   * empty if it is ready. Does not block.
+   */
+  Optional<String> unreadyReason();
 
   /** Returns the notices of this node's replicas. Does not block. */
   List<ReplicaNotice> notices();

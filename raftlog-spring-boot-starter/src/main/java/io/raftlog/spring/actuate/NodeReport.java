@@ -96,7 +96,8 @@ final class NodeReport {
     Map<String, Object> report = new LinkedHashMap<>();
     report.put("node", node.id().value());
     report.put("alive", health.isAlive());
-    report.put("ready", isMember() ? health.isReady() : problem.isEmpty());
+    report.put("ready", problem.isEmpty());
+    problem.ifPresent(text -> report.put("problem", text));
     if (node instanceof RaftLogNode member) {
       member.certificates().stream()
           .flatMap(certificate -> certificate.refusal().stream())
@@ -104,7 +105,6 @@ final class NodeReport {
           .ifPresent(refusal -> report.put("certificateRefusal", refusal));
     } else if (node instanceof RaftLogClient client) {
       client.member().ifPresent(member -> report.put("servedBy", member.value()));
-      problem.ifPresent(text -> report.put("problem", text));
     }
     report.put("logs", logs);
     report.put("listeners", listeners.statuses());

@@ -165,6 +165,7 @@ public final class NodeProblems {
       } else if (hasAllLogs
           && !node.ready()
           && node.logs().stream().allMatch(log -> isReady(node, log))) {
+        // A member of an earlier build reports no reason.
         problems.add(
             node.node()
                 + " is not ready: it is joining or building a key index, or a state machine is restoring or has stopped");
