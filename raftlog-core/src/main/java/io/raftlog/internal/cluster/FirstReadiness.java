@@ -5,7 +5,9 @@ import io.raftlog.internal.cluster.Declarations.Peer;
 import io.raftlog.internal.cluster.catalog.Roster;
 import io.raftlog.internal.shared.ReplicaNotice;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -151,10 +153,28 @@ final class FirstReadiness {
       if (lacking.stream().allMatch(peer -> droppedLogs(peer).isEmpty())
           && lacking.stream()
               .anyMatch(peer -> !peer.isClosing() && node.connection(peer.id()).connected())) {
-        return Optional.of("its new log \"%s\" needs every voter to bootstrap".formatted(name));
+        return Optional.of(
+            "its new log \"%s\" needs every voter to bootstrap%s".formatted(name, blockers(name)));
       }
     }
     return Optional.empty();
+  }
+
+  /** Returns a suffix for a message that says which members block a log, and why. */
+  private String blockers(String name) {
+    Map<NodeId, List<ReplicaNotice>> byMember = new TreeMap<>();
+    byMember.put(node.id(), node.logs().notices());
+    declarations.differingPeers().forEach(peer -> byMember.put(peer.id(), peer.notices()));
+    StringBuilder text = new StringBuilder();
+    byMember.forEach(
+        (member, notices) -> {
+          for (ReplicaNotice notice : notices) {
+            if (notice.kind() == ReplicaNotice.Kind.BLOCKED && notice.logId().equals(name)) {
+              text.append("; %s %s".formatted(member, notice.text()));
+            }
+          }
+        });
+    return text.toString();
   }
 
   /** Returns this node's declared logs that would start empty. */

@@ -20,7 +20,7 @@ public record ReplicaNotice(Kind kind, String logId, String text, long offset, l
     UNREADABLE,
     COPYING,
     INDEXING,
-    /** A log that only some members declare cannot run on this member. */
+    /** This member cannot bootstrap a log, or cannot run a log that only some members declare. */
     BLOCKED,
     /** Only some members declare the log. The text lists them. */
     DECLARED

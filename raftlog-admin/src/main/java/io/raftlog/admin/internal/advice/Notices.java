@@ -22,12 +22,12 @@ public final class Notices {
     return findings(nodes, Kind.UNREADABLE);
   }
 
-  /** Returns a finding for each member that cannot run a log which only some members declare. */
+  /** Returns a finding for each member that cannot bootstrap or run a log. */
   static List<Finding> blocked(Collection<NodeView> nodes) {
     return findings(nodes, Kind.BLOCKED);
   }
 
-  /** Says why one of a node's own logs cannot bootstrap, if its name may be misspelled. */
+  /** Says why one of a node's own logs cannot bootstrap, such as a misspelled name. */
   static Optional<String> blocked(NodeView node, String log) {
     return distinct(List.of(node))
         .filter(notice -> notice.is(Kind.BLOCKED))
