@@ -246,7 +246,7 @@ public final class ReleaseScenario {
   /** Members that do not declare a trimmed log must later reopen it, or copy it to a new disk. */
   private void trimOn(Server member) {
     OPTIONAL_LOGS.stream()
-        .filter(member.logs::contains)
+        .filter(name -> member.logs.contains(name))
         .forEach(name -> rules.trim(script, member, name));
   }
 
