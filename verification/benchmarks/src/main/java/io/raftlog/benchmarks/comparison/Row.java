@@ -33,6 +33,10 @@ public enum Row {
   BACKLOG_1(Setup.CLIENTS, "one consumer drains a backlog", 90, 50),
   /** Eight consumers read a backlog repeatedly. */
   BACKLOG_8(Setup.CLIENTS, "eight consumers drain a backlog", 100, 40),
+  /** A group reads a backlog repeatedly, and its handler waits for each record. */
+  WAITING_SINGLE(Setup.CLIENTS, "16 threads wait 10 ms for each record", 60, 60),
+  /** A group reads a backlog repeatedly, and its handler waits for each batch. */
+  WAITING_BATCH(Setup.CLIENTS, "16 threads wait 100 ms for each batch of up to 256", 60, 60),
   /** Writers that read the history of a key, and then append to it. */
   EVENTS(Setup.EVENTS, "64 writers read a key's events and append one", 150, 70),
   /** The work of {@link #EVENTS}, through blocking calls of {@code Decider.decide}. */
@@ -105,6 +109,8 @@ public enum Row {
           LIVE,
           BACKLOG_1,
           BACKLOG_8,
+          WAITING_SINGLE,
+          WAITING_BATCH,
           EVENTS,
           DECIDE ->
           List.of(RATE);
@@ -116,12 +122,17 @@ public enum Row {
     return figures().contains(CPU);
   }
 
+  /** Whether this row's handler waits in each call, as if for a database. */
+  public boolean hasWaitingHandler() {
+    return this == WAITING_SINGLE || this == WAITING_BATCH;
+  }
+
   /**
-   * Whether this row is measured in an idle cluster, where the JIT compilers outweigh the little
-   * work for minutes. Such a row has a fixed warm-up, and the report marks it as not warm.
+   * Whether this row is measured in a mostly idle cluster, where the JIT compilers outweigh the
+   * little work for minutes. Such a row has a fixed warm-up, and the report marks it as not warm.
    */
   public boolean isIdle() {
-    return this == IDLE_GROUPS || this == STATUS || this == IDLE_LOGS;
+    return this == IDLE_GROUPS || this == STATUS || this == IDLE_LOGS || hasWaitingHandler();
   }
 
   /** Whether the report also shows this row's first minute, in which the JVM is cold. */

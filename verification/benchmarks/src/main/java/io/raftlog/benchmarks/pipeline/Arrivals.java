@@ -19,10 +19,15 @@ final class Arrivals {
     return payload.getLong(payload.position());
   }
 
-  void add(long number) {
+  /** Starts the clock, unless it is already running. */
+  void start() {
     if (firstNanos == 0) {
       firstNanos = System.nanoTime();
     }
+  }
+
+  void add(long number) {
+    start();
     long count = number / KEYS + 1;
     long advance = count - handledByKey.getAndAccumulate((int) (number % KEYS), count, Math::max);
     if (advance > 1) {

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The producers and consumer groups of one system. A topic is a log in raftlog. */
@@ -30,8 +31,35 @@ interface Clients {
   }
 
   /** Starts a new group at the end of a topic, and waits until it is balanced. */
-  Group group(String topic, int consumers, Consumer<ByteBuffer> handler)
-      throws InterruptedException;
+  Group group(String topic, int consumers, Handler handler) throws InterruptedException;
+
+  /** The number of consumers that a group needs to run one thread for each partition. */
+  default int consumersForAllPartitions() {
+    return 1;
+  }
+
+  /**
+   * What a group does with its records.
+   *
+   * @param maxBatch the maximum number of records in one call; 1 for single records
+   * @param onCall runs at the start of each call
+   * @param onRecord then receives the payload of each record of the call
+   */
+  record Handler(int maxBatch, Runnable onCall, Consumer<ByteBuffer> onRecord) {
+    static Handler of(Consumer<ByteBuffer> onRecord) {
+      return new Handler(1, () -> {}, onRecord);
+    }
+
+    void handle(ByteBuffer payload) {
+      onCall.run();
+      onRecord.accept(payload);
+    }
+
+    <T> void handleBatch(Iterable<T> records, Function<T, ByteBuffer> payload) {
+      onCall.run();
+      records.forEach(record -> onRecord.accept(payload.apply(record)));
+    }
+  }
 
   /** Appends keyed records. Used by one thread. */
   interface Sender {

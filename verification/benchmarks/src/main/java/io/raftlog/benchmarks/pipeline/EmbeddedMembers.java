@@ -9,11 +9,9 @@ import io.raftlog.benchmarks.contender.RaftLogNodes;
 import io.raftlog.benchmarks.contender.Seat;
 import io.raftlog.harness.FreePorts;
 import io.raftlog.harness.Waiting;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** Three raftlog members in this JVM, which produce and consume without clients. */
@@ -46,8 +44,7 @@ final class EmbeddedMembers implements Clients, AutoCloseable {
   }
 
   @Override
-  public Group group(String topic, int consumers, Consumer<ByteBuffer> handler)
-      throws InterruptedException {
+  public Group group(String topic, int consumers, Handler handler) throws InterruptedException {
     return RaftLogClients.groupOf(logs(topic).subList(0, consumers), "group", handler, () -> {});
   }
 

@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Phaser;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -105,9 +105,11 @@ final class KafkaClients implements Clients {
   }
 
   @Override
-  public Group group(String topic, int consumers, Consumer<ByteBuffer> handler)
-      throws InterruptedException {
+  public Group group(String topic, int consumers, Handler handler) throws InterruptedException {
     Map<String, Object> settings = settings(Map.of("group.id", name("group-" + ++groups)));
+    if (handler.maxBatch() > 1) {
+      settings.put("max.poll.records", handler.maxBatch());
+    }
     Phaser rewound = new Phaser(consumers);
     List<PollLoop> loops =
         Stream.generate(() -> new PollLoop(settings, name(topic), handler, rewound))
@@ -140,17 +142,21 @@ final class KafkaClients implements Clients {
     };
   }
 
+  @Override
+  public int consumersForAllPartitions() {
+    return PARTITIONS;
+  }
+
   /** One consumer, on its own thread. */
   private static final class PollLoop implements Runnable {
     private final KafkaConsumer<ByteBuffer, ByteBuffer> consumer;
-    private final Consumer<ByteBuffer> handler;
+    private final Handler handler;
     private final Phaser rewound;
     volatile int partitions;
     volatile boolean mustRewind;
     volatile boolean isClosed;
 
-    PollLoop(
-        Map<String, Object> settings, String topic, Consumer<ByteBuffer> handler, Phaser rewound) {
+    PollLoop(Map<String, Object> settings, String topic, Handler handler, Phaser rewound) {
       this.consumer =
           new KafkaConsumer<>(settings, new ByteBufferDeserializer(), new ByteBufferDeserializer());
       this.handler = handler;
@@ -163,7 +169,11 @@ final class KafkaClients implements Clients {
       try (consumer) {
         while (!isClosed) {
           var records = consumer.poll(POLL);
-          records.forEach(record -> handler.accept(record.value()));
+          if (handler.maxBatch() == 1) {
+            records.forEach(record -> handler.handle(record.value()));
+          } else if (!records.isEmpty()) {
+            handler.handleBatch(records, ConsumerRecord::value);
+          }
           if (mustRewind) {
             rewind();
           } else if (records.isEmpty()) {

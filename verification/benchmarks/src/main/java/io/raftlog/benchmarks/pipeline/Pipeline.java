@@ -5,11 +5,14 @@ import io.raftlog.benchmarks.comparison.Row;
 import io.raftlog.benchmarks.contender.ContenderKind;
 import io.raftlog.benchmarks.contender.Payloads;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Measures the rows of the comparison that have a consumer group, for one contender. The producer
@@ -20,6 +23,14 @@ public final class Pipeline {
   private static final List<String> TOPICS = List.of(LiveLoad.TOPIC, BACKLOG);
   private static final int CLIENT_CONSUMERS = 8;
   private static final int FILL_IN_FLIGHT = 8_192;
+
+  /** A row whose handler waits in each call. The row's label is the topic of its backlog. */
+  private record WaitingLoad(Row row, int records, int maxBatch, Duration delay) {}
+
+  private static final List<WaitingLoad> WAITING_LOADS =
+      List.of(
+          new WaitingLoad(Row.WAITING_SINGLE, 4 * Arrivals.KEYS, 1, Duration.ofMillis(10)),
+          new WaitingLoad(Row.WAITING_BATCH, 96 * Arrivals.KEYS, 256, Duration.ofMillis(100)));
 
   private final Clients clients;
   private final Payloads payloads;
@@ -51,19 +62,26 @@ public final class Pipeline {
       Payloads payloads, int backlogRecords, Path directory, Meter meter)
       throws IOException, InterruptedException {
     boolean isRaftLog = meter.session().kinds().contains(ContenderKind.RAFTLOG);
+    List<WaitingLoad> waitingLoads =
+        WAITING_LOADS.stream().filter(load -> meter.wants(load.row())).toList();
+    List<String> topics = new ArrayList<>(TOPICS);
+    waitingLoads.forEach(load -> topics.add(load.row().label()));
     try (Servers servers = new Servers()) {
       List<String> addresses =
-          servers.start(isRaftLog ? ContenderKind.RAFTLOG : ContenderKind.KAFKA, directory, TOPICS);
+          servers.start(isRaftLog ? ContenderKind.RAFTLOG : ContenderKind.KAFKA, directory, topics);
       for (ContenderKind kind : meter.session().kinds()) {
         Clients clients =
             isRaftLog
                 ? new RaftLogClients(addresses)
-                : new KafkaClients(addresses, TOPICS, kind == ContenderKind.KAFKA_FLUSH);
+                : new KafkaClients(addresses, topics, kind == ContenderKind.KAFKA_FLUSH);
         Meter.Subject subject =
             new Meter.Subject(kind.label(), clients.description(), servers::cpuTime);
         Pipeline pipeline = new Pipeline(clients, payloads, meter, subject);
         pipeline.live(Row.LIVE, Row.PACED, CLIENT_CONSUMERS);
         pipeline.backlog(backlogRecords, Map.of(Row.BACKLOG_1, 1, Row.BACKLOG_8, CLIENT_CONSUMERS));
+        for (WaitingLoad load : waitingLoads) {
+          pipeline.waiting(load, Math.min(load.records(), backlogRecords));
+        }
       }
     }
   }
@@ -75,7 +93,8 @@ public final class Pipeline {
     }
     LiveLoad load = new LiveLoad(payloads);
     Clients.Sender producer = clients.producer(LiveLoad.TOPIC);
-    Clients.Group group = clients.group(LiveLoad.TOPIC, consumers, load::handle);
+    Clients.Group group =
+        clients.group(LiveLoad.TOPIC, consumers, Clients.Handler.of(load::handle));
     try (group) {
       if (meter.wants(saturated)) {
         meter.measure(saturated, subject, time -> load.saturate(producer, time));
@@ -93,21 +112,47 @@ public final class Pipeline {
     if (rows.isEmpty()) {
       return;
     }
-    Source source = new Source(payloads, FILL_IN_FLIGHT);
-    Clients.Sender producer = clients.producer(BACKLOG);
-    while (source.sent() < records) {
-      source.send(producer);
-    }
-    source.flush();
+    fill(BACKLOG, records);
     for (Row row : rows) {
       try (Clients.Group group =
           clients.group(
               BACKLOG,
               Objects.requireNonNull(consumers.get(row)),
-              payload -> arrivals.add(Arrivals.numberOf(payload)))) {
+              Clients.Handler.of(this::count))) {
         meter.measure(row, subject, time -> drain(group, records, time));
       }
     }
+  }
+
+  private void waiting(WaitingLoad load, int records) throws IOException, InterruptedException {
+    String topic = load.row().label();
+    fill(topic, records);
+    Clients.Handler handler =
+        new Clients.Handler(load.maxBatch(), () -> waitInHandler(load.delay()), this::count);
+    try (Clients.Group group = clients.group(topic, clients.consumersForAllPartitions(), handler)) {
+      meter.measure(load.row(), subject, time -> drain(group, records, time));
+    }
+  }
+
+  private void waitInHandler(Duration delay) {
+    arrivals.start();
+    long endNanos = System.nanoTime() + delay.toNanos();
+    for (long left = delay.toNanos(); left > 0; left = endNanos - System.nanoTime()) {
+      LockSupport.parkNanos(left);
+    }
+  }
+
+  private void count(ByteBuffer payload) {
+    arrivals.add(Arrivals.numberOf(payload));
+  }
+
+  private void fill(String topic, int records) throws InterruptedException {
+    Source source = new Source(payloads, FILL_IN_FLIGHT);
+    Clients.Sender producer = clients.producer(topic);
+    while (source.sent() < records) {
+      source.send(producer);
+    }
+    source.flush();
   }
 
   /** Drains the backlog repeatedly. The time for rewinding the group is not part of the rate. */

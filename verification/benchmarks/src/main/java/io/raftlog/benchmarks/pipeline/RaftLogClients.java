@@ -3,6 +3,7 @@ package io.raftlog.benchmarks.pipeline;
 import io.raftlog.ConsumeOptions;
 import io.raftlog.ConsumerFeed;
 import io.raftlog.LogOptions;
+import io.raftlog.LogRecord;
 import io.raftlog.Message;
 import io.raftlog.Producer;
 import io.raftlog.RaftLog;
@@ -13,9 +14,7 @@ import io.raftlog.benchmarks.contender.Contender;
 import io.raftlog.benchmarks.contender.RaftLogNodes;
 import io.raftlog.benchmarks.contender.Seat;
 import io.raftlog.harness.Waiting;
-import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -56,8 +55,7 @@ final class RaftLogClients implements Clients {
   }
 
   @Override
-  public Group group(String topic, int consumers, Consumer<ByteBuffer> handler)
-      throws InterruptedException {
+  public Group group(String topic, int consumers, Handler handler) throws InterruptedException {
     List<RaftLogClient> clients = Stream.generate(this::connect).limit(consumers).toList();
     return groupOf(
         clients.stream().map(client -> client.log(topic)).toList(),
@@ -69,14 +67,20 @@ final class RaftLogClients implements Clients {
   /**
    * Starts a consumer on each of the given handles of one log, and waits until they are balanced.
    */
-  static Group groupOf(
-      List<RaftLog> logs, String name, Consumer<ByteBuffer> handler, Runnable afterClose)
+  static Group groupOf(List<RaftLog> logs, String name, Handler handler, Runnable afterClose)
       throws InterruptedException {
     ConsumeOptions options =
         ConsumeOptions.DEFAULT.withSlices(PARTITIONS).withStart(StartAt.latest());
     List<ConsumerFeed> feeds =
         logs.stream()
-            .map(log -> log.consume(name, options, record -> handler.accept(record.payload())))
+            .map(
+                log ->
+                    handler.maxBatch() == 1
+                        ? log.consume(name, options, record -> handler.handle(record.payload()))
+                        : log.consumeBatches(
+                            name,
+                            options.withMaxBatch(handler.maxBatch()),
+                            batch -> handler.handleBatch(batch, LogRecord::payload)))
             .toList();
     Waiting.until(
         "the group to be balanced",

@@ -75,7 +75,11 @@ final class ComparisonSection {
         "Embedded",
         "embedded",
         row -> row.setup() == Setup.APPENDS || (row.setup() == Setup.EMBEDDED && !row.isCost()));
-    section("Through clients", "through-clients", row -> row.setup() == Setup.CLIENTS);
+    section(
+        "Through clients",
+        "through-clients",
+        row -> row.setup() == Setup.CLIENTS && !row.hasWaitingHandler());
+    section("A handler that waits", "waiting-handler", Row::hasWaitingHandler);
     section("Event store", "event-store", row -> row.setup() == Setup.EVENTS);
     section("What groups and idle logs cost", "costs", Row::isCost);
     warmUps();
