@@ -4,6 +4,7 @@ import static io.raftlog.ElasticCluster.soon;
 import static io.raftlog.TestCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -76,6 +77,24 @@ class CloseWaitsForMajorityTest {
     cluster.bootstrap("a", "b");
 
     get(beginClose("a"));
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldNotWaitIfItHasBeenUnableToSendSinceItsStart() {
+    cluster.bootstrap("a", "b", "c");
+    get(cluster.node("a").createLog("created"));
+    get(inBackground(() -> cluster.stop("c")));
+    cluster.network.cut(new NodeId("c"), new NodeId("a"));
+    cluster.network.cut(new NodeId("c"), new NodeId("b"));
+    RaftLogNode muted = cluster.start("c");
+    soon(
+        () ->
+            catchThrowable(() -> muted.awaitReady(Duration.ZERO))
+                .getMessage()
+                .contains("has not responded to it"));
+
+    get(beginClose("c"));
   }
 
   @Test

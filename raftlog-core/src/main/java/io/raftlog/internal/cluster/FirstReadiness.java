@@ -50,7 +50,7 @@ final class FirstReadiness {
    * Names a leader that may not receive this node's messages. A heartbeat alone makes the replica
    * of an idle log ready, although a node that cannot send does not count towards a majority.
    */
-  private Optional<String> unreachedLeader(DesiredState local) {
+  Optional<String> unreachedLeader(DesiredState local) {
     List<NodeId> unreached = declarations.unreachedPeers(local.roster());
     return node.logs()
         .replicas()

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -33,6 +34,7 @@ public final class ShutdownTurn {
   private final StatusPolls polls;
   private final Supplier<Roster> roster;
   private final Supplier<MemberHealth> ownHealth;
+  private final BooleanSupplier isUnheardByALeader;
   private volatile State state = State.RUNNING;
 
   /** The result of the last claim. It stays during the next claim, so that the status is stable. */
@@ -42,11 +44,13 @@ public final class ShutdownTurn {
       ClusterContext node,
       StatusPolls polls,
       Supplier<Roster> roster,
-      Supplier<MemberHealth> ownHealth) {
+      Supplier<MemberHealth> ownHealth,
+      BooleanSupplier isUnheardByALeader) {
     this.node = node;
     this.polls = polls;
     this.roster = roster;
     this.ownHealth = ownHealth;
+    this.isUnheardByALeader = isUnheardByALeader;
   }
 
   /**
@@ -87,6 +91,11 @@ public final class ShutdownTurn {
     MemberHealth own = ownHealth.get();
     if (own == MemberHealth.STOPPED
         || node.logs().replicas().noneMatch(replica -> replica.status().voting())) {
+      return Optional.of(List.of());
+    }
+    if (responses.isFinal() && responses.reports().isEmpty() && isUnheardByALeader.getAsBoolean()) {
+      // This node has been unable to send since its start, so that leader has a majority without
+      // it.
       return Optional.of(List.of());
     }
     List<NodeId> missing =
