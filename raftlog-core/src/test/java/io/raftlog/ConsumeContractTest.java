@@ -303,6 +303,7 @@ class ConsumeContractTest {
 
   @Test
   void shouldMoveOnlyTheBadRecordOfABatchToTheDeadLetters() {
+    Queue<Integer> failedSizes = new ConcurrentLinkedQueue<>();
     cluster.bootstrap("a");
     append("a", 100);
     ConsumerFeed feed =
@@ -314,6 +315,7 @@ class ConsumeContractTest {
                 batch -> {
                   assertThat(batch).hasSizeBetween(1, 10);
                   if (batch.stream().anyMatch(record -> record.offset() == 42)) {
+                    failedSizes.add(batch.size());
                     throw new IOException("bad");
                   }
                   batch.forEach(record -> handled.add(record.offset()));
@@ -327,7 +329,30 @@ class ConsumeContractTest {
         .extracting(letter -> DeadLetter.header(letter, DeadLetter.OFFSET))
         .containsExactly(Optional.of("42"));
     soon(() -> dead.subscriptions().isEmpty() && feed.status().deadLetters() == 1);
-    assertThat(feed.status().failures()).isEqualTo(3);
+    assertThat(failedSizes).filteredOn(size -> size == 1).hasSize(2);
+    assertThat(feed.status().failures()).isEqualTo(failedSizes.size());
+  }
+
+  @Test
+  void shouldGrowBatchesFromOneRecordAfterAFailure() {
+    cluster.bootstrap("a");
+    append("a", 63);
+    Queue<Integer> sizes = new ConcurrentLinkedQueue<>();
+
+    cluster
+        .log("a")
+        .consumeBatches(
+            "g",
+            QUICK,
+            batch -> {
+              sizes.add(batch.size());
+              if (sizes.size() == 1) {
+                throw new IOException("once");
+              }
+            });
+
+    awaitPosition("a", 63);
+    assertThat(sizes).containsExactly(63, 1, 2, 4, 8, 16, 32);
   }
 
   @Test

@@ -78,8 +78,8 @@ enum SqlFailure {
   /** How the consumer reacts to a failure. */
   enum Outcome {
     /**
-     * Rethrow the failure. raftlog then redelivers a batch of several records one at a time, or
-     * counts a failed attempt for a single record.
+     * Rethrow the failure. raftlog then redelivers a batch of several records in smaller batches,
+     * or counts a failed attempt for a single record.
      */
     FAIL,
     /**
@@ -151,7 +151,8 @@ enum SqlFailure {
       return situation.isUnreachable ? Outcome.UNFIT : Outcome.WAIT;
     }
     if (situation.records > 1 && this != POSTPONED) {
-      // Failing makes raftlog redeliver the records one at a time, which helps if the batch's size
+      // Failing makes raftlog redeliver the records in smaller batches, which helps if the batch's
+      // size
       // has caused a deadlock or a timeout.
       return Outcome.FAIL;
     }

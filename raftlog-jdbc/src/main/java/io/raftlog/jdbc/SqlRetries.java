@@ -48,7 +48,7 @@ public final class SqlRetries {
    *       timeout, the wrapper throws {@code RetryLaterException}. It does the same for up to five
    *       minutes while a table, column or privilege is missing.
    *   <li>Otherwise the wrapper rethrows the exception. A failed batch of several records is then
-   *       redelivered one record at a time.
+   *       redelivered in smaller batches.
    * </ul>
    *
    * <p>Records are still delivered at least once, and raftlog's tables are not needed.

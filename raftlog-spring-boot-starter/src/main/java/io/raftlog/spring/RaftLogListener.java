@@ -73,7 +73,7 @@ public @interface RaftLogListener {
   /**
    * Whether the method receives several records per call. Each parameter is then a {@code List}
    * with one element per record. The listener never waits for a batch to fill. If a batch fails,
-   * its records are redelivered one by one, so that only a bad record blocks or goes to the
+   * its records are redelivered in smaller batches, so that only a bad record blocks or goes to the
    * dead-letter log.
    *
    * <p>With a {@link #subscription}, a parameter of type {@link io.raftlog.Batch} receives the

@@ -124,7 +124,7 @@ class ConsumingPageTest {
             });
     // end
     // snippet slices
-    ConsumerFeed index = log.consume("index", ConsumeOptions.DEFAULT.withSlices(16), record -> {});
+    ConsumerFeed index = log.consume("index", ConsumeOptions.DEFAULT.withSlices(128), record -> {});
     // end
 
     await()

@@ -16,8 +16,8 @@ public final class ConsumerMutants {
                   "a consumer commits before its handler has returned",
                   "a crash in the handler loses the record",
                   DELIVERY,
-                  "long offset = records.get(from).offset();",
-                  "long offset = records.get(from).offset(); slice.batchHandled(offset, offset + 1);"),
+                  "running = new Running(batch, now);",
+                  "running = new Running(batch, now); slice.batchHandled(batch.firstOffset(), batch.firstOffset() + 1);"),
               Mutant.of(
                   "a consumer commits what it has only read",
                   "records that wait for a thread are lost",
@@ -28,8 +28,14 @@ public final class ConsumerMutants {
                   "a consumer continues after a failed batch",
                   "the records of the batch are lost",
                   "handles/consume/delivery/Retries.java",
-                  "slice.attempts.batchFailed(failed.batch());",
+                  "slice.batchLimit.batchFailed(failed.batch().size(), failed.nanos());",
                   "slice.restartAt(failed.batch().lastOffset());"),
+              Mutant.of(
+                  "a batch that spans reads commits all of its last read",
+                  "the rest of that read is lost",
+                  "handles/consume/delivery/Slice.java",
+                  "return rest < chunk.records.size()",
+                  "return rest == count && rest < chunk.records.size()"),
               Mutant.of(
                   "a slice takes records past a gap",
                   "a slice that has fallen behind loses records",
@@ -47,8 +53,8 @@ public final class ConsumerMutants {
                   "a slice has two deliveries at once",
                   "records of a key overtake each other",
                   WORK,
-                  "deliver(slice, count);\n      return true;",
-                  "deliver(slice, count); deliver(slice, count); return true;"),
+                  "deliver(slice, records.subList(0, count));\n      return true;",
+                  "deliver(slice, records); deliver(slice, records); return true;"),
               Mutant.of(
                   "a handler is called after its node knows of a seek",
                   "a fenced owner works beside the next one",

@@ -31,8 +31,10 @@ final class FailureRule {
 
   /** What happens to the records of the call. */
   enum Next {
-    /** The records are redelivered one at a time. No attempt is used. */
-    DELIVER_SINGLY,
+    /**
+     * The records are redelivered in smaller batches; see {@link BatchLimit}. No attempt is used.
+     */
+    SPLIT_BATCH,
     /**
      * The failure counts as an attempt. A backoff follows, or the dead-letter log after the last
      * attempt.
@@ -54,7 +56,7 @@ final class FailureRule {
    *     exception
    */
   static Next decide(Failure failure, int records, boolean isReleasing) {
-    Next blamed = records > 1 ? Next.DELIVER_SINGLY : Next.USE_ATTEMPT;
+    Next blamed = records > 1 ? Next.SPLIT_BATCH : Next.USE_ATTEMPT;
     return switch (failure) {
       case EXCEPTION -> isReleasing ? Next.HAND_OVER : blamed;
       case TIMEOUT -> blamed;

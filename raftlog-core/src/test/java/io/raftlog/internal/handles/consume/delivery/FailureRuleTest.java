@@ -12,8 +12,8 @@ class FailureRuleTest {
       textBlock =
           """
           # failure,   records, releasing, next
-          EXCEPTION,   5,       false,     DELIVER_SINGLY
-          TIMEOUT,     5,       false,     DELIVER_SINGLY
+          EXCEPTION,   5,       false,     SPLIT_BATCH
+          TIMEOUT,     5,       false,     SPLIT_BATCH
           EXCEPTION,   1,       false,     USE_ATTEMPT
           TIMEOUT,     1,       false,     USE_ATTEMPT
           ENVIRONMENT, 1,       false,     WAIT

@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 
-/** Builds a consumer's ports from the few methods that a test needs. The clock stands still. */
+/**
+ * Builds a consumer's ports from the few methods that a test needs. By default, the clock stands
+ * still.
+ */
 public final class FakePorts {
   private FakePorts() {}
 
@@ -27,7 +30,7 @@ public final class FakePorts {
             (proxy, method, arguments) ->
                 switch (method.getName()) {
                   case "threads", "timer" -> proxy;
-                  case "nowNanos" -> 0L;
+                  case "nowNanos" -> methods.getOrDefault("nowNanos", none -> 0L).apply(arguments);
                   default ->
                       Objects.requireNonNull(methods.get(method.getName()), method.getName())
                           .apply(arguments);

@@ -6,6 +6,8 @@ import io.raftlog.ConsumeOptions;
 import io.raftlog.LogRecord;
 import io.raftlog.ReadResult;
 import io.raftlog.internal.handles.consume.call.ConsumeCall;
+import io.raftlog.internal.handles.consume.call.Handling;
+import io.raftlog.internal.handles.consume.call.Timings;
 import io.raftlog.internal.replica.memory.ReadBudget;
 import io.raftlog.internal.replica.memory.ReadLease;
 import io.raftlog.internal.support.SliceFilter;
@@ -31,18 +33,25 @@ class SharedReadsTest {
   private final List<Request> requests = new ArrayList<>();
   private ReadBudget budget = new ReadBudget(1L << 30);
   private long endOffset = 1_000_000;
+  private long bytesPerRead = BYTES_PER_READ;
+  private long nowNanos;
 
   @SuppressWarnings("FutureReturnValueIgnored") // The fake log returns the future to its caller.
   private final ConsumeCall call =
       FakePorts.call(
           ConsumeOptions.DEFAULT.withSlices(SLICES),
           Map.of(
-              "endOffset", none -> endOffset,
-              "isRemote", none -> false,
-              "read", all -> read((long) all[1], (ReadLease) all[3], (SliceFilter) all[4])));
+              "endOffset",
+              none -> endOffset,
+              "nowNanos",
+              none -> nowNanos,
+              "isRemote",
+              none -> false,
+              "read",
+              all -> read((long) all[1], (ReadLease) all[3], (SliceFilter) all[4])));
 
   private final List<Slice> slices = new ArrayList<>();
-  private final SliceReads reads = new SliceReads(call, slices, () -> {});
+  private SliceReads reads = new SliceReads(call, slices, () -> {});
 
   @Test
   void shouldScanABacklogOnceWhileOneSliceIsBlocked() {
@@ -109,6 +118,75 @@ class SharedReadsTest {
     assertThat(slices.get(1).chunkCount()).isEqualTo(1);
   }
 
+  @Test
+  void shouldReadAheadUntilEachSliceHasTwoBatches() {
+    bytesPerRead = 1_000;
+
+    readAheadForBatchesOf(256);
+
+    assertThat(slices).extracting(Slice::recordCount).containsOnly(512);
+  }
+
+  @Test
+  void shouldNotExceedTheReadAheadLimitToFillBatches() {
+    readAheadForBatchesOf(1_024);
+
+    assertThat(budget.heldBytes()).isEqualTo(READ_AHEAD_BYTES);
+  }
+
+  @Test
+  void shouldShareTheFirstReadAmongSlicesThatAreClaimedOneAfterAnother() {
+    completeClaims(SLICES);
+
+    assertThat(requests).containsExactly(new Request(0, null));
+  }
+
+  @Test
+  void shouldWaitOnlyOneTickForASlowClaim() {
+    completeClaims(SLICES - 1);
+    nowNanos += Timings.TICK_NANOS;
+
+    step();
+
+    assertThat(requests).hasSize(1);
+  }
+
+  @Test
+  void shouldNotWaitForOtherClaimsWithoutABacklog() {
+    endOffset = 1_000;
+
+    completeClaims(1);
+
+    assertThat(requests).hasSize(1);
+  }
+
+  private void readAheadForBatchesOf(int maxBatch) {
+    Handling handling = new Handling(maxBatch, records -> {});
+    reads =
+        new SliceReads(
+            new ConsumeCall(call.ports(), call.log(), call.group(), call.options(), handling),
+            slices,
+            () -> {});
+    own(SLICES);
+    for (int i = 0; i < 100; i++) {
+      step();
+    }
+  }
+
+  /** Starts the claims of all slices, and completes some of the claims. */
+  private void completeClaims(int count) {
+    for (int index = 0; index < SLICES; index++) {
+      slices.add(new Slice(call, index, SLICES));
+      slices.get(index).enter(new Slice.Writing(Slice.Write.CLAIM, new CompletableFuture<>(), 0));
+    }
+    step();
+    for (Slice slice : slices.subList(0, count)) {
+      slice.enter(Slice.IDLE);
+      slice.claim.onCommitted(0);
+      step();
+    }
+  }
+
   private void own(int count) {
     IntStream.range(0, count).forEach(index -> slices.add(new Slice(call, index, SLICES)));
     slices.forEach(slice -> slice.claim.onCommitted(0));
@@ -136,7 +214,7 @@ class SharedReadsTest {
   private CompletableFuture<ReadResult> read(
       long from, ReadLease lease, @Nullable SliceFilter filter) {
     requests.add(new Request(from, filter));
-    assertThat(budget.tryHold(lease, ReadBudget.Cost.of(BYTES_PER_READ))).isTrue();
+    assertThat(budget.tryHold(lease, ReadBudget.Cost.of(bytesPerRead))).isTrue();
     List<LogRecord> records =
         LongStream.range(from, from + RECORDS_PER_READ)
             .filter(offset -> filter == null || filter.accepts(offset, offset))

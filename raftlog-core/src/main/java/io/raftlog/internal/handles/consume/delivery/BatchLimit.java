@@ -1,0 +1,133 @@
+package io.raftlog.internal.handles.consume.delivery;
+
+import io.raftlog.ConsumeOptions;
+import io.raftlog.internal.handles.consume.call.Timings;
+import java.time.Duration;
+
+/**
+ * The maximum number of records in a slice's next handler call. Used by the slice's {@link
+ * Delivery} until that ends or is abandoned, and otherwise by the serial tasks of its {@code
+ * GroupConsumer}.
+ *
+ * <p>A failure sets the limit to one record, and each successful call doubles it. That isolates a
+ * bad record, and recovers from a temporary fault in a few calls. A slow failure, such as a
+ * deadlock or a timeout, is too expensive to repeat at each size. The limit then stays at one for
+ * the records of the failed batch, unless that takes much longer than the failure did.
+ *
+ * <p>The size of a batch can itself cause a failure, such as a deadlock or a rejected request. The
+ * size is blamed if a second batch fails before a batch as large as the first has succeeded. The
+ * limit then stays below that size for a while, or until a record fails alone and so explains the
+ * failures.
+ *
+ * <p>A handler with a timeout gets large batches only if its last call shows that they fit.
+ */
+final class BatchLimit {
+  /** The number of successful calls for which a cap lasts. Doubles whenever the size is blamed. */
+  private static final int MIN_CAPPED_CALLS = 16;
+
+  private static final int MAX_CAPPED_CALLS = 1_024;
+
+  /** After a call that was stuck, the cap lasts this many times as long as that call. */
+  private static final int STUCK_FACTOR = 32;
+
+  /** After a slow failure, single calls may take this many times as long as the failed call. */
+  private static final int SINGLE_FACTOR = 8;
+
+  /** A failed batch up to this size is redelivered singly, because doubling would save little. */
+  private static final int SMALL_BATCH = 8;
+
+  private final int maxRecords;
+
+  /** The intended maximum duration of a call, which is half of the handler's timeout. */
+  private final long targetNanos;
+
+  /**
+   * The batch size that a timeout always permits. Without it, a handler with a high fixed cost for
+   * each call would never get more than one record.
+   */
+  private final int minFittingRecords;
+
+  private int records;
+
+  /** The size of the last failed batch, or 0 if that size is no longer suspected. */
+  private int failedRecords;
+
+  /** The shortest successful call since the last failure, as the cost of a single record. */
+  private long shortestCallNanos;
+
+  /** The limit stays at one until successful calls have used up either of these amounts. */
+  private int singleCalls;
+
+  private long singleNanos;
+
+  /** Bounds the limit until successful calls have used up both of the following amounts. */
+  private int cap;
+
+  private long cappedCalls;
+  private long cappedNanos;
+  private int nextCappedCalls = MIN_CAPPED_CALLS;
+
+  BatchLimit(int maxRecords, ConsumeOptions options) {
+    this.maxRecords = maxRecords;
+    this.targetNanos = options.handlerTimeout().map(Duration::toNanos).orElse(0L) / 2;
+    this.minFittingRecords =
+        targetNanos == 0 ? maxRecords : ConsumeOptions.MAX_BATCH / options.slices();
+    this.records = Math.min(maxRecords, minFittingRecords);
+  }
+
+  int records() {
+    return records;
+  }
+
+  void callSucceeded(int size, long nanos) {
+    shortestCallNanos = Math.min(shortestCallNanos, nanos);
+    int next = 2 * records;
+    if (singleCalls > 0 && singleNanos > 0) {
+      singleCalls--;
+      singleNanos -= nanos;
+      next = singleCalls > 0 ? 1 : failedRecords;
+    } else {
+      cappedCalls--;
+    }
+    cappedNanos -= nanos;
+    if (size >= failedRecords) {
+      clearSuspicion();
+    }
+    int allowed = cappedCalls > 0 || cappedNanos > 0 ? cap : maxRecords;
+    int fitting = (int) ((double) size * targetNanos / Math.max(1, nanos));
+    records = Math.min(Math.min(next, allowed), Math.max(minFittingRecords, fitting));
+  }
+
+  /** Records that a call with several records has thrown or timed out. */
+  void batchFailed(int size, long nanos) {
+    if (failedRecords > 0) {
+      // A call that took far longer than its records would take one at a time was stuck, as in a
+      // deadlock. Half the size may get stuck too, and each further try is expensive.
+      boolean wasStuck = nanos >= Timings.TICK_NANOS && nanos / size / 2 > shortestCallNanos;
+      cap = wasStuck ? 1 : size / 2;
+      cappedNanos = wasStuck ? Math.min(STUCK_FACTOR * nanos, Timings.PROBATION_NANOS) : 0;
+      cappedCalls = nextCappedCalls;
+      nextCappedCalls = Math.min(2 * nextCappedCalls, MAX_CAPPED_CALLS);
+    }
+    failedRecords = size;
+    boolean isSmall = size <= SMALL_BATCH;
+    singleCalls = isSmall || nanos >= Timings.SLOW_HANDLER_NANOS ? size : 0;
+    singleNanos = isSmall ? Long.MAX_VALUE : SINGLE_FACTOR * nanos;
+    shortestCallNanos = Long.MAX_VALUE;
+    records = 1;
+  }
+
+  /** Records that a record has failed alone. It stays alone, so that each retry uses an attempt. */
+  void recordFailed() {
+    clearSuspicion();
+    records = 1;
+  }
+
+  private void clearSuspicion() {
+    failedRecords = 0;
+    singleCalls = 0;
+    cappedCalls = 0;
+    cappedNanos = 0;
+    nextCappedCalls = MIN_CAPPED_CALLS;
+  }
+}
