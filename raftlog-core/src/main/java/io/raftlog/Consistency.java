@@ -11,8 +11,8 @@ public enum Consistency {
   LOCAL,
   /**
    * Sees every append that was acknowledged on any node before the read was called. Requires a
-   * round trip to a quorum and, on a follower, another round trip to the leader. Does not depend on
-   * clocks.
+   * round trip to a quorum. A follower needs another round trip to the leader, unless the two are a
+   * quorum, as with three voters. Does not depend on clocks.
    */
   LINEARIZABLE
 }

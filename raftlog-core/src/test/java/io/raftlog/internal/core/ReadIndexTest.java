@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlog.internal.core.Effects.ReadIndexResult;
 import io.raftlog.internal.format.message.AppendRequest;
 import io.raftlog.internal.format.message.AppendResponse;
+import io.raftlog.internal.format.message.Envelope;
+import io.raftlog.internal.format.message.ReadIndexRequest;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests linearizable reads (§8, thesis §6.4), including bugs of other Raft libraries. */
 final class ReadIndexTest {
@@ -207,5 +211,42 @@ final class ReadIndexTest {
 
     assertThat(cluster.runUntil(() -> leader.reads().size() == 1, 150)).isTrue();
     assertThat(leader.reads().get(0).readIndex()).isEqualTo(leader.commitIndex());
+  }
+
+  @Test
+  void shouldConfirmOnlyTheRequestedReadByAFollowersRequest() {
+    LoneCore lone = settledLeader();
+    lone.server().read();
+    lone.sent();
+
+    long readId = lone.server().read(requestOfN2(2, 1));
+
+    assertThat(reads(lone)).containsExactly(new ReadIndexResult(readId, 2));
+    assertThat(lone.sentTo("n3", AppendRequest.class)).isEmpty();
+    assertThat(lone.only(AppendRequest.class).commitIndex()).isEqualTo(2);
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "five voters,           5, 2, 1, 2",
+    "an earlier term,       3, 1, 1, 2",
+    "a later term,          3, 3, 1, 2",
+    "another disk,          3, 2, 2, 2",
+    "no commit in the term, 3, 2, 1, 1"
+  })
+  void shouldNotConfirmAReadByAFollowersRequest(
+      String reason, int voters, long term, int incarnation, long matchIndex) {
+    LoneCore lone = LoneCore.leader(voters, 2, "1");
+    lone.receive("n2", LoneCore.acknowledgement(2, 1, matchIndex));
+    lone.receive("n3", LoneCore.acknowledgement(2, 2, matchIndex));
+
+    lone.server().read(requestOfN2(term, incarnation));
+
+    assertThat(reads(lone)).as(reason).isEmpty();
+  }
+
+  private static Envelope requestOfN2(long term, int incarnation) {
+    return LoneCore.envelope(
+        "n2", CoreCluster.FORMATION, incarnation, 1, new ReadIndexRequest(term, 1, 1));
   }
 }

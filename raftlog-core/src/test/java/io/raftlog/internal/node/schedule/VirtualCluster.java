@@ -38,19 +38,24 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /** Three nodes with many logs each, in virtual time. */
 final class VirtualCluster {
   static final long TIMEOUT = 500_000_000;
   static final long BEAT = TIMEOUT / 5;
-  private static final long STEP = BEAT / 10;
+
+  /** The time that a message takes. */
+  static final long STEP = BEAT / 10;
+
   private static final List<NodeId> IDS =
       List.of(new NodeId("a"), new NodeId("b"), new NodeId("c"));
 
   final List<Host> hosts = IDS.stream().map(Host::new).toList();
   final SplittableRandom random;
   BiPredicate<Host, Host> isLost = (from, to) -> false;
+  Predicate<Envelope> isDropped = message -> false;
   long now;
   int logFrames;
   int nodeFrames;
@@ -68,6 +73,7 @@ final class VirtualCluster {
     boolean isUp;
     boolean isReluctant;
     boolean ignoresTransfers;
+    boolean isDiskHung;
     int featureLevel = FeatureLevels.OWN;
     private boolean isWoken;
 
@@ -152,7 +158,7 @@ final class VirtualCluster {
       logFrames++;
       Addressed addressed = codec.decode(frame.header());
       Envelope sent = addressed.envelope();
-      if (ignoresTransfers && sent.message() instanceof TimeoutNow) {
+      if (isDropped.test(sent) || (ignoresTransfers && sent.message() instanceof TimeoutNow)) {
         return;
       }
       int level = Math.min(sent.featureLevel(), Math.min(featureLevel, from.featureLevel));
@@ -183,7 +189,9 @@ final class VirtualCluster {
 
     @Override
     public void write(StorageWrite write) {
-      log.write(write);
+      if (!host.isDiskHung) {
+        log.write(write);
+      }
     }
 
     @Override

@@ -36,7 +36,8 @@ public final class Invariants {
             checkpoints,
             new ElectedByQuorum(),
             new RemovedNodeIsIgnored(),
-            new FirstEntryIsDurable());
+            new FirstEntryIsDurable(),
+            new ReadIndexIsConfirmed());
   }
 
   private Invariants() {

@@ -49,7 +49,8 @@ class MutantsTest {
               DeciderMutants.ALL,
               ReleaseMutants.ALL,
               ShutdownMutants.ALL,
-              ReadinessMutants.ALL)
+              ReadinessMutants.ALL,
+              ReadMutants.ALL)
           .flatMap(List::stream)
           .toList();
 
