@@ -22,8 +22,11 @@ import java.time.Duration;
  * <p>A handler with a timeout gets large batches only if its last call shows that they fit.
  */
 final class BatchLimit {
-  /** The number of successful calls for which a cap lasts. Doubles whenever the size is blamed. */
-  private static final int MIN_CAPPED_CALLS = 16;
+  /**
+   * The number of successful calls for which a cap lasts. It starts low, because two failures may
+   * be a coincidence, and quadruples whenever the size is blamed.
+   */
+  private static final int MIN_CAPPED_CALLS = 4;
 
   private static final int MAX_CAPPED_CALLS = 1_024;
 
@@ -107,7 +110,7 @@ final class BatchLimit {
       cap = wasStuck ? 1 : size / 2;
       cappedNanos = wasStuck ? Math.min(STUCK_FACTOR * nanos, Timings.PROBATION_NANOS) : 0;
       cappedCalls = nextCappedCalls;
-      nextCappedCalls = Math.min(2 * nextCappedCalls, MAX_CAPPED_CALLS);
+      nextCappedCalls = Math.min(4 * nextCappedCalls, MAX_CAPPED_CALLS);
     }
     failedRecords = size;
     boolean isSmall = size <= SMALL_BATCH;
