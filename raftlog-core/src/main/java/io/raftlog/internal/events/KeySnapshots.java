@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +25,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds and saves a decider's snapshots. They are only a cache, so a failure is logged and never
  * thrown. The codec runs on the calling thread. Thread-safe.
+ *
+ * <p>A member looks for snapshots in its own replica. A stale snapshot is safe, because the events
+ * after it are read linearizably. A save that follows a stale lookup conflicts, so it cannot
+ * replace a newer snapshot.
  *
  * @param logId the log with the snapshots
  */
@@ -53,7 +58,9 @@ record KeySnapshots<S>(
     }
   }
 
-  /** Returns the newest snapshot of each key. Leaves three quarters of the call's time unused. */
+  /**
+   * Returns the newest known snapshot of each key. Leaves three quarters of the call's time unused.
+   */
   List<Newest<S>> find(List<String> keys, CallDeadline deadline) throws InterruptedException {
     if (!checkAvailable(keys.get(0))) {
       return keys.stream().map(key -> Newest.<S>unknown()).toList();
@@ -61,15 +68,17 @@ record KeySnapshots<S>(
     long untilNanos =
         shared.timer.nowNanos() + Math.min(MAX_WAIT_NANOS, deadline.remainingNanos() / 4);
     List<Newest<S>> found = new ArrayList<>();
-    for (CompletableFuture<Optional<LogRecord>> lookup : keys.stream().map(this::last).toList()) {
+    for (CompletableFuture<Optional<LogRecord>> lookup :
+        keys.stream().map(key -> lookUp(key, EventBackend::lastKnown)).toList()) {
       found.add(await(lookup, untilNanos - shared.timer.nowNanos()));
     }
     return found;
   }
 
   /**
-   * Returns false from a late or failed lookup until the log responds again, and meanwhile keeps a
-   * lookup in flight. Calls hold their keys while they wait, so their waits would add up.
+   * Returns false from a late or failed lookup, or a late save, until the log responds again, and
+   * meanwhile keeps a lookup in flight. Calls hold their keys while they wait, so their waits would
+   * add up.
    */
   private boolean checkAvailable(String key) {
     CompletableFuture<Boolean> probe = shared.snapshotProbes.get(logId);
@@ -83,7 +92,7 @@ record KeySnapshots<S>(
     }
     if (isDone) {
       warn("read", "the snapshot log is still unavailable");
-      probeWith(last(key));
+      probeWith(lookUp(key, EventBackend::last));
     }
     return false;
   }
@@ -99,9 +108,10 @@ record KeySnapshots<S>(
     return failure instanceof RaftLogException && !(failure instanceof OffsetTrimmedException);
   }
 
-  private CompletableFuture<Optional<LogRecord>> last(String key) {
+  private CompletableFuture<Optional<LogRecord>> lookUp(
+      String key, BiFunction<EventBackend, String, CompletableFuture<Optional<LogRecord>>> read) {
     try {
-      return shared.log(logId).events().last(KeySnapshot.storedKey(eventLogId, format, key));
+      return read.apply(shared.log(logId).events(), KeySnapshot.storedKey(eventLogId, format, key));
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -163,7 +173,7 @@ record KeySnapshots<S>(
               replaced.version() + " " + snapshot.anchor(),
               Map.of(storedKey, replaced.version()),
               List.of(encoded));
-      var unused =
+      CompletableFuture<?> saved =
           shared
               .log(logId)
               .append(append)
@@ -174,8 +184,20 @@ record KeySnapshots<S>(
                       warn("save", Futures.cause(thrown).toString());
                     }
                   });
+      shared.timer.execute(() -> probeIfLate(saved, key), MAX_WAIT_NANOS);
     } catch (RuntimeException e) {
       warn("save", e.toString());
+    }
+  }
+
+  /**
+   * Local lookups succeed even if the log has no leader or this replica lags, so only a save
+   * reveals such an outage. Further saves would fill the log's append buffer.
+   */
+  private void probeIfLate(CompletableFuture<?> saved, String key) {
+    if (!saved.isDone() && !shared.snapshotProbes.containsKey(logId)) {
+      warn("save", "the snapshot log did not respond in time");
+      probeWith(lookUp(key, EventBackend::last));
     }
   }
 
