@@ -20,6 +20,12 @@ public final class World {
   public final Trace trace;
   public final Formats formats;
 
+  /**
+   * Whether the run measures the cost of calls. Only the network and the disks then take time, no
+   * server is far away, and the first server leads every log. Set this before creating any server.
+   */
+  public boolean isMeasuring;
+
   /** Whether a trial has let a second history begin; see {@link SimulatedDisk#markDiverged}. */
   boolean hasTwoHistories;
 
@@ -48,6 +54,11 @@ public final class World {
    */
   public SeededRandom randomAside(long salt) {
     return seeds.aside(salt);
+  }
+
+  /** Draws the longest time for which the tasks of a simulated thread wait to be run. */
+  public long drawThreadLatency(SeededRandom random, long fromNanos, long toNanos) {
+    return isMeasuring ? 1 : random.logUniform(fromNanos, toNanos);
   }
 
   /** Creates an independent generator for a part of the run. */

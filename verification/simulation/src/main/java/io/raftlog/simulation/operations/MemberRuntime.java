@@ -63,7 +63,7 @@ final class MemberRuntime extends ProcessRuntime implements NodeRuntime {
     this.storageThread = newThread();
     this.reads = new SimulatedPool(newThread()::callBackLater);
     this.catchUpReads = new SimulatedPool(newThread()::callBackLater);
-    long indexNanos = random.logUniform(Site.MILLI / 10, 20 * Site.MILLI);
+    long indexNanos = world.drawThreadLatency(random, Site.MILLI / 10, 20 * Site.MILLI);
     this.keyIndexes = new SimulatedPool(task -> timer().execute(task, random.nextLong(indexNanos)));
     this.maxReadRecords = (int) random.logUniform(4, 200);
   }

@@ -39,7 +39,7 @@ final class ProcessDeliveries implements DeliveryThreads, TaskTimer {
     this.process = process;
     this.awaitDone = awaitDone;
     this.random = world.newRandom();
-    this.latencyNanos = random.logUniform(Site.MILLI / 100, 10 * Site.MILLI);
+    this.latencyNanos = world.drawThreadLatency(random, Site.MILLI / 100, 10 * Site.MILLI);
   }
 
   @Override

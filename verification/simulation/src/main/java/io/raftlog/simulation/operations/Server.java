@@ -45,6 +45,9 @@ final class Server {
   /** The time that is added to each sync of the disk. */
   long extraSyncNanos;
 
+  /** The number of syncs of the disk; counted only in a run that measures. */
+  long syncs;
+
   private final World world;
   private final Site site;
   private final SeededRandom random;

@@ -70,6 +70,9 @@ final class Site {
   /** The probability that a gossip message, such as a status poll, is lost. */
   double gossipLoss;
 
+  /** The size of all frames that the members have sent to each other. */
+  long sentBytes;
+
   long tokenCheckNanos = MILLI;
 
   /** Whether the faults have ended. */
@@ -95,7 +98,7 @@ final class Site {
     }
     SeededRandom random = world.newRandom();
     far = random.pick(servers).id;
-    farNanos = random.chance(0.5) ? random.between(80, 150) * MILLI : 0;
+    farNanos = !world.isMeasuring && random.chance(0.5) ? random.between(80, 150) * MILLI : 0;
   }
 
   static LogOptions optionsOf(String logId) {

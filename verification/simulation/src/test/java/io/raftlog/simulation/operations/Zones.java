@@ -1,0 +1,184 @@
+package io.raftlog.simulation.operations;
+
+import io.raftlog.ClientRights;
+import io.raftlog.Codec;
+import io.raftlog.Decider;
+import io.raftlog.Message;
+import io.raftlog.Producer;
+import io.raftlog.simulation.cluster.SeededRandom;
+import io.raftlog.simulation.cluster.Settings;
+import io.raftlog.simulation.cluster.Trace;
+import io.raftlog.simulation.cluster.World;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * A healthy cluster in virtual time, in which every message and every sync takes a fixed time.
+ * Member 0 leads all logs. Owned by the run's thread.
+ */
+final class Zones {
+  static final long ROUND_TRIP_NANOS = 2 * Site.MILLI;
+  static final long SYNC_NANOS = 2 * Site.MILLI;
+  static final String ORDERS = "orders";
+  static final String EVENTS = "events";
+  static final String SNAPSHOTS = "snapshots";
+  static final String TABLE = "table";
+  static final Message EVENT = Message.ofText("event");
+  static final Codec<Long> COUNT = Codec.TEXT.map(Long::valueOf, Object::toString);
+
+  /** Enough events for a decider to save a snapshot. */
+  static final int LONG_HISTORY = 150;
+
+  private static final List<String> LOGS = List.of(ORDERS, EVENTS, SNAPSHOTS, TABLE);
+
+  final World world;
+  final Site site;
+  final Script script;
+
+  private final List<ClientProcess> clients = new ArrayList<>();
+  private long lastId;
+
+  private Zones() {
+    SeededRandom random = new SeededRandom(1);
+    Settings drawn = Settings.draw(random);
+    // Whole nodes use only the sizes of the cache and of the checkpoint interval.
+    var replica =
+        new Settings.ReplicaSettings(
+            0, 0, 0, 0, 0, 0, 0, 0, 0, 32L << 20, 32L << 20, Settings.FORGETS_NOBODY);
+    var network =
+        new Settings.NetworkSettings(
+            ROUND_TRIP_NANOS / 2, 0, true, false, 0, 0, 0, 0, Settings.RateSettings.UNBOUNDED);
+    var disk = new Settings.DiskSettings(false, 0, 0, 0, false);
+    world =
+        new World(
+            new Settings(drawn.nodes(), drawn.logs(), replica, network, disk, 0, drawn.workload()),
+            random,
+            new Trace(null));
+    world.isMeasuring = true;
+    site = new Site(world);
+    site.isHealed = true;
+    site.indexedLogs.addAll(List.of(EVENTS, SNAPSHOTS));
+    site.clientRights = token -> ClientRights.of("service").allowAll("*");
+    script = new Script(world, site, "zones");
+  }
+
+  /** Starts a cluster, and runs a scenario on it. */
+  static void run(int voters, Consumer<Zones> scenario) {
+    Zones zones = new Zones();
+    try {
+      zones.script.runToEnd(
+          () -> {
+            zones.setSyncNanos(SYNC_NANOS);
+            zones.site.startMembers(voters, LOGS);
+            zones.awaitMembers();
+            scenario.accept(zones);
+          });
+    } finally {
+      zones.clients.forEach(ClientProcess::kill);
+    }
+  }
+
+  private void awaitMembers() {
+    script.await(
+        "MembersBecomeReady",
+        () -> "all members to follow the first member",
+        () ->
+            site.members().stream().allMatch(Server::isReady)
+                && LOGS.stream()
+                    .allMatch(
+                        log ->
+                            member(0)
+                                .log(log)
+                                .status()
+                                .leader()
+                                .filter(member(0).id()::equals)
+                                .isPresent()));
+  }
+
+  NodeProcess member(int index) {
+    return site.servers.get(index).process().orElseThrow();
+  }
+
+  NodeProcess addLearner() {
+    Server server = site.with(Server.Role.UNUSED).get(0);
+    server.role = Server.Role.LEARNER;
+    site.members().forEach(member -> server.members.add(member.id));
+    server.logs.addAll(LOGS);
+    server.switchOn();
+    await(
+        member(0)
+            .agent()
+            .orElseThrow()
+            .members()
+            .addLearner(server.id.value(), Server.address(server.id)));
+    awaitMembers();
+    return server.process().orElseThrow();
+  }
+
+  /** Starts a client in another zone than its member. */
+  ClientProcess clientOf(int member) {
+    ClientProcess client = new ClientProcess(world, site, newId(), List.of(member(member).server));
+    clients.add(client);
+    client.network.up.latencyNanos = ROUND_TRIP_NANOS / 2;
+    client.network.down.latencyNanos = ROUND_TRIP_NANOS / 2;
+    LOGS.forEach(client::log);
+    script.await("ClientsConnect", client::toString, client::isReady);
+    return client;
+  }
+
+  void setSyncNanos(long nanos) {
+    site.servers.forEach(server -> server.extraSyncNanos = nanos);
+  }
+
+  String newId() {
+    return "id" + ++lastId;
+  }
+
+  <T> T await(CompletableFuture<T> call) {
+    script.await("EveryCallCompletes", () -> "a call", call::isDone);
+    return call.join();
+  }
+
+  /** Appends {@link #LONG_HISTORY} events to a key. */
+  void appendHistory(String key) {
+    await(
+        call(
+            member(0),
+            () ->
+                counter(member(0))
+                    .decide(newId(), key, "", count -> Collections.nCopies(LONG_HISTORY, EVENT))));
+  }
+
+  /** Returns a decider whose state is the number of a key's events. */
+  static Decider<Long> counter(Instance instance) {
+    return instance.decider(EVENTS, () -> 0L, (count, event) -> count + 1);
+  }
+
+  static CompletableFuture<?> send(Producer producer, Message message) {
+    try {
+      return producer.send(message);
+    } catch (InterruptedException e) {
+      throw new AssertionError("the simulator interrupts no thread", e);
+    }
+  }
+
+  /** Starts a blocking call on an instance's application thread. */
+  static <T> CompletableFuture<T> call(Instance instance, Callable<T> call) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    instance
+        .runtime()
+        .call(
+            () -> {
+              try {
+                result.complete(call.call());
+              } catch (Exception e) {
+                result.completeExceptionally(e);
+              }
+            });
+    return result;
+  }
+}
