@@ -152,8 +152,7 @@ enum SqlFailure {
     }
     if (situation.records > 1 && this != POSTPONED) {
       // Failing makes raftlog redeliver the records in smaller batches, which helps if the batch's
-      // size
-      // has caused a deadlock or a timeout.
+      // size has caused a deadlock or a timeout.
       return Outcome.FAIL;
     }
     boolean blamesRecord =

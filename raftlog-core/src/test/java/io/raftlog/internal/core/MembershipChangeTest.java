@@ -6,6 +6,7 @@ import io.raftlog.NodeId;
 import io.raftlog.internal.core.state.MemberPlan;
 import io.raftlog.internal.format.entry.Membership;
 import io.raftlog.internal.format.message.RaftMessage;
+import io.raftlog.internal.format.message.ReadIndexRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -13,6 +14,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests membership changes by joint consensus (§6, thesis chapter 4). */
 final class MembershipChangeTest {
@@ -108,6 +111,19 @@ final class MembershipChangeTest {
 
     // then: the change completes, because majorities of the old and the new voters are running
     healAndAwaitVoters("n1", "n2", "n4");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"n2, 1", "n3, 0", "n4, 0", "n5, 0"})
+  void shouldConfirmAReadByItsRequestOnlyWithBothMajorities(String reader, int confirmed) {
+    beginWith("n1", "n2", "n3");
+    plan("n1", "n2", "n4");
+    runUntilN1Has(Membership::isJoint);
+    RaftCore follower = cluster.server(reader).core();
+
+    n1.read(follower.envelope(n1.id(), new ReadIndexRequest(follower.term(), 1, 1)));
+
+    assertThat(n1.reads()).hasSize(confirmed);
   }
 
   /** Lets n1 lead these voters. The other nodes are learners. */

@@ -87,9 +87,13 @@ class FollowerReadTest {
     assertThat(later).isNotDone();
   }
 
-  @Test
-  void shouldRefreshASleepingLogsFeatureLevelBeforeTheReadCompletes() {
+  /** A periodic heartbeat can coincide with only one of the two reads. */
+  @ParameterizedTest
+  @ValueSource(longs = {0, BEAT / 2})
+  void shouldRefreshASleepingLogsFeatureLevelBeforeTheReadCompletes(long delayNanos) {
     upgradeThirdMemberUnnoticed();
+    cluster.run(delayNanos);
+    cluster.isDropped = message -> false;
 
     var older = read(follower).thenApply(result -> olderMembers());
     cluster.run(ROUND_TRIP);
@@ -101,6 +105,7 @@ class FollowerReadTest {
   void shouldRepeatALostFeatureLevelBeforeTheLogSleepsAgain() {
     upgradeThirdMemberUnnoticed();
 
+    cluster.isDropped = message -> false;
     cluster.settle();
 
     assertThat(olderMembers()).isEmpty();
@@ -116,8 +121,7 @@ class FollowerReadTest {
     loseAppendRequestsToFollower();
     third.featureLevel = FeatureLevels.OWN;
     third.restart();
-    cluster.settle().run(BEAT / 2);
-    cluster.isDropped = message -> false;
+    cluster.settle();
     assertThat(olderMembers()).contains(third.id);
   }
 
