@@ -42,6 +42,12 @@ public interface NodeRuntime extends InstanceRuntime {
   ReadPauses readPauses();
 
   /**
+   * The executor that fetches entries ahead of {@link #reads}. It rejects a task that it cannot
+   * start immediately.
+   */
+  Executor prefetches();
+
+  /**
    * The executor that reads old entries for followers, trims and corruption scans. It may reject a
    * task.
    */
@@ -51,8 +57,8 @@ public interface NodeRuntime extends InstanceRuntime {
   Executor keyIndexes();
 
   /**
-   * Shuts down {@link #reads}, {@link #catchUpReads} and {@link #keyIndexes}, and waits a limited
-   * time for their tasks, which use the storage and complete futures.
+   * Shuts down {@link #reads}, {@link #prefetches}, {@link #catchUpReads} and {@link #keyIndexes},
+   * and waits a limited time for their tasks, which use the storage and complete futures.
    */
   void endReads();
 }

@@ -21,6 +21,7 @@ final class SystemNodeRuntime extends SystemRuntime implements NodeRuntime {
   private final SecureRandom secureRandom = new SecureRandom();
   private final NodeLoop loop;
   private final ThreadPoolExecutor reads;
+  private final ThreadPoolExecutor prefetches;
   private final ThreadPoolExecutor catchUpReads;
   private final ThreadPoolExecutor keyIndexes;
 
@@ -29,6 +30,7 @@ final class SystemNodeRuntime extends SystemRuntime implements NodeRuntime {
     this.id = config.id();
     this.loop = new NodeLoop(id, config.transport()::send);
     this.reads = threads.track(NodeThreads.blockingReads(id));
+    this.prefetches = threads.track(NodeThreads.prefetches(id));
     this.catchUpReads = threads.track(NodeThreads.catchUpReads(id));
     this.keyIndexes = threads.track(NodeThreads.keyIndexes(id));
   }
@@ -101,6 +103,11 @@ final class SystemNodeRuntime extends SystemRuntime implements NodeRuntime {
   }
 
   @Override
+  public Executor prefetches() {
+    return task -> NodeThreads.executeOrReject(prefetches, task);
+  }
+
+  @Override
   public Executor catchUpReads() {
     return task -> NodeThreads.executeOrReject(catchUpReads, task);
   }
@@ -116,7 +123,9 @@ final class SystemNodeRuntime extends SystemRuntime implements NodeRuntime {
     NodeThreads.awaitEnd(keyIndexes);
     catchUpReads.shutdown();
     reads.shutdown();
+    prefetches.shutdown();
     NodeThreads.awaitEnd(catchUpReads);
     NodeThreads.awaitEnd(reads);
+    NodeThreads.awaitEnd(prefetches);
   }
 }

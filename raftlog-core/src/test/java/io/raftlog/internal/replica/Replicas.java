@@ -76,7 +76,8 @@ final class Replicas {
             Map::of,
             () -> false,
             memory,
-            ReadPauses.NONE);
+            ReadPauses.NONE,
+            Runnable::run);
     return new Replica(config, new WireCodec(), ports, journal, 0);
   }
 }

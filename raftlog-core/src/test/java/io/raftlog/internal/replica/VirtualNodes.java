@@ -68,7 +68,8 @@ final class VirtualNodes {
               Map::of,
               () -> false,
               MemoryBudget.unlimited(),
-              ReadPauses.NONE);
+              ReadPauses.NONE,
+              Runnable::run);
       replica = new Replica(config, codec, ports, journal, now);
       dueNanos = now;
     }

@@ -33,6 +33,8 @@ import java.util.random.RandomGenerator;
  *     thread
  * @param memory limits the memory of all replicas of the node together
  * @param readPauses throttles readers that catch up from storage
+ * @param prefetches fetches entries ahead of {@code blockingReads}; rejects a task that it cannot
+ *     start immediately
  */
 public record ReplicaPorts(
     BiConsumer<NodeId, Frame> send,
@@ -46,7 +48,8 @@ public record ReplicaPorts(
     Supplier<Map<NodeId, PeerConnection>> connections,
     BooleanSupplier isLoopStuck,
     MemoryBudget memory,
-    ReadPauses readPauses) {
+    ReadPauses readPauses,
+    Executor prefetches) {
   /** Returns a copy of these ports with another storage. */
   public ReplicaPorts with(LogStorage other) {
     return new ReplicaPorts(
@@ -61,6 +64,7 @@ public record ReplicaPorts(
         connections,
         isLoopStuck,
         memory,
-        readPauses);
+        readPauses,
+        prefetches);
   }
 }

@@ -118,7 +118,8 @@ final class VirtualCluster {
                 Map::of,
                 () -> false,
                 memory,
-                ReadPauses.NONE);
+                ReadPauses.NONE,
+                Runnable::run);
         ReplicaConfig config =
             new ReplicaConfig(
                 name,

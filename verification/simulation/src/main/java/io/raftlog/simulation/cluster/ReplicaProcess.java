@@ -168,7 +168,8 @@ public final class ReplicaProcess implements SimulatedProcess {
             Map::of,
             () -> false,
             memory,
-            ReadPauses.NONE);
+            ReadPauses.NONE,
+            Runnable::run);
     Replica replica = new Replica(config(logId), codec, ports, journal, clock.steadyNanos());
     replicas.put(logId, replica);
     ObservedReplica seen = new ObservedReplica(node, logId, replica, storage);

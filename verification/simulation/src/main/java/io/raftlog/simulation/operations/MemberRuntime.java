@@ -134,6 +134,11 @@ final class MemberRuntime extends ProcessRuntime implements NodeRuntime {
   }
 
   @Override
+  public Executor prefetches() {
+    return Runnable::run; // Never used, because the clock of the reads does not advance.
+  }
+
+  @Override
   public Executor catchUpReads() {
     return catchUpReads;
   }
