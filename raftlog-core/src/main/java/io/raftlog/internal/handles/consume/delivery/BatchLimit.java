@@ -19,7 +19,10 @@ import java.time.Duration;
  * limit then stays below that size for a while, or until a record fails alone and so explains the
  * failures.
  *
- * <p>A handler with a timeout gets large batches only if its last call shows that they fit.
+ * <p>A batch is <i>large</i> if it exceeds the slice's share of {@link ConsumeOptions#MAX_BATCH}. A
+ * handler with a timeout gets large batches only if its last call shows that they fit. A handler
+ * may also have a timeout of its own, so the size is blamed immediately if a large batch fails
+ * slowly or is postponed.
  */
 final class BatchLimit {
   /**
@@ -30,11 +33,11 @@ final class BatchLimit {
 
   private static final int MAX_CAPPED_CALLS = 1_024;
 
-  /** After a call that was stuck, the cap lasts this many times as long as that call. */
-  private static final int STUCK_FACTOR = 32;
+  /** After an expensive failure, the cap lasts this many times as long as the failed call. */
+  private static final int LOST_TIME_FACTOR = 32;
 
   /** After a slow failure, single calls may take this many times as long as the failed call. */
-  private static final int SINGLE_FACTOR = 8;
+  private static final int SINGLE_FACTOR = 2;
 
   /** A failed batch up to this size is redelivered singly, because doubling would save little. */
   private static final int SMALL_BATCH = 8;
@@ -45,10 +48,10 @@ final class BatchLimit {
   private final long targetNanos;
 
   /**
-   * The batch size that a timeout always permits. Without it, a handler with a high fixed cost for
-   * each call would never get more than one record.
+   * The size above which a batch is large. Without this lower bound, a timeout would reduce the
+   * batches of a handler with a high fixed cost to one record.
    */
-  private final int minFittingRecords;
+  private final int shareRecords;
 
   private int records;
 
@@ -68,14 +71,15 @@ final class BatchLimit {
 
   private long cappedCalls;
   private long cappedNanos;
-  private int nextCappedCalls = MIN_CAPPED_CALLS;
+
+  /** The initial value of {@link #cappedCalls} for the last cap, or 0 if there was none. */
+  private int callsPerCap;
 
   BatchLimit(int maxRecords, ConsumeOptions options) {
     this.maxRecords = maxRecords;
     this.targetNanos = options.handlerTimeout().map(Duration::toNanos).orElse(0L) / 2;
-    this.minFittingRecords =
-        targetNanos == 0 ? maxRecords : ConsumeOptions.MAX_BATCH / options.slices();
-    this.records = Math.min(maxRecords, minFittingRecords);
+    this.shareRecords = ConsumeOptions.MAX_BATCH / options.slices();
+    this.records = targetNanos == 0 ? maxRecords : Math.min(maxRecords, shareRecords);
   }
 
   int records() {
@@ -85,9 +89,10 @@ final class BatchLimit {
   void callSucceeded(int size, long nanos) {
     shortestCallNanos = Math.min(shortestCallNanos, nanos);
     int next = 2 * records;
-    if (singleCalls > 0 && singleNanos > 0) {
-      singleCalls--;
-      singleNanos -= nanos;
+    if (singleCalls > 0) {
+      // Count only the shortest duration, because this call may have waited for another's locks.
+      singleNanos -= shortestCallNanos;
+      singleCalls = singleNanos > 0 ? singleCalls - 1 : 0;
       next = singleCalls > 0 ? 1 : failedRecords;
     } else {
       cappedCalls--;
@@ -97,27 +102,53 @@ final class BatchLimit {
       clearSuspicion();
     }
     int allowed = cappedCalls > 0 || cappedNanos > 0 ? cap : maxRecords;
-    int fitting = (int) ((double) size * targetNanos / Math.max(1, nanos));
-    records = Math.min(Math.min(next, allowed), Math.max(minFittingRecords, fitting));
+    int fitting =
+        targetNanos == 0 ? maxRecords : (int) ((double) size * targetNanos / Math.max(1, nanos));
+    records = Math.min(Math.min(next, allowed), Math.max(shareRecords, fitting));
   }
 
   /** Records that a call with several records has thrown or timed out. */
   void batchFailed(int size, long nanos) {
-    if (failedRecords > 0) {
+    boolean isSlow = nanos >= Timings.SLOW_HANDLER_NANOS;
+    boolean isSmall = size <= SMALL_BATCH;
+    if (failedRecords > 0 && nanos >= Timings.TICK_NANOS && nanos / size / 2 > shortestCallNanos) {
       // A call that took far longer than its records would take one at a time was stuck, as in a
       // deadlock. Half the size may get stuck too, and each further try is expensive.
-      boolean wasStuck = nanos >= Timings.TICK_NANOS && nanos / size / 2 > shortestCallNanos;
-      cap = wasStuck ? 1 : size / 2;
-      cappedNanos = wasStuck ? Math.min(STUCK_FACTOR * nanos, Timings.PROBATION_NANOS) : 0;
-      cappedCalls = nextCappedCalls;
-      nextCappedCalls = Math.min(4 * nextCappedCalls, MAX_CAPPED_CALLS);
+      capAt(1, nanos);
+    } else if (isSlow && size > shareRecords) {
+      capAt(halfOfLarge(size), nanos);
+    } else if (failedRecords > 0) {
+      capAt(size / 2, 0);
     }
     failedRecords = size;
-    boolean isSmall = size <= SMALL_BATCH;
-    singleCalls = isSmall || nanos >= Timings.SLOW_HANDLER_NANOS ? size : 0;
+    singleCalls = isSmall || isSlow ? size : 0;
     singleNanos = isSmall ? Long.MAX_VALUE : SINGLE_FACTOR * nanos;
     shortestCallNanos = Long.MAX_VALUE;
     records = 1;
+  }
+
+  /** Records that the handler has asked to get a batch again later. That batch gains no records. */
+  void batchPostponed(int size, long nanos) {
+    records = size;
+    if (size > shareRecords) {
+      records = halfOfLarge(size);
+      capAt(records, nanos);
+      failedRecords = size;
+    }
+  }
+
+  private int halfOfLarge(int size) {
+    return Math.max(shareRecords, size / 2);
+  }
+
+  private void capAt(int size, long lostNanos) {
+    cap = size;
+    cappedNanos = Math.min(LOST_TIME_FACTOR * lostNanos, Timings.PROBATION_NANOS);
+    // Failures without a success between them are one outage, and do not prolong the cap.
+    if (cappedCalls < callsPerCap || callsPerCap == 0) {
+      callsPerCap = Math.min(Math.max(MIN_CAPPED_CALLS, 4 * callsPerCap), MAX_CAPPED_CALLS);
+    }
+    cappedCalls = callsPerCap;
   }
 
   /** Records that a record has failed alone. It stays alone, so that each retry uses an attempt. */
@@ -131,6 +162,6 @@ final class BatchLimit {
     singleCalls = 0;
     cappedCalls = 0;
     cappedNanos = 0;
-    nextCappedCalls = MIN_CAPPED_CALLS;
+    callsPerCap = 0;
   }
 }

@@ -89,6 +89,33 @@ class BatchLimitTest {
     assertThat(call(10, MAX, size -> 900)).containsOnly(64);
   }
 
+  @Test
+  void shouldHalveALargeBatchThatExceedsTheHandlersOwnTimeout() {
+    limit = new BatchLimit(MAX, ConsumeOptions.DEFAULT.withSlices(16));
+
+    assertThat(call(9, 150, size -> 1_000 + 5 * size))
+        .containsExactly(256, 1, 1, 1, 1, 1, 128, 128, 128);
+  }
+
+  @Test
+  void shouldNotAddRecordsToAPostponedBatch() {
+    limit.batchPostponed(10, 0);
+
+    assertThat(limit.records()).isEqualTo(10);
+  }
+
+  @Test
+  void shouldHalveAPostponedBatchWhileItIsLargeAndRecoverAfterTheOutage() {
+    limit = new BatchLimit(MAX, ConsumeOptions.DEFAULT.withSlices(64));
+
+    for (int expected : new int[] {128, 64, 32, 16, 16}) {
+      limit.batchPostponed(limit.records(), 0);
+      assertThat(limit.records()).isEqualTo(expected);
+    }
+
+    assertThat(call(8, MAX, size -> 1)).endsWith(MAX);
+  }
+
   /** Makes calls that fail with more than {@code maxSize} records, and returns their sizes. */
   private List<Integer> call(int calls, int maxSize, IntUnaryOperator millisOfSize) {
     List<Integer> sizes = new ArrayList<>();
