@@ -1,12 +1,13 @@
 package io.raftlog.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.raftlog.admin.internal.protocol.Bytes;
+import io.raftlog.admin.internal.protocol.PayloadMatcher;
 import io.raftlog.admin.internal.protocol.RecordView;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -34,6 +35,8 @@ final class RecordFilter {
           "Print only records whose payload contains this text (case-sensitive). Repeatable.")
   List<String> texts = new ArrayList<>();
 
+  private final Map<String, PayloadMatcher> matchers = new HashMap<>();
+
   boolean isEmpty() {
     return key == null && headers.isEmpty() && texts.isEmpty();
   }
@@ -41,8 +44,9 @@ final class RecordFilter {
   boolean matches(RecordView record) {
     return (key == null || isEqual(record.key(), key))
         && headers.stream().allMatch(header -> hasHeader(record, header))
-        && (texts.isEmpty()
-            || texts.stream().allMatch(new String(record.payload().decode(), UTF_8)::contains));
+        && texts.stream()
+            .map(text -> matchers.computeIfAbsent(text, PayloadMatcher::new))
+            .allMatch(matcher -> matcher.matches(record.payload().decode()));
   }
 
   private static boolean hasHeader(RecordView record, String wanted) {
