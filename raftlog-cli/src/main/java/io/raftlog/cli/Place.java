@@ -10,14 +10,21 @@ import picocli.CommandLine.TypeConversionException;
 /**
  * A place in a log that an operator has specified, for example as an offset or a time. Holds the
  * resulting offset, and the log's status at the time when the place was resolved.
+ *
+ * @param interpretation a sentence for a preview that says how a time or an age was understood;
+ *     empty for other places
  */
-record Place(NodeView.Log log, long offset) {
+record Place(NodeView.Log log, long offset, String interpretation) {
   static final String ACCEPTED_FORMATS =
       "start, end, an offset, an age such as 1h30m, or a time such as 2026-01-31 or 2026-01-31T12:00Z";
 
+  Place(NodeView.Log log, long offset) {
+    this(log, offset, "");
+  }
+
   static Place find(Cluster cluster, String log, String text) {
     if (!text.matches("[0-9]+|start|end")) {
-      return at(cluster, log, time(text));
+      return at(cluster, log, text);
     }
     NodeView.Log status = current(cluster, log);
     long offset =
@@ -36,11 +43,23 @@ record Place(NodeView.Log log, long offset) {
   }
 
   /** Returns the place of the first retained record at or after a time. */
-  static Place at(Cluster cluster, String log, Instant time) {
+  private static Place at(Cluster cluster, String log, String text) {
+    Instant time = time(text);
     NodeView.Current current = queryLog(cluster, log, time);
     NodeView.Log status = current.status();
     return new Place(
-        status, Math.max(status.startOffset(), Objects.requireNonNull(current.offsetAtTime())));
+        status,
+        Math.max(status.startOffset(), Objects.requireNonNull(current.offsetAtTime())),
+        ". '%s' means %s".formatted(text, spellOut(text, time)));
+  }
+
+  private static String spellOut(String text, Instant time) {
+    String exact = Values.time(time.toEpochMilli());
+    try {
+      return "%s ago, at %s".formatted(Values.words(Values.duration(text)), exact);
+    } catch (TypeConversionException notAnAge) {
+      return time.isAfter(Instant.now()) ? exact + ", which is in the future" : exact;
+    }
   }
 
   /** Returns the log's status, which includes everything that was committed before this call. */

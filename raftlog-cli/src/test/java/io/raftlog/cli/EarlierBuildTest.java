@@ -97,6 +97,8 @@ class EarlierBuildTest {
       if (loader.findResource("io/raftlog/cli/EraseCommand.class") != null) {
         assertErases(current, earlier);
         assertErases(earlier, current);
+        assertDeletes(current, earlier);
+        assertDeletes(earlier, current);
       }
     }
   }
@@ -108,6 +110,22 @@ class EarlierBuildTest {
         assertThat(commandLine.run(service.address(), command).lines())
             .endsWith("n1: erased", "exit code 0");
       }
+    }
+  }
+
+  private static void assertDeletes(Build commandLine, Build endpoint) {
+    try (Service service = endpoint.startService()) {
+      commandLine.run(service.address(), "logs create audit");
+      for (String command :
+          List.of(
+              "retention failed --max-size 1B",
+              "trim orders --before 2999-01-31",
+              "logs delete audit")) {
+        assertThat(commandLine.run(service.address(), command)).endsWith("exit code 2");
+        assertThat(commandLine.run(service.address(), command + " --yes")).endsWith("exit code 0");
+      }
+      assertThat(commandLine.run(service.address(), "retention failed --json"))
+          .contains("\"maxBytes\":1");
     }
   }
 

@@ -2,9 +2,14 @@ package io.raftlog.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlog.Retention;
+import io.raftlog.admin.internal.protocol.NodeView;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class PreviewAndSearchTest extends OrdersNodeTest {
@@ -25,6 +30,52 @@ class PreviewAndSearchTest extends OrdersNodeTest {
     shell.ok("logs create audit");
     shell.ok("append audit a b c");
     assertThat(shell.fails(Exit.USAGE, "logs delete audit")).contains("cluster test", "3 records");
+  }
+
+  @Test
+  void shouldNameEveryLaggingGroupIfTheMemberCannotPreviewARetention() {
+    orders.subscription("billing").join().close();
+    shell.ok("append orders a b c");
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    Terminal terminal = new Terminal(InputStream.nullInputStream(), out, out, Map.of());
+    NodeView.Limits limits = NodeView.Limits.of(Retention.ofMaxBytes(1 << 20));
+    RetentionCommand command = new RetentionCommand();
+    command.log = "orders";
+
+    String effect =
+        command.effect(
+            new Cluster(terminal, List.of(endpoint)),
+            new NodeView.RetentionChange(limits, limits, null));
+
+    assertThat(effect).contains("cannot say how many", "3 records", "[billing]");
+  }
+
+  @Test
+  void shouldCountRecordsThatExpireWhileTheLogIsIdle() {
+    shell.ok("append orders a b c");
+
+    until(
+        () ->
+            shell
+                .fails(Exit.USAGE, "retention orders --keep-for 50ms")
+                .contains("about 3 records"));
+  }
+
+  @Test
+  void shouldRepeatATimeAsItWasUnderstood() {
+    orders.subscription("billing").join().close();
+    shell.ok("append orders a");
+    String seek = "subscriptions seek orders billing";
+
+    for (String command : List.of("trim orders --before", seek)) {
+      assertThat(shell.fails(Exit.USAGE, command, "2999-01-31T13:00+01:00"))
+          .contains("means 2999-01-31T12:00:00.000Z, which is in the future");
+    }
+    assertThat(shell.fails(Exit.USAGE, seek, "1m"))
+        .containsPattern("'1m' means 1 minute ago, at \\S+Z");
+    assertThat(shell.fails(Exit.OK, "trim orders --before 2001-01-31"))
+        .contains("means 2001-01-31T00:00:00.000Z")
+        .doesNotContain("future");
   }
 
   @Test

@@ -2,8 +2,10 @@ package io.raftlog.internal.shared;
 
 import io.raftlog.CertificateStatus;
 import io.raftlog.RaftLogNode;
+import io.raftlog.Retention;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -40,6 +42,13 @@ public interface NodeInternals {
    * removes them.
    */
   Runnable reportCertificates(Supplier<List<CertificateStatus>> source);
+
+  /**
+   * Computes the offset at which a log would start now under a retention, from this node's replica.
+   * The result is empty while the replica does not know the sizes of its entries. The future
+   * completes on the event loop, or never if the replica stops.
+   */
+  CompletableFuture<OptionalLong> previewRetention(String logId, Retention retention);
 
   /** Returns the cluster's name, as given to the builder. */
   String clusterName();

@@ -1,12 +1,21 @@
 package io.raftlog.admin.internal.node;
 
 import io.raftlog.Consistency;
+import io.raftlog.ModuleWaits;
 import io.raftlog.RaftLog;
+import io.raftlog.RaftLogNode;
 import io.raftlog.Retention;
 import io.raftlog.admin.internal.protocol.NodeView;
+import io.raftlog.internal.shared.NodeInternals;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /** Executes the requests that preview or change a log's retention. Thread-safe. */
 public final class RetentionChanges {
@@ -14,12 +23,31 @@ public final class RetentionChanges {
 
   private RetentionChanges() {}
 
-  /** Computes the changed retention, without storing it. */
-  public static NodeView.RetentionChange preview(RaftLog log, AdminCall request)
+  /** Computes the changed retention and its effect, without storing it. */
+  public static NodeView.RetentionChange preview(RaftLogNode node, RaftLog log, AdminCall request)
       throws IOException {
     request.await(log.endOffset(Consistency.LINEARIZABLE));
     NodeView.Limits before = NodeView.Limits.of(log.retention());
-    return new NodeView.RetentionChange(before, NodeView.Limits.of(changed(before, request)));
+    Retention after = changed(before, request);
+    Long startOffset =
+        awaitOffset(NodeInternals.of(node).previewRetention(log.id(), after), request);
+    return new NodeView.RetentionChange(before, NodeView.Limits.of(after), startOffset);
+  }
+
+  /**
+   * Returns null if the preview fails or is late, so that an unreadable log can still be limited.
+   */
+  private static @Nullable Long awaitOffset(
+      CompletableFuture<OptionalLong> preview, AdminCall request) throws IOException {
+    try {
+      OptionalLong offset =
+          ModuleWaits.get(preview, request.remaining().toNanos() / 2, TimeUnit.NANOSECONDS);
+      return offset.isPresent() ? offset.getAsLong() : null;
+    } catch (ExecutionException | TimeoutException e) {
+      return null;
+    } catch (InterruptedException e) {
+      throw AdminCall.interrupted();
+    }
   }
 
   public static NodeView.RetentionChange change(RaftLog log, AdminCall request) throws IOException {
@@ -27,7 +55,7 @@ public final class RetentionChanges {
     NodeView.Limits before = NodeView.Limits.of(log.retention());
     Retention after = changed(before, request);
     request.awaitChange(log.changeRetention(after));
-    return new NodeView.RetentionChange(before, NodeView.Limits.of(after));
+    return new NodeView.RetentionChange(before, NodeView.Limits.of(after), null);
   }
 
   /**

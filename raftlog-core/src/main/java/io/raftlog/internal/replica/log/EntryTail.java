@@ -87,6 +87,14 @@ public final class EntryTail {
     return Math.max(lastLogTime, nowNanos + logTimeMinusMonotonic);
   }
 
+  /**
+   * Estimates the leader's log time from the age of the last entry. Unlike {@link #nextLogTime}, it
+   * works on a follower, but it depends on the wall clocks, so only previews may use it.
+   */
+  public long estimatedLogTime() {
+    return lastLogTime + timestamps.nanosSinceLast();
+  }
+
   public long nextTimestamp() {
     return timestamps.next(nowNanos);
   }

@@ -52,6 +52,11 @@ final class Timestamps {
     last = timestamp;
   }
 
+  /** The age of the last entry by this node's wall clock; never negative. */
+  long nanosSinceLast() {
+    return TimeUnit.MILLISECONDS.toNanos(Math.max(0, wallMillis.getAsLong() - last));
+  }
+
   /** The timestamp for the leader's next entry. */
   long next(long nowNanos) {
     long wall = wallMillis.getAsLong();

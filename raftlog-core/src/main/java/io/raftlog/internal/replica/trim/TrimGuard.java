@@ -3,8 +3,9 @@ package io.raftlog.internal.replica.trim;
 import io.raftlog.ModuleWaits;
 import io.raftlog.NodeClosedException;
 import io.raftlog.Retention;
-import io.raftlog.internal.replica.append.Admission;
+import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.replica.log.ReplicaParts;
+import io.raftlog.internal.replica.log.ReplicatedTables;
 import io.raftlog.internal.replica.tables.PositionTable;
 import io.raftlog.internal.shared.RateLimit;
 import io.raftlog.internal.support.Futures;
@@ -46,23 +47,24 @@ public final class TrimGuard {
   }
 
   /**
-   * A trim that the leader is about to append. Its state includes the uncommitted entries.
+   * A trim that the leader is about to append, or the preview of a trim.
    *
+   * @param tables the log's state, which for a real trim includes the uncommitted entries
+   * @param positions the log's subscriptions, or a copy of them for a preview
+   * @param changes applies a change to {@code positions}, and for a real trim appends it to the log
    * @param expiredOffset the offset before which the age and the minimum size retain nothing
    * @param wantedOffset the new start offset, if no subscription holds it back
    */
   public record Trim(
-      Admission admission,
+      ReplicatedTables tables,
+      PositionTable positions,
+      Consumer<ControlRun.OfSubscription> changes,
       Retention retention,
       long expiredOffset,
       long wantedOffset,
       Consumer<String> warnings) {
     public long startOffset() {
-      return admission.tables().trim().startOffset();
-    }
-
-    public PositionTable positions() {
-      return admission.tables().positions();
+      return tables.trim().startOffset();
     }
   }
 
@@ -82,6 +84,10 @@ public final class TrimGuard {
   /** Sets the check. Must be called before the replica joins the loop. */
   public void setCheck(Check check) {
     this.check = check;
+  }
+
+  Check check() {
+    return check;
   }
 
   /** Whether a check has ended, and its result has not been dropped yet. */
