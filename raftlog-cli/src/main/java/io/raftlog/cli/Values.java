@@ -21,9 +21,19 @@ import picocli.CommandLine.TypeConversionException;
 
 /** Parses and formats numbers, times and sizes. */
 final class Values {
-  private static final Pattern DURATION_PART = Pattern.compile("([0-9]{1,5})(ms|s|m|h|d|w)");
-  private static final Pattern DURATION = Pattern.compile("(?:" + DURATION_PART + "){1,6}");
-  private static final Pattern SIZE = Pattern.compile("([0-9]+(?:\\.[0-9]+)?) *(?:([KMGT])I?)?B?");
+  /** A whole number, with or without the thousands separators that the console prints. */
+  private static final String COUNT = "([1-9][0-9]{0,2}(?:,[0-9]{3}){1,6}|[0-9]+)";
+
+  private static final Pattern DURATION_PART =
+      Pattern.compile(COUNT + " *((?:millisecond|second|minute|hour|day|week)s?|min|ms|[smhdw]) *");
+
+  /** Also matches the format of {@link Duration#toString}, which appears in exception messages. */
+  private static final Pattern DURATION =
+      Pattern.compile("(?:" + DURATION_PART + "){1,6}|PT[0-9.HMS]+");
+
+  private static final Pattern SIZE = Pattern.compile("([0-9]+(?:\\.[0-9]+)?) *([KMGTPE])I?B?");
+  private static final Pattern BYTE_COUNT =
+      Pattern.compile("[0-9]+|" + COUNT + "(?:\\.0)? *B(?:YTES?)?");
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSX", Locale.ROOT)
           .withZone(ZoneOffset.UTC);
@@ -38,26 +48,39 @@ final class Values {
     return Long.parseLong(text);
   }
 
+  /** Parses a duration in any form that raftlog prints, such as 1h30m, "36 hours" or PT30S. */
   static Duration duration(String text) {
-    if (!DURATION.matcher(text).matches()) {
-      throw new TypeConversionException(
-          "'%s' is not a duration such as 500ms, 10s, 1h30m, 7d or 2w".formatted(text));
+    String stripped = text.strip();
+    String problem = "'%s' is not a duration such as 500ms, 10s, 1h30m, 7d or 2w".formatted(text);
+    if (!DURATION.matcher(stripped).matches()) {
+      throw new TypeConversionException(problem);
     }
-    return DURATION_PART
-        .matcher(text)
-        .results()
-        .map(Values::durationPart)
-        .reduce(Duration.ZERO, Duration::plus);
+    try {
+      Duration sum =
+          stripped.startsWith("PT")
+              ? Duration.parse(stripped)
+              : DURATION_PART
+                  .matcher(stripped)
+                  .results()
+                  .map(Values::durationPart)
+                  .reduce(Duration.ZERO, Duration::plus);
+      // Requests carry milliseconds, so reject a duration that would overflow there.
+      return Duration.ofMillis(sum.toMillis());
+    } catch (ArithmeticException | NumberFormatException e) {
+      throw new TypeConversionException("the duration '%s' is too long".formatted(text));
+    } catch (DateTimeException e) {
+      throw new TypeConversionException(problem);
+    }
   }
 
   private static Duration durationPart(MatchResult parts) {
-    long count = Long.parseLong(parts.group(1));
-    return switch (parts.group(2)) {
-      case "ms" -> Duration.ofMillis(count);
-      case "s" -> Duration.ofSeconds(count);
-      case "m" -> Duration.ofMinutes(count);
-      case "h" -> Duration.ofHours(count);
-      case "w" -> Duration.ofDays(7 * count);
+    long count = Long.parseLong(parts.group(1).replace(",", ""));
+    String unit = parts.group(2);
+    return switch (unit.charAt(0)) {
+      case 's' -> Duration.ofSeconds(count);
+      case 'm' -> unit.matches("ms|milli.*") ? Duration.ofMillis(count) : Duration.ofMinutes(count);
+      case 'h' -> Duration.ofHours(count);
+      case 'w' -> Duration.ofDays(count).multipliedBy(7);
       default -> Duration.ofDays(count);
     };
   }
@@ -101,12 +124,12 @@ final class Values {
   /** Parses an age, a time, or a date, which means midnight UTC. */
   static Instant instant(String text) {
     try {
-      if (DURATION.matcher(text).matches()) {
+      if (DURATION.matcher(text.strip()).matches()) {
         return Instant.now().minus(duration(text));
       }
       return text.contains(":")
           ? dateTime(text)
-          : LocalDate.parse(text).atStartOfDay(ZoneOffset.UTC).toInstant();
+          : LocalDate.parse(text.strip()).atStartOfDay(ZoneOffset.UTC).toInstant();
     } catch (DateTimeException e) {
       throw new TypeConversionException(
           "'%s' is neither an age such as 1h30m nor a time such as 2026-01-31 or 2026-01-31T12:00Z"
@@ -114,7 +137,10 @@ final class Values {
     }
   }
 
-  /** Parses an ISO time with a zone offset, or the console's format, which is in local time. */
+  /**
+   * Parses an ISO time with a zone offset, or a local time as the console of earlier builds shows
+   * it.
+   */
   private static Instant dateTime(String text) {
     String iso = text.strip().replaceFirst(" ", "T").replace(" ", "");
     return text.strip().matches("[0-9-]+ [0-9:.]+")
@@ -123,22 +149,24 @@ final class Values {
   }
 
   /**
-   * Parses a size, with the same syntax as the Spring Boot starter. All units are powers of 1,024.
+   * Parses a size, as raftlog prints it or as the Spring Boot starter accepts it. All units are
+   * powers of 1,024.
    */
   static long bytes(String text) {
-    Matcher parts = SIZE.matcher(text.strip().toUpperCase(Locale.ROOT));
+    String size = text.strip().toUpperCase(Locale.ROOT);
+    Matcher parts = SIZE.matcher(size);
+    BigInteger bytes = null;
     if (parts.matches()) {
-      int power = parts.group(2) == null ? 0 : "KMGT".indexOf(parts.group(2)) + 1;
-      BigInteger bytes =
-          new BigDecimal(parts.group(1))
-              .multiply(BigDecimal.valueOf(1L << (10 * power)))
-              .toBigInteger();
-      if (bytes.bitLength() < Long.SIZE && (power > 0 || !text.contains("."))) {
-        return bytes.longValue();
-      }
+      long unit = 1024L << (10 * "KMGTPE".indexOf(parts.group(2)));
+      bytes = new BigDecimal(parts.group(1)).multiply(BigDecimal.valueOf(unit)).toBigInteger();
+    } else if (BYTE_COUNT.matcher(size).matches()) {
+      bytes = new BigInteger(size.replace(".0", "").replaceAll("[^0-9]", ""));
     }
-    throw new Failure(
-        Exit.USAGE, "'%s' is not a size such as 500MB, 10GiB or 1.5G".formatted(text));
+    if (bytes == null || bytes.bitLength() >= Long.SIZE) {
+      throw new Failure(
+          Exit.USAGE, "'%s' is not a size such as 500MB, 10GiB or 1.5G".formatted(text));
+    }
+    return bytes.longValue();
   }
 
   /** Whether a size is a small number without a unit, such as a 50 that was meant as 50 GiB. */

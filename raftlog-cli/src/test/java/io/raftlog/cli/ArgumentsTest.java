@@ -3,6 +3,8 @@ package io.raftlog.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlog.admin.internal.protocol.Words;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -39,6 +41,40 @@ class ArgumentsTest {
     for (String size : List.of("1,5G", "1.5", "-1G", "9999999999T", "")) {
       assertThatThrownBy(() -> Values.bytes(size)).hasMessageContaining("is not a size");
     }
+  }
+
+  @Test
+  void shouldParseEveryPrintedDuration() {
+    for (long millis :
+        List.of(0L, 1L, 1_000L, 60_000L, 129_600_000L, 604_800_001L, Long.MAX_VALUE)) {
+      Duration duration = Duration.ofMillis(millis);
+      for (String text :
+          List.of(
+              Values.text(duration), Values.words(duration), duration.toString(), millis + " ms")) {
+        assertThat(Values.duration(text)).as(text).isEqualTo(duration);
+      }
+    }
+    assertThat(Values.duration(" 5 min ")).hasMinutes(5);
+    assertThat(Values.duration("1,500 milliseconds")).hasMillis(1_500);
+  }
+
+  @Test
+  void shouldRejectAmbiguousAndOverflowingDurations() {
+    for (String wrong : List.of("1M", "1 month", "1,5h", "1.5h", "1 000s", "PT-1S", "PTS")) {
+      assertThatThrownBy(() -> Values.duration(wrong)).hasMessageContaining("is not a duration");
+    }
+    for (String wrong :
+        List.of("9".repeat(20) + "ms", Long.MAX_VALUE + "w", Long.MAX_VALUE + "s")) {
+      assertThatThrownBy(() -> Values.duration(wrong)).hasMessageContaining("too long");
+    }
+  }
+
+  @Test
+  void shouldParseEveryPrintedSize() {
+    for (int shift = 0; shift < 62; shift++) {
+      assertThat(Values.bytes(Words.size(3L << shift))).isEqualTo(3L << shift);
+    }
+    assertThat(Values.bytes("900,000 bytes")).isEqualTo(900_000);
   }
 
   @Test
