@@ -56,6 +56,8 @@ class AccessFileTest {
           allow append orders | needs a pattern of names
           allow read orders billing-* | takes no names
           allow append orders *-billing | a pattern is one name
+          allow append orders billing-* token 0123456789abcdef | invalid name pattern
+          allow append orders*token 0123456789abcdef | invalid log pattern
           max-producers 1,000 | plain digits
           principal billing | named twice
           token ${RAFTLOG_UNSET_TOKEN} | ${RAFTLOG_UNSET_TOKEN}: the environment variable is not set
@@ -134,12 +136,15 @@ class AccessFileTest {
   void shouldWarnAboutNamesThatAreSeparatedBySpaces() {
     AccessRules rules =
         new AccessRules(
-            "rules", RULES + "allow ask orders sum count\nallow ask orders \"a b\", c", Map.of());
+            "rules",
+            RULES + "allow ask orders sum token 0123456789abcdef\nallow ask orders \"a b\", c",
+            Map.of());
 
     assertThat(rules.warnings())
         .singleElement()
         .asString()
-        .contains("line 4", "\"sum count\" is read as one name");
+        .contains("line 4", "is read as one name")
+        .doesNotContain("0123456789abcdef");
   }
 
   @Test
