@@ -1,10 +1,11 @@
 /** @file Runs three real members in a Java process. `mvn -q -Pconsole -Dexec.skip` compiles them. */
-import { spawn } from "node:child_process";
+import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
 import { expect } from "@playwright/test";
 
 /** Text that would break an element, an attribute or a URL if the page did not escape it. */
@@ -16,7 +17,11 @@ export const FIXTURE = fileURLToPath(
 );
 
 const BUILD = fileURLToPath(new URL("../../../examples/console/target", import.meta.url));
+const CLI = fileURLToPath(new URL("../../../raftlog-cli/target", import.meta.url));
 const TABLE = fileURLToPath(new URL("../../../raftlog-table/target/classes", import.meta.url));
+
+const JAVA = process.env.JAVA_HOME ? join(process.env.JAVA_HOME, "bin", "java") : "java";
+const JAVA_FLAGS = ["-Xmx1g", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"];
 
 export class Cluster {
   output = "";
@@ -42,13 +47,11 @@ export class Cluster {
 
   /** @param {string} program a main class or a source file */
   constructor(program) {
-    const java = process.env.JAVA_HOME ? join(process.env.JAVA_HOME, "bin", "java") : "java";
     const classPath = [join(BUILD, "classes"), TABLE, readFileSync(join(BUILD, "classpath.txt"), "utf8")].join(
       delimiter,
     );
-    const flags = ["-Xmx1g", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"];
     const properties = [`-Ddata=${this.#data}`, `-Djava.io.tmpdir=${this.#data}`, `-Dmarkup=${MARKUP}`];
-    this.#process = spawn(java, [...flags, ...properties, "-cp", classPath, program]);
+    this.#process = spawn(JAVA, [...JAVA_FLAGS, ...properties, "-cp", classPath, program]);
     this.#process.stderr.pipe(process.stderr);
     this.#process.stdout.on("data", (text) => {
       this.output += text;
@@ -73,6 +76,18 @@ export class Cluster {
 
   get readOnlyToken() {
     return this.printed("Read-only token:").join();
+  }
+
+  /**
+   * Runs the command line in UTC, as in a container, and returns its standard output.
+   * @param {string[]} words
+   */
+  async commandLine(...words) {
+    const jar = readdirSync(CLI).find((name) => name.endsWith("-all.jar"));
+    if (!jar) throw new Error("The command line's jar is missing; `.ci/run console` builds it.");
+    const env = { ...process.env, LC_ALL: "C.UTF-8", RAFTLOG_NODES: new URL(this.url).host, RAFTLOG_TOKEN: this.token };
+    const flags = [...JAVA_FLAGS, "-Duser.timezone=UTC", "-jar", join(CLI, jar)];
+    return (await promisify(execFile)(JAVA, [...flags, ...words], { env })).stdout;
   }
 
   /** @param {string} command see BrowserFixture */

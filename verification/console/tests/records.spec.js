@@ -53,7 +53,7 @@ test("blames a proxy, and not the token, for the proxy's own 401", async ({ ui, 
 
 test("traces keys that cannot be typed as text", async ({ ui, page, cluster }) => {
   await ui.signIn(cluster, "#/records?log=formats");
-  for (const [offset, key] of ["base64:json", "two lines é", "binary: fb ff 00"].entries()) {
+  for (const [offset, key] of ["base64:json", "two lines é", "base64:+/8A"].entries()) {
     await ui.link(key).click();
     await expect(ui.card(`Offset ${offset}`)).toBeVisible();
     await page.goBack();

@@ -41,6 +41,7 @@ final class ConsoleFiles {
           "/lit-html.js",
           "/main.js",
           "/paging.js",
+          "/parse-time.js",
           "/query.js",
           "/record.js",
           "/screen.js",

@@ -1,6 +1,6 @@
 /** @file Keeps the recent lag of every consumer group, and draws it. */
 /** @import { Group } from "./types.js" */
-import { count, timeOfDay } from "./format.js";
+import { count, dateTimeInSeconds } from "./format.js";
 import { html } from "./lit-html.js";
 
 const WINDOW_MILLIS = 10 * 60_000;
@@ -64,6 +64,6 @@ export function lagPlot(group) {
     <svg viewBox="0 0 100 100" preserveAspectRatio="none">
       <path class="grid" d="M0 0H100M0 50H100M0 100H100" /><path class="line" d=${segments.join("")} />
     </svg>
-    <div class="x-axis"><span>${timeOfDay(first.time)}</span><span>${timeOfDay(last.time)}</span></div>
+    <div class="x-axis"><span>${dateTimeInSeconds(first.time)}</span><span>${dateTimeInSeconds(last.time)}</span></div>
   </div>`;
 }

@@ -1,5 +1,5 @@
 /** @file Holds data that a view loads on demand. */
-import { messageOf, timeOfDay } from "./format.js";
+import { dateTimeInSeconds, messageOf } from "./format.js";
 import { html } from "./lit-html.js";
 import { restorePagingFocus } from "./paging.js";
 import { redraw } from "./screen.js";
@@ -46,7 +46,7 @@ export class Query {
   }
 
   refreshButton() {
-    const age = this.#loadedAt > 0 ? `Read at ${timeOfDay(this.#loadedAt)}` : "";
+    const age = this.#loadedAt > 0 ? `Read at ${dateTimeInSeconds(this.#loadedAt)}` : "";
     return html`<span class="muted">${this.isLoading ? "Reading…" : age}</span>
       <button @click=${this.refresh}>Refresh</button>`;
   }

@@ -2,14 +2,16 @@
 import { dateTime } from "./format.js";
 import { navigate } from "./links.js";
 import { html } from "./lit-html.js";
+import { parseTime } from "./parse-time.js";
 import { onSubmit } from "./widgets.js";
 
 const OFFSET_PATTERN = String.raw`\s*(\d{1,19}|\d{1,3}([,._ ]\d{3}){1,6})\s*`;
 const TIME_ZONE = new Intl.DateTimeFormat().resolvedOptions().timeZone;
+const TIME_HINT = "Enter a time such as 2026-01-31 12:00 or 2026-01-31T12:00Z, or an age such as 1h30m.";
 
 /** @param {string} log @param {Partial<Record<string, string>>} current the parameters of the open view */
 export function searchForms(log, { key = "", contains = "", from = "", sinceMillis }) {
-  const since = sinceMillis ? dateTime(Number(sinceMillis)).slice(0, 16) : "";
+  const since = sinceMillis ? dateTime(Number(sinceMillis)) : "";
   return html`<search class="card">
     <form @submit=${onSubmit((value) => navigate("trace", { log, key: value }))}>
       <label>Key <input required value=${key} spellcheck="false" placeholder="The exact key, or base64:…"></label>
@@ -25,11 +27,17 @@ export function searchForms(log, { key = "", contains = "", from = "", sinceMill
       </label>
       <button aria-label="Go to the offset">Go</button>
     </form>
-    <form @submit=${onSubmit((value) => navigate("records", { log, sinceMillis: Math.max(0, Date.parse(value)) }))}>
+    <form class="time"
+      @submit=${onSubmit((value) => navigate("records", { log, sinceMillis: Math.max(0, parseTime(value)) }))}>
       <label>From time (${TIME_ZONE})
-        <input required type="datetime-local" max="9999-12-31T23:59" value=${since}>
+        <input required value=${since} spellcheck="false" placeholder="2026-01-31 12:00, or 1h30m" @input=${validateTime}>
       </label>
       <button aria-label="Go to the time">Go</button>
     </form>
   </search>`;
+}
+
+/** @param {{target: HTMLInputElement}} event */
+function validateTime({ target }) {
+  target.setCustomValidity(Number.isNaN(parseTime(target.value)) ? TIME_HINT : "");
 }

@@ -53,6 +53,7 @@ public final class BrowserFixture {
                 .toList()
                 .forEach(CompletableFuture::join);
         case "append 150000 clicks" -> appendClicks(node.createLog("clicks").join());
+        case "create customers" -> appendCustomers(node.createLog("customers").join());
         case "create sessions" ->
             append(
                 node.createLog(
@@ -83,6 +84,18 @@ public final class BrowserFixture {
             message("two\nlines é", "x".repeat(900_000)),
             Message.of(new byte[900_000]).withKey(new byte[] {-5, -1, 0}),
             Message.of("{\"name\":\"caf\u00e9\"}".getBytes(ISO_8859_1))));
+  }
+
+  private static void appendCustomers(RaftLog log) {
+    append(log, numbered("earlier", 5));
+    // The next record must be the first with its timestamp.
+    long last = System.currentTimeMillis();
+    while (System.currentTimeMillis() <= last + 1) {
+      Thread.onSpinWait();
+    }
+    String json = "{\"orderId\":4711,\"names\":[\"O\\u0027Brien\",\"M\\u00fcller\"]}";
+    append(log, List.of(Message.of(json.getBytes(UTF_8)).withKey(new byte[] {-5, -1, 0})));
+    append(log, numbered("later", 2));
   }
 
   private static void appendClicks(RaftLog log) {
