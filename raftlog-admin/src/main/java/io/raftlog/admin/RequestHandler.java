@@ -7,6 +7,7 @@ import io.raftlog.RaftLogNode;
 import io.raftlog.admin.internal.protocol.Problem;
 import io.raftlog.admin.internal.protocol.ProblemException;
 import io.raftlog.admin.internal.protocol.Route;
+import io.raftlog.internal.shared.Printable;
 import io.raftlog.internal.shared.RateLimit;
 import java.io.IOException;
 import java.net.SocketAddress;
@@ -100,7 +101,7 @@ final class RequestHandler implements HttpHandler {
         Route.find(request.route())
             .orElseThrow(() -> new ProblemException(Problem.ofUnknownOperation(request.route())));
     if (route.isLogged()) {
-      LOG.info("node={} admin request {} from={}", node, request, caller);
+      LOG.info("node={} admin request {} from={}", node, Printable.of(request), caller);
     }
     int permits = route.isLimited() ? 1 : 0;
     if (!dataRequests.tryAcquire(permits)) {

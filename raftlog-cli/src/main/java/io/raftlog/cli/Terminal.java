@@ -3,6 +3,7 @@ package io.raftlog.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftlog.admin.internal.protocol.Protocol;
+import io.raftlog.internal.shared.Printable;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -13,7 +14,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Pipe;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -73,14 +73,14 @@ final class Terminal {
   /** Prints a human-readable line, unless {@code --json} is set. */
   void text(String line) {
     if (!json) {
-      raw(escape(line).getBytes(UTF_8));
+      raw(Printable.of(line).getBytes(UTF_8));
     }
   }
 
   /** Prints a value as one line of JSON, if {@code --json} is set. */
   void data(Object value) {
     if (json) {
-      raw(escape(Protocol.JSON.toJson(value)).getBytes(UTF_8));
+      raw(Printable.of(Protocol.JSON.toJson(value)).getBytes(UTF_8));
     }
   }
 
@@ -109,7 +109,7 @@ final class Terminal {
     }
     return value instanceof Enum<?> constant
         ? constant.name().toLowerCase(Locale.ROOT)
-        : escape(Objects.toString(value, "-"));
+        : Printable.of(Objects.toString(value, "-"));
   }
 
   /** Prints bytes as they are, and a line feed. */
@@ -156,7 +156,7 @@ final class Terminal {
   /** Prints a remark to standard error. */
   void note(String line) {
     flush();
-    err.println("raftlog: " + escape(line));
+    err.println("raftlog: " + Printable.of(line));
   }
 
   /**
@@ -186,37 +186,11 @@ final class Terminal {
     String message = Failure.describe(failure);
     if (failure.exit != Exit.PIPE_CLOSED) {
       err.println(
-          escape(
+          Printable.of(
               json
                   ? Protocol.JSON.toJson(new Report(failure.exit, message))
                   : "raftlog: " + message));
     }
     return failure.exit.code;
-  }
-
-  /**
-   * Escapes control characters. Uses JSON's escape sequences, so that a line of JSON keeps its
-   * meaning.
-   */
-  private static String escape(String text) {
-    StringBuilder safe = new StringBuilder(text.length());
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      switch (Character.getType(c)) {
-        case Character.CONTROL,
-            Character.FORMAT,
-            Character.LINE_SEPARATOR,
-            Character.PARAGRAPH_SEPARATOR -> {
-          int common = "\n\r\t".indexOf(c);
-          safe.append('\\')
-              .append(
-                  common >= 0
-                      ? "nrt".substring(common, common + 1)
-                      : "u" + HexFormat.of().toHexDigits(c));
-        }
-        default -> safe.append(c);
-      }
-    }
-    return safe.toString();
   }
 }

@@ -146,12 +146,9 @@ final class Confirmations {
     long start = group.log().status().startOffset();
     if (firstLost >= start) {
       throw Problems.blockedUntilMove(
-          "the database has lost commits from offset %d on, as after a failover or a restore; run `raftlog subscriptions seek %s %s %d --yes` to apply the lost records, or call Database.moveTo to skip them"
+          "the database has lost commits from offset %d on, as after a failover or a restore; run `%s` to apply the lost records, or call Database.moveTo to skip them"
               .formatted(
-                  firstLost,
-                  group.logId(),
-                  group.shellName(),
-                  Math.max(start, Math.min(firstLost, committed))));
+                  firstLost, group.seekCommand(Math.max(start, Math.min(firstLost, committed)))));
     }
     connections.transaction(connection -> table.markLost(connection, start));
     throw Problems.blockedUntilMove(

@@ -12,6 +12,7 @@ import io.raftlog.ModuleThreads;
 import io.raftlog.OnTrimmed;
 import io.raftlog.RetryLaterException;
 import io.raftlog.StartAt;
+import io.raftlog.internal.shared.Printable;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -209,13 +210,13 @@ final class TableOutbox implements Outbox {
       report(monitor.problem());
       return STANDBY_CHECK;
     } catch (Relay.TakeOverAgain e) {
-      LOG.debug("{} starts over: {}", group, e.getMessage());
+      LOG.debug("{} starts over: {}", group, Printable.of(e.getMessage()));
       return STANDBY_CHECK;
     } catch (SQLException | RuntimeException | OutOfMemoryError e) {
       hasFoundTables = false;
       RetryLaterException problem = connections.reachability.problem(e);
       if (report(problem) && isOwner()) {
-        LOG.warn("{} cannot relay and keeps trying: {}", group, problem.getMessage());
+        LOG.warn("{} cannot relay and keeps trying: {}", group, Printable.of(problem.getMessage()));
       }
       return problem.delay();
     } finally {
@@ -267,8 +268,7 @@ final class TableOutbox implements Outbox {
           .formatted(group.logId());
     }
     if (group.status().filter(GroupStatus::isPaused).isPresent()) {
-      return "the relay is paused; run `raftlog subscriptions resume %s %s`"
-          .formatted(group.logId(), group.shellName());
+      return "the relay is paused; run `%s`".formatted(group.resumeCommand());
     }
     ConsumerStatus election = feed.status();
     return election.slices().isEmpty() && election.state() == ConsumerStatus.State.BLOCKED

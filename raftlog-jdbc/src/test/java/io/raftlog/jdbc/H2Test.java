@@ -78,13 +78,6 @@ class H2Test {
   }
 
   @Test
-  void shouldQuoteNamesInAdvisedCommands() {
-    assertThat(Group.ofOutbox(null, "shop", "").shellName()).isEqualTo("outbox/shop");
-    assertThat(Group.ofOutbox(null, "Al's shop", "").shellName())
-        .isEqualTo("'outbox/Al'\\''s shop'");
-  }
-
-  @Test
   void shouldKeepCommitsWhenAFileDatabaseStopsAbruptly(@TempDir Path directory)
       throws SQLException {
     String url = "jdbc:h2:" + directory.resolve("shop");

@@ -8,6 +8,7 @@ import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.internal.format.entry.RecordBodies;
 import io.raftlog.internal.replica.append.AppendCaller;
 import io.raftlog.internal.replica.log.ControlOutcome;
+import io.raftlog.internal.shared.Printable;
 import io.raftlog.internal.support.AppendGate;
 import io.raftlog.internal.support.Callbacks;
 import io.raftlog.internal.support.TaskTimer;
@@ -75,7 +76,7 @@ final class LogWrites implements ProducerLog {
 
   @Override
   public void warn(String problem) {
-    LOG.warn("node={} log={} {}", node, log.logId(), problem);
+    LOG.warn("node={} log={} {}", node, log.logId(), Printable.of(problem));
   }
 
   @Override

@@ -26,6 +26,7 @@ import io.raftlog.internal.replica.port.FeatureLevels;
 import io.raftlog.internal.replica.port.Probe;
 import io.raftlog.internal.replica.read.LogReader;
 import io.raftlog.internal.replica.tables.PositionTable;
+import io.raftlog.internal.shared.SuggestedCommand;
 import io.raftlog.internal.support.Callbacks;
 import io.raftlog.internal.support.Futures;
 import io.raftlog.internal.support.SliceFilter;
@@ -261,8 +262,8 @@ public final class ReplicaBackend implements LogBackend {
     long limit = replica.positions().trimLimit();
     if (offset > limit) {
       throw new IllegalStateException(
-          "log %s: its state machine needs the records from offset %s on; run `raftlog machine snapshot %s`, and trim before the offset that it prints"
-              .formatted(logId(), limit, logId()));
+          "log %s: its state machine needs the records from offset %s on; run `%s`, and trim before the offset that it prints"
+              .formatted(logId(), limit, SuggestedCommand.of("machine snapshot", logId())));
     }
     return replica.trims().trimBefore(offset, timer.nowNanos());
   }

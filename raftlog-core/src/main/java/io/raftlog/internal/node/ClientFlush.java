@@ -5,6 +5,7 @@ import io.raftlog.NodeId;
 import io.raftlog.internal.handles.UnflushedRecords;
 import io.raftlog.internal.remote.client.MemberLink;
 import io.raftlog.internal.replica.read.LogReader;
+import io.raftlog.internal.shared.Printable;
 import io.raftlog.internal.support.NonBlockingThread;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -63,13 +64,14 @@ record ClientFlush(NodeId id, MemberLink link, InstanceRuntime runtime, Duration
     }
     Throwable failure = records.firstFailure();
     if (failure != null && records.failed() == 0) {
-      LOG.warn("client={} could not register a producer while closing: {}", id, failure.toString());
+      LOG.warn(
+          "client={} could not register a producer while closing: {}", id, Printable.of(failure));
     } else if (failure != null) {
       LOG.warn(
           "client={} could not flush {} records while closing, so they may be missing from the log; the first failure was {}",
           id,
           records.failed(),
-          failure.toString());
+          Printable.of(failure));
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.raftlog.spring.actuate;
 
 import io.raftlog.RaftLogs;
+import io.raftlog.internal.shared.Printable;
 import io.raftlog.jdbc.Database;
 import java.sql.SQLException;
 import java.util.Map;
@@ -48,7 +49,7 @@ public final class RaftLogMoveEndpoint {
           "node={} log={} name={} was moved to offset {} through Actuator",
           node.id(),
           log,
-          name,
+          Printable.of(name),
           offset);
       return new WebEndpointResponse<>(Map.of("log", log, "name", name, "offset", offset));
     } catch (IllegalArgumentException e) {

@@ -9,6 +9,7 @@ import io.raftlog.admin.internal.protocol.Finding;
 import io.raftlog.admin.internal.protocol.NodeView;
 import io.raftlog.admin.internal.protocol.ReservedNames;
 import io.raftlog.admin.internal.protocol.Words;
+import io.raftlog.internal.shared.SuggestedCommand;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -196,9 +197,12 @@ public final class Blockages {
   }
 
   private static String describe(NodeView.Log letters, String name, DeadLetterSource hold) {
-    return "group %s of log %s stopped while writing a dead letter, which prevents trimming of %s. Restart the consumer, or accept that this dead letter may be written twice: raftlog subscriptions remove %s %s --yes"
+    return "group %s of log %s stopped while writing a dead letter, which prevents trimming of %s. Restart the consumer, or accept that this dead letter may be written twice: %s"
         .formatted(
-            hold.group(), hold.log(), letters.log(), Words.word(letters.log()), Words.word(name));
+            hold.group(),
+            hold.log(),
+            letters.log(),
+            SuggestedCommand.of("subscriptions remove --yes", letters.log(), name));
   }
 
   public static List<NodeView.Consumer> consumers(NodeView.Log log) {
@@ -259,9 +263,8 @@ public final class Blockages {
   }
 
   private static String remedy(NodeView.Log log, NodeView.Consumer consumer, long offset) {
-    String operands = Words.word(log.log()) + " " + Words.word(consumer.name());
-
-    String command = "raftlog subscriptions skip %s %s --yes".formatted(operands, offset);
+    String command =
+        SuggestedCommand.of("subscriptions skip --yes", log.log(), consumer.name(), offset);
     return offset < log.startOffset()
         ? "To accept the loss of the trimmed records and continue: " + command
         : "Fix the cause, or drop the record: " + command;

@@ -9,6 +9,7 @@ import io.raftlog.admin.internal.protocol.GroupsView;
 import io.raftlog.admin.internal.protocol.NodeView;
 import io.raftlog.admin.internal.protocol.ReservedNames;
 import io.raftlog.admin.internal.protocol.Words;
+import io.raftlog.internal.shared.SuggestedCommand;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -73,8 +74,8 @@ final class GroupWarnings {
   }
 
   private static String resumeAdvice(GroupsView.Group group) {
-    return "To continue, run `raftlog subscriptions resume %s %s`"
-        .formatted(Words.word(group.log()), Words.word(group.name()));
+    return "To continue, run `%s`"
+        .formatted(SuggestedCommand.of("subscriptions resume", group.log(), group.name()));
   }
 
   /**
@@ -123,10 +124,7 @@ final class GroupWarnings {
   private static Finding describe(
       GroupsView.DeadLetters letters, GroupsView view, Map<String, List<NodeView.Log>> logs) {
     List<NodeView.Log> source = logs.getOrDefault(letters.log(), List.of());
-    String operands =
-        Stream.of(letters.log(), letters.name(), letters.deadLetterLog())
-            .map(Words::word)
-            .collect(Collectors.joining(" "));
+
     List<GroupsView.Group> readers =
         view.groups().stream()
             .filter(
@@ -134,8 +132,7 @@ final class GroupWarnings {
                     group.log().equals(letters.deadLetterLog())
                         && ReservedNames.processesRecords(group.name()))
             .toList();
-    String discard =
-        "`raftlog subscriptions discard %s --before %s`".formatted(operands, letters.endOffset());
+    String discard = command("discard --before " + letters.endOffset(), letters);
     String remedy;
     String consoleRemedy;
     if (letters.sourceRemoved()) {
@@ -146,7 +143,7 @@ final class GroupWarnings {
     } else if (!readers.isEmpty()) {
       remedy =
           readers.stream()
-                  .map(reader -> remedyWithReader(letters, reader, operands))
+                  .map(reader -> remedyWithReader(letters, reader))
                   .collect(Collectors.joining(". "))
               + ". To delete retried dead letters automatically, give log %s an age"
                   .formatted(letters.deadLetterLog());
@@ -159,8 +156,8 @@ final class GroupWarnings {
       remedy = consoleRemedy + " with " + discard;
     } else {
       remedy =
-          "Fix the cause, then run `raftlog subscriptions replay %s`; to discard them instead, run %s"
-              .formatted(operands, discard);
+          "Fix the cause, then run %s; to discard them instead, run %s"
+              .formatted(command("replay", letters), discard);
       consoleRemedy = "Fix the cause, then replay them, or discard them";
     }
     String fact =
@@ -174,8 +171,11 @@ final class GroupWarnings {
               .formatted(letters.deadLetterLog());
     }
     String text =
-        "%s; see `raftlog subscriptions dead-letters %s %s`. %s"
-            .formatted(fact, Words.word(letters.log()), Words.word(letters.name()), remedy);
+        "%s; see `%s`. %s"
+            .formatted(
+                fact,
+                SuggestedCommand.of("subscriptions dead-letters", letters.log(), letters.name()),
+                remedy);
     return new Finding(
         text,
         letters.log(),
@@ -191,8 +191,7 @@ final class GroupWarnings {
    * still cause a warning, but the warning must not recommend a replay, which might process them
    * twice.
    */
-  private static String remedyWithReader(
-      GroupsView.DeadLetters letters, GroupsView.Group reader, String operands) {
+  private static String remedyWithReader(GroupsView.DeadLetters letters, GroupsView.Group reader) {
     long committed = Math.min(reader.committedOffset(), letters.endOffset());
     String text =
         "Consumer group %s reads %s%s. If it retries them, a replay would handle them twice"
@@ -204,8 +203,15 @@ final class GroupWarnings {
                     : " and is at offset " + committed);
     return committed == 0
         ? text
-        : "%s; in that case, clear the committed ones with `raftlog subscriptions discard %s --before %s`"
-            .formatted(text, operands, committed);
+        : "%s; in that case, clear the committed ones with %s"
+            .formatted(text, command("discard --before " + committed, letters));
+  }
+
+  private static String command(String action, GroupsView.DeadLetters letters) {
+    return "`%s`"
+        .formatted(
+            SuggestedCommand.of(
+                "subscriptions " + action, letters.log(), letters.name(), letters.deadLetterLog()));
   }
 
   static Optional<String> idleWarning(GroupsView.Group group, List<NodeView.Log> replicas) {

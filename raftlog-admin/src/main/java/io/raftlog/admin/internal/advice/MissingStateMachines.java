@@ -2,6 +2,7 @@ package io.raftlog.admin.internal.advice;
 
 import io.raftlog.admin.internal.protocol.Finding;
 import io.raftlog.admin.internal.protocol.NodeView;
+import io.raftlog.internal.shared.SuggestedCommand;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -43,11 +44,11 @@ final class MissingStateMachines {
   }
 
   private static String describe(String log, List<String> members, boolean blocksClients) {
-    return "log %s has a state machine that is not running on %s%s. Start it there, or run `raftlog machine remove %s` if it was retired or started on this log by mistake"
+    return "log %s has a state machine that is not running on %s%s. Start it there, or run `%s` if it was retired or started on this log by mistake"
         .formatted(
             log,
             String.join(", ", members),
             blocksClients ? ", so the appends of clients are rejected there" : "",
-            log);
+            SuggestedCommand.of("machine remove", log));
   }
 }

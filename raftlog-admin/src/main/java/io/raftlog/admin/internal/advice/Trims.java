@@ -8,6 +8,7 @@ import io.raftlog.admin.internal.protocol.GroupsView;
 import io.raftlog.admin.internal.protocol.NodeView;
 import io.raftlog.admin.internal.protocol.ReservedNames;
 import io.raftlog.admin.internal.protocol.Words;
+import io.raftlog.internal.shared.SuggestedCommand;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -56,7 +57,6 @@ final class Trims {
 
   private static Finding loss(NodeView.Log log, SubscriptionStatus group) {
     long lost = log.startOffset() - group.position();
-    String operands = Words.word(log.log()) + " " + Words.word(group.name());
     String text =
         "group %s of log %s has lost records: up to %s %s trimmed before it handled them"
             .formatted(
@@ -64,8 +64,11 @@ final class Trims {
     return Finding.ofGroup(log.log(), group.name(), text)
         .withKind(Finding.Kind.TRIMMED)
         .withCommandAdvice(
-            "To accept the loss and continue, run `raftlog subscriptions skip %s %s --yes`. If the group is retired, run `raftlog subscriptions remove %s --yes`"
-                .formatted(operands, group.position(), operands));
+            "To accept the loss and continue, run `%s`. If the group is retired, run `%s`"
+                .formatted(
+                    SuggestedCommand.of(
+                        "subscriptions skip --yes", log.log(), group.name(), group.position()),
+                    SuggestedCommand.of("subscriptions remove --yes", log.log(), group.name())));
   }
 
   /**
@@ -80,16 +83,18 @@ final class Trims {
         if (bookmark.position() < log.startOffset() && owner != null) {
           losses.add(
               Finding.of(
-                  "group %s of log %s may have lost up to %s: log %s was trimmed past the group's replay bookmark. To accept the loss, run `raftlog subscriptions skip %s %s %s --yes`"
+                  "group %s of log %s may have lost up to %s: log %s was trimmed past the group's replay bookmark. To accept the loss, run `%s`"
                       .formatted(
                           owner.group(),
                           owner.log(),
                           Words.count(
                               log.startOffset() - bookmark.position(), "pending dead letter"),
                           log.log(),
-                          Words.word(log.log()),
-                          Words.word(bookmark.name()),
-                          bookmark.position())));
+                          SuggestedCommand.of(
+                              "subscriptions skip --yes",
+                              log.log(),
+                              bookmark.name(),
+                              bookmark.position()))));
         }
       }
     }

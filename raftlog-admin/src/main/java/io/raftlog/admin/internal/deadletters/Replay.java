@@ -27,6 +27,7 @@ import io.raftlog.admin.internal.protocol.ProblemException;
 import io.raftlog.admin.internal.protocol.Protocol;
 import io.raftlog.admin.internal.protocol.ReplayPlan;
 import io.raftlog.internal.shared.DeadLetterFrame;
+import io.raftlog.internal.shared.Printable;
 import io.raftlog.internal.shared.RecordLimits;
 import io.raftlog.internal.shared.RecordOrigin;
 import java.io.IOException;
@@ -326,7 +327,11 @@ public final class Replay {
         }
       }
     } catch (RaftLogException | ProblemException e) {
-      LOG.info("log={} could not advance {}: {}", deadLetterLog.id(), cursorName, e.toString());
+      LOG.info(
+          "log={} could not advance {}: {}",
+          deadLetterLog.id(),
+          Printable.of(cursorName),
+          Printable.of(e));
     }
   }
 

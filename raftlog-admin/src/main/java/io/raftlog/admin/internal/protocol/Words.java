@@ -9,11 +9,6 @@ public final class Words {
 
   private Words() {}
 
-  /** Quotes a name if necessary, so that a POSIX shell reads it as one word. */
-  public static String word(String name) {
-    return name.matches("[\\w./:@-]+") ? name : "'" + name.replace("'", "'\\''") + "'";
-  }
-
   public static String size(long bytes) {
     int unit = (63 - Long.numberOfLeadingZeros(bytes | 1)) / 10;
     return String.format(Locale.ROOT, "%.1f %s", bytes / Math.pow(1024, unit), UNITS.get(unit));

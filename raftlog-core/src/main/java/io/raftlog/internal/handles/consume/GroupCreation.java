@@ -5,6 +5,7 @@ import io.raftlog.StoreTracking;
 import io.raftlog.internal.handles.consume.call.ConsumeCall;
 import io.raftlog.internal.handles.consume.delivery.StoreChecks;
 import io.raftlog.internal.handles.subscription.Offsets;
+import io.raftlog.internal.shared.Printable;
 import io.raftlog.internal.support.Futures;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
@@ -75,7 +76,7 @@ final class GroupCreation {
               LOG.warn(
                   "{} creates its group without tracking its database; set StoreTracking.ON to start later: {}",
                   call.label(),
-                  Futures.cause(thrown).getMessage());
+                  Printable.of(Futures.cause(thrown).getMessage()));
               return seeks.create(call.group(), slices, offset);
             });
   }

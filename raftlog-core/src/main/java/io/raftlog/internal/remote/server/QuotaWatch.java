@@ -6,6 +6,7 @@ import io.raftlog.DeadLetter;
 import io.raftlog.QuotaStatus;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.replica.tables.PositionTable;
+import io.raftlog.internal.shared.Printable;
 import io.raftlog.internal.shared.RateLimit;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -171,7 +172,7 @@ final class QuotaWatch {
             log.backend.replica().config().core().self(),
             log.id(),
             quota.name(),
-            quota.principal().orElse("*"),
+            Printable.of(quota.principal().orElse("*")),
             quota.used(),
             quota.limit());
       }

@@ -4,6 +4,7 @@ import io.raftlog.ConsumeOptions;
 import io.raftlog.ExternalStore;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.handles.port.LogPort;
+import io.raftlog.internal.shared.Printable;
 import io.raftlog.internal.support.Backoff;
 import java.util.Objects;
 
@@ -36,7 +37,7 @@ public record ConsumeCall(
 
   /** Returns the prefix for this consumer's log messages. */
   public String label() {
-    return "node=" + ports.self() + " log=" + logId() + " consumer=" + group;
+    return "node=" + ports.self() + " log=" + logId() + " consumer=" + Printable.of(group);
   }
 
   /** Returns the backoff after a number of consecutive failures, which must be at least 1. */
