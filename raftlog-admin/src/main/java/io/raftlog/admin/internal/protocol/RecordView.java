@@ -23,9 +23,16 @@ public record RecordView(
    *
    * @param records the matches, in offset order
    * @param more whether older records remain to be searched
+   * @param jsonAware whether the member used {@link PayloadMatcher}. Older members omit this field,
+   *     and find only literal occurrences
    */
   public record Matches(
-      List<RecordView> records, long fromOffset, long toOffset, long startOffset, boolean more) {}
+      List<RecordView> records,
+      long fromOffset,
+      long toOffset,
+      long startOffset,
+      boolean more,
+      boolean jsonAware) {}
 
   public static RecordView of(LogRecord record) {
     return of(record, Integer.MAX_VALUE);
