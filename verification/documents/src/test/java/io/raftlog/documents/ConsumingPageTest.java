@@ -119,7 +119,7 @@ class ConsumingPageTest {
         log.consume(
             "mails",
             record -> {
-              long order = DeadLetter.originalOffset(record); // unchanged by a replay
+              String order = record.keyText(); // the order id, unchanged by a replay
               System.out.println("mail for order " + order); // may block or throw
             });
     // end

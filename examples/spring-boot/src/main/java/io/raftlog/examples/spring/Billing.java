@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
@@ -20,10 +21,15 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 class Billing {
   @RaftLogType("invoice")
-  record Invoice(long orderOffset, String shop, Instant orderedAt) {}
+  record Invoice(@Nullable String orderId, long orderOffset, String shop, Instant orderedAt) {
+    /** Prefers the order id, because a restore gives the offsets of lost orders to new orders. */
+    String idempotencyKey() {
+      return orderId != null ? orderId : "offset-" + orderOffset;
+    }
+  }
 
   private final RaftLogTemplate logs;
-  private final Set<Long> billedOrders = ConcurrentHashMap.newKeySet();
+  private final Set<String> billedOrders = ConcurrentHashMap.newKeySet();
 
   Billing(RaftLogTemplate logs) {
     this.logs = logs;
@@ -45,6 +51,7 @@ class Billing {
     return logs.append(
         "invoices",
         new Invoice(
+            record.keyText(),
             DeadLetter.originalOffset(record),
             record.producerId(),
             Instant.ofEpochMilli(record.timestamp())));
@@ -52,13 +59,13 @@ class Billing {
 
   /**
    * Counts the invoices. An order may be billed twice after a crash, so duplicates are detected by
-   * the order's original offset. The highest offset would not suffice, because a replayed order is
-   * billed after newer orders. A real service keeps these offsets under a primary key.
+   * their idempotency key. The highest offset would not suffice, because a replayed order is billed
+   * after newer orders. A real service keeps these values under a primary key.
    */
   @RaftLogListener(log = "invoices", subscription = "", batch = true)
   void count(List<Invoice> invoices) {
     for (Invoice invoice : invoices) {
-      billedOrders.add(invoice.orderOffset());
+      billedOrders.add(invoice.idempotencyKey());
     }
   }
 

@@ -4,6 +4,7 @@ import io.raftlog.AccessRefusedException;
 import io.raftlog.AppendResult;
 import io.raftlog.Consistency;
 import io.raftlog.Failure;
+import io.raftlog.Message;
 import io.raftlog.NodeId;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogException;
@@ -41,12 +42,13 @@ class OrderController {
 
   /**
    * Appends an order. Each shop numbers its orders consecutively from 0. The log deduplicates by
-   * that number, so a shop can safely retry when it receives no response.
+   * that number, so a shop can safely retry when it receives no response. The record's key is the
+   * order id.
    */
   @PostMapping(path = "/orders/{shop}/{number}", consumes = MediaType.TEXT_PLAIN_VALUE)
   CompletableFuture<AppendResult> append(
       @PathVariable String shop, @PathVariable long number, @RequestBody String order) {
-    return orders.append(shop, number, order.getBytes(StandardCharsets.UTF_8));
+    return orders.append(shop, number, Message.ofText(order).withTextKey(shop + "/" + number));
   }
 
   /** Reads the orders of all shops, in the order in which they were appended. */
