@@ -124,8 +124,6 @@ final class SystemNodeRuntime extends SystemRuntime implements NodeRuntime {
     catchUpReads.shutdown();
     reads.shutdown();
     prefetches.shutdown();
-    NodeThreads.awaitEnd(catchUpReads);
-    NodeThreads.awaitEnd(reads);
-    NodeThreads.awaitEnd(prefetches);
+    NodeThreads.awaitEnd(catchUpReads, reads, prefetches);
   }
 }

@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class Prefetcher {
   private final Executor threads;
   private final LongSupplier clockNanos;
+  private final LongUnaryOperator indexOf;
   private final LongFunction<LogEntry> readEntry;
 
   /**
@@ -36,11 +38,17 @@ final class Prefetcher {
    * Creates the prefetcher of one log.
    *
    * @param threads starts a task immediately, or rejects it
+   * @param indexOf returns the index of the entry that holds an offset
    * @param readEntry returns the entry that holds an offset, without decompressing it
    */
-  Prefetcher(Executor threads, LongSupplier clockNanos, LongFunction<LogEntry> readEntry) {
+  Prefetcher(
+      Executor threads,
+      LongSupplier clockNanos,
+      LongUnaryOperator indexOf,
+      LongFunction<LogEntry> readEntry) {
     this.threads = threads;
     this.clockNanos = clockNanos;
+    this.indexOf = indexOf;
     this.readEntry = readEntry;
   }
 
@@ -123,12 +131,14 @@ final class Prefetcher {
       handoffNanos = clockNanos.getAsLong() - submittedNanos;
       try {
         for (int at; (at = unclaimed.getAndIncrement()) < offsets.length; ) {
+          if (indexOf.applyAsLong(offsets[at - 1]) == indexOf.applyAsLong(offsets[at])) {
+            continue; // The thread with the entry's first offset reads the entry.
+          }
           LogEntry entry = readEntry.apply(offsets[at]);
           if (fetchedBytes.addAndGet(entry.uncompressedLength()) > RecordScan.MAX_BYTES) {
             break;
           }
           fetched.set(at, entry);
-          claimThrough(positionAfter(entry, at) - 1);
         }
       } catch (RuntimeException | OutOfMemoryError e) {
         // If the read needs this entry, it retries, and then repairs or reports the failure.

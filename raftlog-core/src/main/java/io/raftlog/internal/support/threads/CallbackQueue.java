@@ -290,7 +290,7 @@ public final class CallbackQueue implements Callbacks {
         watch(System.nanoTime());
       }
     } else {
-      NodeThreads.awaitEnd(pool, () -> watch(System.nanoTime()));
+      NodeThreads.awaitEnd(() -> watch(System.nanoTime()), pool);
     }
   }
 

@@ -35,7 +35,8 @@ class PrefetcherTest {
         isPrefetching = false;
       };
   private final Prefetcher prefetcher =
-      new Prefetcher(task -> threads.execute(task), () -> now, this::readEntry);
+      new Prefetcher(
+          task -> threads.execute(task), () -> now, offset -> offset / 10 + 1, this::readEntry);
 
   @Test
   void shouldPrefetchLaterEntriesAfterWaitingTwiceForTheDisk() {
@@ -78,7 +79,7 @@ class PrefetcherTest {
 
   @Test
   void shouldPrefetchAnEntryOnceForSeveralRecords() {
-    readAll(0, 10, 11, 20, 30, 31, 32, 40);
+    readAll(0, 10, 11, 20, 21, 30, 31, 32, 40);
 
     assertThat(fetched).containsExactly(30L, 40L);
   }
