@@ -2,6 +2,7 @@ package io.raftlog.cli;
 
 import io.raftlog.admin.internal.protocol.Bytes;
 import io.raftlog.admin.internal.protocol.PayloadMatcher;
+import io.raftlog.admin.internal.protocol.PrintedBytes;
 import io.raftlog.admin.internal.protocol.RecordView;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -53,7 +54,11 @@ final class RecordFilter {
     String[] parts = wanted.split("=", 2);
     return record.headers().stream()
         .filter(header -> header.name().equals(parts[0]))
-        .anyMatch(header -> parts.length == 1 || isEqual(header.value(), parts[1]));
+        .anyMatch(
+            header ->
+                parts.length == 1
+                    || isEqual(header.value(), parts[1])
+                    || parts[1].equals(PrintedBytes.value(header.value())));
   }
 
   private static boolean isEqual(@Nullable Bytes bytes, String wanted) {

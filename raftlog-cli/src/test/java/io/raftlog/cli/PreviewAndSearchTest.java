@@ -2,6 +2,7 @@ package io.raftlog.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlog.Message;
 import io.raftlog.Retention;
 import io.raftlog.admin.internal.protocol.NodeView;
 import java.io.ByteArrayOutputStream;
@@ -48,6 +49,34 @@ class PreviewAndSearchTest extends OrdersNodeTest {
             new NodeView.RetentionChange(limits, limits, null));
 
     assertThat(effect).contains("cannot say how many", "3 records", "[billing]");
+  }
+
+  @Test
+  void shouldNameALaggingGroupThatAHeldSizeMayOvertakeLater() {
+    orders.subscription("billing").join().close();
+    shell.ok("append orders a b c");
+
+    assertThat(shell.fails(Exit.USAGE, "retention orders --keep-for 0s --held-size 1MiB"))
+        .contains("no records now", "lagging groups [billing]");
+  }
+
+  @Test
+  void shouldFindARecordByItsPrintedKeyHeaderAndPayload() {
+    byte[][] values = {{'a', '\t', 'b', '\n'}, {'c', 'a', 'f', (byte) 0xe9}, {0, 1, 2}};
+    for (int i = 0; i < values.length; i++) {
+      Message message = Message.of(values[i]).withKey(values[i]).withHeader("h", values[i]);
+      orders.append("shop", i, message).join();
+    }
+
+    List<String> lines = shell.ok("read orders").lines().toList();
+
+    assertThat(lines).hasSize(values.length);
+    for (String line : lines) {
+      String[] parts = line.split("  key=|  \\[|]  ", -1);
+      assertThat(shell.ok("tail orders --key", parts[1]).lines()).containsExactly(line);
+      assertThat(shell.ok("tail orders --header", parts[2]).lines()).containsExactly(line);
+      assertThat(shell.ok("tail orders --contains", parts[3]).lines()).containsExactly(line);
+    }
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.raftlog.admin.internal.protocol;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -13,9 +14,10 @@ import java.util.stream.Stream;
  * Decides whether a payload contains a search text, for the console and the command line.
  * Immutable.
  *
- * <p>A literal occurrence always matches. A payload that begins like JSON is also compared without
- * the white space between its tokens and with its escapes decoded, because the console indents JSON
- * and serializers escape different characters. The time is linear in the payload's length.
+ * <p>A literal occurrence always matches, in the payload or in its {@linkplain PrintedBytes printed
+ * form}. A payload that begins like JSON is also compared without the white space between its
+ * tokens and with its escapes decoded, because the console indents JSON and serializers escape
+ * different characters. The time is linear in the payload's length.
  */
 public final class PayloadMatcher {
   private static final Pattern JSON_START = Pattern.compile("\\s*+[{\\[\"]");
@@ -26,10 +28,12 @@ public final class PayloadMatcher {
   private static final int IN_STRING = 1 << Character.SIZE;
 
   private final Needle literal;
+  private final boolean mayBePrinted;
   private final List<Needle> jsonForms;
 
   public PayloadMatcher(String text) {
     literal = new Needle(text.chars().toArray());
+    mayBePrinted = text.contains("\\") || text.startsWith(PrintedBytes.BASE64);
     // The text may be JSON that begins outside or inside a string, or a string's decoded content.
     jsonForms =
         Stream.of(
@@ -43,7 +47,9 @@ public final class PayloadMatcher {
 
   public boolean matches(byte[] payload) {
     String text = new String(payload, UTF_8);
-    if (literal.occursIn(text::charAt, text.length())) {
+    if (occursLiterallyIn(text)
+        || (mayBePrinted
+            && occursLiterallyIn(PrintedBytes.value(Bytes.of(ByteBuffer.wrap(payload)))))) {
       return true;
     }
     if (!JSON_START.matcher(text).lookingAt()) {
@@ -51,6 +57,10 @@ public final class PayloadMatcher {
     }
     int[] symbols = normalize(text, false);
     return jsonForms.stream().anyMatch(form -> form.occursIn(i -> symbols[i], symbols.length));
+  }
+
+  private boolean occursLiterallyIn(String text) {
+    return literal.occursIn(text::charAt, text.length());
   }
 
   /** Removes the layout from a fragment of JSON, and decodes and marks the content of strings. */
