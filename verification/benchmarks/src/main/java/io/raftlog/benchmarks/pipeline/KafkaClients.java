@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Phaser;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -18,6 +19,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.ByteBufferDeserializer;
 import org.apache.kafka.common.utils.AppInfoParser;
@@ -50,6 +52,25 @@ final class KafkaClients implements Clients {
           .toCompletionStage()
           .toCompletableFuture()
           .join();
+    }
+    topics.forEach(topic -> awaitLeaders(name(topic)));
+  }
+
+  /**
+   * A broker that does not lead a new partition yet rejects a producer's first batch. If it then
+   * accepts the second batch, every retry of the first batch is out of order.
+   */
+  private void awaitLeaders(String topic) {
+    try (var consumer =
+        new KafkaConsumer<>(
+            settings(Map.of("allow.auto.create.topics", "false")),
+            new ByteBufferDeserializer(),
+            new ByteBufferDeserializer())) {
+      consumer.endOffsets(
+          IntStream.range(0, PARTITIONS)
+              .mapToObj(partition -> new TopicPartition(topic, partition))
+              .toList(),
+          LIMIT);
     }
   }
 
