@@ -30,18 +30,28 @@ class ReadmeFiguresTest {
   void shouldCopyEachFigureFromTheSameRowAndColumnOfTheBenchmarksPage() throws IOException {
     List<Cell> generated = cells(benchmarks());
 
-    assertThat(cells(readmeSection()))
+    assertThat(cells(readmeSection("How fast")))
         .isNotEmpty()
         .filteredOn(cell -> generated.stream().noneMatch(cell::isCopyOf))
         .as("figures in README.md that the benchmarks page does not have")
         .isEmpty();
-    assertThat(readmeSection()).doesNotContain("not warm");
+    assertThat(readmeSection("How fast")).doesNotContain("not warm");
   }
 
   @Test
   void shouldNameTheOneUnmodifiedCommitThatWasMeasured() throws IOException {
-    assertThat(commits(readmeSection())).hasSize(1).isEqualTo(commits(benchmarks()));
+    assertThat(commits(readmeSection("How fast"))).hasSize(1).isEqualTo(commits(benchmarks()));
     assertThat(benchmarks()).doesNotContain("uncommitted changes");
+  }
+
+  @Test
+  void shouldCopyTheWaitingHandlersFiguresFromThePerformancePage() throws IOException {
+    String performance = Files.readString(PROJECT.resolve("docs/evidence/performance.md"));
+
+    assertThat(cells(readmeSection("How fast in a service")))
+        .filteredOn(cell -> cell.row().endsWith("records/s"))
+        .isNotEmpty()
+        .isSubsetOf(cells(performance));
   }
 
   /** Returns the cells of all tables, without the names of their rows and columns. */
@@ -68,9 +78,9 @@ class ReadmeFiguresTest {
     return Files.readString(PROJECT.resolve("docs/evidence/benchmarks.md"));
   }
 
-  private static String readmeSection() throws IOException {
+  private static String readmeSection(String title) throws IOException {
     String readme = Files.readString(PROJECT.resolve("README.md"));
-    int start = readme.indexOf("## How fast");
+    int start = readme.indexOf("## " + title);
     return readme.substring(start, readme.indexOf("\n## ", start));
   }
 }
