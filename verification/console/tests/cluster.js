@@ -1,7 +1,7 @@
 /** @file Runs three real members in a Java process. `mvn -q -Pconsole -Dexec.skip` compiles them. */
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -17,7 +17,7 @@ export const FIXTURE = fileURLToPath(
 );
 
 const BUILD = fileURLToPath(new URL("../../../examples/console/target", import.meta.url));
-const CLI = fileURLToPath(new URL("../../../raftlog-cli/target", import.meta.url));
+const CLI = fileURLToPath(new URL("../../../raftlog-cli/target/raftlog.jar", import.meta.url));
 const TABLE = fileURLToPath(new URL("../../../raftlog-table/target/classes", import.meta.url));
 
 const JAVA = process.env.JAVA_HOME ? join(process.env.JAVA_HOME, "bin", "java") : "java";
@@ -83,10 +83,10 @@ export class Cluster {
    * @param {string[]} words
    */
   async commandLine(...words) {
-    const jar = readdirSync(CLI).find((name) => name.endsWith("-all.jar"));
-    if (!jar) throw new Error("The command line's jar is missing; `.ci/run console` builds it.");
+    const jar = process.env.CLI_JAR ?? CLI;
+    if (!existsSync(jar)) throw new Error("The command line's jar is missing; `.ci/run console` builds it.");
     const env = { ...process.env, LC_ALL: "C.UTF-8", RAFTLOG_NODES: new URL(this.url).host, RAFTLOG_TOKEN: this.token };
-    const flags = [...JAVA_FLAGS, "-Duser.timezone=UTC", "-jar", join(CLI, jar)];
+    const flags = [...JAVA_FLAGS, "-Duser.timezone=UTC", "-jar", jar];
     return (await promisify(execFile)(JAVA, [...flags, ...words], { env })).stdout;
   }
 

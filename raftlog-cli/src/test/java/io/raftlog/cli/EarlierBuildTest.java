@@ -97,6 +97,9 @@ class EarlierBuildTest {
       if (loader.findResource("io/raftlog/cli/EraseCommand.class") != null) {
         assertErases(current, earlier);
         assertErases(earlier, current);
+      }
+      // Builds without previews do not report whether a log can be deleted.
+      if (loader.findResource("io/raftlog/cli/Deletion.class") != null) {
         assertDeletes(current, earlier);
         assertDeletes(earlier, current);
       }

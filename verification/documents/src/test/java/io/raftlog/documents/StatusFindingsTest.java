@@ -25,6 +25,7 @@ class StatusFindingsTest {
   private static final Pattern FRAGMENT =
       Pattern.compile(
           "(raftlog|retries offset|(%s)? and) .*|pending dead letter|it is closed| is slow or hangs"
+              + "|subscriptions \\w+ --yes"
               + "|(group|consumer) %s of log %s( has %s| on %s .*)?");
 
   @Test
