@@ -111,7 +111,8 @@ public record ReadOptions(
    * minimum. Use it to read your own writes on another node: pass {@code appended.offset() + 1}
    * from an append on the first node, or the {@code nextOffset} of a read on that node. The read
    * fails with {@link StaleReadException} when catching up takes longer than {@code waitFor}, or
-   * than the log's append timeout if there is no {@code waitFor}.
+   * than the log's append timeout if there is no {@code waitFor}. On a client, a read without
+   * {@code waitFor} fails with {@link NoLeaderException} if its {@link #timeout} expires first.
    *
    * @param newAtLeast the end offset, exclusive; 0 for no minimum
    * @return the changed options

@@ -1,5 +1,6 @@
 package io.raftlog.internal.handles;
 
+import io.raftlog.AccessRefusedException;
 import io.raftlog.AppendOutcomeUnknownException;
 import io.raftlog.BackpressureException;
 import io.raftlog.LogFailedException;
@@ -387,7 +388,8 @@ final class SubscriptionHandle implements Subscription, RecordSource {
     }
     if (cause instanceof NodeClosedException || cause instanceof LogFailedException) {
       end(UnsentAppends.reasonForOthers(cause));
-    } else if (cause instanceof IllegalArgumentException) {
+    } else if (cause instanceof IllegalArgumentException
+        || cause instanceof AccessRefusedException) {
       end(
           new NodeClosedException(
               NodeClosedException.Reason.HANDLE_CLOSED,
@@ -398,7 +400,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
     // never reaches the leader, so retrying it would not reveal that.
     RaftLogException over = stopCause();
     if (over != null) {
-      finish(batch, over);
+      finish(batch, cause instanceof AccessRefusedException ? cause : over);
     } else if (cause instanceof AppendOutcomeUnknownException) {
       send(batch);
     } else {
