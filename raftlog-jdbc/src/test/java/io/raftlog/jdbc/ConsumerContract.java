@@ -8,6 +8,7 @@ import io.raftlog.Batch;
 import io.raftlog.Consistency;
 import io.raftlog.ConsumeOptions;
 import io.raftlog.ConsumerFeed;
+import io.raftlog.ConsumerStatus;
 import io.raftlog.RaftLog;
 import io.raftlog.RetryLaterException;
 import io.raftlog.StartAt;
@@ -454,15 +455,7 @@ abstract class ConsumerContract extends DatabaseFixture {
 
   @Test
   void shouldTakeOverFromAPlainConsumerInARollingUpdate() {
-    ConsumerFeed plain =
-        log.consume(
-            "billing",
-            UNTRACKED.withSlices(2),
-            record -> {
-              try (Connection connection = DriverManager.getConnection(url)) {
-                bill(connection, record);
-              }
-            });
+    ConsumerFeed plain = startPlainBilling(UNTRACKED.withSlices(2));
     append(items(0, 10));
     assertBilled(items(0, 10));
     ConsumerFeed feed = startBilling(UNTRACKED.withSlices(2));
@@ -477,6 +470,52 @@ abstract class ConsumerContract extends DatabaseFixture {
     append(items(30, 40));
 
     assertBilled(items(0, 40));
+  }
+
+  @Test
+  void shouldAdviseSkippingWhatAPlainConsumerAppliedInBetween() throws Exception {
+    ConsumerFeed first = startBilling(UNTRACKED);
+    append("a");
+    assertBilled("a");
+    stopBilling(first);
+    ConsumerFeed plain = startPlainBilling(UNTRACKED);
+    append("b");
+    assertBilled("a", "b");
+    stopBilling(plain);
+
+    ConsumerFeed feed = startBilling(UNTRACKED);
+    append("c");
+
+    awaitBlocked(feed, "if a non-transactional consumer has applied them");
+    db.moveTo(log, "billing", 2);
+    assertBilled("a", "b", "c");
+  }
+
+  @Test
+  void shouldTakeOverFromAPlainConsumerWhileTheGroupIsPaused() {
+    ConsumerFeed plain = startPlainBilling(UNTRACKED.withSlices(2));
+    append(items(0, 10));
+    assertBilled(items(0, 10));
+    cluster.await(log.pause("billing"));
+    cluster.await(() -> plain.status().state() == ConsumerStatus.State.STANDBY);
+    append(items(10, 20));
+
+    startBilling(UNTRACKED.withSlices(2));
+    stopBilling(plain);
+    cluster.await(log.resume("billing"));
+
+    assertBilled(items(0, 20));
+  }
+
+  private ConsumerFeed startPlainBilling(ConsumeOptions options) {
+    return log.consume(
+        "billing",
+        options,
+        record -> {
+          try (Connection connection = DriverManager.getConnection(url)) {
+            bill(connection, record);
+          }
+        });
   }
 
   @Test
