@@ -1,5 +1,6 @@
 package io.raftlog.hosts;
 
+import static io.raftlog.hosts.Checks.await;
 import static io.raftlog.hosts.Checks.check;
 
 import io.raftlog.NodeId;
@@ -16,9 +17,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
 
 /**
  * Reads and extends a data directory that other versions of RocksDB have written. Uses the storage
@@ -48,21 +52,51 @@ public final class AcrossRocksDbVersions {
         verify(log, keys, end);
         append(log, keys, end);
         listener.durable().join();
-        storage.eraseRemoved().join(); // Flushes the tables.
+        storage.eraseRemoved().join(); // Starts a flush.
+        ByteBuffer checkpoint = bytes(end + ENTRIES, BLOB_BYTES);
+        awaitTables("rocksdb", "the checkpoint", rocks -> hasValue(rocks, checkpoint));
+        if (round == ROUNDS - 1) {
+          for (String database : List.of("rocksdb", "keys/log-orders")) {
+            awaitTables(database, "a compacted table", AcrossRocksDbVersions::isCompacted);
+          }
+        }
       }
     }
     check(args[0].startsWith(RocksDB.rocksdbVersion().toString()), "wrong version of RocksDB");
     try (Stream<Path> files = Files.walk(DATA)) {
       check(files.anyMatch(file -> file.toString().endsWith(".blob")), "no blob was written");
     }
-    for (String database : List.of("rocksdb", "keys/log-orders")) {
-      try (Options options = new Options();
-          RocksDB rocks = RocksDB.openReadOnly(options, DATA.resolve(database).toString())) {
-        check(
-            rocks.getLiveFilesMetaData().stream().anyMatch(table -> table.level() > 0),
-            database + " has no compacted table");
+  }
+
+  /** Waits until the tables on disk meet a condition, because closing cancels background work. */
+  private static void awaitTables(String database, String what, Predicate<RocksDB> condition)
+      throws InterruptedException {
+    await(
+        what + " in " + database,
+        () -> {
+          try (Options options = new Options();
+              RocksDB rocks = RocksDB.openReadOnly(options, DATA.resolve(database).toString())) {
+            return condition.test(rocks);
+          } catch (RocksDBException e) {
+            System.err.println("retrying, because a compaction may have deleted a file: " + e);
+            return false;
+          }
+        });
+  }
+
+  private static boolean hasValue(RocksDB rocks, ByteBuffer value) {
+    try (RocksIterator rows = rocks.newIterator()) {
+      for (rows.seekToFirst(); rows.isValid(); rows.next()) {
+        if (value.equals(ByteBuffer.wrap(rows.value()))) {
+          return true;
+        }
       }
+      return false;
     }
+  }
+
+  private static boolean isCompacted(RocksDB rocks) {
+    return rocks.getLiveFilesMetaData().stream().anyMatch(table -> table.level() > 0);
   }
 
   private static void verify(LogStorage log, KeyIndex keys, long end) {
