@@ -98,7 +98,7 @@ class EarlierBuildTest {
         assertErases(current, earlier);
         assertErases(earlier, current);
       }
-      // Builds without previews do not report whether a log can be deleted.
+      // Only builds with this class describe what a deletion destroys.
       if (loader.findResource("io/raftlog/cli/Deletion.class") != null) {
         assertDeletes(current, earlier);
         assertDeletes(earlier, current);
