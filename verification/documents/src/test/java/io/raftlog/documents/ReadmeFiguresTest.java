@@ -11,7 +11,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Checks that README's figures are copies of the warm figures on the generated page. */
+/** Checks that README's figures are copies of the figures on the generated page. */
 class ReadmeFiguresTest {
   private static final Path PROJECT = Path.of("..", "..");
   private static final Pattern COMMIT = Pattern.compile("(?m)(?:[Cc]ommit|^\\|) ([0-9a-f]{8,})");
@@ -45,13 +45,14 @@ class ReadmeFiguresTest {
   }
 
   @Test
-  void shouldCopyTheWaitingHandlersFiguresFromThePerformancePage() throws IOException {
-    String performance = Files.readString(PROJECT.resolve("docs/evidence/performance.md"));
+  void shouldCopyTheWaitingHandlersFiguresFromTheBenchmarksPage() throws IOException {
+    // These rows are limited by the handler's sleep, so they need no warm JVM.
+    List<Cell> generated = cells(benchmarks().replace("*not warm:* ", ""));
 
     assertThat(cells(readmeSection("How fast in a service")))
         .filteredOn(cell -> cell.row().endsWith("records/s"))
         .isNotEmpty()
-        .isSubsetOf(cells(performance));
+        .allMatch(cell -> generated.stream().anyMatch(cell::isCopyOf));
   }
 
   /** Returns the cells of all tables, without the names of their rows and columns. */
