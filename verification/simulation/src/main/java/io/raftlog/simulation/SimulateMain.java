@@ -13,6 +13,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,24 +25,17 @@ import org.jspecify.annotations.Nullable;
  * replay one run, set {@code seed}, and {@code trace=true} to print each event. {@code seconds} is
  * the virtual duration of each run (default 60).
  *
- * <p>These properties select the kind of run: {@code forgetting} ({@link ForgettingTrial}), {@code
- * restoring} ({@link RestoredDiskTrial}), {@code machines} ({@link MachineTrial}), {@code
- * operations} ({@link OperationsTrial}), {@code queues} ({@link QueueTrial}), {@code deadLetters}
- * ({@link DeadLetterTrial}), {@code progress} ({@link ProgressTrial}), {@code clients} ({@link
- * ClientTrial}), {@code events} ({@link EventsTrial}), {@code deciders} ({@link DeciderTrial}),
- * {@code readiness} ({@link ReadinessTrial}), {@code releases} ({@link ReleaseTrial}), {@code
- * shutdown} ({@link ShutdownTrial}) and {@code tables} ({@link TableTrial}). By default,
- * consecutive seeds alternate between {@link Simulation} and {@link OperationsTrial}.
+ * <p>The property of a {@link Scenario} selects that kind of run. By default, consecutive seeds
+ * alternate between {@link Simulation} and {@link OperationsTrial}.
  *
- * <p>The property {@code disks} selects {@link BootstrapTrial} with the value {@code bootstrap},
- * {@link OlderCopyTrial} with {@code copies}, and {@link TwoHistoriesTrial} with {@code histories}.
- * With {@code true}, consecutive seeds take turns between the three.
+ * <p>With {@code minutes}, the program searches for that long, and divides the time among the
+ * selected scenarios, or among all scenarios if none is selected.
  *
  * <p>With {@code elections}, the program only writes the election report to the docs directory.
  */
 public final class SimulateMain {
   private static final int MAX_FAILURES = 10;
-  private static final List<String> DISK_KINDS = List.of("bootstrap", "copies", "histories");
+  private static final int SEEDS_PER_PROGRESS_LINE = 200;
 
   private final PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
   private final long seconds = Long.getLong("seconds", 60);
@@ -65,11 +60,14 @@ public final class SimulateMain {
     }
     SimulateMain main = new SimulateMain();
     Long seed = Long.getLong("seed");
-    if (seed == null) {
-      main.runMany(
-          Long.getLong("start", System.currentTimeMillis() * 1000), Long.getLong("seeds", 100));
-    } else {
+    long start = Long.getLong("start", System.currentTimeMillis() * 1000);
+    String minutes = System.getProperty("minutes");
+    if (seed != null) {
       main.runOne(seed, Boolean.getBoolean("trace"));
+    } else if (minutes != null) {
+      main.search(start, (long) (Double.parseDouble(minutes) * 60e9));
+    } else {
+      main.runMany(start, Long.getLong("seeds", 100));
     }
     System.exit(main.failures.isEmpty() && main.hasChecked() ? 0 : 1);
   }
@@ -81,50 +79,9 @@ public final class SimulateMain {
   }
 
   private SeededRun newRun(long seed, @Nullable PrintStream trace) {
-    if (System.getProperty("operations") != null) {
-      return new OperationsTrial(seed, seconds, trace);
-    }
-    if (System.getProperty("clients") != null) {
-      return new ClientTrial(seed, seconds, trace);
-    }
-    if (System.getProperty("releases") != null) {
-      return new ReleaseTrial(seed, seconds, trace);
-    }
-    if (System.getProperty("shutdown") != null) {
-      return new ShutdownTrial(seed, seconds, trace);
-    }
-    if (System.getProperty("readiness") != null) {
-      return new ReadinessTrial(seed, seconds, trace);
-    }
-    if (System.getProperty("tables") != null) {
-      return new TableTrial(seed, seconds, trace);
-    }
-    if (System.getProperty("deadLetters") != null) {
-      return new DeadLetterTrial(seed, seconds, trace);
-    }
-    if (System.getProperty("queues") != null) {
-      return new QueueTrial(seed, seconds, trace);
-    }
-    if (System.getProperty("deciders") != null) {
-      return new DeciderTrial(seed, seconds, trace);
-    }
-    if (System.getProperty("events") != null) {
-      return new EventsTrial(seed, seconds, trace);
-    }
-    if (System.getProperty("progress") != null) {
-      return new ProgressTrial(seed, seconds, trace);
-    }
-    if (System.getProperty("machines") != null) {
-      return new MachineTrial(seed, seconds, trace);
-    }
-    if (System.getProperty("restoring") != null) {
-      return new RestoredDiskTrial(seed, seconds, trace);
-    }
-    if (System.getProperty("disks") != null) {
-      return newDiskRun(System.getProperty("disks"), seed, trace);
-    }
-    if (System.getProperty("forgetting") != null) {
-      return new ForgettingTrial(seed, seconds, trace);
+    List<Scenario> selected = Scenario.selected();
+    if (!selected.isEmpty()) {
+      return selected.get(0).factory().create(seed, seconds, trace);
     }
     // Alternate only when running many seeds. A replay command selects its kind of run explicitly.
     return System.getProperty("seed") == null && seed % 2 == 0
@@ -132,22 +89,42 @@ public final class SimulateMain {
         : new Simulation(seed, seconds, trace);
   }
 
-  private SeededRun newDiskRun(String kind, long seed, @Nullable PrintStream trace) {
-    return switch (kind) {
-      case "bootstrap" -> new BootstrapTrial(seed, seconds, trace);
-      case "copies" -> new OlderCopyTrial(seed, seconds, trace);
-      case "histories" -> new TwoHistoriesTrial(seed, seconds, trace);
-      case "true" -> newDiskRun(DISK_KINDS.get(Math.floorMod(seed, 3)), seed, trace);
-      default ->
-          throw new IllegalArgumentException(
-              "disks must be true or one of " + DISK_KINDS + ", but was " + kind);
-    };
-  }
-
   private void runMany(long start, long seeds) throws InterruptedException {
-    int threads = Integer.getInteger("threads", Runtime.getRuntime().availableProcessors());
     long began = System.nanoTime();
     out.println(seeds + " seeds from " + start + ", " + seconds + " virtual seconds each");
+    summary(runSeeds(start, seed -> newRun(seed, null), started -> started < seeds), began);
+  }
+
+  private void search(long start, long nanos) throws InterruptedException {
+    List<Scenario> scenarios = Scenario.selected().isEmpty() ? Scenario.ALL : Scenario.selected();
+    long began = System.nanoTime();
+    long done = 0;
+    for (int i = 0; i < scenarios.size(); i++) {
+      Scenario scenario = scenarios.get(i);
+      long runSeconds = Long.getLong("seconds", scenario.searchSeconds());
+      long endNanos = began + nanos / scenarios.size() * (i + 1);
+      long seeds =
+          runSeeds(
+              start,
+              seed -> scenario.factory().create(seed, runSeconds, null),
+              started -> started == 0 || System.nanoTime() - endNanos < 0);
+      out.printf(
+          "%s: %s seeds from %s, %s virtual seconds each%n",
+          scenario.property(), seeds, start, runSeconds);
+      done += seeds;
+    }
+    summary(done, began);
+  }
+
+  /**
+   * Runs consecutive seeds while {@code wantsMore} accepts the number of runs started so far, or
+   * until too many of these runs have failed. Returns the number of finished runs.
+   */
+  private long runSeeds(long start, LongFunction<SeededRun> runOf, LongPredicate wantsMore)
+      throws InterruptedException {
+    int threads = Integer.getInteger("threads", Runtime.getRuntime().availableProcessors());
+    int failureLimit = failures.size() + MAX_FAILURES;
+    long began = System.nanoTime();
     ExecutorService pool =
         Executors.newFixedThreadPool(
             threads,
@@ -159,10 +136,16 @@ public final class SimulateMain {
     ExecutorCompletionService<SimulationResult> runs = new ExecutorCompletionService<>(pool);
     long submitted = 0;
     long done = 0;
-    while (done < seeds && failures.size() < MAX_FAILURES) {
-      while (submitted < seeds && submitted - done < 2L * threads) {
+    while (true) {
+      while (submitted - done < threads
+          && failures.size() < failureLimit
+          && wantsMore.test(submitted)) {
         long seed = start + submitted++;
-        runs.submit(() -> newRun(seed, null).run());
+        runs.submit(() -> runOf.apply(seed).run());
+      }
+      if (done == submitted) {
+        pool.shutdown();
+        return done;
       }
       try {
         finished(runs.take().get());
@@ -170,13 +153,11 @@ public final class SimulateMain {
         throw new IllegalStateException("the simulator failed", e.getCause());
       }
       done++;
-      if (done % Math.max(100, seeds / 50) == 0) {
+      if (done % SEEDS_PER_PROGRESS_LINE == 0) {
         double perSecond = done / ((System.nanoTime() - began) / 1e9);
         out.printf(Locale.ROOT, "%d seeds, %.1f a second%n", done, perSecond);
       }
     }
-    pool.shutdownNow();
-    summary(done, began);
   }
 
   private void finished(SimulationResult result) {
