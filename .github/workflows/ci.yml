@@ -1,16 +1,20 @@
 # Runs each stage of .ci/run as a job of its own. CONTRIBUTING.md describes the stages.
+# A weekly or manual run has the stages of ".ci/run full", except "kubernetes", which needs micromamba.
 name: ci
 
 on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: "17 1 * * 1"
+  workflow_dispatch:
 
 permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
 
 jobs:
@@ -19,7 +23,10 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [scripts, lint, release, site, console, model, threads, test, long, simulation, kafka, programs, hosts, spring, containers, oldest]
+        stage: >-
+          ${{ fromJSON(format('["scripts", "release", "lint", "threads", "test", "long", "simulation", "console", "spring", "containers"{0}]',
+          github.event_name != 'push' && github.event_name != 'pull_request' &&
+          ', "site", "model", "races", "mutants", "kafka", "programs", "hosts", "updates", "broker", "oldest"' || '')) }}
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
@@ -48,7 +55,7 @@ jobs:
           go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
           echo "$(go env GOPATH)/bin" >> "$GITHUB_PATH"
       - name: Run the stage
-        run: .ci/run ${{ matrix.stage }}
+        run: .ci/run ${{ github.event_name != 'push' && github.event_name != 'pull_request' && 'full' || '' }} ${{ matrix.stage }}
       - name: Keep the test reports
         if: failure()
         uses: actions/upload-artifact@v6

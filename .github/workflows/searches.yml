@@ -1,4 +1,4 @@
-# Runs the searches and tests that are too long for a pull request. The searches use new seeds each time.
+# Searches with new seeds, and runs the model with larger bounds and the mutants that need many seeds.
 # A failed job lists its failing seeds in its summary, and keeps its output as an artifact.
 name: searches
 
@@ -19,34 +19,16 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # Without -Dstart, the simulator takes its first seed from the clock.
         include:
-          - {name: replicas-and-nodes, command: mvn -B -q -Psimulate -Dseeds=3000 -Dseconds=20}
-          - {name: forgetting, command: mvn -B -q -Psimulate -Dforgetting=true -Dseeds=1000 -Dseconds=20}
-          - {name: restoring, command: mvn -B -q -Psimulate -Drestoring=true -Dseeds=1000 -Dseconds=20}
-          - {name: disks, command: mvn -B -q -Psimulate -Ddisks=true -Dseeds=3000}
-          - {name: machines, command: mvn -B -q -Psimulate -Dmachines=true -Dseeds=1000 -Dseconds=20}
-          - {name: queues, command: mvn -B -q -Psimulate -Dqueues=true -Dseeds=1000 -Dseconds=15}
-          - {name: progress, command: mvn -B -q -Psimulate -Dprogress=true -Dseeds=1000}
-          - {name: clients, command: mvn -B -q -Psimulate -Dclients=true -Dseeds=1000}
-          - {name: readiness, command: mvn -B -q -Psimulate -Dreadiness=true -Dseeds=300}
-          - {name: shutdown, command: mvn -B -q -Psimulate -Dshutdown=true -Dseeds=300}
-          - {name: tables, command: mvn -B -q -Psimulate -Dtables=true -Dseeds=1000 -Dseconds=20}
-          - {name: events, command: mvn -B -q -Psimulate -Devents=true -Dseeds=1000 -Dseconds=10}
-          - {name: deciders, command: mvn -B -q -Psimulate -Ddeciders=true -Dseeds=1000 -Dseconds=10}
-          - {name: deadLetters, command: mvn -B -q -Psimulate -DdeadLetters=true -Dseeds=1000 -Dseconds=10}
-          - {name: threads, command: verification/threads/run search 30}
-          - {name: planted-races, command: verification/threads/run planted}
+          - {name: seeds, command: .ci/run search 300}
           - {name: model, command: verification/model/run long}
           - name: mutants
             command: >-
               mvn -B verify -pl verification/simulation -am -Deffort=full -Dmutants=true -Dtest.seconds=0 -Dtest.reruns=0
               '-Dtest=MutantsTest#shouldKillEveryMutant' -Dsurefire.failIfNoSpecifiedTests=false -DskipITs
               -Dmaven.test.redirectTestOutputToFile=false
-          - {name: broker, command: mvn -B -q -Pbroker}
-          - {name: updates, command: .ci/run updates}
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 330
     defaults:
       run:
         # Naming the shell turns on pipefail, so that tee does not hide a failure.
@@ -54,8 +36,6 @@ jobs:
     steps:
       - uses: actions/checkout@v6
         with:
-          # The job "updates" builds earlier commits.
-          fetch-depth: 0
           persist-credentials: false
       # The last version becomes the default JDK.
       - uses: actions/setup-java@v5
@@ -83,7 +63,6 @@ jobs:
           path: |
             search.log
             verification/threads/target/failures
-            verification/trials/target/failsafe-reports
             verification/model/target/NONE-*/bootstrap.pml*
           if-no-files-found: ignore
           retention-days: 90

@@ -14,7 +14,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Checks that {@code .ci/run} runs the tests that the manual cites, and at their intended size. */
+/**
+ * Checks that {@code .ci/run full} runs the tests that the manual cites, and at their intended
+ * size.
+ */
 class CiCoverageTest {
   private static final Pattern TEST_NAME =
       Pattern.compile("(?<=`)[A-Z][a-z]\\w*(Test|IT)(?=[`.#])");
@@ -88,8 +91,27 @@ class CiCoverageTest {
     assertThat(cited)
         .isNotEmpty()
         .filteredOn(name -> !run.contains(name))
-        .as("cited tests that .ci/run does not run")
+        .as("cited tests that .ci/run full does not run")
         .isEmpty();
+  }
+
+  @Test
+  void shouldRunEveryStageInTheFullRunAndDescribeIt() throws IOException {
+    String script = Files.readString(PROJECT.resolve(".ci/run"));
+    List<String> stages = groups("(?m)^stage_(\\w+)\\(\\)", script);
+    List<String> bodies =
+        groups("(?ms)^(?:run_full|build_and_lint|check_scripts_and_install)\\(\\)(.*?)^}", script);
+    String commands = String.join("", bodies).replaceAll("#.*", "");
+
+    assertThat(stages)
+        .isNotEmpty()
+        .isSubsetOf(groups("(\\w+)", commands))
+        .isSubsetOf(
+            groups("(?m)^\\| `(\\w+)`", Files.readString(PROJECT.resolve("CONTRIBUTING.md"))));
+  }
+
+  private static List<String> groups(String regex, String text) {
+    return Pattern.compile(regex).matcher(text).results().map(match -> match.group(1)).toList();
   }
 
   /** CI runs every tag in the modules of the default build, and the tests that its script names. */

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
  * processes.
  */
 @Tag("long")
+@Tag("full")
 class OperatorDrillTest {
   private static final int PROBLEM_FOUND = 5;
 

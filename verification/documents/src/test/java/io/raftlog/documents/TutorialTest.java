@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * transcript, and waits for the output that the transcript shows.
  */
 @Tag("slow")
+@Tag("full")
 class TutorialTest {
   private static final Path PAGE = Path.of("..", "..", "docs", "tutorial.md");
   private static final Pattern TRANSCRIPT = Pattern.compile("(?ms)^```text\\n(.*?)^```$");

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 
 /** Runs the storage contract against a storage that was written only from the SPI's Javadoc. */
 @Tag("long")
+@Tag("full")
 class PlainStorageContractTest extends StorageContract {
   private final Map<Path, PlainStorage> storages = new HashMap<>();
   private int images;

@@ -5,6 +5,7 @@ import org.junit.jupiter.api.Tag;
 
 /** Runs the transport contract against a transport that was written only from the SPI's Javadoc. */
 @Tag("long")
+@Tag("full")
 class PlainTransportContractTest extends TransportContract {
   @Override
   protected Transport newTransport() {

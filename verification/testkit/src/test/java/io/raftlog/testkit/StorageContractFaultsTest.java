@@ -9,6 +9,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks that each {@link StorageContract} test fails for a storage with the matching fault. */
 @Tag("long")
+@Tag("full")
 class StorageContractFaultsTest {
   /**
    * The fault to inject. The initial value is for the child process of the kill test, in which no

@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Checks that each {@link TransportContract} test fails for a transport with the matching fault.
  */
 @Tag("long")
+@Tag("full")
 class TransportContractFaultsTest {
   private static TransportFault fault = TransportFault.LOSES_A_BYTE;
 

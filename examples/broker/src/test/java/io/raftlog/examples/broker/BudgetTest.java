@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 @Tag("slow")
+@Tag("full")
 class BudgetTest {
   private static final int BUDGET_BYTES = 8 << 20;
   private static final int MESSAGES = 50;

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the service in two processes: as the only member of a cluster, and as a client. */
 @Tag("long")
+@Tag("full")
 class OrdersServiceTest {
   private static final Pattern PORT = Pattern.compile("serves HTTP at port (\\d+)");
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Grows the cluster of compose.properties as README.md describes, on an in-memory network. */
 @Tag("slow")
+@Tag("full")
 class AddNodeTest {
   private static final Duration LIMIT = Duration.ofMinutes(1);
 

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the whole example, with real processes. */
 @Tag("long")
+@Tag("full")
 class LedgerIT {
   @Test
   void shouldKeepEveryBalanceWhileEachProcessIsKilled(@TempDir Path directory) throws Exception {

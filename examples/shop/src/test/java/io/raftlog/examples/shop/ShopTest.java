@@ -67,6 +67,7 @@ class ShopTest {
 
   @Test
   @Tag("long")
+  @Tag("full")
   void shouldBoundProductsCartsAndOrders() {
     shop.changeProduct("tea", null, Shop.MAX_ENTRIES);
     for (int i = 0; i < Shop.MAX_ENTRIES; i++) {

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the service as three members and one client, and kills the leader. */
 @Tag("long")
+@Tag("full")
 @Tag("alone")
 class OrderServiceIT {
   private static final List<String> IDS = List.of("n1", "n2", "n3");

@@ -24,6 +24,7 @@ import org.springframework.context.support.GenericApplicationContext;
 
 /** Runs two releases of one application in one cluster, with Spring Boot's own JSON mapper. */
 @Tag("slow")
+@Tag("full")
 @SuppressWarnings("SameNameButDifferent") // Both releases must give their events the same names.
 class TwoReleasesTest {
   interface Change {

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * figures that the report shows.
  */
 @Tag("long")
+@Tag("full")
 class ScenariosTest {
   private static final List<Integer> RECORDS = List.of(3_000);
 

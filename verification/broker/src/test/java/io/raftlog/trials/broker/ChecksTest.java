@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the broker test's own delivery checks and load schedule. */
 @Tag("long")
+@Tag("full")
 class ChecksTest {
   private static String check(Promise promise, long... offsets) {
     Receiver receiver = new Receiver("r", promise);

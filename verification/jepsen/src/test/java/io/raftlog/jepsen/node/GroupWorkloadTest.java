@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the consumer group workload and its checker on a member and a client, without containers.
  */
 @Tag("slow")
+@Tag("full")
 @Timeout(120)
 class GroupWorkloadTest implements Servers {
   private final Map<String, ServerSocket> sockets = new ConcurrentHashMap<>();

@@ -2,7 +2,6 @@ package io.raftlog.simulation.mutants;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlog.simulation.Effort;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.lang.reflect.Constructor;
@@ -25,8 +24,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * The simulator kills every mutant. Every build checks that all mutants still match the sources,
- * and CI runs a sample of the mutants that need few seeds. {@code -Dmutants=true} runs all of them,
- * and writes this module's MUTANTS.md.
+ * and {@code .ci/run full} runs the mutants that need few seeds. {@code -Dmutants=true} runs all of
+ * them, and writes this module's MUTANTS.md.
  */
 @Tag("mutants")
 class MutantsTest {
@@ -70,12 +69,6 @@ class MutantsTest {
   /** A mutant that needs more seeds than this could survive the limit after an unrelated change. */
   private static final int RELIABLE_SEEDS = MAX_SEEDS_OF_QUICK / 2;
 
-  /** Every n-th quick mutant is run. */
-  private static final int STRIDE = Effort.choose(4, 4, 1);
-
-  /** Selects which mutants those are. CI derives the number from the commit. */
-  private static final int SHARE = Integer.getInteger("mutant.share", 0);
-
   private record Killed(Mutant mutant, int seeds, String by) {}
 
   private interface Work<T> {
@@ -103,7 +96,7 @@ class MutantsTest {
   @Test
   @Tag("long")
   void shouldCompileSlowMutants() throws Exception {
-    List<String> compileErrors = each(share(Mutant::slow, STRIDE), MutantsTest::compileError);
+    List<String> compileErrors = each(select(Mutant::slow), MutantsTest::compileError);
 
     assertThat(compileErrors).isNotEmpty().allSatisfy(one -> assertThat(one).isEmpty());
   }
@@ -112,15 +105,14 @@ class MutantsTest {
   @Tag("long")
   void shouldKillQuickMutants() throws Exception {
     List<Killed> killed =
-        each(share(mutant -> !mutant.slow(), STRIDE), mutant -> kill(mutant, MAX_SEEDS_OF_QUICK));
+        each(select(mutant -> !mutant.slow()), mutant -> kill(mutant, MAX_SEEDS_OF_QUICK));
 
     killed.forEach(one -> System.out.println(rule(one) + ": " + entry(one)));
-    assertThat(survivors(killed)).as("survivors with -Dmutant.share=%s", SHARE).isEmpty();
+    assertThat(survivors(killed)).isEmpty();
   }
 
-  private static List<Mutant> share(Predicate<Mutant> kind, int stride) {
-    List<Mutant> all = ALL.stream().filter(kind).toList();
-    return all.stream().filter(mutant -> (all.indexOf(mutant) + SHARE) % stride == 0).toList();
+  private static List<Mutant> select(Predicate<Mutant> kind) {
+    return ALL.stream().filter(kind).toList();
   }
 
   @Test
@@ -129,10 +121,7 @@ class MutantsTest {
       matches = "true",
       disabledReason = "needs -Dmutants=true")
   void shouldKillEveryMutant() throws Exception {
-    List<Mutant> chosen =
-        ALL.stream()
-            .filter(mutant -> ONLY.matcher(mutant.name() + " " + mutant.run()).find())
-            .toList();
+    List<Mutant> chosen = select(mutant -> ONLY.matcher(mutant.name() + " " + mutant.run()).find());
 
     List<Killed> killed =
         each(
@@ -223,7 +212,7 @@ class MutantsTest {
             machines, membership, swapped and restored disks, consumers, clients, tables, events, deciders and compression are typical mistakes. [Their source code](src/main/java/io/raftlog/simulation/mutants)
             describes each bug.
 
-            `mvn verify` checks that every mutant still matches the sources, and CI runs a sample. This command runs all mutants and regenerates this page:
+            `mvn verify` checks that every mutant still matches the sources, and `.ci/run full` runs those that need few seeds. This command runs all mutants and regenerates this page:
 
                 mvn -pl verification/simulation -am verify -Deffort=full -Dmutants=true -Dtest.seconds=0 -Dtest=MutantsTest -Dsurefire.failIfNoSpecifiedTests=false
 

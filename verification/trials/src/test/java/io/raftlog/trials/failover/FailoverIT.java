@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the same instant.
  */
 @Tag("long")
+@Tag("full")
 class FailoverIT {
   private final CapturedConsole captured = new CapturedConsole();
 

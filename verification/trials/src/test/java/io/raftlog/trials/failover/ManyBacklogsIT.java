@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A member copies 300 logs, which together are three times as large as each member's heap. */
 @Tag("long")
+@Tag("full")
 class ManyBacklogsIT {
   private static final List<String> LOGS =
       IntStream.range(0, 300).mapToObj(i -> "log-" + i).toList();

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * consumer to another node.
  */
 @Tag("long")
+@Tag("full")
 class OutboxIT {
   private final CapturedConsole captured = new CapturedConsole();
 

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("long")
+@Tag("full")
 class ShopIT {
   @Test
   void shouldSellEachUnitOnceWhenTheLeaderIsKilled() {

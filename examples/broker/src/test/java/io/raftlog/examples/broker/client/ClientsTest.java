@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 @Tag("slow")
+@Tag("full")
 class ClientsTest {
   @AutoClose private final TestBrokers brokers = new TestBrokers();
 

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(30)
 @Tag("slow")
+@Tag("full")
 class BadRequestsTest {
   private static final String GRPC_PUBLISH = "/raftlog.broker.v1.Broker/Publish";
   private static TestBrokers brokers;

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 @Tag("long")
+@Tag("full")
 class BrokerFailoverTest {
   private static final PullRequest PULL =
       PullRequest.newBuilder()

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Tag("slow")
+@Tag("full")
 @Timeout(60)
 class ConnectionLimitTest {
   @AutoClose private final TestBrokers brokers = new TestBrokers();
