@@ -130,6 +130,12 @@ public final class ChildProcess {
     signal("CONT");
   }
 
+  /** Asks the process to shut down, with SIGTERM, and does not wait for it. */
+  public void terminate() throws IOException, InterruptedException {
+    // Process.destroy would also close the standard input, which ends the child abruptly.
+    signal("TERM");
+  }
+
   private void signal(String name) throws IOException, InterruptedException {
     Process kill = new ProcessBuilder("sh", "-c", "kill -s " + name + " " + pid()).start();
     TrialException.unless(kill.waitFor() == 0, "SIG" + name + " cannot be sent to " + nodeId);

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A temporary PostgreSQL server on a free loopback port, with default durability settings. It runs
@@ -25,21 +26,36 @@ public final class PostgresServer implements AutoCloseable {
 
   private static final Path DEBIAN_VERSIONS = Path.of("/usr/lib/postgresql");
   private static final String USER = "postgres";
-  private static final String STANDBY = "standby";
   private static final boolean ROOT = "root".equals(System.getProperty("user.name"));
 
+  /** Waits until the standby is synchronous, and has the commits that did not wait for it. */
+  private static final String AWAIT_STANDBY =
+      """
+      DO $$ BEGIN
+        WHILE NOT EXISTS (SELECT FROM pg_stat_replication
+            WHERE sync_state = 'sync' AND flush_lsn >= pg_current_wal_flush_lsn()) LOOP
+          PERFORM pg_sleep(0.02), pg_stat_clear_snapshot();
+        END LOOP;
+      END $$
+      """;
+
   private final Path programs;
+  private final Path directory;
   private final Path log;
   private final Path home;
   private final int port = FreePorts.find(1).get(0);
-  private final String password = UUID.randomUUID().toString();
+  private final String password;
   private final Thread shutdownHook = new Thread(this::destroy, "postgres-shutdown");
   private int databases;
+  private @Nullable PostgresServer standby;
 
-  private PostgresServer(Path programs, Path directory) throws IOException {
+  private PostgresServer(Path programs, Path directory, String password) throws IOException {
     this.programs = programs;
+    this.directory = directory;
+    this.password = password;
     log = Files.createDirectories(directory).resolve("postgres.log");
     home = Files.createTempDirectory(ROOT ? Path.of("/var/tmp") : directory, "postgres-");
+    giveToServer(home);
   }
 
   /**
@@ -62,7 +78,9 @@ public final class PostgresServer implements AutoCloseable {
       return Optional.empty();
     }
     try {
-      PostgresServer server = new PostgresServer(programs.get(), directory.toAbsolutePath());
+      PostgresServer server =
+          new PostgresServer(
+              programs.get(), directory.toAbsolutePath(), UUID.randomUUID().toString());
       Runtime.getRuntime().addShutdownHook(server.shutdownHook);
       server.initialize();
       server.restart();
@@ -89,13 +107,15 @@ public final class PostgresServer implements AutoCloseable {
         .findFirst();
   }
 
-  private void initialize() throws IOException {
-    Path passwordFile = Files.writeString(home.resolve("password"), password);
+  private static void giveToServer(Path file) throws IOException {
     if (ROOT) {
-      var owner = home.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(USER);
-      Files.setOwner(passwordFile, owner);
-      Files.setOwner(home, owner);
+      Files.setOwner(
+          file, file.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(USER));
     }
+  }
+
+  private void initialize() throws IOException {
+    giveToServer(Files.writeString(home.resolve("password"), password));
     // SCRAM would add a deliberately slow hash to every connection of a test without a pool.
     run("initdb", "-U", USER, "--auth=md5", "--pwfile=password", "-E", "UTF8", "--no-sync");
     Files.writeString(
@@ -106,7 +126,16 @@ public final class PostgresServer implements AutoCloseable {
 
   /** Returns the JDBC URL of the default database, including the user and the password. */
   public String url() {
-    return urlOf("postgres");
+    return urlThrough(port);
+  }
+
+  /** Returns {@link #url} with the port of a proxy. A standby accepts its primary's password. */
+  public String urlThrough(int proxyPort) {
+    return urlOf(proxyPort, "postgres");
+  }
+
+  public int port() {
+    return port;
   }
 
   /** Creates an empty database, and returns its JDBC URL, including the user and the password. */
@@ -114,12 +143,12 @@ public final class PostgresServer implements AutoCloseable {
     databases++;
     String name = "test" + databases;
     run("createdb", name);
-    return urlOf(name);
+    return urlOf(port, name);
   }
 
-  private String urlOf(String database) {
+  private String urlOf(int urlPort, String database) {
     return "jdbc:postgresql://%s:%s/%s?user=%s&password=%s"
-        .formatted(FreePorts.HOST, port, database, USER, password);
+        .formatted(FreePorts.HOST, urlPort, database, USER, password);
   }
 
   /** Aborts the server without a checkpoint, so that its next start performs crash recovery. */
@@ -140,12 +169,50 @@ public final class PostgresServer implements AutoCloseable {
     run("pg_basebackup", "--pgdata=backup", "--checkpoint=fast", "--no-sync", "--no-manifest");
   }
 
-  /** Starts a standby on another free port, for whose disk every later commit waits. */
-  public synchronized void startSynchronousStandby() {
-    run("pg_basebackup", "--pgdata=" + STANDBY, "--checkpoint=fast", "--write-recovery-conf");
-    run("pg_ctl", "start", "--pgdata=" + STANDBY, "--options=-p " + FreePorts.find(1).get(0));
+  /**
+   * Starts a read-only streaming standby on another free port, and waits until it has caught up.
+   * Every later commit waits for the standby's disk. Closing this server also closes the standby,
+   * unless it has been {@linkplain #promoteStandby promoted}.
+   */
+  public synchronized PostgresServer startSynchronousStandby() {
+    TrialException.unless(standby == null, "this server already has a standby");
+    PostgresServer copy;
+    try {
+      copy = new PostgresServer(programs, directory, password);
+    } catch (IOException e) {
+      throw new TrialException("cannot set up a standby in " + directory + ": " + e, e);
+    }
+    Runtime.getRuntime().addShutdownHook(copy.shutdownHook);
+    standby = copy;
+    run(
+        "pg_basebackup",
+        "--pgdata=" + copy.home.resolve("data"),
+        "--checkpoint=fast",
+        "--no-sync",
+        "--write-recovery-conf");
+    copy.restart();
+    // Set after the backup, so that the standby needs no standby of its own once it is promoted.
     run("psql", "--command=ALTER SYSTEM SET synchronous_standby_names = '*'");
     run("pg_ctl", "reload");
+    run("psql", "--command=SET statement_timeout = '180s'", "--command=" + AWAIT_STANDBY);
+    return copy;
+  }
+
+  /**
+   * Closes this server, and makes its standby writable. The standby's connections stay open.
+   *
+   * @return the new primary, which the caller must close
+   */
+  public synchronized PostgresServer promoteStandby() {
+    PostgresServer promoted = standby;
+    if (promoted == null) {
+      throw new TrialException("this server has no standby; call startSynchronousStandby first");
+    }
+    standby = null;
+    close();
+    promoted.databases = databases;
+    promoted.run("pg_ctl", "promote", "--timeout=180");
+    return promoted;
   }
 
   /** Crashes the server, and starts it from the backup. All later transactions are lost. */
@@ -162,17 +229,17 @@ public final class PostgresServer implements AutoCloseable {
 
   /** Stops the server and deletes its data. The log file remains. */
   @Override
-  public void close() {
+  public synchronized void close() {
     destroy();
+    if (standby != null) {
+      standby.close();
+    }
     Runtime.getRuntime().removeShutdownHook(shutdownHook);
   }
 
   private synchronized void destroy() {
     if (Files.exists(home)) {
       crash();
-      if (Files.exists(home.resolve(STANDBY).resolve("postmaster.pid"))) {
-        run("pg_ctl", "stop", "--pgdata=" + STANDBY, "--mode=immediate");
-      }
       Scratch.delete(home);
     }
   }

@@ -1,4 +1,7 @@
-/** Fault-injecting wrappers that delay or drop the operations of a real storage or transport. */
+/**
+ * Fault-injecting wrappers that delay or drop the operations of a real storage, transport or TCP
+ * connection.
+ */
 @NullMarked
 package io.raftlog.harness.faults;
 
