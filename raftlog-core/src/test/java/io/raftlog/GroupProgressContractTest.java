@@ -76,6 +76,24 @@ class GroupProgressContractTest {
   }
 
   @Test
+  void shouldNameTheSizeOfAPostponedBatchThatBlocks() {
+    ConsumerFeed feed =
+        logWith(20)
+            .consumeBatches(
+                "g",
+                QUICK,
+                batch -> {
+                  throw new RetryLaterException("too busy" + ".".repeat(500), Duration.ofHours(1));
+                });
+
+    soon(() -> feed.status().state() == State.BLOCKED);
+
+    assertThat(feed.status().problem())
+        .contains(
+            "too busy", "has 20 records", "withMaxBatch (maxBatch in Spring)", "waiting until");
+  }
+
+  @Test
   void shouldDeliverNoRecordBeforeItsDelay() {
     RaftLog log = logWith(2);
     Queue<Long> ages = new ConcurrentLinkedQueue<>();

@@ -7,6 +7,7 @@ import io.raftlog.ExternalStore;
 import io.raftlog.LogRecord;
 import io.raftlog.ModuleHook;
 import io.raftlog.RaftLog;
+import io.raftlog.internal.shared.BatchProgress;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -169,7 +170,9 @@ public final class Database {
    * Joins a consumer group whose changes to this database are committed exactly once. Each batch of
    * records shares one transaction. Slices, retries and dead letters work as in {@link
    * RaftLog#consumeBatches}, except that failures during a database outage do not count as delivery
-   * attempts. Does not block.
+   * attempts. If the handler throws {@link io.raftlog.RetryLaterException}, the transaction is
+   * rolled back, and the next transaction contains only the records before the postponed record.
+   * Does not block.
    *
    * @param log the log to consume
    * @param name the consumer group's name, which must not begin with {@code outbox/}
@@ -189,6 +192,7 @@ public final class Database {
         options,
         (connection, records) -> {
           for (LogRecord record : records) {
+            BatchProgress.of(records).reached(record);
             handler.handle(connection, record);
           }
         });

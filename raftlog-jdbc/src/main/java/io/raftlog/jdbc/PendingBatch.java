@@ -2,13 +2,14 @@ package io.raftlog.jdbc;
 
 import io.raftlog.Batch;
 import io.raftlog.LogRecord;
+import io.raftlog.internal.shared.BatchProgress;
 import java.util.AbstractList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 
 /** The records of a redelivered batch that the database has not applied yet. Immutable. */
-final class PendingBatch extends AbstractList<LogRecord> implements Batch {
+final class PendingBatch extends AbstractList<LogRecord> implements Batch, BatchProgress {
   private final Batch delivered;
   private final List<LogRecord> pending;
 
@@ -55,5 +56,10 @@ final class PendingBatch extends AbstractList<LogRecord> implements Batch {
   @Override
   public void warn(String text) {
     delivered.warn(text);
+  }
+
+  @Override
+  public void reached(LogRecord record) {
+    BatchProgress.of(delivered).reached(record);
   }
 }

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -97,6 +98,26 @@ abstract class ConsumerContract extends DatabaseFixture {
     db.moveTo(log, "billing", 21);
 
     assertBilled(Stream.of(items(1, 40)).filter(item -> !item.equals("20")).toArray(String[]::new));
+  }
+
+  @Test
+  void shouldDrainABacklogThatExceedsTheHandlersRateLimit() {
+    append(items(0, 20));
+    AtomicInteger permits = new AtomicInteger(9);
+
+    db.consume(
+        log,
+        "billing",
+        QUICK,
+        (connection, record) -> {
+          bill(connection, record);
+          if (permits.decrementAndGet() < 0) {
+            permits.set(6);
+            throw new RetryLaterException("rate limit", Duration.ZERO);
+          }
+        });
+
+    assertBilled(items(0, 20));
   }
 
   private Batch captureBatch() {

@@ -24,6 +24,9 @@ import java.util.OptionalLong;
 public record ConsumerProblem(String text, OptionalLong offset, boolean isBlocking) {
   public static final int MAX_CHARS = 400;
 
+  /** The space that {@link #waitingUntil} needs. */
+  private static final int WAITING_UNTIL_CHARS = 80;
+
   private static final String WARNING = "warning: ";
   private static final String DELAYED = "waiting for the delay";
   private static final String EXAMINING = "examining slice ";
@@ -146,10 +149,22 @@ public record ConsumerProblem(String text, OptionalLong offset, boolean isBlocki
    * fit.
    */
   public ConsumerProblem waitingUntil(long dueMillis) {
-    String suffix =
+    return withSuffix(
         " (waiting until %s; to retry now, pause and resume the group)"
-            .formatted(Instant.ofEpochSecond(dueMillis / 1_000));
-    int kept = Math.min(text.length(), MAX_CHARS - suffix.length());
+            .formatted(Instant.ofEpochSecond(dueMillis / 1_000)),
+        MAX_CHARS);
+  }
+
+  /** Adds the size of a postponed batch, which may be the reason why the handler never succeeds. */
+  public ConsumerProblem withBatchSize(int records) {
+    return withSuffix(
+        "; the batch has %s records; if that is too many, lower withMaxBatch (maxBatch in Spring)"
+            .formatted(records),
+        MAX_CHARS - WAITING_UNTIL_CHARS);
+  }
+
+  private ConsumerProblem withSuffix(String suffix, int maxChars) {
+    int kept = Math.min(text.length(), maxChars - suffix.length());
     return new ConsumerProblem(text.substring(0, kept) + suffix, offset, isBlocking);
   }
 

@@ -22,7 +22,8 @@ import java.time.Duration;
  * <p>A batch is <i>large</i> if it exceeds the slice's share of {@link ConsumeOptions#MAX_BATCH}. A
  * handler with a timeout gets large batches only if its last call shows that they fit. A handler
  * may also have a timeout of its own, so the size is blamed immediately if a large batch fails
- * slowly or is postponed.
+ * slowly or is postponed. A postponed batch is also large if it exceeds the slice's share of {@link
+ * Slice#MAX_BATCH_BYTES}.
  */
 final class BatchLimit {
   /**
@@ -40,7 +41,7 @@ final class BatchLimit {
   private static final int SINGLE_FACTOR = 2;
 
   /** A failed batch up to this size is redelivered singly, because doubling would save little. */
-  private static final int SMALL_BATCH = 8;
+  static final int SMALL_BATCH = 8;
 
   private final int maxRecords;
 
@@ -52,6 +53,8 @@ final class BatchLimit {
    * batches of a handler with a high fixed cost to one record.
    */
   private final int shareRecords;
+
+  private final long shareBytes;
 
   private int records;
 
@@ -79,6 +82,7 @@ final class BatchLimit {
     this.maxRecords = maxRecords;
     this.targetNanos = options.handlerTimeout().map(Duration::toNanos).orElse(0L) / 2;
     this.shareRecords = ConsumeOptions.MAX_BATCH / options.slices();
+    this.shareBytes = Slice.MAX_BATCH_BYTES / options.slices();
     this.records = targetNanos == 0 ? maxRecords : Math.min(maxRecords, shareRecords);
   }
 
@@ -116,7 +120,7 @@ final class BatchLimit {
       // deadlock. Half the size may get stuck too, and each further try is expensive.
       capAt(1, nanos);
     } else if (isSlow && size > shareRecords) {
-      capAt(halfOfLarge(size), nanos);
+      capAt(Math.max(shareRecords, size / 2), nanos);
     } else if (failedRecords > 0) {
       capAt(size / 2, 0);
     }
@@ -128,17 +132,24 @@ final class BatchLimit {
   }
 
   /** Records that the handler has asked to get a batch again later. That batch gains no records. */
-  void batchPostponed(int size, long nanos) {
+  void batchPostponed(int size, long bytes, long nanos) {
+    long fitting = Math.max(1, size * shareBytes / Math.max(1, bytes));
+    int share = (int) Math.min(shareRecords, fitting);
     records = size;
-    if (size > shareRecords) {
-      records = halfOfLarge(size);
-      capAt(records, nanos);
-      failedRecords = size;
+    if (size > share) {
+      shrink(size, Math.max(share, size / 2), nanos);
     }
   }
 
-  private int halfOfLarge(int size) {
-    return Math.max(shareRecords, size / 2);
+  /** Records that the handler has accepted the first records of a batch, and postponed the next. */
+  void recordPostponed(int accepted, long nanos) {
+    shrink(accepted + 1, accepted, nanos);
+  }
+
+  private void shrink(int postponedSize, int nextSize, long lostNanos) {
+    records = nextSize;
+    capAt(nextSize, lostNanos);
+    failedRecords = postponedSize;
   }
 
   private void capAt(int size, long lostNanos) {

@@ -3,6 +3,7 @@ package io.raftlog.internal.handles.consume.delivery;
 import io.raftlog.Batch;
 import io.raftlog.LogRecord;
 import io.raftlog.internal.handles.consume.call.ConsumeCall;
+import io.raftlog.internal.shared.BatchProgress;
 import io.raftlog.internal.support.ConsumerProblem;
 import java.util.AbstractList;
 import java.util.List;
@@ -10,13 +11,15 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.RandomAccess;
 
-/** Implements {@link Batch}. Immutable. */
-final class SliceBatch extends AbstractList<LogRecord> implements Batch, RandomAccess {
+/** Implements {@link Batch}. Thread-safe. */
+final class SliceBatch extends AbstractList<LogRecord>
+    implements Batch, BatchProgress, RandomAccess {
   private final ConsumeCall call;
   private final List<LogRecord> records;
   private final Slice slice;
   private final long from;
   private final long confirmed;
+  private volatile long reachedOffset = -1;
 
   SliceBatch(ConsumeCall call, List<LogRecord> records, Slice slice) {
     this.call = call;
@@ -64,6 +67,25 @@ final class SliceBatch extends AbstractList<LogRecord> implements Batch, RandomA
   @Override
   public void warn(String text) {
     slice.warning.set(ConsumerProblem.warning(text));
+  }
+
+  @Override
+  public void reached(LogRecord record) {
+    reachedOffset = record.offset();
+  }
+
+  /** Whether the application has received the records one at a time. */
+  boolean isHandledSingly() {
+    return reachedOffset >= 0;
+  }
+
+  /** Returns how many records the application is known to have accepted before the call failed. */
+  int acceptedRecords() {
+    return (int) records.stream().filter(record -> record.offset() < reachedOffset).count();
+  }
+
+  long bytes() {
+    return records.stream().mapToLong(Slice::bytesOf).sum();
   }
 
   long firstOffset() {

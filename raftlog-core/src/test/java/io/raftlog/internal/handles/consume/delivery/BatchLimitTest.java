@@ -99,7 +99,7 @@ class BatchLimitTest {
 
   @Test
   void shouldNotAddRecordsToAPostponedBatch() {
-    limit.batchPostponed(10, 0);
+    limit.batchPostponed(10, 1_000, 0);
 
     assertThat(limit.records()).isEqualTo(10);
   }
@@ -109,11 +109,35 @@ class BatchLimitTest {
     limit = new BatchLimit(MAX, ConsumeOptions.DEFAULT.withSlices(64));
 
     for (int expected : new int[] {128, 64, 32, 16, 16}) {
-      limit.batchPostponed(limit.records(), 0);
+      limit.batchPostponed(limit.records(), 0, 0);
       assertThat(limit.records()).isEqualTo(expected);
     }
 
     assertThat(call(8, MAX, size -> 1)).endsWith(MAX);
+  }
+
+  @Test
+  void shouldHalveAPostponedBatchUntilItFitsTheSlicesShareOfBytes() {
+    limit = new BatchLimit(MAX, ConsumeOptions.DEFAULT.withSlices(8));
+
+    for (int expected : new int[] {128, 64, 52, 52}) {
+      limit.batchPostponed(limit.records(), 10_000L * limit.records(), 0);
+      assertThat(limit.records()).isEqualTo(expected);
+    }
+  }
+
+  @Test
+  void shouldRedeliverAPostponedRecordThatExceedsTheSlicesShareOfBytes() {
+    limit.batchPostponed(1, 8 << 20, 0);
+
+    assertThat(limit.records()).isEqualTo(1);
+  }
+
+  @Test
+  void shouldEndBatchesBeforeAPostponedRecordAndThenRecover() {
+    limit.recordPostponed(50, 0);
+
+    assertThat(call(7, MAX, size -> 1)).containsExactly(50, 50, 50, 50, 100, 200, MAX);
   }
 
   /** Makes calls that fail with more than {@code maxSize} records, and returns their sizes. */
