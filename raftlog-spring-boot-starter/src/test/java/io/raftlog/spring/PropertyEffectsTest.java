@@ -1,6 +1,7 @@
 package io.raftlog.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -15,6 +16,7 @@ import io.raftlog.memory.MemoryStorage;
 import io.raftlog.spring.internal.listeners.ListenerLoop;
 import io.raftlog.spring.internal.listeners.ListenerTransactions;
 import io.raftlog.spring.internal.node.NodeAvailability;
+import io.raftlog.spring.internal.properties.AddedProperties;
 import io.raftlog.spring.internal.tls.BundleCertificatesTest;
 import java.io.IOException;
 import java.lang.reflect.Method;
@@ -31,11 +33,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.assertj.core.util.introspection.PropertyOrFieldSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
@@ -165,6 +170,21 @@ class PropertyEffectsTest {
 
   private static final String DISABLED = "enabled=false | hasListeners | false";
 
+  /** The settings that a member with both endpoints needs. */
+  private static final String REQUIRED =
+      """
+      SPRING_APPLICATION_NAME=shop
+      id=m7
+      data=$DIR/node
+      members=m7=127.0.0.1:1
+      logs=a,b
+      admin.enabled=true
+      admin.address=127.0.0.1:0
+      admin.token=$TOKEN
+      serve.address=127.0.0.1:0
+      serve.token=$TOKEN
+      """;
+
   /** In the order of their start. A client connects to the member before it. */
   private static final List<String> TABLES =
       List.of(MEMBER, CLIENT, MEMBER_WITH_FILES, MEMBER_WITH_TLS, CLIENT_WITH_TLS, DISABLED);
@@ -245,6 +265,57 @@ class PropertyEffectsTest {
         }
       }
     }
+  }
+
+  @Test
+  void shouldTreatEveryEmptyOptionalPropertyAsUnset() throws Exception {
+    String empty =
+        TABLES.stream()
+            .flatMap(PropertyEffectsTest::rows)
+            .map(row -> row.get(0).replaceFirst("=.*", ""))
+            .filter(name -> !name.endsWith("bundle"))
+            .map(name -> name + "=${MISSING:}\n")
+            .collect(Collectors.joining());
+    start(REQUIRED, context -> {});
+    var unset = contexts.element();
+
+    // A later row replaces an earlier row for the same property.
+    start(empty + REQUIRED, context -> {});
+
+    for (Class<?> type : List.of(RaftLogProperties.class, AddedProperties.class)) {
+      Object bound = contexts.element().getBean(type);
+      assertThat(bound)
+          .usingRecursiveComparison()
+          .withEqualsForFields(
+              (actual, expected) -> "".equals(actual),
+              "client.id",
+              "client.token",
+              "client.tokenFile",
+              "serve.rulesFile",
+              "serve.tokenFile")
+          .isEqualTo(unset.getBean(type));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "tls.bundle, bundle",
+    "admin.tls-bundle, bundle",
+    "serve.tls-bundle, bundle",
+    "admin.token, set either raftlog.admin.token",
+    "serve.token, needs exactly one of"
+  })
+  void shouldNotTurnOffTlsOrAuthenticationWithAnEmptyValue(String name, String message) {
+    assertThatThrownBy(
+            () ->
+                start(
+                    REQUIRED + name + "=",
+                    context ->
+                        context
+                            .getBeanFactory()
+                            .registerSingleton("bundles", new DefaultSslBundleRegistry())))
+        .rootCause()
+        .hasMessageContaining(message);
   }
 
   private void start(String table, Consumer<AnnotationConfigApplicationContext> beans) {
