@@ -10,4 +10,8 @@ public final class Nanos {
   public static long earlier(long left, long right) {
     return left - right < 0 ? left : right;
   }
+
+  public static long later(long left, long right) {
+    return left - right > 0 ? left : right;
+  }
 }

@@ -1,10 +1,12 @@
 package io.raftlog.internal.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.FollowerProgress.Mode;
 import io.raftlog.internal.core.state.CoreConfig;
+import io.raftlog.internal.core.state.InvariantViolation;
 import io.raftlog.internal.core.state.MemberPlan;
 import io.raftlog.internal.format.entry.LogSettings;
 import io.raftlog.internal.format.entry.Member;
@@ -117,12 +119,12 @@ final class FollowerProgressTest {
   @DisplayName("on a slow link a probe is not followed by ever more copies of itself")
   void shouldBackOffAndShrinkProbesForAResponsiveFollower() {
     assertThat(probe(0)).isEqualTo(MAX_BYTES);
-    progress.lastContactNanos = 100;
+    progress.onResponse(PROBE, false, 100);
     assertThat(probe(500)).isEqualTo(MAX_BYTES / 4);
     assertThat(progress.awaitsProbe(1_499, 500)).isTrue();
     assertThat(progress.awaitsProbe(1_500, 500)).isFalse();
 
-    progress.lastContactNanos = 600;
+    progress.onResponse(PROBE, false, 600);
     assertThat(probe(1_500)).isEqualTo(MAX_BYTES / 16);
     assertThat(progress.awaitsProbe(3_499, 500)).isTrue();
     assertThat(progress.awaitsProbe(3_500, 500)).isFalse();
@@ -132,7 +134,7 @@ final class FollowerProgressTest {
   void shouldSendMoreAgainWhenProbesAreAnsweredAtTheFirstTry() {
     progress.probeFrom(50);
     probe(0);
-    progress.lastContactNanos = 100;
+    progress.onResponse(PROBE, false, 100);
     probe(500);
     progress.matched(50, PROBE, TAIL);
     assertThat(probe(600)).isEqualTo(MAX_BYTES / 4);
@@ -222,9 +224,79 @@ final class FollowerProgressTest {
   }
 
   @Test
+  void shouldDetectANextIndexBeyondTheLog() {
+    progress.probeFrom(302);
+
+    assertViolation("nextIndex is beyond the log");
+  }
+
+  @Test
+  void shouldDetectACommitIndexThatWasSentEarly() {
+    progress.onRequestSent(PROBE, 251, 0);
+
+    assertViolation("the sent commit index");
+  }
+
+  @Test
+  void shouldDetectAProbeWhilePipelining() {
+    progress.matched(200, PROBE, TAIL);
+    probe(0);
+
+    assertViolation("a probe is outstanding");
+  }
+
+  @Test
+  void shouldDetectPipeliningWhileProbing() {
+    progress.sent(201, 10, 0);
+
+    assertViolation("requests are pipelined");
+  }
+
+  @Test
+  void shouldDetectAStreamedReadWhileProbing() {
+    assertThat(progress.tryBeginRead(CONFIG, PROBE, 0)).isTrue();
+
+    assertViolation("a read is in progress");
+  }
+
+  @Test
+  void shouldDetectRequestsOutOfOrder() {
+    progress.matched(200, PROBE, TAIL);
+    progress.sent(205, 10, 0);
+    progress.sent(203, 10, 0);
+
+    assertViolation("out of order");
+  }
+
+  @Test
+  void shouldDetectTooManyRequestsInFlight() {
+    progress.matched(200, PROBE, TAIL);
+    for (int i = 1; i <= 4; i++) {
+      progress.sent(200 + i, 10, 0);
+    }
+
+    assertViolation("more requests");
+  }
+
+  @Test
+  void shouldDetectTooManyBytesInFlight() {
+    progress.matched(200, PROBE, TAIL);
+    progress.sent(201, 1_000, 0);
+    progress.sent(202, 1, 0);
+
+    assertViolation("byte limit");
+  }
+
+  private void assertViolation(String message) {
+    assertThatThrownBy(() -> progress.checkInvariants(CONFIG, 300, 250))
+        .isInstanceOf(InvariantViolation.class)
+        .hasMessageContaining(message);
+  }
+
+  @Test
   void shouldResetProgressForANewIncarnation() {
     progress.matched(200, PROBE, TAIL);
-    progress.ackedRequestId = 77;
+    progress.onResponse(77, false, 0);
     progress.measureCatchUp(100);
     progress.measureCatchUp(100);
     assertThat(progress.isCaughtUp()).isTrue();
@@ -233,7 +305,7 @@ final class FollowerProgressTest {
 
     assertThat(progress.member()).isEqualTo(new Member(new NodeId("n2"), SECOND));
     assertThat(progress.matchIndex()).isZero();
-    assertThat(progress.ackedRequestId).isZero();
+    assertThat(progress.ackedRequestId()).isZero();
     assertThat(progress.isCaughtUp()).isFalse();
     assertThat(progress.mode()).isEqualTo(Mode.PROBE);
     assertThat(progress.nextIndex()).isEqualTo(201);
