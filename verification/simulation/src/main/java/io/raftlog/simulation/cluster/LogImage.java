@@ -23,7 +23,7 @@ public final class LogImage {
    * An entry, and a hash of this entry and all before it. Two logs with the same hash at an index
    * are equal up to that index.
    */
-  record Item(StoredEntry entry, long prefixHash) {}
+  public record Item(StoredEntry entry, long prefixHash) {}
 
   private @Nullable ByteBuffer hardState;
   private StoredHardState decoded = StoredHardState.NONE;
@@ -36,11 +36,11 @@ public final class LogImage {
 
   private final StoredEntries stored;
 
-  LogImage() {
+  public LogImage() {
     stored = new StoredEntries();
   }
 
-  LogImage(LogImage copied) {
+  public LogImage(LogImage copied) {
     hardState = copied.hardState;
     decoded = copied.decoded;
     checkpoint = copied.checkpoint;
@@ -51,7 +51,7 @@ public final class LogImage {
   }
 
   /** Applies a write. Its entries must have been hashed by {@link #hashed}. */
-  void apply(StorageWrite write, List<Item> entries) {
+  public void apply(StorageWrite write, List<Item> entries) {
     stored.apply(write);
     long truncateFrom = truncateFrom(write);
     if (truncateFrom > 0 && truncateFrom <= items.size()) {
@@ -86,7 +86,7 @@ public final class LogImage {
    * has been installed. The installation of a snapshot becomes a write of the committed entries
    * that the snapshot replaces.
    */
-  StorageWrite unshifted(StorageWrite write, CommittedLog committed) {
+  public StorageWrite unshifted(StorageWrite write, CommittedLog committed) {
     ByteBuffer newState = write.hardState();
     StoredHardState next = newState == null ? decoded : StoredHardState.of(newState);
     if (next.indexShift() == 0) {
@@ -119,7 +119,7 @@ public final class LogImage {
   }
 
   /** Hashes the entries of the next write, which must be {@link #unshifted}. */
-  List<Item> hashed(StorageWrite write) {
+  public List<Item> hashed(StorageWrite write) {
     long before = write.entries().isEmpty() ? 0 : prefixHashAt(write.entries().get(0).index() - 1);
     List<Item> hashed = new ArrayList<>(write.entries().size());
     for (StoredEntry entry : write.entries()) {

@@ -2,51 +2,29 @@ package io.raftlog.simulation.cluster;
 
 import io.raftlog.LogStatus;
 import io.raftlog.NodeId;
-import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.core.Role;
 import io.raftlog.internal.core.Standing;
 import io.raftlog.internal.format.entry.Membership;
 import io.raftlog.internal.replica.Replica;
-import io.raftlog.internal.replica.log.Journal;
-import io.raftlog.internal.replica.log.LogApplier;
 import io.raftlog.simulation.cluster.SimulatedDisk.OpenLog;
-import io.raftlog.simulation.invariants.ReplicaState;
-import io.raftlog.spi.StoredEntry;
-import java.lang.reflect.Field;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Gives the invariants access to a replica, its core, and its writes. */
-final class ObservedReplica implements ReplicaState {
+/** A replica on a {@link SimulatedNode}. Reports its elections and memberships to the run. */
+final class ObservedReplica extends ReplicaView {
   private final SimulatedNode node;
   private final String logId;
-  private final RaftCore core;
-  private final LogApplier applier;
   private final OpenLog storage;
-  private final Journal journal;
   private LogStatus.Role role = LogStatus.Role.FOLLOWER;
   private boolean leads;
   private long tablesIndex;
   private @Nullable Membership membership;
 
   ObservedReplica(SimulatedNode node, String logId, Replica replica, OpenLog storage) {
+    super(replica);
     this.node = node;
     this.logId = logId;
-    this.core = (RaftCore) fieldOf(replica, "core");
-    this.applier = (LogApplier) fieldOf(replica, "applier");
     this.storage = storage;
-    this.journal = (Journal) fieldOf(replica, "journal");
-  }
-
-  /** Reads a private field of the replica by reflection. */
-  private static Object fieldOf(Replica replica, String name) {
-    try {
-      Field field = Replica.class.getDeclaredField(name);
-      field.setAccessible(true);
-      return field.get(replica);
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("Replica has no field " + name, e);
-    }
   }
 
   /** Called after the replica has worked; traces and counts a change of its role. */
@@ -109,60 +87,12 @@ final class ObservedReplica implements ReplicaState {
   }
 
   @Override
-  public RaftCore core() {
-    return core;
+  protected LogImage written() {
+    return storage.image();
   }
 
   @Override
-  public LogApplier applier() {
-    return applier;
-  }
-
-  @Override
-  public long lastIndex() {
-    return storage.image().lastIndex() + journal.unflushedEntries().size();
-  }
-
-  @Override
-  public long prefixHashAt(long index) {
-    if (index > lastIndex()) {
-      return -1;
-    }
-    return index <= storage.image().lastIndex()
-        ? storage.image().prefixHashAt(index)
-        : LogImage.extendHash(prefixHashAt(index - 1), entryAt(index));
-  }
-
-  @Override
-  public StoredEntry entryAt(long index) {
-    long written = storage.image().lastIndex();
-    return index <= written
-        ? storage.image().at(index).entry()
-        : journal.unflushedEntries().get((int) (index - written - 1));
-  }
-
-  @Override
-  public boolean durablyHolds(long index, long prefixHash) {
-    return node.disk().durable(logId).holds(index, prefixHash);
-  }
-
-  @Override
-  public long durableLastIndex() {
-    return node.disk().durable(logId).lastIndex();
-  }
-
-  @Override
-  public long durableHashAt(long index) {
-    return node.disk().durable(logId).prefixHashAt(index);
-  }
-
-  @Override
-  public long durableTerm() {
-    return node.disk().durable(logId).decoded().term();
-  }
-
-  @Override
-  public @Nullable NodeId durableVote() {
-    return node.disk().durable(logId).decoded().votedFor();
+  protected LogImage durable() {
+    return node.disk().durable(logId);
   }
 }

@@ -4,6 +4,7 @@ import io.raftlog.NodeId;
 import io.raftlog.internal.format.message.Envelope;
 import io.raftlog.internal.format.message.RaftMessage;
 import io.raftlog.simulation.checkers.Violation;
+import io.raftlog.spi.StorageWrite;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -14,22 +15,28 @@ final class ElectionSafety implements Invariant {
   @Override
   public void afterWork(ReplicaState replica) {
     if (replica.leads()) {
-      leads(replica.core().term(), replica.node());
+      leads(replica, replica.core().term(), replica.node());
     }
+  }
+
+  /** Reports a second leader before its first entry violates {@link LogMatching}. */
+  @Override
+  public void onWrite(ReplicaState replica, StorageWrite write) {
+    afterWork(replica);
   }
 
   @Override
   public void onSend(ReplicaState replica, Envelope envelope) {
     if (envelope.message().kind() == RaftMessage.Kind.APPEND_REQUEST) {
-      leads(envelope.message().term(), envelope.from());
+      leads(replica, envelope.message().term(), envelope.from());
     }
   }
 
-  private void leads(long term, NodeId node) {
+  private void leads(ReplicaState replica, long term, NodeId node) {
     NodeId other = leaders.putIfAbsent(term, node);
     Violation.unless(
         other == null || other.equals(node),
         name(),
-        () -> node + " and " + other + " both lead in term " + term);
+        () -> replica.name() + " and " + other + " both lead in term " + term);
   }
 }

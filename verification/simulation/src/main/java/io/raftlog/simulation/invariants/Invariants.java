@@ -4,6 +4,7 @@ import io.raftlog.internal.format.message.Envelope;
 import io.raftlog.spi.StorageWrite;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Function;
 
 /** Runs all invariants of one log, and collects its committed entries. */
 public final class Invariants {
@@ -37,11 +38,23 @@ public final class Invariants {
             new ElectedByQuorum(),
             new RemovedNodeIsIgnored(),
             new FirstEntryIsDurable(),
-            new ReadIndexIsConfirmed());
+            new ReadIndexIsConfirmed(),
+            new ProgressIsConsistent());
   }
 
-  private Invariants() {
-    all = List.of();
+  private Invariants(Function<CommittedLog, List<Invariant>> selection) {
+    all = selection.apply(committed);
+  }
+
+  /** Creates the invariants for a new log of whole nodes. They need no calls of {@link #onSend}. */
+  public static Invariants forWholeNodes() {
+    return new Invariants(
+        log ->
+            List.of(
+                new ElectionSafety(),
+                new LogMatching(),
+                new StateMachineSafety(log),
+                new ProgressIsConsistent()));
   }
 
   /**
@@ -50,7 +63,7 @@ public final class Invariants {
    * @return an instance that checks nothing
    */
   public static Invariants none() {
-    return new Invariants();
+    return new Invariants(log -> List.of());
   }
 
   /** The entries that are committed so far. */

@@ -3,7 +3,10 @@ package io.raftlog.simulation.mutants;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Typical bugs of the cluster's agent. The simulator must find every one of them. */
+/**
+ * Typical bugs of the cluster's agent, and bugs that break Raft's invariants. The simulation of
+ * whole nodes must find every one of them.
+ */
 public final class AgentMutants {
   public static final List<Mutant> ALL =
       Stream.of(
@@ -43,7 +46,25 @@ public final class AgentMutants {
                       "replica/read/ReadRounds.java",
                       "if (round.rejected || hasOtherLeader(round) ||",
                       "if (round.id > 0 ||")
-                  .andIsSlow())
+                  .andIsSlow(),
+              Mutant.of(
+                  "a node that has won the pre-vote leads without votes",
+                  "two candidates led in the same term",
+                  "core/Elections.java",
+                  "&& isWon(candidate.tally)",
+                  "&& (state.log.membership() != null || isWon(candidate.tally))"),
+              Mutant.of(
+                  "each node puts its own time into a created log's first entry",
+                  "replicas had different entries with the same index and term",
+                  "replica/ReplicaMembers.java",
+                  "EntryTail.founding(founders)",
+                  "tail.control(new io.raftlog.internal.core.state.WantedControl(founders), 1, 1)"),
+              Mutant.of(
+                  "a node commits the entries of a deposed leader",
+                  "a follower applied entries that its leader had replaced",
+                  "core/FollowerLogic.java",
+                  "Math.min(request.commitIndex(), verified)",
+                  "Math.min(request.commitIndex(), log.lastIndex())"))
           .map(Mutant::andRunsAgents)
           .toList();
 

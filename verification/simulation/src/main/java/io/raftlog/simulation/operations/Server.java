@@ -4,9 +4,12 @@ import io.raftlog.DiskSpace;
 import io.raftlog.NodeId;
 import io.raftlog.memory.MemoryStorage;
 import io.raftlog.simulation.checkers.Violation;
+import io.raftlog.simulation.cluster.LogImage;
 import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.World;
 import io.raftlog.spi.NodeStorage;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -52,6 +55,7 @@ final class Server {
   private final Site site;
   private final SeededRandom random;
   private MemoryStorage disk = new MemoryStorage();
+  private Map<String, LogImage> durableImages = new HashMap<>();
   private UUID incarnation;
 
   /** The logs that were deleted before the disk's first use. Null while the disk is unused. */
@@ -80,6 +84,11 @@ final class Server {
       deletedBeforeDisk = Set.copyOf(site.deletedLogs);
     }
     return disk.reopened();
+  }
+
+  /** The logs on the current disk by storage id, which {@link RaftChecks} keeps up to date. */
+  Map<String, LogImage> durableImages() {
+    return durableImages;
   }
 
   /** A new disk can get a log that was deleted earlier only from an outdated catalog. */
@@ -125,6 +134,7 @@ final class Server {
     switchOff();
     world.trace("empty", id.value(), 0, () -> "");
     disk = new MemoryStorage();
+    durableImages = new HashMap<>();
     deletedBeforeDisk = null;
     incarnation = random.uuid();
   }

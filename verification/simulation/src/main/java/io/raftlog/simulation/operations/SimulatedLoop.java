@@ -44,6 +44,7 @@ final class SimulatedLoop implements EventLoop {
 
   private long runRound() {
     scheduler.runRound();
+    process.checks.afterRound();
     if (isClosing && scheduler.isClosed()) {
       hasEnded = true;
       thread.repeat(null);
@@ -53,6 +54,7 @@ final class SimulatedLoop implements EventLoop {
 
   @Override
   public void add(Slot slot, Replica replica) {
+    process.checks.onOpen(replica);
     scheduler.add(slot, replica);
     thread.wakeUp();
     if (runtime.site.indexedLogs.contains(replica.config().logId())) {

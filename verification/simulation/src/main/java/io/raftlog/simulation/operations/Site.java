@@ -9,6 +9,7 @@ import io.raftlog.internal.replica.port.ReplicaConfig;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.World;
+import io.raftlog.simulation.invariants.Invariants;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -92,6 +94,10 @@ final class Site {
 
   private final long farNanos;
 
+  private record LogIdentity(String storageId, UUID formation) {}
+
+  private final Map<LogIdentity, Invariants> invariants = new HashMap<>();
+
   Site(World world) {
     for (int number = 1; number <= SERVERS; number++) {
       servers.add(new Server(world, this, new NodeId("n" + number)));
@@ -111,6 +117,15 @@ final class Site {
             .retention(Retention.NEEDED)
             .build()
         : OPTIONS;
+  }
+
+  /**
+   * Returns the invariants that all replicas of a log share. A log that is created or bootstrapped
+   * again reuses terms and indexes, but has another storage id or formation id.
+   */
+  Invariants invariants(String storageId, UUID formation) {
+    return invariants.computeIfAbsent(
+        new LogIdentity(storageId, formation), log -> Invariants.forWholeNodes());
   }
 
   long distanceNanos(NodeId from, NodeId to) {
