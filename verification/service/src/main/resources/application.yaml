@@ -1,0 +1,18 @@
+# Deployment adds each instance's addresses. The timeouts are shorter than their defaults, so that short faults exceed them.
+spring:
+  application.name: payments
+  main.banner-mode: "off"
+  datasource.hikari:
+    connection-timeout: 2000
+    validation-timeout: 500
+    data-source-properties.loginTimeout: "5"
+raftlog:
+  logs: payments, accounts, failed
+  events.logs: accounts
+  listener.unknown-types: fail
+  jdbc.idle-timeout: 5s
+---
+# The application's own transactions need a socket timeout. A worker has no such transactions, and relies on raftlog's limits.
+spring:
+  config.activate.on-profile: "!worker"
+  datasource.hikari.data-source-properties.socketTimeout: "10"
