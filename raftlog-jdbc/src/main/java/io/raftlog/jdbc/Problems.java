@@ -69,7 +69,7 @@ final class Problems {
               "a table, column or privilege is missing or has changed; the record waits up to %d minutes for a migration"
                   .formatted(SqlFailure.MAX_MIGRATION.toMinutes());
           case IDLE_TIMEOUT ->
-              "the database ended an idle transaction; if the handler is slow, increase Database.withIdleTimeout";
+              "the connection was lost, or the database ended an idle transaction; if the handler is slow, increase Database.withIdleTimeout";
           default -> "the database is unavailable or has rejected the transaction";
         };
     return "%s (SQL state %s): %s"

@@ -2,16 +2,21 @@ package io.raftlog.jdbc;
 
 import io.raftlog.ModuleThreads;
 import io.raftlog.RetryLaterException;
+import java.net.SocketTimeoutException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Tracks how long this instance has been unable to get any database connection. Thread-safe. */
+/**
+ * Tracks how long this instance has been unable to get any database connection, and whether its
+ * connections respond. Thread-safe.
+ */
 final class Reachability {
   /** After this time without a connection, another instance should take over. */
   static final Duration LIMIT = Duration.ofSeconds(10);
@@ -34,6 +39,9 @@ final class Reachability {
   private boolean isFailing;
   private long failingSinceNanos;
 
+  /** Whether a connection has exceeded its network timeout, and none has worked since. */
+  private boolean isSilent;
+
   Reachability(LongSupplier clockNanos) {
     this.clockNanos = clockNanos;
     this.lastSuccessNanos = clockNanos.getAsLong();
@@ -55,15 +63,17 @@ final class Reachability {
   }
 
   /**
-   * Whether this instance has had no connection for {@link #LIMIT}. Returns false while any
-   * connection is in use, because this instance's own handlers may just have exhausted the pool.
+   * Whether this instance has a silent link to the database, or has had no connection for {@link
+   * #LIMIT}. The latter does not count while any connection is in use, because this instance's own
+   * handlers may just have exhausted the pool.
    */
   boolean isLost() {
     lock.lock();
     try {
-      return isFailing
-          && connectionsInUse == 0
-          && clockNanos.getAsLong() - failingSinceNanos >= LIMIT.toNanos();
+      return isSilent
+          || (isFailing
+              && connectionsInUse == 0
+              && clockNanos.getAsLong() - failingSinceNanos >= LIMIT.toNanos());
     } finally {
       lock.unlock();
     }
@@ -109,6 +119,7 @@ final class Reachability {
     private boolean isWaiting = true;
     private boolean isConnected;
     private boolean hasTimedOut;
+    private boolean isBroken;
 
     private void interruptIfWaiting() {
       lock.lock();
@@ -164,6 +175,26 @@ final class Reachability {
       }
     }
 
+    /**
+     * Records why the use of the connection has failed. Getting a connection does not prove that
+     * the database responds, because a pool may not validate it, or a proxy may accept the login.
+     */
+    void failed(Exception failure) {
+      List<SQLException> lost =
+          Problems.find(failure, SQLException.class)
+              .filter(cause -> String.valueOf(cause.getSQLState()).startsWith("08"))
+              .toList();
+      lock.lock();
+      try {
+        isBroken = !lost.isEmpty();
+        isSilent |=
+            isConnected
+                && lost.stream().anyMatch(e -> e.getCause() instanceof SocketTimeoutException);
+      } finally {
+        lock.unlock();
+      }
+    }
+
     private void stopWaiting() {
       if (isWaiting && hasTimedOut) {
         Thread.interrupted();
@@ -181,6 +212,7 @@ final class Reachability {
         stopWaiting();
         if (isConnected) {
           connectionsInUse--;
+          isSilent &= isBroken;
           lastSuccessNanos = clockNanos.getAsLong();
           failingSinceNanos = lastSuccessNanos;
         } else {

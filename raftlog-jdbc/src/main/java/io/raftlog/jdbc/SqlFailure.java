@@ -19,8 +19,11 @@ enum SqlFailure {
   /** The failure is, or was caused by, a {@link RetryLaterException}. */
   POSTPONED,
 
-  /** PostgreSQL ended an idle transaction. It also closes the connection. */
-  IDLE_TIMEOUT("25P03"),
+  /**
+   * PostgreSQL ended an idle transaction. It also closes the connection, so a connection that was
+   * closed for an unknown reason is treated alike.
+   */
+  IDLE_TIMEOUT("25P03", SqlFailure.CLOSED_STATE),
 
   /** The transaction exceeded a configured limit, such as its duration or its temporary files. */
   LIMIT("25P04", "53400"),
@@ -65,6 +68,12 @@ enum SqlFailure {
    * because the record itself may be at fault, by naming a table that does not exist.
    */
   static final Duration MAX_MIGRATION = Duration.ofMinutes(5);
+
+  /**
+   * raftlog's own SQL state for a connection that was closed for an unknown reason. The Spring
+   * starter also reports it.
+   */
+  static final String CLOSED_STATE = "08R00";
 
   private static final Pattern OWN_TABLE = Pattern.compile("(?i)raftlog_(outbox|mark|position)");
 

@@ -10,6 +10,7 @@ import io.raftlog.junit.TestCluster;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
 import java.lang.reflect.InvocationTargetException;
+import java.net.SocketTimeoutException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -70,6 +71,35 @@ class TakeoverTest extends DatabaseFixture {
     assertThat(sick.status().problem()).contains("cannot connect");
     assertThat(sickFeed.status().problem()).contains("cannot connect");
     pool.free.release();
+    cluster.await(() -> sick.status().problem().isEmpty());
+  }
+
+  @Test
+  void shouldMoveTheRelayAndTheSlicesFromAnInstanceWhoseConnectionsAreSilent() throws Exception {
+    Outbox sick = closeLater(db.outbox(log, "shop"));
+    ConsumerFeed sickFeed = startBilling(QUICK.withSlices(4));
+    cluster.await(() -> sick.status().isRelaying());
+    db = Database.of(closeLater(new FaultyPool(url, 1)).dataSource());
+    useClientIf(true);
+    Outbox healthy = closeLater(db.outbox(log, "shop"));
+    startBilling(QUICK.withSlices(4));
+    cluster.await(() -> sickFeed.status().slices().size() == 2);
+
+    // The pool still provides connections, but each of them exceeds its network timeout.
+    pool.hook =
+        (call, physical) -> {
+          if (call.equals("commit")) {
+            physical.close();
+            throw new SQLException("I/O error", "08006", new SocketTimeoutException());
+          }
+        };
+    append(items(0, 20));
+    add(healthy, "20");
+
+    cluster.await(() -> healthy.status().relayed() == 1);
+    assertBilled(items(0, 21));
+    assertThat(sick.status().problem()).contains("cannot connect");
+    pool.hook = (call, physical) -> {};
     cluster.await(() -> sick.status().problem().isEmpty());
   }
 
