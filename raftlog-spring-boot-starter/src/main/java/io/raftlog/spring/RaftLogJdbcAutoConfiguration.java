@@ -44,7 +44,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 // Spring Boot satisfies afterName by moving its DataSource configuration before this class. At an
 // earlier position, Boot's default DataSource would then displace the one of another starter.
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
-@ConditionalOnClass(JdbcTemplate.class)
+@ConditionalOnClass({JdbcTemplate.class, Database.class})
 @ConditionalOnBean(RaftLogListeners.class)
 @ConditionalOnSingleCandidate(DataSource.class)
 public final class RaftLogJdbcAutoConfiguration {

@@ -18,7 +18,7 @@ import org.springframework.transaction.interceptor.TransactionAttribute;
 /**
  * Classifies the SQL failures of listeners that have {@code @Transactional}, but not {@code
  * transactional = true}. Spring's proxy runs their transactions, so they need none of raftlog's
- * tables. Loaded only if spring-jdbc is present. Thread-safe.
+ * tables. Loaded only if spring-jdbc and raftlog-jdbc are present. Thread-safe.
  */
 public final class DeclaredTransactions implements ListenerTransactions {
   private final AnnotationTransactionAttributeSource annotations =

@@ -22,6 +22,9 @@ final class SqlStates {
   private static final String CONNECTION_LOST = "08006";
   private static final String LOCK_CONFLICT = "40001";
 
+  /** raftlog-jdbc's own state for a connection that was closed for an unknown reason. */
+  private static final String CLOSED = "08R00";
+
   private SqlStates() {}
 
   /**
@@ -52,9 +55,33 @@ final class SqlStates {
     if (Causes.of(failure).anyMatch(SqlStates::isResourceFailure)) {
       return new SQLException(text, CONNECTION_LOST, failure);
     }
+    if (Causes.of(failure).anyMatch(SqlStates::isFailedRollback)) {
+      return new SQLException(text, CLOSED, failure);
+    }
     return Causes.of(failure).anyMatch(PessimisticLockingFailureException.class::isInstance)
         ? new SQLException(text, LOCK_CONFLICT, failure)
         : failure;
+  }
+
+  /** Whether a result of {@link #addTo} reports a broken connection or a server shutdown. */
+  static boolean isConnectionLost(Exception failure) {
+    return Causes.of(failure)
+        .anyMatch(
+            cause ->
+                cause instanceof SQLException sql
+                    && String.valueOf(sql.getSQLState()).matches("(08|57P).*"));
+  }
+
+  /**
+   * Whether an exception reports a rollback that the connection has rejected. After a pool has
+   * closed a broken connection, Spring throws only that exception, and drops the one with the SQL
+   * state. JPA's validation failures have the same class, but another cause.
+   */
+  private static boolean isFailedRollback(Throwable cause) {
+    boolean endsTransaction =
+        cause instanceof TransactionSystemException
+            || cause.getClass().getName().equals("org.hibernate.TransactionException");
+    return endsTransaction && cause.getCause() instanceof SQLException;
   }
 
   private static boolean hasState(Throwable failure) {

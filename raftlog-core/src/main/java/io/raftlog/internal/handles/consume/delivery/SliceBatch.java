@@ -3,6 +3,7 @@ package io.raftlog.internal.handles.consume.delivery;
 import io.raftlog.Batch;
 import io.raftlog.LogRecord;
 import io.raftlog.internal.handles.consume.call.ConsumeCall;
+import io.raftlog.internal.shared.BatchHistory;
 import io.raftlog.internal.shared.BatchProgress;
 import io.raftlog.internal.support.ConsumerProblem;
 import java.util.AbstractList;
@@ -13,7 +14,7 @@ import java.util.RandomAccess;
 
 /** Implements {@link Batch}. Thread-safe. */
 final class SliceBatch extends AbstractList<LogRecord>
-    implements Batch, BatchProgress, RandomAccess {
+    implements Batch, BatchHistory, BatchProgress, RandomAccess {
   private final ConsumeCall call;
   private final List<LogRecord> records;
   private final Slice slice;
@@ -86,6 +87,11 @@ final class SliceBatch extends AbstractList<LogRecord>
 
   long bytes() {
     return records.stream().mapToLong(Slice::bytesOf).sum();
+  }
+
+  @Override
+  public boolean failedOnPreviousOwner() {
+    return slice.inheritedFailureOffset == firstOffset();
   }
 
   long firstOffset() {

@@ -1,0 +1,166 @@
+package io.raftlog.spring.internal.transactions;
+
+import io.raftlog.Batch;
+import io.raftlog.ConsumeHandler;
+import io.raftlog.ConsumeOptions;
+import io.raftlog.LogRecord;
+import io.raftlog.RaftLog;
+import io.raftlog.RetryLaterException;
+import io.raftlog.UnfitInstanceException;
+import io.raftlog.internal.shared.BatchHistory;
+import io.raftlog.internal.shared.Causes;
+import io.raftlog.spring.internal.listeners.ListenerMethod;
+import io.raftlog.spring.internal.listeners.ListenerTransactions;
+import io.raftlog.spring.internal.transactions.DatabaseProbe.Access;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Postpones the calls of a listener without {@code transactional = true} during a database outage.
+ * An exception cannot tell an outage from a bad record, so the gate passes each failure on, and
+ * asks the {@link DatabaseProbe} before the next call. Thread-safe.
+ *
+ * <p>After an SQL failure, all slices wait for the database. A single slice waits if the cause of
+ * its failure is unknown: its previous call still hangs, or its record has failed on another
+ * instance. Otherwise each new owner would use up another attempt in the same outage.
+ */
+public final class OutageGate implements ConsumeHandler<List<LogRecord>> {
+  private static final Duration MAX_PROBE_WAIT = Duration.ofMillis(250);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+
+  /** After this time another instance should take over, as for a transactional listener. */
+  private static final Duration UNFIT_AFTER = Duration.ofSeconds(10);
+
+  private static final String READ_ONLY_STATE = "25006";
+
+  /** A failure at {@code offset} that an outage may have caused, and the probe that will tell. */
+  private record Suspicion(long offset, Access needed, long probeNumber, long sinceNanos) {}
+
+  private final DatabaseProbe probe;
+  private final ConsumeHandler<List<LogRecord>> handler;
+  private final Duration probeWait;
+  private final boolean isAsynchronous;
+  private final AtomicReference<@Nullable Suspicion> ofListener = new AtomicReference<>();
+  private final Map<Integer, Suspicion> bySlice = new ConcurrentHashMap<>();
+  private final Map<Integer, Thread> callerBySlice = new ConcurrentHashMap<>();
+  private volatile boolean followsSuccess;
+
+  private OutageGate(
+      DatabaseProbe probe,
+      List<ListenerMethod> methods,
+      ConsumeOptions options,
+      ConsumeHandler<List<LogRecord>> handler) {
+    this.probe = probe;
+    this.handler = handler;
+    // The wait for a probe counts towards the handler timeout.
+    probeWait =
+        options
+            .handlerTimeout()
+            .map(timeout -> timeout.dividedBy(10))
+            .filter(share -> share.compareTo(MAX_PROBE_WAIT) < 0)
+            .orElse(MAX_PROBE_WAIT);
+    isAsynchronous =
+        methods.stream()
+            .anyMatch(
+                each -> CompletionStage.class.isAssignableFrom(each.method().getReturnType()));
+  }
+
+  /** Puts a gate in front of each handler that {@code declared} wraps. */
+  public static ListenerTransactions before(ListenerTransactions declared, DatabaseProbe probe) {
+    return new ListenerTransactions() {
+      @Override
+      public ConsumeHandler<List<LogRecord>> wrap(
+          RaftLog log,
+          List<ListenerMethod> methods,
+          ConsumeOptions options,
+          ConsumeHandler<List<LogRecord>> handler) {
+        probe.start();
+        return new OutageGate(
+            probe, methods, options, declared.wrap(log, methods, options, handler));
+      }
+    };
+  }
+
+  @Override
+  public void handle(List<LogRecord> records) throws Exception {
+    Batch batch = Batch.of(records);
+    checkListener();
+    checkSlice(batch);
+    callerBySlice.put(batch.slice(), Thread.currentThread());
+    try {
+      handler.handle(batch);
+    } catch (Exception e) {
+      recordFailure(batch, e);
+      throw e;
+    } finally {
+      callerBySlice.remove(batch.slice(), Thread.currentThread());
+    }
+    if (!followsSuccess) {
+      // The application may have started during an outage that has just ended.
+      followsSuccess = true;
+      probe.maybeUpdateBaseline();
+    }
+  }
+
+  private void checkListener() throws InterruptedException {
+    Suspicion suspicion = ofListener.get();
+    if (suspicion != null) {
+      throwDuringOutage(suspicion);
+      ofListener.compareAndSet(suspicion, null);
+    }
+  }
+
+  private void checkSlice(Batch batch) throws InterruptedException {
+    boolean isInherited = batch instanceof BatchHistory history && history.failedOnPreviousOwner();
+    if (!isInherited && !callerBySlice.containsKey(batch.slice())) {
+      return;
+    }
+    Suspicion suspicion = bySlice.get(batch.slice());
+    if (suspicion == null || suspicion.offset != batch.get(0).offset()) {
+      suspicion = suspect(batch, isInherited ? Access.WRITE : Access.READ);
+      bySlice.put(batch.slice(), suspicion);
+    }
+    throwDuringOutage(suspicion);
+    bySlice.remove(batch.slice());
+  }
+
+  private void throwDuringOutage(Suspicion suspicion) throws InterruptedException {
+    Optional<String> outage = probe.findOutage(suspicion.probeNumber, suspicion.needed, probeWait);
+    if (outage.isPresent()) {
+      String reason = "the listener waits for the database, which " + outage.get();
+      throw System.nanoTime() - suspicion.sinceNanos < UNFIT_AFTER.toNanos()
+          ? new RetryLaterException(reason, RETRY_DELAY)
+          : new UnfitInstanceException(reason, RETRY_DELAY, null);
+    }
+  }
+
+  private void recordFailure(Batch batch, Exception failure) {
+    // The timeout of an asynchronous listener does not show what its other thread is waiting for.
+    if (Causes.of(failure).noneMatch(SQLException.class::isInstance)
+        && !(isAsynchronous && failure instanceof InterruptedException)) {
+      return;
+    }
+    followsSuccess = false;
+    // Require writes only after one was rejected, because a listener that reads can use a standby.
+    Suspicion earlier = ofListener.get();
+    boolean needsWrites =
+        Causes.of(failure).anyMatch(OutageGate::isRejectedWrite)
+            || (earlier != null && earlier.needed == Access.WRITE);
+    ofListener.set(suspect(batch, needsWrites ? Access.WRITE : Access.READ));
+  }
+
+  private static boolean isRejectedWrite(Throwable cause) {
+    return cause instanceof SQLException sql && READ_ONLY_STATE.equals(sql.getSQLState());
+  }
+
+  private Suspicion suspect(Batch batch, Access needed) {
+    return new Suspicion(batch.get(0).offset(), needed, probe.request(), System.nanoTime());
+  }
+}
