@@ -7,8 +7,8 @@ spring:
     validation-timeout: 500
     data-source-properties.loginTimeout: "5"
 raftlog:
-  logs: payments, accounts, failed
-  events.logs: accounts
+  logs: payments, accounts, snapshots, failed
+  events.logs: accounts, snapshots
   listener.unknown-types: fail
   jdbc.idle-timeout: 5s
 ---

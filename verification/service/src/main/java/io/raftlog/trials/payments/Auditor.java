@@ -3,21 +3,28 @@ package io.raftlog.trials.payments;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftlog.Consistency;
 import io.raftlog.DeadLetter;
+import io.raftlog.Failure;
 import io.raftlog.LogRecord;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogClient;
+import io.raftlog.harness.ProcessCluster;
 import io.raftlog.harness.TrialException;
+import io.raftlog.harness.Waiting;
 import io.raftlog.trials.payments.app.Entry;
 import io.raftlog.trials.payments.app.Payment;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Reads the logs and the database, and changes neither. Owned by the test's main thread. */
@@ -46,7 +53,7 @@ final class Auditor implements AutoCloseable {
 
   private void awaitGroup(String logId, String name) throws InterruptedException {
     RaftLog log = client.log(logId);
-    long end = log.endOffset(Consistency.LINEARIZABLE).join();
+    long end = retry(() -> log.endOffset(Consistency.LINEARIZABLE));
     await(
         "the consumer group %s to reach offset %d of %s".formatted(name, end, logId),
         () ->
@@ -69,7 +76,7 @@ final class Auditor implements AutoCloseable {
             });
   }
 
-  History read(List<Payment> accepted) {
+  History read(List<Payment> accepted) throws InterruptedException {
     JdbcTemplate sql = deployment.sql();
     Map<String, Long> balances = new TreeMap<>();
     sql.query(
@@ -90,14 +97,32 @@ final class Auditor implements AutoCloseable {
         readLog("failed", this::deadLetter));
   }
 
-  private <T> List<T> readLog(String logId, Function<LogRecord, T> parser) {
+  private <T> List<T> readLog(String logId, Function<LogRecord, T> parser)
+      throws InterruptedException {
     RaftLog log = client.log(logId);
-    long end = log.endOffset(Consistency.LINEARIZABLE).join();
+    long end = retry(() -> log.endOffset(Consistency.LINEARIZABLE));
     List<LogRecord> records = new ArrayList<>();
     while (records.size() < end) {
-      records.addAll(log.read(records.size(), 1_000).join().records());
+      records.addAll(retry(() -> log.read(records.size(), 1_000)).records());
     }
     return records.stream().map(parser).toList();
+  }
+
+  /** Retries a read, which can time out during an election or on a busy host. */
+  private static <T> T retry(Supplier<CompletableFuture<T>> read) throws InterruptedException {
+    return Waiting.forValue(
+        "a member to serve a read",
+        ProcessCluster.LIMIT,
+        () -> {
+          try {
+            return Optional.of(read.get().join());
+          } catch (CompletionException e) {
+            if (Failure.of(e).retry() == Failure.Retry.NEVER) {
+              throw e;
+            }
+            return Optional.empty();
+          }
+        });
   }
 
   private History.Failed deadLetter(LogRecord record) {

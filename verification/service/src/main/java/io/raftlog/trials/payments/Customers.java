@@ -25,7 +25,6 @@ final class Customers {
   static final List<String> ACCOUNTS = IntStream.range(0, 16).mapToObj(i -> "a" + i).toList();
 
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
-  private static final int MAX_THINK_MILLIS = 3_000;
   private static final int RETRY_MILLIS = 500;
   private static final int INVALID_ONE_IN = 50;
 
@@ -57,7 +56,7 @@ final class Customers {
 
   private void pay(String account, int round, Random random) throws InterruptedException {
     List<String> payees = ACCOUNTS.stream().filter(other -> !other.equals(account)).toList();
-    for (int i = 0; !stop.await(random.nextInt(MAX_THINK_MILLIS), TimeUnit.MILLISECONDS); i++) {
+    for (int i = 0; !stop.await(thinkMillis(i, random), TimeUnit.MILLISECONDS); i++) {
       long cents = random.nextInt(INVALID_ONE_IN) == 0 ? -1 : random.nextInt(1, 500);
       String payee = payees.get(random.nextInt(payees.size()));
       Payment payment = new Payment(account + "-" + round + "-" + i, account, payee, cents);
@@ -67,6 +66,11 @@ final class Customers {
       accepted.add(payment);
     }
     active.decrementAndGet();
+  }
+
+  /** Customers slow down during a round, so that a busy host can still start an instance. */
+  private static int thinkMillis(int paymentsInRound, Random random) {
+    return random.nextInt(2_000 + 500 * paymentsInRound);
   }
 
   private boolean trySend(Payment payment) throws InterruptedException {

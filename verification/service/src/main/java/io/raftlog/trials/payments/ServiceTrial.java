@@ -64,7 +64,11 @@ public final class ServiceTrial {
     JavaProcess jvm =
         JavaProcess.QUICK
             .withNativeAccess()
-            .with("-Xmx256m", "-Dlog.level=INFO", "-Djava.io.tmpdir=" + directory);
+            .with(
+                "-Xmx256m",
+                "-XX:MetaspaceSize=128m",
+                "-Dlog.level=INFO",
+                "-Djava.io.tmpdir=" + directory);
     var cluster =
         new ProcessCluster(
             directory, jvm, InstanceMain.class, Deployment.INSTANCES.size(), console);
@@ -91,6 +95,7 @@ public final class ServiceTrial {
       throws IOException, InterruptedException {
     Customers customers = new Customers(deployment.cluster());
     List<Fault> faults = Arrays.asList(Fault.values());
+    double endSeconds = console.seconds() + 60.0 * minutes;
     int round = 0;
     do {
       if (round % faults.size() == 0) {
@@ -109,7 +114,7 @@ public final class ServiceTrial {
       Thread.sleep(LOAD_AFTER_FAULT_MILLIS);
       drainAndCheck(customers, auditor);
       round++;
-    } while (console.seconds() / 60 < minutes);
+    } while (console.seconds() < endSeconds);
     console.say("no anomaly after %d faults", round);
     if (round < faults.size()) {
       console.say("the time was too short for %s", faults.subList(round, faults.size()));

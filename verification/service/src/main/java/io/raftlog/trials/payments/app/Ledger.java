@@ -1,5 +1,6 @@
 package io.raftlog.trials.payments.app;
 
+import io.raftlog.Codec;
 import io.raftlog.Decider;
 import io.raftlog.Message;
 import io.raftlog.spring.RaftLogListener;
@@ -19,8 +20,14 @@ public class Ledger {
   Ledger(RaftLogTemplate template) {
     this.template = template;
     accounts =
-        template.decider(
-            "accounts", Entry.class, () -> OPENING_CENTS, (cents, entry) -> cents + entry.cents());
+        template
+            .decider(
+                "accounts",
+                Entry.class,
+                () -> OPENING_CENTS,
+                (cents, entry) -> cents + entry.cents())
+            .withSnapshots(
+                "snapshots", "cents-v1", Codec.TEXT.map(Long::valueOf, Object::toString));
   }
 
   @RaftLogListener(
