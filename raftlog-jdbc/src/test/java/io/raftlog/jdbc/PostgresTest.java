@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftlog.ConsumerFeed;
+import io.raftlog.ProblemKind;
 import io.raftlog.harness.database.PostgresServer;
+import io.raftlog.harness.faults.TcpProxy;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -82,6 +84,30 @@ class PostgresTest {
     @Override
     String createOtherDatabase() throws SQLException {
       return otherUrl(admin.getSchema());
+    }
+
+    @Test
+    void shouldReportAnUnfitInstanceWhileItsLinkIsSilent() throws SQLException {
+      TcpProxy proxy = closeLater(TcpProxy.start(server.port()));
+      String proxied =
+          server.urlThrough(proxy.port()) + "&loginTimeout=3&currentSchema=" + admin.getSchema();
+      db =
+          Database.of(closeLater(new FaultyPool(proxied, 1)).dataSource())
+              .withIdleTimeout(Duration.ofSeconds(1));
+      Outbox outbox = open();
+      commit(outbox, "a");
+      cluster.await(() -> outbox.status().relayed() == 1);
+
+      proxy.silence();
+
+      cluster.awaitAsserted(
+          () ->
+              assertThat(log.consumers())
+                  .anyMatch(relay -> relay.problemKind() == ProblemKind.INSTANCE));
+      proxy.forwardTo(server.port());
+      proxy.dropConnections();
+      commit(outbox, "b");
+      cluster.await(() -> cluster.records("orders").size() == 2);
     }
 
     @Test

@@ -10,8 +10,11 @@ import io.raftlog.harness.database.PostgresServer;
 import io.raftlog.harness.faults.TcpProxy;
 import io.raftlog.junit.RaftLogCluster;
 import io.raftlog.junit.TestCluster;
+import io.raftlog.spring.internal.transactions.OutboxRelays;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -253,6 +256,22 @@ class PostgresListenerTest {
     steps.add(() -> joining.executeWithoutResult(status -> {}));
 
     assertBilledOnce("a");
+  }
+
+  @Test
+  void shouldAbandonASearchOfTheOutboxTableThatGetsNoResponse() throws SQLException {
+    start(Api.JDBC);
+    try (Connection blocker = admin.getDataSource().getConnection();
+        Statement statement = blocker.createStatement()) {
+      blocker.setAutoCommit(false);
+      statement.execute("LOCK raftlog_outbox");
+      OutboxRelays relays = context.getBean(OutboxRelays.class);
+
+      relays.enable();
+
+      cluster.awaitAsserted(
+          () -> assertThat(relays.problem()).contains("cannot search", "FROM raftlog_outbox"));
+    }
   }
 
   private void start(Api api) {
