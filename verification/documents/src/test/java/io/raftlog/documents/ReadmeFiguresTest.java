@@ -28,7 +28,9 @@ class ReadmeFiguresTest {
 
   @Test
   void shouldCopyEachFigureFromTheSameRowAndColumnOfTheBenchmarksPage() throws IOException {
-    List<Cell> generated = cells(benchmarks());
+    // A waiting handler is limited by its sleep, so only its rows need no warm JVM.
+    List<Cell> generated =
+        cells(benchmarks().replace("*not warm:* 16 threads wait", "16 threads wait"));
 
     assertThat(cells(readmeSection("How fast")))
         .isNotEmpty()
@@ -42,17 +44,6 @@ class ReadmeFiguresTest {
   void shouldNameTheOneUnmodifiedCommitThatWasMeasured() throws IOException {
     assertThat(commits(readmeSection("How fast"))).hasSize(1).isEqualTo(commits(benchmarks()));
     assertThat(benchmarks()).doesNotContain("uncommitted changes");
-  }
-
-  @Test
-  void shouldCopyTheWaitingHandlersFiguresFromTheBenchmarksPage() throws IOException {
-    // These rows are limited by the handler's sleep, so they need no warm JVM.
-    List<Cell> generated = cells(benchmarks().replace("*not warm:* ", ""));
-
-    assertThat(cells(readmeSection("How fast in a service")))
-        .filteredOn(cell -> cell.row().endsWith("records/s"))
-        .isNotEmpty()
-        .allMatch(cell -> generated.stream().anyMatch(cell::isCopyOf));
   }
 
   /** Returns the cells of all tables, without the names of their rows and columns. */

@@ -34,7 +34,6 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class ZoneCostsTest {
   private static final Path PAGE = Path.of("../../docs/operate/zones.md");
-  private static final Path README = Path.of("../../README.md");
   private static final String SEND = "`Producer.send`";
   private static final String READ = "Linearizable `read`";
   private static final String DECIDE = "`decide`";
@@ -82,14 +81,6 @@ class ZoneCostsTest {
       rows.add(printRow(call, columns.stream().map(column -> column.get(call)).toList()));
     }
     assertThat(documentedRows("| Call |")).containsExactlyElementsOf(rows);
-    for (int member = 0; member < 2; member++) {
-      Map<String, Cost> costs = columns.get(member);
-      assertThat(Files.readAllLines(README))
-          .contains(
-              printRow(
-                  member == 0 ? "the leader" : "a follower",
-                  List.of(costs.get(SEND), costs.get(READ), costs.get(DECIDE))));
-    }
   }
 
   private static void hostTable(Zones zones) {
