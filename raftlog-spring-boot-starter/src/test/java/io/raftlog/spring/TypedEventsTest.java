@@ -240,7 +240,7 @@ class TypedEventsTest {
           Contexts.start(
               beans -> beans.register(service),
               "in-memory=true",
-              "logs=accounts",
+              "logs=accounts,payments",
               "events.logs=accounts")) {
         Message deposit = Message.ofText("{\"cents\":1000}");
         guide
@@ -254,6 +254,9 @@ class TypedEventsTest {
         assertThat(List.of("first", "first", "second"))
             .map(id -> invokeMethod(withdraw, guide.getBean(service), id, "a", 600L))
             .containsExactly(true, true, false);
+        assertThatIllegalArgumentException()
+            .isThrownBy(
+                () -> invokeMethod(withdraw, guide.getBean(service), "negative", "a", -500L));
       }
     }
   }

@@ -43,6 +43,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -55,6 +56,7 @@ class ConsumingPageTest {
   private final List<Long> billed = new CopyOnWriteArrayList<>();
   private final List<String> sent = new CopyOnWriteArrayList<>();
   private final List<String> traceIds = new CopyOnWriteArrayList<>();
+  private final List<String> stored = new CopyOnWriteArrayList<>();
   private RaftLogNode node;
   private RaftLog log;
 
@@ -75,10 +77,12 @@ class ConsumingPageTest {
   }
 
   @Test
-  void shouldReadTheWholeLog() {
+  void shouldReadTheWholeLogAfterATrim() {
+    log.trimBefore(5).join();
+    await().until(() -> log.status().startOffset() == 5);
     // snippet read
     List<String> orders = new ArrayList<>();
-    ReadResult result = log.read(0, 500).join();
+    ReadResult result = log.read(log.status().startOffset(), 500).join();
     while (!result.records().isEmpty()) {
       for (LogRecord record : result.records()) {
         orders.add(record.text());
@@ -86,7 +90,7 @@ class ConsumingPageTest {
       result = log.read(result.nextOffset(), 500).join();
     }
     // end
-    assertThat(orders).hasSize(RECORDS);
+    assertThat(orders).hasSize(RECORDS - 5);
   }
 
   @Test
@@ -152,6 +156,41 @@ class ConsumingPageTest {
 
   private void bill(LogRecord record) {
     billed.add(record.offset());
+  }
+
+  @Test
+  @Tag("slow")
+  @Tag("full")
+  void shouldRetryOnlyTheDeadLettersOfTheSameGroup() {
+    RaftLog failed = node.createLog("failed").join();
+    log.consume(
+        "mails",
+        ConsumeOptions.DEFAULT.withDeadLetters("failed").withAttempts(1),
+        record -> {
+          if (record.offset() == 0) {
+            throw new IllegalStateException("the mailbox is full");
+          }
+        });
+    await().atMost(Duration.ofMinutes(1)).until(() -> failed.status().endOffset() == 1);
+    ConsumeOptions delayed = ConsumeOptions.DEFAULT.withDelay(Duration.ofMillis(100));
+
+    // snippet retryLog
+    RaftLog retries = node.createLog("archive-retries").join();
+    log.consume(
+        "archive", ConsumeOptions.DEFAULT.withDeadLetters(retries.id()), record -> store(record));
+    retries.consume("archive", delayed.withDeadLetters("failed"), record -> store(record));
+    // end
+
+    await().atMost(Duration.ofMinutes(1)).until(() -> stored.size() >= RECORDS);
+    assertThat(stored).doesNotHaveDuplicates().contains("order 7");
+  }
+
+  /** Fails for one order, until that order comes from the retry log. */
+  private void store(LogRecord record) {
+    if (record.offset() == 7) {
+      throw new IllegalStateException("the archive is busy");
+    }
+    stored.add(record.text());
   }
 
   @Test

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlog.AppendResult;
 import io.raftlog.BlockingProducer;
 import io.raftlog.Failure;
+import io.raftlog.LogOptions;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
 import io.raftlog.Producer;
@@ -16,7 +17,9 @@ import io.raftlog.RaftLogException;
 import io.raftlog.RaftLogNode;
 import io.raftlog.SequenceGapException;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -44,20 +47,41 @@ class ProducingPageTest {
   }
 
   @Test
-  @SuppressWarnings("FutureReturnValueIgnored") // flush() waits for all appends
   void shouldResumeAnImport() throws Exception {
     log.append("import-42", 0, payload).join();
-    // snippet resume
-    List<byte[]> lines = List.of(payload, payload, payload);
-    Producer importer = log.producer("import-42").join();
-    int next = (int) importer.lastSequence() + 1; // all earlier lines are in the log
-    for (byte[] line : lines.subList(next, lines.size())) {
-      importer.send(line); // many appends are in flight concurrently
-    }
-    importer.flush().join();
-    // end
-    assertThat(next).isEqualTo(1);
+
+    runImport(new HashSet<>());
+
     assertThat(log.status().endOffset()).isEqualTo(3);
+  }
+
+  @Test
+  void shouldNotRepeatAnImportWhoseProducerIdIsGone() throws Exception {
+    log = node.createLog("imports", LogOptions.builder().maxProducers(1).build()).join();
+    Set<String> finishedImports = new HashSet<>();
+    runImport(finishedImports);
+    log.producer("another").join().close(); // An eviction has the same effect as an expiry.
+
+    runImport(finishedImports);
+
+    assertThat(log.status().endOffset()).isEqualTo(3);
+    assertThat(log.producer("import-42").join().lastSequence()).isEqualTo(-1);
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored") // flush() waits for all appends
+  private void runImport(Set<String> finishedImports) throws InterruptedException {
+    List<byte[]> lines = List.of(payload, payload, payload);
+    // snippet resume
+    if (!finishedImports.contains("import-42")) {
+      Producer importer = log.producer("import-42").join();
+      int next = (int) importer.lastSequence() + 1; // all earlier lines are in the log
+      for (byte[] line : lines.subList(next, lines.size())) {
+        importer.send(line); // many appends are in flight concurrently
+      }
+      importer.flush().join();
+      finishedImports.add("import-42");
+    }
+    // end
   }
 
   @Test

@@ -92,6 +92,14 @@ class TutorialTest {
     follow(transcripts.next()); // the replayed order
 
     assertThat(transcripts).isExhausted();
+
+    // The command must also show the orders that do not fit into one read.
+    follow("n1> order ann tea\n".repeat(10) + "n1> order zoe tea\nn1> read");
+    eventually(
+        () ->
+            assertThat(folder.resolve("n1.out"))
+                .content()
+                .containsPattern("] offset \\d+: tea for zoe"));
   }
 
   private void createProject() throws IOException {
