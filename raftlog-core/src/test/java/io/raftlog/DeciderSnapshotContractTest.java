@@ -197,6 +197,24 @@ class DeciderSnapshotContractTest {
   }
 
   @Test
+  void shouldSaveASnapshotAlthoughItsLogIsTrimmedDuringTheCall() throws Exception {
+    deposit(plain(LOG), "a", EVENTS, 1);
+    RaftLog snapshots = cluster.node("n2").log(SNAPSHOTS);
+    Codec<Long> trimming =
+        CENTS.map(
+            cents -> cents,
+            cents -> {
+              long end = get(snapshots.endOffset(Consistency.LINEARIZABLE));
+              get(
+                  snapshots.trimBefore(
+                      get(snapshots.append("p" + end, 0, new byte[1])).offset() + 1));
+              return cents;
+            });
+
+    awaitSnapshot(plain(LOG).withSnapshots(SNAPSHOTS, "v1", trimming), EVENTS);
+  }
+
+  @Test
   void shouldReplaceAnUnreadableSnapshot() throws Exception {
     deposit(bank(LOG), "a", EVENTS, 1);
     awaitSnapshot(bank(LOG), EVENTS);

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
@@ -188,6 +189,27 @@ class KeyIndexTest {
 
     assertThat(get(start(true).append("a", 1, EVENT)).version("a")).isEqualTo(2);
     assertThat(drops).hasValue(1);
+  }
+
+  @Test
+  void shouldReplaceAnIndexOfTrimmedRecordsWithoutReportingAFailure() {
+    get(start(true).append("a", 0, EVENT));
+    get(node.log(LOG).trimBefore(1));
+    CompletableFuture<Void> started = new CompletableFuture<>();
+    List<String> problems = new CopyOnWriteArrayList<>();
+    node.close();
+    fault =
+        (method, result) -> {
+          started.join();
+          problem().ifPresent(problems::add);
+          return result;
+        };
+
+    Events events = start(true);
+    started.complete(null);
+
+    assertThat(get(events.append("a", 1, EVENT)).version("a")).isEqualTo(2);
+    assertThat(problems).isEmpty();
   }
 
   @Test

@@ -54,6 +54,11 @@ final class IndexBuilder {
     return isVerified;
   }
 
+  /** Whether a stored index cannot be verified, because all its records have been trimmed. */
+  boolean isObsolete() {
+    return !isVerified && endOffset <= range().startOffset();
+  }
+
   KeyView.Range range() {
     // The log's start can move back after a crash, to records whose rows are already removed.
     return new KeyView.Range(index, labels, Math.max(startOffset, log.startOffset()), endOffset);

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -150,6 +151,9 @@ record KeySnapshots<S>(
   /**
    * Encodes a state before a decision can modify it, and starts its append without waiting. A
    * conflict or a reused id only means that another call has saved a snapshot.
+   *
+   * <p>Retention may trim the replaced version while the key's events are read, which for a long
+   * history can happen in every call. The append is then repeated once, from the log's new start.
    */
   void save(String key, Newest<S> replaced, KeySnapshot<S> snapshot) {
     if (replaced.version() == UNKNOWN_VERSION) {
@@ -168,19 +172,28 @@ record KeySnapshots<S>(
         }
         return;
       }
-      ConditionalAppend append =
-          new ConditionalAppend(
-              replaced.version() + " " + snapshot.anchor(),
-              Map.of(storedKey, replaced.version()),
-              List.of(encoded));
+      LongFunction<CompletableFuture<AppendOutcome>> appendAt =
+          version ->
+              shared
+                  .log(logId)
+                  .append(
+                      new ConditionalAppend(
+                          version + " " + snapshot.anchor(),
+                          Map.of(storedKey, version),
+                          List.of(encoded)));
       CompletableFuture<?> saved =
-          shared
-              .log(logId)
-              .append(append)
+          appendAt
+              .apply(replaced.version())
+              .exceptionallyCompose(
+                  thrown ->
+                      Futures.cause(thrown) instanceof OffsetTrimmedException trimmed
+                          ? appendAt.apply(trimmed.startOffset())
+                          : CompletableFuture.failedFuture(thrown))
               .whenComplete(
                   (outcome, thrown) -> {
                     if (thrown != null
-                        && !(Futures.cause(thrown) instanceof SequenceReusedException)) {
+                        && !(Futures.cause(thrown) instanceof SequenceReusedException)
+                        && !(Futures.cause(thrown) instanceof OffsetTrimmedException)) {
                       warn("save", Futures.cause(thrown).toString());
                     }
                   });
