@@ -12,6 +12,7 @@ import io.raftlog.ModuleThreads;
 import io.raftlog.OnTrimmed;
 import io.raftlog.RetryLaterException;
 import io.raftlog.StartAt;
+import io.raftlog.UnfitInstanceException;
 import io.raftlog.internal.shared.Printable;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
@@ -153,6 +154,11 @@ final class TableOutbox implements Outbox {
   private void holdBackRetention(List<LogRecord> records) throws InterruptedException {
     for (LogRecord record : records) {
       if (record.producerId().equals(group.name()) && !progress.awaitMarkBeyond(record.offset())) {
+        if (stopping.isDone()) {
+          // The next owner would continue a plain wait, although it can delete the rows
+          // immediately.
+          throw new UnfitInstanceException(stopReason, Problems.RETRY_DELAY, null);
+        }
         throw Problems.blocked(
             "the outbox has not deleted its relayed rows yet. %s"
                 .formatted(progress.problem())
@@ -204,7 +210,7 @@ final class TableOutbox implements Outbox {
         if (report(null)) {
           LOG.info("{} is relaying again", group);
         }
-        long delayNanos = Relay.pollDelay(options.pollInterval(), relay.lastPoll()).toNanos();
+        long delayNanos = Relay.pollDelay(options.pollInterval(), relay.pollCost()).toNanos();
         expectsRows = hasMore || wakeUps.tryAcquire(delayNanos, TimeUnit.NANOSECONDS);
       }
       report(monitor.problem());

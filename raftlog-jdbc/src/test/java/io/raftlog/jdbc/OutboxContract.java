@@ -65,6 +65,30 @@ abstract class OutboxContract extends DatabaseFixture {
   }
 
   @Test
+  void shouldCountAPollAsSlowOnlyIfThePreviousPollWasSlowToo() throws Exception {
+    Relay relay =
+        new Relay(
+            new Connections(pool.dataSource(), Database.DEFAULT_IDLE_TIMEOUT),
+            Group.ofOutbox(log, "shop", ""),
+            1,
+            new RelayProgress(),
+            () -> true);
+    Duration latency = Duration.ofMillis(20);
+    pool.hook =
+        (call, physical) -> {
+          if (call.startsWith("SELECT formation, mark, (")) {
+            Thread.sleep(latency.toMillis());
+          }
+        };
+
+    relay.step(false);
+    assertThat(relay.pollCost()).isZero();
+
+    relay.step(false);
+    assertThat(relay.pollCost()).isGreaterThanOrEqualTo(latency);
+  }
+
+  @Test
   void shouldKeepKeyAndHeadersAndReplaceAForwardedId() throws Exception {
     Connection connection = transaction();
     String longName = "ä".repeat(127);

@@ -26,6 +26,7 @@ final class ProducerTally {
   private long pending;
   private long abandoned;
   private boolean isClosed;
+  private boolean areRecordsStored;
 
   ProducerTally(ProducerLog log, ProducerId producer) {
     this.log = log;
@@ -39,6 +40,11 @@ final class ProducerTally {
    */
   @Nullable RuntimeException rejection(@Nullable RuntimeException cause) {
     return cause != null || unflushed == null ? cause : unflushed.rejection();
+  }
+
+  /** Records that the owner keeps its records, so that a close cannot lose them. */
+  void markRecordsAsStored() {
+    areRecordsStored = true;
   }
 
   void add(int records) {
@@ -108,7 +114,7 @@ final class ProducerTally {
   }
 
   private void logAbandoned() {
-    if (abandoned > 0) {
+    if (abandoned > 0 && !areRecordsStored) {
       log.warn(
           "producer \"%s\" was closed and abandoned %s unacknowledged records, which may be missing from the log; wait for flush() before closing"
               .formatted(producer, abandoned));

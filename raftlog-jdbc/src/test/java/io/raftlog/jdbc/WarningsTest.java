@@ -1,0 +1,116 @@
+package io.raftlog.jdbc;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlog.ConsumerFeed;
+import io.raftlog.LogOptions;
+import io.raftlog.Retention;
+import io.raftlog.junit.TestCluster;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests that ordinary operation logs no misleading warning. */
+class WarningsTest extends DatabaseFixture {
+  private final ByteArrayOutputStream output = new ByteArrayOutputStream();
+
+  @Override
+  String createDatabase() {
+    return "jdbc:h2:mem:" + UUID.randomUUID();
+  }
+
+  @Override
+  String createOtherDatabase() {
+    return createDatabase();
+  }
+
+  @BeforeEach
+  void captureOutput() {
+    PrintStream before = System.err;
+    closeLater(() -> System.setErr(before));
+    System.setErr(new PrintStream(output, true, UTF_8));
+  }
+
+  @Test
+  void shouldAdviseAnAgeExceptForADeadLetterLog() {
+    LogOptions needed = TestCluster.quickOptions().retention(Retention.NEEDED).build();
+    cluster =
+        closeLater(
+            TestCluster.builder().nodes(1).log("orders", needed).log("failed", needed).start());
+    log = cluster.log();
+    ConsumerFeed audit = db.consume(cluster.log("failed"), "audit", DatabaseFixture::bill);
+    db.consume(
+        log,
+        "billing",
+        ONE_ATTEMPT,
+        (connection, record) -> {
+          throw new IllegalArgumentException("invalid");
+        });
+
+    append("a");
+
+    cluster.await(() -> audit.status().handled() == 1);
+    assertThat(output.toString(UTF_8).lines().filter(line -> line.contains("Retention.ofAge")))
+        .singleElement()
+        .asString()
+        .contains("billing");
+  }
+
+  @Test
+  void shouldNotReportARelaysUnacknowledgedRowsAsAbandoned() throws SQLException {
+    startCluster(2);
+    Outbox outbox = openRelay();
+    cluster.partition(cluster.nodes().get(0));
+    add(outbox);
+    cluster.await(() -> isAnyThreadIn(Relay.class, "relay") || !outbox.status().isRelaying());
+
+    outbox.close();
+    cluster.close();
+
+    assertThat(query("SELECT id FROM raftlog_outbox")).hasSize(1);
+    assertThat(output.toString(UTF_8)).doesNotContain("unacknowledged records");
+  }
+
+  @Test
+  void shouldLeaveNoWaitToTheNextRelay() throws SQLException {
+    Outbox outbox = openRelay();
+    // To the outbox's consumer, this is a record whose row has not been deleted yet.
+    cluster.await(cluster.await(log.producer("outbox/shop")).append(message("b")));
+    cluster.await(() -> isAnyThreadIn(RelayProgress.class, "awaitMarkBeyond"));
+
+    outbox.close();
+    openRelay();
+
+    assertThat(output.toString(UTF_8)).doesNotContain("previous owner");
+  }
+
+  /** Opens the outbox, and returns once it has relayed a row and committed its offset. */
+  private Outbox openRelay() throws SQLException {
+    Outbox outbox = closeLater(db.outbox(log, "shop"));
+    add(outbox);
+    cluster.await(() -> query("SELECT id FROM raftlog_outbox").isEmpty());
+    cluster.await(() -> log.subscriptions().stream().allMatch(group -> group.lag() == 0));
+    return outbox;
+  }
+
+  private void add(Outbox outbox) throws SQLException {
+    Connection connection = transaction();
+    outbox.add(connection, message("a"));
+    connection.commit();
+  }
+
+  private static boolean isAnyThreadIn(Class<?> type, String method) {
+    return Thread.getAllStackTraces().values().stream()
+        .flatMap(Stream::of)
+        .anyMatch(
+            frame ->
+                frame.getClassName().equals(type.getName())
+                    && frame.getMethodName().equals(method));
+  }
+}
