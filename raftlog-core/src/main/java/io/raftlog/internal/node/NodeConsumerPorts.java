@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,8 @@ record NodeConsumerPorts(
     InstanceRuntime runtime,
     BiConsumer<NodeId, ByteBuffer> reports,
     Function<String, Optional<NodeLog>> logs,
-    Supplier<String> absent)
+    Supplier<String> absent,
+    BooleanSupplier starting)
     implements ConsumerPorts {
   @Override
   public long nonce() {
@@ -44,6 +46,11 @@ record NodeConsumerPorts(
   @Override
   public void send(NodeId to, ByteBuffer report) {
     reports.accept(to, report);
+  }
+
+  @Override
+  public boolean isStarting() {
+    return starting.getAsBoolean();
   }
 
   @Override

@@ -26,8 +26,8 @@ public final class ProgressScenarios {
       List.of(
           new Scenario("exhaustedDisk", ProgressScenarios::exhaustedDisk),
           new Scenario("deadLetterOnFullDisks", ProgressScenarios::deadLetterOnFullDisks),
-          new Scenario("sliceCountChange", ProgressScenarios::sliceCountChange),
           new Scenario("laggingReplica", ProgressScenarios::laggingReplica),
+          new Scenario("sliceCountChange", ProgressScenarios::sliceCountChange),
           new Scenario("handlerTimeout", ProgressScenarios::handlerTimeout),
           new Scenario("hungAfterClose", ProgressScenarios::hungAfterClose),
           new Scenario("deadLetterTooLarge", ProgressScenarios::deadLetterTooLarge),
@@ -47,7 +47,8 @@ public final class ProgressScenarios {
           new Scenario(
               "hangingRecordWithoutDeadLetters",
               ProgressScenarios::hangingRecordWithoutDeadLetters),
-          new Scenario("slowRecords", ProgressScenarios::slowRecords));
+          new Scenario("slowRecords", ProgressScenarios::slowRecords),
+          new Scenario("unreadyMember", ProgressScenarios::unreadyMember));
 
   /** The number of scenarios. Any run of this many consecutive seeds covers each scenario once. */
   public static final int COUNT = ALL.size();
@@ -122,6 +123,43 @@ public final class ProgressScenarios {
     load.runFor(25);
     site.starved.clear();
     follower.server.extraSyncNanos = 0;
+  }
+
+  /**
+   * A member restarts with a misspelled log. It stays unready, although it has the consumed log.
+   */
+  private void unreadyMember() {
+    site.servers.forEach(each -> each.logs.add("accounts"));
+    group.options = group.options.withSlices(6);
+    startWithDeadLetters();
+    load.allowFailover(8);
+    Server server = anyOwner().server;
+    restartWithLog(server, "accounts", "acounts");
+    group.behavior =
+        (process, record) ->
+            group.require(
+                process.server != server,
+                "UnreadyMembersStandBy",
+                () -> process.session() + " has received a record before it was ready");
+    load.runFor(15);
+
+    group.behavior = (process, record) -> {};
+    List<NodeProcess> others =
+        site.running().stream().filter(process -> process.server != server).toList();
+    others.forEach(process -> group.feed(process).close());
+    load.runFor(15);
+    group.require(!server.isReady(), "LastingFaultsMakeMembersUnready", server::toString);
+
+    others.forEach(group::consume);
+    restartWithLog(server, "acounts", "accounts");
+    load.runFor(3);
+    script.await("SlicesEvenOut", group::toString, group::isBalanced);
+  }
+
+  private static void restartWithLog(Server server, String dropped, String added) {
+    server.logs.remove(dropped);
+    server.logs.add(added);
+    server.crash(Site.SECOND);
   }
 
   private void stuckCallbacks() {

@@ -43,6 +43,9 @@ public interface ConsumerPorts {
     return "";
   }
 
+  /** Whether this instance is a member that has not been ready since it started. */
+  boolean isStarting();
+
   Optional<LogPort> port(String logId);
 
   /** Looks up a log, for use as a dead-letter log. */

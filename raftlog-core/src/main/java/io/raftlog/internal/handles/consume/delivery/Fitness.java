@@ -34,6 +34,13 @@ public final class Fitness {
   private OptionalLong standbySinceNanos = OptionalLong.empty();
   private @Nullable String cause;
 
+  /**
+   * Whether the member has yet to become ready. Its other logs, key indexes and state machines,
+   * which a handler may use, can be far behind the consumed log. This is no fault, so it is not
+   * reported as a problem.
+   */
+  private boolean isStarting;
+
   /** The first offset of the last call that has timed out, unless a call has succeeded since. */
   private OptionalLong timedOutOffset = OptionalLong.empty();
 
@@ -62,6 +69,7 @@ public final class Fitness {
   public void check(
       LogStatus log, Collection<Slice> slices, SliceReads reads, boolean isUnclaimed) {
     long now = call.nowNanos();
+    isStarting = call.ports().isStarting();
     abandoned.removeReturned();
     laggingSinceNanos = since(log.leader().isPresent() && !log.caughtUp(), laggingSinceNanos, now);
     unclaimedSinceNanos = since(isUnclaimed, unclaimedSinceNanos, now);
@@ -182,7 +190,11 @@ public final class Fitness {
   }
 
   public boolean isFit() {
-    return cause == null && ofInstance == null && ofHandler == null && reported == null;
+    return !isStarting
+        && cause == null
+        && ofInstance == null
+        && ofHandler == null
+        && reported == null;
   }
 
   /**
