@@ -26,8 +26,8 @@ public final class ProgressScenarios {
       List.of(
           new Scenario("exhaustedDisk", ProgressScenarios::exhaustedDisk),
           new Scenario("deadLetterOnFullDisks", ProgressScenarios::deadLetterOnFullDisks),
-          new Scenario("laggingReplica", ProgressScenarios::laggingReplica),
-          new Scenario("sliceCountChange", ProgressScenarios::sliceCountChange),
+          new Scenario("sliceCountChange", run -> run.sliceCountChange(7)),
+          new Scenario("laggingReplica", run -> run.laggingReplica(false)),
           new Scenario("handlerTimeout", ProgressScenarios::handlerTimeout),
           new Scenario("hungAfterClose", ProgressScenarios::hungAfterClose),
           new Scenario("deadLetterTooLarge", ProgressScenarios::deadLetterTooLarge),
@@ -48,7 +48,9 @@ public final class ProgressScenarios {
               "hangingRecordWithoutDeadLetters",
               ProgressScenarios::hangingRecordWithoutDeadLetters),
           new Scenario("slowRecords", ProgressScenarios::slowRecords),
-          new Scenario("unreadyMember", ProgressScenarios::unreadyMember));
+          new Scenario("unreadyMember", ProgressScenarios::unreadyMember),
+          new Scenario("laggingReplicaWithCommits", run -> run.laggingReplica(true)),
+          new Scenario("sliceCountMultiplied", run -> run.sliceCountChange(16)));
 
   /** The number of scenarios. Any run of this many consecutive seeds covers each scenario once. */
   public static final int COUNT = ALL.size();
@@ -100,17 +102,17 @@ public final class ProgressScenarios {
     owner.server.space = space(DiskSpace.Level.OK);
   }
 
-  private void laggingReplica() {
+  private void laggingReplica(boolean hasCommitsInFlight) {
     group.options = group.options.withSlices(4);
     load.start();
     NodeProcess follower =
         any(process -> !log(process).status().leader().equals(Optional.of(process.id())));
     load.allowFailover(10);
-    if (random.chance(0.25)) {
+    if (hasCommitsInFlight && random.chance(0.5)) {
       script.note("slowDisk", follower.session());
       follower.server.extraSyncNanos = 28 * Site.SECOND;
     } else {
-      if (random.chance(0.75)) {
+      if (!hasCommitsInFlight) {
         // Let the commits finish. A stuck commit makes the consumer unfit too, which would hide
         // whether its lag does.
         load.mayAppend = process -> false;
@@ -396,7 +398,7 @@ public final class ProgressScenarios {
   }
 
   /** A rolling update raises the slice count while one key has a backlog of a minute. */
-  private void sliceCountChange() {
+  private void sliceCountChange(int slices) {
     site.handlersMayBlock = true;
     group.options = group.options.withSlices(4).withMaxBatch(1);
     startWithDeadLetters();
@@ -407,7 +409,7 @@ public final class ProgressScenarios {
       var unused = load.append(anyOwner(), ProgressLoad.SPECIAL_KEY, ProgressLoad.PAYLOAD_BYTES);
     }
     load.runFor(3);
-    group.options = group.options.withSlices(random.pick(List.of(16, 7)));
+    group.options = group.options.withSlices(slices);
     for (NodeProcess process : site.running()) {
       script.sleep(random.nextLong(2 * Site.SECOND));
       group.feed(process).close();
