@@ -54,13 +54,34 @@ final class Sql {
     try (PreparedStatement statement = connection.prepareStatement(sql)) {
       bind(statement, values);
       try (ResultSet rows = statement.executeQuery()) {
-        List<T> result = new ArrayList<>();
-        while (rows.next()) {
-          result.add(mapper.map(rows));
-        }
-        return result;
+        return mapAll(rows, mapper);
       }
     }
+  }
+
+  /**
+   * Reads the next result whose first column has the given name, after several statements were
+   * executed together. Skips the results before it.
+   */
+  static <T> List<T> nextRows(PreparedStatement executed, String firstColumn, RowMapper<T> mapper)
+      throws SQLException {
+    do {
+      ResultSet rows = executed.getResultSet();
+      if (rows != null && rows.getMetaData().getColumnLabel(1).equals(firstColumn)) {
+        List<T> result = mapAll(rows, mapper);
+        executed.getMoreResults();
+        return result;
+      }
+    } while (executed.getMoreResults() || executed.getUpdateCount() != -1);
+    throw new SQLException("the JDBC driver returned no result with the column " + firstColumn);
+  }
+
+  private static <T> List<T> mapAll(ResultSet rows, RowMapper<T> mapper) throws SQLException {
+    List<T> result = new ArrayList<>();
+    while (rows.next()) {
+      result.add(mapper.map(rows));
+    }
+    return result;
   }
 
   static void bind(PreparedStatement statement, @Nullable Object... values) throws SQLException {

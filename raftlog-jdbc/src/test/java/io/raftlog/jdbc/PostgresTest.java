@@ -75,6 +75,19 @@ class PostgresTest {
   }
 
   @Nested
+  class OffsetRows extends SliceLocksContract {
+    @Override
+    String createDatabase() throws SQLException {
+      return newUrl();
+    }
+
+    @Override
+    String createOtherDatabase() throws SQLException {
+      return otherUrl(admin.getSchema());
+    }
+  }
+
+  @Nested
   class Outboxes extends OutboxContract {
     @Override
     String createDatabase() throws SQLException {
@@ -406,7 +419,7 @@ class PostgresTest {
       // cause a second idle timeout, which sends the record to the dead-letter log.
       pool.hook =
           (sql, physical) -> {
-            if (calls.get() > 0 && sql.contains("raftlog_position")) {
+            if (calls.get() > 0 && (sql.contains("raftlog_position") || sql.contains("bills"))) {
               Sql.update(physical, "SET LOCAL idle_in_transaction_session_timeout = 0");
             }
           };

@@ -23,6 +23,8 @@ import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -125,6 +127,33 @@ class PostgresListenerTest {
         steps.remove().run();
       }
     }
+  }
+
+  /** Allows several attempts, because a last attempt is marked in a transaction of its own. */
+  final class DefaultBilling {
+    final List<Long> roundTripsSoFar = new CopyOnWriteArrayList<>();
+
+    @RaftLogListener(log = "test", subscription = "s", transactional = true)
+    void bill(String item) {
+      jdbc.update("INSERT INTO invoice VALUES (?)", item);
+      roundTripsSoFar.add(proxy.roundTrips());
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldAddTwoRoundTripsToTheInsertAndTheCommit(Api api) {
+    DefaultBilling billing = new DefaultBilling();
+    List<Long> counts = billing.roundTripsSoFar;
+    start(api, billing);
+
+    IntStream.range(0, 40).forEach(i -> append("item " + i));
+
+    cluster.await(() -> counts.size() >= 40);
+    // The median leaves out periodic checks and the pool's validation.
+    assertThat(IntStream.range(1, 40).mapToObj(i -> counts.get(i) - counts.get(i - 1)).sorted())
+        .element(19)
+        .isEqualTo(4L);
   }
 
   @ParameterizedTest
@@ -275,12 +304,16 @@ class PostgresListenerTest {
   }
 
   private void start(Api api) {
+    start(api, new Billing());
+  }
+
+  private void start(Api api, Object listener) {
     manager = api == Api.JDBC ? new JdbcTransactionManager(pool) : startJpa();
     context =
         Contexts.start(
             beans -> {
               beans.getBeanFactory().registerSingleton("node", cluster.leader());
-              beans.getBeanFactory().registerSingleton("bean", new Billing());
+              beans.getBeanFactory().registerSingleton("bean", listener);
               beans.getBeanFactory().registerSingleton("dataSource", pool);
               beans.getBeanFactory().registerSingleton("transactionManager", manager);
               beans.register(TestDatabase.Starter.class);

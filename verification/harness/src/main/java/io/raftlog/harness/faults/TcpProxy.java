@@ -12,6 +12,8 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Forwards TCP connections from a free loopback port to another loopback port, like a database's
@@ -20,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class TcpProxy implements AutoCloseable {
   private final ServerSocket listener;
   private final Set<Link> links = ConcurrentHashMap.newKeySet();
+  private final AtomicLong roundTrips = new AtomicLong();
   private int targetPort;
   private boolean silencesNewLinks;
 
@@ -44,6 +47,11 @@ public final class TcpProxy implements AutoCloseable {
   /** Returns the port that clients connect to. */
   public int port() {
     return listener.getLocalPort();
+  }
+
+  /** Returns how often a server has begun to respond to new bytes from its client. */
+  public long roundTrips() {
+    return roundTrips.get();
   }
 
   /** Forwards new connections to this port. Open connections keep their server, or stay silent. */
@@ -106,6 +114,7 @@ public final class TcpProxy implements AutoCloseable {
   private final class Link {
     private final Socket client;
     private final Socket server = new Socket();
+    private final AtomicBoolean awaitsResponse = new AtomicBoolean();
     private volatile boolean isSilent;
 
     Link(Socket client) {
@@ -129,6 +138,10 @@ public final class TcpProxy implements AutoCloseable {
       try {
         for (int length; (length = from.getInputStream().read(buffer)) >= 0; ) {
           if (!isSilent) {
+            boolean isRequest = from.equals(client);
+            if (awaitsResponse.getAndSet(isRequest) && !isRequest) {
+              roundTrips.incrementAndGet();
+            }
             to.getOutputStream().write(buffer, 0, length);
           }
         }

@@ -42,14 +42,14 @@ class ExactlyOnceIT {
    * read leaves the same state as a kill before it.
    */
   private static final String AFTER_WRITES =
-      "^after \\w+ (INSERT|UPDATE|DELETE)|^before connecting, after committing SELECT";
+      "^after \\w+ .*(INSERT|UPDATE|DELETE)|^before connecting, after committing SELECT";
 
   /**
    * Matches the steps at which to pause a process. These include reads, because a pause makes their
-   * results stale.
+   * results stale, but not statements that only change settings.
    */
   private static final String AFTER_ALL_CALLS =
-      "^after (?!executing SET)|^before connecting, after (the start|committing SELECT|SELECT formation, mark FROM)";
+      "^after (?!executing SET(?!.*raftlog_))|^before connecting, after (the start|committing SELECT|SELECT formation, mark FROM)";
 
   private static PostgresServer server;
 
@@ -153,6 +153,7 @@ class ExactlyOnceIT {
         .contains("before connecting, after committing SELECT", "after committing DELETE");
     assertThat(consumer)
         .contains("after executing INSERT INTO invoices")
+        .containsPattern("after executing .* FOR NO KEY UPDATE")
         .containsPattern("after committing .* with invoices");
   }
 
