@@ -12,9 +12,9 @@ import java.util.Map;
  * @param relayed the log {@code payments}
  * @param events the log {@code accounts}
  * @param projected the table {@code entry}
- * @param balances the table {@code balance}
- * @param invoices the payment ids in the table {@code invoice}
- * @param receipts the payment ids in the table {@code receipt}
+ * @param balances the table of balances
+ * @param invoices the payment ids in the table of invoices
+ * @param receipts the payment ids in the table of receipts
  * @param deadLetters the log {@code failed}
  */
 record History(
