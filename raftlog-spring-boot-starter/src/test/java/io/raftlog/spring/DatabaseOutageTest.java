@@ -105,6 +105,17 @@ class DatabaseOutageTest {
     awaitDeadLetters("invalid");
   }
 
+  @ParameterizedTest
+  @CsvSource({"22001, DOWN", "23505, SILENT", "P0001, DOWN"})
+  void shouldNotWaitAfterADatabaseHasRejectedTheData(String state, Health primary) {
+    Instance instance = start(Health.UP);
+
+    instance.health = primary;
+    instance.append("state " + state);
+
+    awaitDeadLetters("state " + state);
+  }
+
   @Test
   void shouldLetAListenerThatOnlyReadsContinueOnAStandby() {
     Instance instance = start(Health.UP);
@@ -232,6 +243,9 @@ class DatabaseOutageTest {
       Health seen = health;
       if (item.equals("invalid")) {
         throw new IllegalArgumentException("the item is invalid");
+      }
+      if (item.startsWith("state ")) {
+        throw new SQLException("the data is invalid", item.substring("state ".length()));
       }
       if (item.equals("bad") || (seen == Health.READ_ONLY && !item.equals("query"))) {
         throw new SQLException("the transaction is read-only", "25006");

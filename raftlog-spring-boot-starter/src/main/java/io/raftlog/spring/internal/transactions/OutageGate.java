@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,9 @@ public final class OutageGate implements ConsumeHandler<List<LogRecord>> {
   private static final Duration UNFIT_AFTER = Duration.ofSeconds(10);
 
   private static final String READ_ONLY_STATE = "25006";
+
+  /** The SQL states of invalid values, violated constraints and errors that PL/pgSQL raises. */
+  private static final Pattern REJECTED_DATA_STATES = Pattern.compile("(22|23|P0)...");
 
   /** A failure at {@code offset} that an outage may have caused, and the probe that will tell. */
   private record Suspicion(long offset, Access needed, long probeNumber, long sinceNanos) {}
@@ -143,7 +147,7 @@ public final class OutageGate implements ConsumeHandler<List<LogRecord>> {
 
   private void recordFailure(Batch batch, Exception failure) {
     // The timeout of an asynchronous listener does not show what its other thread is waiting for.
-    if (Causes.of(failure).noneMatch(SQLException.class::isInstance)
+    if (Causes.of(failure).noneMatch(OutageGate::mayBeOutage)
         && !(isAsynchronous && failure instanceof InterruptedException)) {
       return;
     }
@@ -154,6 +158,15 @@ public final class OutageGate implements ConsumeHandler<List<LogRecord>> {
         Causes.of(failure).anyMatch(OutageGate::isRejectedWrite)
             || (earlier != null && earlier.needed == Access.WRITE);
     ofListener.set(suspect(batch, needsWrites ? Access.WRITE : Access.READ));
+  }
+
+  /**
+   * A database that rejects a record's data is working. A probe would only make all slices wait for
+   * a busy pool, or for a primary data source that the listener does not use.
+   */
+  private static boolean mayBeOutage(Throwable cause) {
+    return cause instanceof SQLException sql
+        && !REJECTED_DATA_STATES.matcher(String.valueOf(sql.getSQLState())).matches();
   }
 
   private static boolean isRejectedWrite(Throwable cause) {
