@@ -85,6 +85,10 @@ final class Deployment implements AutoCloseable {
         transaction.state.log.min.isr=1
         transaction.state.log.num.partitions=1
         group.initial.rebalance.delay.ms=0
+        # Deletes the copies during the test, unless the settings from the manual keep them.
+        log.retention.ms=1000
+        log.retention.check.interval.ms=1000
+        log.initial.task.delay.ms=0
         """
                 .formatted(broker, FreePorts.address(), folder.resolve("kafka")));
     assertThat(
