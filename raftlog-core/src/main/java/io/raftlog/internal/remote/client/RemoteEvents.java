@@ -13,6 +13,7 @@ import io.raftlog.internal.remote.proto.Reply;
 import io.raftlog.internal.remote.wire.Faults;
 import io.raftlog.internal.remote.wire.KeyMessages;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -54,10 +55,10 @@ record RemoteEvents(MemberLink link, RemoteLog log, RemoteAppends appends, Remot
     Call call =
         new Call(
             Call.Kind.READ,
+            Set.of(Call.Trait.NEEDS_KEY_INDEX),
             link.nowNanos(),
             read.getSerializedSize(),
             (request, passed) -> request.setKeyRead(read));
-    call.needsKeyIndex = true;
     CompletableFuture<T> result = new CompletableFuture<>();
     reads.call(call, result, reply -> result.complete(value.apply(reply)));
     return result;
@@ -70,10 +71,10 @@ record RemoteEvents(MemberLink link, RemoteLog log, RemoteAppends appends, Remot
     Call call =
         new Call(
             Call.Kind.WRITE,
+            Set.of(Call.Trait.NEEDS_KEY_INDEX),
             link.nowNanos(),
             append.bytes(),
             (request, passed) -> request.setKeyAppend(encoded));
-    call.needsKeyIndex = true;
     call.about = new Faults.About(append.id(), -1, append.records().count());
     CompletableFuture<AppendOutcome> result = new CompletableFuture<>();
     RuntimeException rejection =
