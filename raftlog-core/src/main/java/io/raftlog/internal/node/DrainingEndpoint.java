@@ -2,6 +2,7 @@ package io.raftlog.internal.node;
 
 import io.raftlog.ClientEndpoint;
 import io.raftlog.internal.remote.server.Endpoint;
+import io.raftlog.internal.remote.wire.FailoverTimings;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -25,7 +26,7 @@ record DrainingEndpoint(Endpoint endpoint, InstanceRuntime runtime) implements C
       if (endpoint.connections() > 0 && endpoint.permanentFailure().isEmpty()) {
         CompletableFuture<?> drained = endpoint.drain();
         runtime.waitWhile(
-            () -> !drained.isDone(), runtime.timer().nowNanos(), Endpoint.DRAIN_NANOS);
+            () -> !drained.isDone(), runtime.timer().nowNanos(), FailoverTimings.DRAIN_NANOS);
       }
     } finally {
       endpoint.close();

@@ -1,6 +1,7 @@
 /**
  * Converts between the messages of {@code client.proto} and raftlog's types, for both ends of a
- * client's connection. Only {@code remote} depends on it.
+ * client's connection, and defines the durations of a failover. Only {@code remote} and {@code
+ * node} depend on it.
  */
 @NullMarked
 package io.raftlog.internal.remote.wire;
