@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlog.RaftLogNode;
 import io.raftlog.admin.AdminServer;
 import io.raftlog.internal.shared.NodeInternals;
-import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
 import io.raftlog.spi.NodeStorage;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests a release that adds a log after a member has set its corrupt data aside. */
 @Tag("slow")
@@ -20,8 +20,8 @@ class DamagedFolderTest {
   private static final String FINDING =
       "n3 keeps damaged data, which prevents a bootstrap; if the log is new, delete /data/damaged";
 
+  @RegisterExtension final TestCluster cluster = new TestCluster();
   private final Shell shell = new Shell();
-  private final MemoryNetwork network = new MemoryNetwork();
   private volatile boolean isDeleted;
 
   private final NodeStorage replacedDisk =
@@ -36,11 +36,10 @@ class DamagedFolderTest {
   void shouldNameTheFolderAndContinueOnceItIsDeleted() {
     MemoryStorage disk = new MemoryStorage();
     try (RaftLogNode other = builder("n2", new MemoryStorage()).start();
-        AdminServer admin =
-            AdminServer.builder(other).address("127.0.0.1:0").token(Shell.TOKEN).start();
+        AdminServer admin = cluster.serve(other);
         RaftLogNode healed = bootstrapAndHeal(disk, other);
         RaftLogNode updated = builder("n1", disk.reopened()).log("added", Shell.QUICK).start()) {
-      shell.environment.put("RAFTLOG_NODES", "127.0.0.1:" + admin.address().getPort());
+      shell.connectTo(admin);
       until(() -> NodeInternals.of(updated).unreadyReason().orElse("").contains(FINDING));
       until(() -> shell.fails(Exit.PROBLEM_FOUND, "status").contains(FINDING + " [added]"));
       assertThat(updated.log("added").status().formed()).isFalse();
@@ -65,11 +64,6 @@ class DamagedFolderTest {
   }
 
   private RaftLogNode.Builder builder(String id, NodeStorage storage) {
-    return RaftLogNode.builder(id)
-        .cluster("test")
-        .members("n1=n1,n2=n2,n3=n3")
-        .transport(network.transport())
-        .storage(storage)
-        .log("orders", Shell.QUICK);
+    return cluster.builder(id, "n1", "n2", "n3").storage(storage).log("orders", Shell.QUICK);
   }
 }

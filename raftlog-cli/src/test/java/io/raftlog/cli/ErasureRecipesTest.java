@@ -14,8 +14,6 @@ import io.raftlog.RaftLogNode;
 import io.raftlog.Replicated;
 import io.raftlog.StateMachine;
 import io.raftlog.StateOptions;
-import io.raftlog.admin.AdminServer;
-import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.rocksdb.RocksDbStorage;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -25,9 +23,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the recipes of docs/operate/erasure.md, and searches the member's files. */
@@ -61,35 +59,25 @@ class ErasureRecipesTest {
     }
   }
 
+  @RegisterExtension final TestCluster cluster = new TestCluster();
   private final Shell shell = new Shell();
   @TempDir private Path directory;
   private RaftLogNode node;
-  private AdminServer server;
 
   private void start(String log) {
     node =
-        RaftLogNode.builder("n1")
-            .cluster("test")
-            .member("n1", "n1")
-            .transport(new MemoryNetwork().transport())
-            .storage(RocksDbStorage.at(directory))
-            .log(log, UNCOMPRESSED)
-            .indexKeys("snapshots")
-            .indexKeys("tenant")
-            .start();
-    server = AdminServer.builder(node).address("127.0.0.1:0").token(Shell.TOKEN).start();
-    shell.environment.put("RAFTLOG_NODES", "127.0.0.1:" + server.address().getPort());
+        cluster.start(
+            TestCluster.singleNode("n1")
+                .storage(RocksDbStorage.at(directory))
+                .log(log, UNCOMPRESSED)
+                .indexKeys("snapshots")
+                .indexKeys("tenant"));
+    shell.connectTo(cluster.serve(node));
     shell.ok("status --wait 30s");
   }
 
-  @AfterEach
-  void stop() {
-    server.close();
-    node.close();
-  }
-
   private boolean stopAndFindSecret() throws IOException {
-    stop();
+    cluster.close();
     try (Stream<Path> paths = Files.walk(directory)) {
       for (Path file : paths.filter(Files::isRegularFile).toList()) {
         if (Files.readString(file, ISO_8859_1).contains(SECRET)) {
@@ -166,7 +154,7 @@ class ErasureRecipesTest {
   void shouldNameALogThatWasOnlyRemovedFromTheBuilder() throws IOException {
     start("people");
     shell.ok("append people", SECRET);
-    stop();
+    cluster.close();
     start("orders");
 
     assertThat(shell.ok("erase --deleted-logs")).startsWith("n1: erased;").contains("[people]");

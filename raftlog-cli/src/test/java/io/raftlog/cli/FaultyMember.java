@@ -66,11 +66,11 @@ final class FaultyMember implements AutoCloseable {
             .log("failed", Shell.QUICK)
             .log("shared", Shell.QUICK)
             .start();
-    server = AdminServer.builder(node).address("127.0.0.1:0").token(Shell.TOKEN).start();
+    server = TestCluster.endpoint(node).start();
   }
 
   String address() {
-    return "127.0.0.1:" + server.address().getPort();
+    return TestCluster.address(server);
   }
 
   /** Returns what this member's console shows. */

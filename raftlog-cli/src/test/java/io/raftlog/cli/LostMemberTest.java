@@ -7,41 +7,28 @@ import io.raftlog.LogBackup;
 import io.raftlog.RaftLogNode;
 import io.raftlog.Replicated;
 import io.raftlog.StateStatus;
-import io.raftlog.admin.AdminServer;
-import io.raftlog.memory.MemoryNetwork;
-import io.raftlog.memory.MemoryStorage;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the commands that an operator needs after losing the member n3. */
 @Tag("slow")
 class LostMemberTest {
-  private final MemoryNetwork network = new MemoryNetwork();
+  @RegisterExtension final TestCluster cluster = new TestCluster();
   private final Shell shell = new Shell();
-  private final List<RaftLogNode> nodes = new ArrayList<>();
-  private AdminServer admin;
 
   @BeforeEach
   void loseAMember() {
     List.of("n1", "n2", "n3").forEach(id -> start(id, "n1=n1,n2=n2,n3=n3"));
-    admin = AdminServer.builder(nodes.get(0)).address("127.0.0.1:0").token(Shell.TOKEN).start();
-    shell.environment.put("RAFTLOG_NODES", "127.0.0.1:" + admin.address().getPort());
-    until(() -> nodes.stream().allMatch(RaftLogNode::isReady));
+    shell.connectTo(cluster.serve(cluster.nodes.get(0)));
+    until(() -> cluster.nodes.stream().allMatch(RaftLogNode::isReady));
     shell.ok("append orders tea --timeout 60s");
-    nodes.remove(2).close();
-  }
-
-  @AfterEach
-  void close() {
-    admin.close();
-    nodes.forEach(RaftLogNode::close);
+    cluster.nodes.remove(2).close();
   }
 
   @Test
@@ -61,7 +48,9 @@ class LostMemberTest {
   @Test
   void shouldSkipACommandWithoutTheOverruledMember() {
     List<Replicated<BrokenStateMachine>> machines =
-        nodes.stream().map(node -> node.replicated("orders", BrokenStateMachine::new)).toList();
+        cluster.nodes.stream()
+            .map(node -> node.replicated("orders", BrokenStateMachine::new))
+            .toList();
     until(
         () ->
             machines.stream().allMatch(each -> each.status().phase() == StateStatus.Phase.STOPPED));
@@ -77,7 +66,7 @@ class LostMemberTest {
 
   @Test
   void shouldExportOnlyTheLocalReplicaWithoutAMajority(@TempDir Path folder) throws IOException {
-    nodes.remove(1).close();
+    cluster.nodes.remove(1).close();
     Path file = folder.resolve("export");
     shell.fails(Exit.UNAVAILABLE, "export orders --timeout 100ms", file);
 
@@ -87,15 +76,6 @@ class LostMemberTest {
   }
 
   private RaftLogNode start(String id, String members) {
-    RaftLogNode node =
-        RaftLogNode.builder(id)
-            .cluster("test")
-            .members(members)
-            .transport(network.transport())
-            .storage(new MemoryStorage())
-            .log("orders")
-            .start();
-    nodes.add(node);
-    return node;
+    return cluster.start(cluster.builder(id).members(members).log("orders"));
   }
 }

@@ -11,18 +11,15 @@ import io.raftlog.RaftLogNode;
 import io.raftlog.Replicated;
 import io.raftlog.StateMachine;
 import io.raftlog.admin.AdminServer;
-import io.raftlog.memory.MemoryNetwork;
-import io.raftlog.memory.MemoryStorage;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -48,48 +45,24 @@ class MissingStateMachineTest {
     public void load(DataInputStream in) {}
   }
 
+  @RegisterExtension final TestCluster cluster = new TestCluster();
   private final Shell shell = new Shell();
-  private final MemoryNetwork network = new MemoryNetwork();
   private final List<RaftLogNode> nodes = List.of(startNode("n1"), startNode("n2"));
-  private final List<AdminServer> servers =
-      nodes.stream()
-          .map(node -> AdminServer.builder(node).address("127.0.0.1:0").token(Shell.TOKEN).start())
-          .toList();
+  private final List<AdminServer> servers = nodes.stream().map(cluster::serve).toList();
   private Replicated<Stateless> mistake;
 
   private RaftLogNode startNode(String id) {
-    return RaftLogNode.builder(id)
-        .cluster("test")
-        .member("n1", "n1")
-        .member("n2", "n2")
-        .transport(network.transport())
-        .storage(new MemoryStorage())
-        .log("orders", OPTIONS)
-        .start();
-  }
-
-  private void useEndpoints(List<AdminServer> used) {
-    shell.environment.put(
-        "RAFTLOG_NODES",
-        used.stream()
-            .map(server -> "127.0.0.1:" + server.address().getPort())
-            .collect(Collectors.joining(",")));
+    return cluster.start(cluster.builder(id, "n1", "n2").log("orders", OPTIONS));
   }
 
   @BeforeEach
   void markTheLog() {
-    useEndpoints(servers);
+    shell.connectTo(servers);
     mistake = nodes.get(1).replicated("orders", Stateless::new);
     await()
         .atMost(Duration.ofMinutes(1))
         .until(
             () -> nodes.stream().allMatch(n -> n.isReady() && n.log("orders").hasStateMachine()));
-  }
-
-  @AfterEach
-  void close() {
-    servers.forEach(AdminServer::close);
-    nodes.forEach(RaftLogNode::close);
   }
 
   @ParameterizedTest
@@ -104,9 +77,13 @@ class MissingStateMachineTest {
         ClientRights.of("shop").allow(ClientRights.Action.APPEND, "orders", "p");
     ClientRights rights =
         maySubmit ? producer.allow(ClientRights.Action.SUBMIT, "orders") : producer;
-    nodes.get(0).serveClients(network.listen(), token -> Optional.of(rights));
+    nodes.get(0).serveClients(cluster.network.listen(), token -> Optional.of(rights));
     try (RaftLogClient client =
-        RaftLogClient.builder().cluster("test").token("any").transport(network.dial()).start()) {
+        RaftLogClient.builder()
+            .cluster("test")
+            .token("any")
+            .transport(cluster.network.dial())
+            .start()) {
       var unused = client.log("orders").append("p", 0, new byte[1]);
       await()
           .atMost(Duration.ofMinutes(1))
@@ -131,7 +108,7 @@ class MissingStateMachineTest {
     assertThat(shell.fails(Exit.FAILED, "machine remove orders --yes"))
         .contains("is running on [n2]");
 
-    useEndpoints(servers.subList(0, 1));
+    shell.connectTo(servers.subList(0, 1));
     assertThat(shell.fails(Exit.FAILED, "machine remove orders --yes"))
         .contains("cannot check whether [n2]");
 

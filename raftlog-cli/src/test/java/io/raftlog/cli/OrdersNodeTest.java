@@ -9,16 +9,14 @@ import io.raftlog.LogOptions;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.admin.AdminServer;
-import io.raftlog.memory.MemoryNetwork;
-import io.raftlog.memory.MemoryStorage;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * A node with the logs "orders" and "failed", and a consumer group "mails" that fails on payloads
@@ -35,29 +33,22 @@ abstract class OrdersNodeTest {
           .heartbeatInterval(Duration.ofMillis(10))
           .build();
 
+  @RegisterExtension final TestCluster cluster = new TestCluster();
   final Shell shell = new Shell();
   final RaftLogNode node =
-      configure(
-              RaftLogNode.builder("n1")
-                  .cluster("test")
-                  .member("n1", "n1")
-                  .transport(new MemoryNetwork().transport())
-                  .storage(new MemoryStorage())
+      cluster.start(
+          configure(
+              TestCluster.singleNode("n1")
                   .log("orders", OPTIONS)
                   .log("failed", OPTIONS)
-                  .log("parked", OPTIONS))
-          .start();
+                  .log("parked", OPTIONS)));
   final RaftLog orders = node.log("orders");
   final RaftLog failed = node.log("failed");
   final List<String> handled = new CopyOnWriteArrayList<>();
   volatile boolean isFixed;
   private final AdminServer server =
-      AdminServer.builder(node)
-          .address("127.0.0.1:0")
-          .token(Shell.TOKEN)
-          .readOnlyToken(READ_ONLY_TOKEN)
-          .start();
-  private final String address = "127.0.0.1:" + server.address().getPort();
+      cluster.serve(TestCluster.endpoint(node).readOnlyToken(READ_ONLY_TOKEN));
+  private final String address = TestCluster.address(server);
   final Endpoint endpoint =
       new Endpoint(URI.create("http://" + address), Shell.TOKEN, null, Duration.ofSeconds(30));
 
@@ -70,12 +61,6 @@ abstract class OrdersNodeTest {
   void start() {
     shell.environment.put("RAFTLOG_NODES", address);
     until(node::isReady);
-  }
-
-  @AfterEach
-  void close() {
-    server.close();
-    node.close();
   }
 
   final ConsumerFeed consume(ConsumeOptions options) {

@@ -9,49 +9,37 @@ import io.raftlog.LogOptions;
 import io.raftlog.Message;
 import io.raftlog.RaftLogNode;
 import io.raftlog.admin.AdminServer;
-import io.raftlog.memory.MemoryNetwork;
-import io.raftlog.memory.MemoryStorage;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 class RecordOriginTest {
   private static final String REPLAY = "subscriptions replay orders billing retry";
   private static final String WARNING = "cannot carry the original offset";
 
+  @RegisterExtension final TestCluster cluster = new TestCluster();
   private final LogOptions.Builder options =
       LogOptions.builder()
           .heartbeatInterval(Duration.ofMillis(10))
           .electionTimeout(Duration.ofMillis(100));
   private final RaftLogNode node =
-      RaftLogNode.builder("n1")
-          .cluster("test")
-          .member("n1", "n1")
-          .storage(new MemoryStorage())
-          .transport(new MemoryNetwork().transport())
-          .log("failed", options.build())
-          .log("retry", options.maxPayloadBytes(1_100).build())
-          .log("orders", options.maxPayloadBytes(1_000).build())
-          .start();
-  private final AdminServer server =
-      AdminServer.builder(node).address("127.0.0.1:0").token(Shell.TOKEN).start();
+      cluster.start(
+          TestCluster.singleNode("n1")
+              .log("failed", options.build())
+              .log("retry", options.maxPayloadBytes(1_100).build())
+              .log("orders", options.maxPayloadBytes(1_000).build()));
+  private final AdminServer server = cluster.serve(node);
   private final Shell shell = new Shell();
   private final List<String> keys = new CopyOnWriteArrayList<>();
 
   @BeforeEach
   void start() {
-    shell.environment.put("RAFTLOG_NODES", "127.0.0.1:" + server.address().getPort());
+    shell.connectTo(server);
     await().until(node::isReady);
     failAll("orders", "retry");
-  }
-
-  @AfterEach
-  void close() {
-    server.close();
-    node.close();
   }
 
   @Test

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
-import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
@@ -15,14 +14,7 @@ class RemovedSourceLogTest extends OrdersNodeTest {
   RaftLogNode.Builder configure(RaftLogNode.Builder builder) {
     MemoryStorage storage = new MemoryStorage();
     try (RaftLogNode before =
-        RaftLogNode.builder("n1")
-            .cluster("test")
-            .member("n1", "n1")
-            .transport(new MemoryNetwork().transport())
-            .storage(storage)
-            .log("retired")
-            .log("failed")
-            .start()) {
+        TestCluster.singleNode("n1").storage(storage).log("retired").log("failed").start()) {
       failOneRecord(before.log("retired"));
     }
     return builder.storage(storage);

@@ -28,8 +28,6 @@ import io.raftlog.admin.internal.advice.Blockages;
 import io.raftlog.admin.internal.protocol.Finding;
 import io.raftlog.admin.internal.protocol.NodeView;
 import io.raftlog.admin.internal.protocol.Protocol;
-import io.raftlog.memory.MemoryNetwork;
-import io.raftlog.memory.MemoryStorage;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -45,9 +43,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 class RepairCommandsTest {
   private static final int MAX_PAYLOAD = 1_000;
@@ -61,36 +59,20 @@ class RepairCommandsTest {
       ConsumeOptions.DEFAULT.withAttempts(1).withDeadLetters("failed");
   private static final String REPLAY = "subscriptions replay orders mails failed";
 
+  @RegisterExtension final TestCluster cluster = new TestCluster();
   private final Shell shell = new Shell();
   private final RaftLogNode node =
-      RaftLogNode.builder("n1")
-          .cluster("test")
-          .member("n1", "n1")
-          .transport(new MemoryNetwork().transport())
-          .storage(new MemoryStorage())
-          .log("orders", OPTIONS)
-          .log("failed", OPTIONS)
-          .start();
+      cluster.start(TestCluster.singleNode("n1").log("orders", OPTIONS).log("failed", OPTIONS));
   private final RaftLog log = node.log("orders");
   private final RaftLog failed = node.log("failed");
-  private final AdminServer server = endpoint().start();
+  private final AdminServer server = cluster.serve(node);
   private final List<String> handled = new CopyOnWriteArrayList<>();
   private volatile boolean isFixed;
 
-  private AdminServer.Builder endpoint() {
-    return AdminServer.builder(node).address("127.0.0.1:0").token(Shell.TOKEN);
-  }
-
   @BeforeEach
   void start() {
-    shell.environment.put("RAFTLOG_NODES", "127.0.0.1:" + server.address().getPort());
+    shell.connectTo(server);
     until(node::isReady);
-  }
-
-  @AfterEach
-  void close() {
-    server.close();
-    node.close();
   }
 
   @Test
@@ -727,8 +709,8 @@ class RepairCommandsTest {
     shell.ok("append orders a");
     log.subscription("mails").join().close();
     failed.append("p", 0, letter("mails", "a")).join();
-    try (AdminServer readOnly = endpoint().readOnly(true).start()) {
-      shell.environment.put("RAFTLOG_NODES", "127.0.0.1:" + readOnly.address().getPort());
+    try (AdminServer readOnly = TestCluster.endpoint(node).readOnly(true).start()) {
+      shell.connectTo(readOnly);
       for (String command :
           List.of(
               "trim orders --before end",

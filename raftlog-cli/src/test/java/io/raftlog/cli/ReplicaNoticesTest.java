@@ -10,7 +10,6 @@ import io.raftlog.RaftLogNode;
 import io.raftlog.admin.AdminServer;
 import io.raftlog.internal.shared.NodeInternals;
 import io.raftlog.internal.shared.ReplicaNotice;
-import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.spi.KeyIndex;
 import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.NodeStorage;
@@ -33,6 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -42,9 +42,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class ReplicaNoticesTest {
   private static final long BAD_ENTRY = 10;
+  @RegisterExtension final TestCluster cluster = new TestCluster();
   private final StorageException corruption = StorageException.corrupted("bad checksum", null);
-
-  private final MemoryNetwork network = new MemoryNetwork();
   private final List<Member> members = new ArrayList<>();
   private final CompletableFuture<Void> testEnded = new CompletableFuture<>();
 
@@ -227,16 +226,14 @@ class ReplicaNoticesTest {
 
     Member(String id) {
       node =
-          RaftLogNode.builder(id)
-              .cluster("test")
-              .members("n1=n1,n2=n2,n3=n3")
-              .transport(network.transport())
+          cluster
+              .builder(id, "n1", "n2", "n3")
               .storage(faultyStorage())
               .log("orders", Shell.QUICK)
               .indexKeys("orders")
               .start();
-      server = AdminServer.builder(node).address("127.0.0.1:0").token(Shell.TOKEN).start();
-      shell.environment.put("RAFTLOG_NODES", "127.0.0.1:" + server.address().getPort());
+      server = cluster.serve(node);
+      shell.connectTo(server);
     }
 
     boolean has(ReplicaNotice.Kind kind) {

@@ -4,11 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.LogOptions;
+import io.raftlog.admin.AdminServer;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.Charset;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -24,6 +26,16 @@ final class Shell {
   final Map<String, String> environment = new HashMap<>(Map.of("RAFTLOG_TOKEN", TOKEN));
   String input = "";
   Charset inputCharset = UTF_8;
+
+  /** Sends later commands to this endpoint, unless they have {@code --node}. */
+  void connectTo(AdminServer server) {
+    connectTo(List.of(server));
+  }
+
+  void connectTo(List<AdminServer> servers) {
+    environment.put(
+        "RAFTLOG_NODES", String.join(",", servers.stream().map(TestCluster::address).toList()));
+  }
 
   /** Runs a command, asserts that it succeeds, and returns its standard output. */
   String ok(String words, Object... more) {

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.RaftLogNode;
 import io.raftlog.admin.AdminServer;
-import io.raftlog.memory.MemoryNetwork;
-import io.raftlog.memory.MemoryStorage;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -23,17 +21,9 @@ class StalledExecutorStatusTest {
     ExecutorService pool = Executors.newSingleThreadExecutor();
     CompletableFuture<Void> released = new CompletableFuture<>();
     try (RaftLogNode node =
-            RaftLogNode.builder("n1")
-                .cluster("test")
-                .members("n1=n1")
-                .transport(new MemoryNetwork().transport())
-                .storage(new MemoryStorage())
-                .callbackExecutor(pool)
-                .log("orders", Shell.QUICK)
-                .start();
-        AdminServer admin =
-            AdminServer.builder(node).address("127.0.0.1:0").token(Shell.TOKEN).start()) {
-      shell.environment.put("RAFTLOG_NODES", "127.0.0.1:" + admin.address().getPort());
+            TestCluster.singleNode("n1").callbackExecutor(pool).log("orders", Shell.QUICK).start();
+        AdminServer admin = TestCluster.endpoint(node).start()) {
+      shell.connectTo(admin);
       until(node::isReady);
       try {
         pool.execute(released::join);

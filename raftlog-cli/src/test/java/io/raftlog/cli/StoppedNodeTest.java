@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlog.LogBackup;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
-import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.rocksdb.RocksDbStorage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -31,10 +30,7 @@ class StoppedNodeTest {
   }
 
   private static RaftLogNode start(Path data, String log) {
-    return RaftLogNode.builder("n1")
-        .cluster("test")
-        .member("n1", "n1")
-        .transport(new MemoryNetwork().transport())
+    return TestCluster.singleNode("n1")
         .storage(RocksDbStorage.at(data))
         .log(log, Shell.QUICK)
         .start();
