@@ -146,6 +146,7 @@ class PostgresListenerTest {
     DefaultBilling billing = new DefaultBilling();
     List<Long> counts = billing.roundTripsSoFar;
     start(api, billing);
+    proxy.delayRequests(Duration.ofMillis(5)); // Keeps BEGIN together with the next statement.
 
     IntStream.range(0, 40).forEach(i -> append("item " + i));
 

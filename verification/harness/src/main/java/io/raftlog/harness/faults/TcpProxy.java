@@ -10,19 +10,22 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Forwards TCP connections from a free loopback port to another loopback port, like a database's
- * virtual IP address. It can redirect, drop and silence connections. Thread-safe.
+ * virtual IP address. It can redirect, delay, drop and silence connections. Thread-safe.
  */
 public final class TcpProxy implements AutoCloseable {
   private final ServerSocket listener;
   private final Set<Link> links = ConcurrentHashMap.newKeySet();
   private final AtomicLong roundTrips = new AtomicLong();
+  private volatile long delayNanos;
   private int targetPort;
   private boolean silencesNewLinks;
 
@@ -52,6 +55,16 @@ public final class TcpProxy implements AutoCloseable {
   /** Returns how often a server has begun to respond to new bytes from its client. */
   public long roundTrips() {
     return roundTrips.get();
+  }
+
+  /**
+   * Lengthens each {@linkplain #roundTrips round trip} by at least this time. What a client sends
+   * within that time counts as one request. Without a delay, a response can overtake a pipelined
+   * request, such as the statement after PostgreSQL's {@code BEGIN}, which then counts as another
+   * round trip.
+   */
+  public void delayRequests(Duration delay) {
+    delayNanos = delay.toNanos();
   }
 
   /** Forwards new connections to this port. Open connections keep their server, or stay silent. */
@@ -134,11 +147,14 @@ public final class TcpProxy implements AutoCloseable {
     }
 
     private void copy(Socket from, Socket to) {
-      byte[] buffer = new byte[8192];
+      byte[] buffer = new byte[65_536];
       try {
         for (int length; (length = from.getInputStream().read(buffer)) >= 0; ) {
           if (!isSilent) {
             boolean isRequest = from.equals(client);
+            if (isRequest && !awaitsResponse.get()) {
+              length += holdRequest(buffer, length);
+            }
             if (awaitsResponse.getAndSet(isRequest) && !isRequest) {
               roundTrips.incrementAndGet();
             }
@@ -151,6 +167,18 @@ public final class TcpProxy implements AutoCloseable {
       if (!isSilent) {
         drop();
       }
+    }
+
+    /**
+     * Waits for the delay, adds the bytes that have arrived meanwhile, and returns their number.
+     */
+    private int holdRequest(byte[] buffer, int length) throws IOException {
+      long end = System.nanoTime() + delayNanos;
+      for (long left; (left = end - System.nanoTime()) > 0; ) {
+        LockSupport.parkNanos(left);
+      }
+      var input = client.getInputStream();
+      return input.readNBytes(buffer, length, Math.min(input.available(), buffer.length - length));
     }
 
     void drop() {

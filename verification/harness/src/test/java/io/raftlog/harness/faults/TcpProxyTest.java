@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class TcpProxyTest {
@@ -48,6 +49,25 @@ class TcpProxyTest {
       old.setSoTimeout(100);
       assertThatThrownBy(() -> old.getInputStream().read())
           .isInstanceOf(SocketTimeoutException.class);
+    }
+  }
+
+  @Test
+  void shouldCountAndDelayARoundTrip() throws IOException {
+    Duration delay = Duration.ofMillis(200);
+    try (ServerSocket server = listen();
+        TcpProxy proxy = TcpProxy.start(server.getLocalPort());
+        Socket client = connect(proxy);
+        Socket accepted = server.accept()) {
+      proxy.delayRequests(delay);
+      long start = System.nanoTime();
+
+      assertForwards(client, accepted);
+      assertForwards(accepted, client);
+      assertForwards(accepted, client);
+
+      assertThat(System.nanoTime() - start).isGreaterThanOrEqualTo(delay.toNanos());
+      assertThat(proxy.roundTrips()).isOne();
     }
   }
 
