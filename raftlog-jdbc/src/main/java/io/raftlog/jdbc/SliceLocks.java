@@ -87,11 +87,21 @@ final class SliceLocks {
   /**
    * Forbids table scans for these statements, but not for the handler's. The tables normally fit
    * one page, so PostgreSQL would plan a scan, and keep that plan while they grow during a backup.
+   *
+   * <p>A table without its key is scanned anyway. PostgreSQL gives a forbidden scan such a high
+   * cost that it would compile the statement at each execution, so its JIT compiler is turned off
+   * too.
    */
   private static String withoutTableScans(String statements) {
-    return "SELECT set_config('raftlog.enable_seqscan', current_setting('enable_seqscan'), true), set_config('enable_seqscan', 'off', true);"
-        + statements
-        + ";SELECT set_config('enable_seqscan', current_setting('raftlog.enable_seqscan'), true)";
+    return """
+        SELECT set_config('raftlog.enable_seqscan', current_setting('enable_seqscan'), true),
+          set_config('raftlog.jit', current_setting('jit'), true),
+          set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true);
+        %s;
+        SELECT set_config('enable_seqscan', current_setting('raftlog.enable_seqscan'), true),
+          set_config('jit', current_setting('raftlog.jit'), true)
+        """
+        .formatted(statements);
   }
 
   /** See {@link PositionTable#lock(Connection, String, Batch)}. */

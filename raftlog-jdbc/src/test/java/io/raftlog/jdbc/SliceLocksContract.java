@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks how consumers find their offset rows on PostgreSQL. */
@@ -79,15 +80,34 @@ abstract class SliceLocksContract extends DatabaseFixture {
     assertBilled("a", "b");
   }
 
+  @Test
+  void shouldStoreTheOffsetWithoutJitCompilation() throws SQLException {
+    Sql.update(
+        admin,
+        "ALTER TABLE raftlog_position ADD CHECK (next = 0 OR current_setting('jit') = 'off')");
+    append("a");
+
+    db.consume(
+        log,
+        "billing",
+        ONE_ATTEMPT,
+        (connection, record) -> {
+          Sql.update(connection, "SET LOCAL jit = on");
+          bill(connection, record);
+        });
+
+    assertBilled("a");
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"on", "off"})
-  void shouldKeepTheSessionsPlannerSettingForTheHandlerAndTheCommit(String setting)
+  @CsvSource({"enable_seqscan, on", "enable_seqscan, off", "jit, on", "jit, off"})
+  void shouldKeepTheSessionsPlannerSettingForTheHandlerAndTheCommit(String name, String setting)
       throws SQLException {
     try (Connection pooled = pool.dataSource().getConnection()) {
-      Sql.update(pooled, "SET enable_seqscan = " + setting);
+      Sql.update(pooled, "SET " + name + " = " + setting);
       pooled.commit();
     }
-    String insert = "INSERT INTO bills VALUES (current_setting('enable_seqscan'))";
+    String insert = "INSERT INTO bills VALUES (current_setting('" + name + "'))";
     AtomicBoolean isHandled = new AtomicBoolean();
     pool.hook =
         (call, physical) -> {
