@@ -158,13 +158,14 @@ final class OutboxTable {
 
   /**
    * Forces index scans. The table statistics were usually collected while the outbox was empty, so
-   * PostgreSQL would otherwise choose a full scan even for a large backlog.
+   * PostgreSQL would otherwise choose a full scan even for a large backlog. If an index is missing,
+   * the high cost of a forbidden scan must not start the JIT compiler.
    */
   void preferIndexes(Connection connection) throws SQLException {
     if (Dialect.of(connection) == Dialect.POSTGRESQL) {
       Sql.update(
           connection,
-          "SET LOCAL enable_seqscan = off; SET LOCAL enable_bitmapscan = off; SET LOCAL enable_sort = off");
+          "SET LOCAL enable_seqscan = off; SET LOCAL enable_bitmapscan = off; SET LOCAL enable_sort = off; SET LOCAL jit = off");
     }
   }
 

@@ -124,6 +124,20 @@ class PostgresTest {
     }
 
     @Test
+    void shouldRelayWithoutJitCompilation() throws SQLException {
+      pool.hook =
+          (call, physical) -> {
+            if (call.startsWith("DELETE")) {
+              Sql.update(physical, "INSERT INTO bills VALUES (current_setting('jit'))");
+            }
+          };
+
+      commit(open(), "a");
+
+      cluster.awaitAsserted(() -> assertThat(query("SELECT * FROM bills")).containsOnly("off"));
+    }
+
+    @Test
     void shouldForceSynchronousCommitOnlyForTransactionsThatAddMessages() throws SQLException {
       Sql.update(admin, "SET synchronous_commit = off");
       admin.setAutoCommit(false);
