@@ -12,7 +12,9 @@ raftlog:
   listener.unknown-types: fail
   jdbc.idle-timeout: 5s
 ---
-# The application's own transactions need a socket timeout. A worker has no such transactions, and relies on raftlog's limits.
+# The application's own transactions need a timeout at both ends. A worker has no such transactions, and relies on raftlog's limits.
 spring:
   config.activate.on-profile: "!worker"
-  datasource.hikari.data-source-properties.socketTimeout: "10"
+  datasource.hikari.data-source-properties:
+    socketTimeout: "10"
+    options: -c idle_in_transaction_session_timeout=10s
