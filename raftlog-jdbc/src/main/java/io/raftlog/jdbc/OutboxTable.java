@@ -165,7 +165,8 @@ final class OutboxTable {
     if (Dialect.of(connection) == Dialect.POSTGRESQL) {
       Sql.update(
           connection,
-          "SET LOCAL enable_seqscan = off; SET LOCAL enable_bitmapscan = off; SET LOCAL enable_sort = off; SET LOCAL jit = off");
+          "SET LOCAL enable_seqscan = off; SET LOCAL enable_bitmapscan = off; SET LOCAL enable_sort = off; SELECT "
+              + Connections.TURN_JIT_OFF);
     }
   }
 

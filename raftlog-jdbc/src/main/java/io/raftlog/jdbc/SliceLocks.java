@@ -95,13 +95,13 @@ final class SliceLocks {
   private static String withoutTableScans(String statements) {
     return """
         SELECT set_config('raftlog.enable_seqscan', current_setting('enable_seqscan'), true),
-          set_config('raftlog.jit', current_setting('jit'), true),
-          set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true);
+          set_config('raftlog.jit', COALESCE(current_setting('jit', true), 'off'), true),
+          set_config('enable_seqscan', 'off', true), %s;
         %s;
         SELECT set_config('enable_seqscan', current_setting('raftlog.enable_seqscan'), true),
-          set_config('jit', current_setting('raftlog.jit'), true)
+          CASE current_setting('raftlog.jit') WHEN 'on' THEN set_config('jit', 'on', true) END
         """
-        .formatted(statements);
+        .formatted(Connections.TURN_JIT_OFF, statements);
   }
 
   /** See {@link PositionTable#lock(Connection, String, Batch)}. */
