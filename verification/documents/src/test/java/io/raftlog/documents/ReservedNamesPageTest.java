@@ -39,6 +39,7 @@ class ReservedNamesPageTest {
           "raftlog-clients",
           "raftlog-connect-backoff",
           "raftlog-connect-retention",
+          "raftlog-database-probe",
           "raftlog-election",
           "raftlog-index",
           "raftlog-jdbc-",
