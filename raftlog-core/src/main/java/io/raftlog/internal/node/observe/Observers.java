@@ -88,7 +88,8 @@ public final class Observers {
     logs.values().forEach(log -> log.add(observation, observation.observer));
     if (refresher == null) {
       refresher = new RoundThread(threads, this::refreshAll);
-      refresher.start(REFRESH_NANOS);
+      // No event reports what changed while the observer was being opened, so refresh it now.
+      refresher.start(0);
     }
   }
 
