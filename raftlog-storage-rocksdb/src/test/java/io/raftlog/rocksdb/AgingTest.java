@@ -100,6 +100,7 @@ class AgingTest {
     };
   }
 
+  @Tag("full")
   @ParameterizedTest(name = "beside a queue: {0}")
   @ValueSource(booleans = {false, true})
   void shouldFollowTheEntriesOfAQuietLedgerThroughAYearOfDailyRestarts(boolean hasQueue) {
@@ -166,12 +167,16 @@ class AgingTest {
       queue.trimAndWait(21);
 
       var erased = node.eraseRemoved();
-      await()
-          .until(
-              () -> {
-                ledger.append(1);
-                return erased.isDone();
-              });
+      // Beside appends, an erasure rests seven times as long as it works, so wait for each step.
+      while (!erased.isDone()) {
+        var remaining = node.remainingErasureBytes();
+        await()
+            .until(
+                () -> {
+                  ledger.append(1);
+                  return erased.isDone() || !node.remainingErasureBytes().equals(remaining);
+                });
+      }
       erased.join();
 
       await().untilAsserted(() -> assertThat(files("wal", "")).hasSizeLessThan(18));
