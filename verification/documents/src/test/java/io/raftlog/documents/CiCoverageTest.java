@@ -100,7 +100,9 @@ class CiCoverageTest {
     String script = Files.readString(PROJECT.resolve(".ci/run"));
     List<String> stages = groups("(?m)^stage_(\\w+)\\(\\)", script);
     List<String> bodies =
-        groups("(?ms)^(?:run_full|build_and_lint|check_scripts_and_install)\\(\\)(.*?)^}", script);
+        groups(
+            "(?ms)^(?:run_full|build_and_test|lint_in_copy|check_scripts_and_install)\\(\\)(.*?)^}",
+            script);
     String commands = String.join("", bodies).replaceAll("#.*", "");
 
     assertThat(stages)
