@@ -14,6 +14,7 @@ import io.raftlog.internal.format.entry.RecordBodies;
 import io.raftlog.internal.remote.proto.Fault;
 import io.raftlog.internal.remote.proto.KeyAppend;
 import io.raftlog.internal.remote.proto.KeyRead;
+import io.raftlog.internal.remote.proto.KeyRequest;
 import io.raftlog.internal.remote.proto.Request;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -68,6 +69,8 @@ class ClientEventsAccessTest {
     assertDenied(blind.find("id", "a"), "allow read orders");
     assertDenied(blind.append("a", 0, EVENT), "allow read orders");
     assertDenied(reader.append("a", 0, EVENT), "allow append orders raftlog-events");
+    assertDenied(blind.appendRequest("id", KEYED), "allow read orders");
+    assertDenied(reader.appendRequest("id", KEYED), "allow append orders raftlog-events");
     assertThat(get(reader.last("a"))).isEmpty();
     assertThat(get(clientWith(LEDGER).events(LOG).append("a", 0, EVENT)).isAppended()).isTrue();
   }
@@ -102,6 +105,8 @@ class ClientEventsAccessTest {
     assertThat(get(member.last("a")).orElseThrow().headers())
         .extracting(header -> header.name() + "=" + header.text())
         .containsExactly("raftlog-append-id=invoice-1", "raftlog-append-scope=music");
+    get(music.appendRequest("order-1", KEYED));
+    failure(video.appendRequest("order-1", KEYED), SequenceReusedException.class);
   }
 
   @Test
@@ -174,6 +179,14 @@ class ClientEventsAccessTest {
                 .addAllVersions(LongStream.of(versions).boxed().toList()));
   }
 
+  private static Request.Builder request(String id, List<Message> records) {
+    return Request.newBuilder()
+        .setKeyRequest(
+            KeyRequest.newBuilder()
+                .setId(id)
+                .setRecord(ByteString.copyFrom(RecordBodies.ofMessages(records).encode())));
+  }
+
   private static Request.Builder page(long afterVersion, long toVersion) {
     return Request.newBuilder()
         .setKeyRead(
@@ -203,6 +216,10 @@ class ClientEventsAccessTest {
             append("id", List.of(KEYED.withKey(new byte[] {(byte) 0xff})), 0),
             append("id", List.of(KEYED.withTextHeader(RecordBodies.REQUEST_HEADER, "x")), 2),
             append("id", List.of(tooLarge), 2),
+            request("", EVENT),
+            request("id", List.of()),
+            request("id", List.of(KEYED, KEYED)),
+            request("id", List.of(tooLarge)),
             page(-1, 2),
             page(0, -1),
             page(2, 1),

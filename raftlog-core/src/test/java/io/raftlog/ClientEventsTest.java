@@ -134,6 +134,67 @@ class ClientEventsTest {
     assertThat(cluster.payloads("n2")).containsExactly("event", "later");
   }
 
+  /** Stores a request at offset 0, loses the member's reply, and allows a failover. */
+  private CompletableFuture<Long> requestWithoutReply() {
+    Events events = start("n1", "n2", "n3");
+    isDropped = Reply::hasKeyOutcome;
+    CompletableFuture<Long> request = events.appendRequest("request-7", EVENT.get(0));
+    until(() -> count(Reply::hasKeyOutcome) == 1);
+    isDropped = reply -> false;
+    dialer.allowFailover(client);
+    return request;
+  }
+
+  private void trimOnAllMembers(long offset) {
+    get(cluster.node("n1").log(LOG).trimBefore(offset));
+    ServedCluster.MEMBERS.forEach(
+        id -> until(() -> cluster.node(id).log(LOG).status().startOffset() == offset));
+  }
+
+  @Test
+  void shouldResendARequestWhoseReplyIsLost() {
+    CompletableFuture<Long> request = requestWithoutReply();
+
+    cluster.stopServing("n1");
+
+    assertThat(get(request)).isZero();
+    assertThat(cluster.payloads("n2")).containsExactly("event");
+  }
+
+  @Test
+  void shouldNotStoreAResentRequestAgainAfterATrim() {
+    CompletableFuture<Long> request = requestWithoutReply();
+    trimOnAllMembers(1);
+
+    cluster.stopServing("n1");
+
+    assertThat(failure(request, AppendOutcomeUnknownException.class))
+        .hasMessageContaining("\"request-7\"");
+    assertThat(get(client.log(LOG).endOffset(Consistency.LINEARIZABLE))).isEqualTo(1);
+  }
+
+  @Test
+  void shouldStoreANewRequestAfterATrimThatTheClientHasMissed() {
+    Events events = start("n1");
+    isDropped = reply -> reply.getId() == 0 && reply.hasView();
+    get(cluster.node("n1").log(LOG).append("p", 0, bytes("trimmed")));
+    trimOnAllMembers(1);
+
+    assertThat(get(events.appendRequest("id", EVENT.get(0)))).isEqualTo(1);
+    assertThat(sent.stream().filter(Request::hasKeyRequest))
+        .extracting(request -> request.getKeyRequest().getSinceOffset())
+        .containsExactly(0L, 1L);
+  }
+
+  @Test
+  void shouldSendALargeRequestInParts() {
+    byte[] payload = new byte[700_000];
+    new Random(1).nextBytes(payload);
+
+    assertThat(get(start("n1").appendRequest("id", Message.of(payload)))).isZero();
+    assertThat(sent).noneMatch(Request::hasKeyRequest);
+  }
+
   @Test
   void shouldNameTheIdWhenAResentAppendFails() {
     CompletableFuture<Events.Result> append = appendWithoutReply(start("n1"));
@@ -181,6 +242,9 @@ class ClientEventsTest {
           .isInstanceOf(UnsupportedOperationException.class)
           .hasMessageContainingAll("member n1", "indexKeys");
     }
+    assertThat(thrownBy(events.appendRequest("id", EVENT.get(0))))
+        .isInstanceOf(UnsupportedOperationException.class)
+        .hasMessageContaining("indexKeys");
     assertThat(member()).isEqualTo("n1");
   }
 

@@ -6,6 +6,7 @@ import static io.raftlog.TestCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -251,6 +252,97 @@ class EventsContractTest {
         .isEqualTo(IntStream.range(0, 1_000).mapToObj(i -> "" + i).toList());
     assertThat(thrown).isSameAs(broken);
     assertThat(seen).containsExactly(0L);
+  }
+
+  @Test
+  void shouldReturnTheFirstOffsetForARetriedRequestAndRejectAnotherBody() {
+    Message order = Message.ofText("order");
+    get(events("n1").append("a", 0, texts("earlier")));
+
+    for (Message message : List.of(order, order.withTextKey("a"))) {
+      long next = endOffset();
+      assertThat(get(events("n1").appendRequest("id", message))).isEqualTo(next);
+      assertThat(get(events("n2").appendRequest("id", message.withTextHeader("traceparent", "t"))))
+          .isEqualTo(next);
+      assertThat(
+              failure(
+                      events("n3").appendRequest("id", message.withTextHeader("h", "v")),
+                      SequenceReusedException.class)
+                  .offset())
+          .isEqualTo(next);
+    }
+    failure(
+        events("n3").appendRequest("id", Message.ofText("other")), SequenceReusedException.class);
+
+    assertThat(history("n1", "id", 0)).containsExactly("order");
+    assertThat(history("n1", "a", 0)).containsExactly("earlier", "order");
+  }
+
+  @Test
+  void shouldStoreEachOfManyConcurrentRequestsOnce() {
+    List<List<CompletableFuture<Long>>> requests = new ArrayList<>();
+    for (int i = 0; i < 40; i++) {
+      String id = "id-" + i;
+      Message message = i % 2 == 0 ? event("shop", id) : Message.ofText(id);
+      requests.add(
+          Stream.of("n1", "n2", "n3")
+              .map(each -> events(each).appendRequest(id, message))
+              .toList());
+    }
+
+    assertThat(
+            requests.stream().flatMap(copies -> copies.stream().map(TestCluster::get).distinct()))
+        .hasSize(40)
+        .doesNotHaveDuplicates();
+    assertThat(endOffset()).isEqualTo(40);
+  }
+
+  @Test
+  void shouldRememberARequestWhileItsRecordIsRetained() {
+    Events events = events("n1");
+    get(events.appendRequest("trimmed", event("a", "1")));
+    get(events.appendRequest("retained", event("a", "2")));
+    get(cluster.log("n1").trimBefore(1));
+
+    assertThat(get(events.appendRequest("retained", event("a", "2")))).isEqualTo(1);
+    assertThat(get(events.appendRequest("new", Message.ofText("3")))).isEqualTo(2);
+    assertThat(get(events.appendRequest("trimmed", event("a", "1")))).isEqualTo(3);
+  }
+
+  @Test
+  void shouldRemoveTheReservedHeadersOfAForwardedRequest() {
+    Message copied =
+        event("a", "1")
+            .withTextHeader("raftlog-append-id", "copied")
+            .withTextHeader("raftlog-decision", "hash 1");
+
+    get(events("n1").appendRequest("own", copied));
+
+    assertThat(get(events("n2").last("a")).orElseThrow().headers())
+        .extracting(Header::text)
+        .containsExactly("own");
+  }
+
+  @Test
+  void shouldRejectAnInvalidRequestImmediately() {
+    Events events = events("n1");
+    Message order = Message.ofText("order");
+
+    assertThatNullPointerException()
+        .isThrownBy(() -> events.appendRequest(null, order))
+        .withMessage("id must not be null");
+    assertThatNullPointerException()
+        .isThrownBy(() -> events.appendRequest("id", null))
+        .withMessage("message must not be null");
+    for (String id : List.of("", "x".repeat(256), "é".repeat(128))) {
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> events.appendRequest(id, order))
+          .withMessageContaining("1 to 255 bytes");
+    }
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> events.appendRequest("id", order.withKey(new byte[] {-1})))
+        .withMessageContaining("must be UTF-8 text");
+    assertThat(get(events.appendRequest("x".repeat(255), order))).isZero();
   }
 
   @Test

@@ -29,6 +29,9 @@ final class EventCall<T> {
   /** Whether the call is waiting for the key index, as opposed to the leader or the log. */
   volatile boolean waitsForIndex;
 
+  /** Whether the call is a request that is waiting in {@link RequestQueues}. */
+  volatile boolean waitsForTurn;
+
   private final AtomicReference<State> state = new AtomicReference<>(State.UNSENT);
 
   EventCall(long deadlineNanos, @Nullable ConditionalAppend append) {

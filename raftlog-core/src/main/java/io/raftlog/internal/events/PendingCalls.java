@@ -99,17 +99,28 @@ final class PendingCalls {
   /** Fails the calls whose deadline has passed. */
   void expire() {
     long nowNanos = timer.nowNanos();
-    for (EventCall<?> call : oldest(each -> nowNanos - each.deadlineNanos >= 0)) {
-      long millis = TimeUnit.NANOSECONDS.toMillis(log.appendTimeoutNanos());
-      call.fail(
-          call.waitsForIndex
-              ? new BackpressureException(
-                  "%s could not use its key index within %s ms; check `raftlog status`, or retry on another member"
-                      .formatted(label, millis))
-              : new NoLeaderException(
-                  "%s got no decision from a leader within %s ms; check that a majority of the members is reachable, then retry"
-                      .formatted(label, millis)));
+    List<EventCall<?>> expired = oldest(each -> nowNanos - each.deadlineNanos >= 0);
+    // Find all causes first, because failing a request ends the wait of the request behind it.
+    List<RuntimeException> causes = expired.stream().map(this::timeoutOf).toList();
+    for (int i = 0; i < expired.size(); i++) {
+      expired.get(i).fail(causes.get(i));
     }
+  }
+
+  private RuntimeException timeoutOf(EventCall<?> call) {
+    long millis = TimeUnit.NANOSECONDS.toMillis(log.appendTimeoutNanos());
+    if (call.waitsForTurn && log.status().leader().isPresent()) {
+      return new BackpressureException(
+          "%s could not start the request within %s ms, because earlier requests with its record key were pending; retry later, or spread the requests over more keys"
+              .formatted(label, millis));
+    }
+    return call.waitsForIndex
+        ? new BackpressureException(
+            "%s could not use its key index within %s ms; check `raftlog status`, or retry on another member"
+                .formatted(label, millis))
+        : new NoLeaderException(
+            "%s got no decision from a leader within %s ms; check that a majority of the members is reachable, then retry"
+                .formatted(label, millis));
   }
 
   private List<EventCall<?>> oldest(Predicate<EventCall<?>> which) {

@@ -17,12 +17,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Creates the calls for a client's reads by key and conditional appends on one log. Any member can
  * continue a read or decide an append, so all of them are resent after a failover. Thread-safe.
  */
-record RemoteEvents(MemberLink link, RemoteLog log, RemoteAppends appends, RemoteReads reads)
+record RemoteEvents(
+    MemberLink link, RemoteLog log, LogMirror mirror, RemoteAppends appends, RemoteReads reads)
     implements EventBackend {
   @Override
   public CompletableFuture<Page> read(String key, long afterVersion, long toVersion) {
@@ -67,6 +69,10 @@ record RemoteEvents(MemberLink link, RemoteLog log, RemoteAppends appends, Remot
   @Override
   public CompletableFuture<AppendOutcome> append(ConditionalAppend append) {
     log.sizes().check(ProducerId.EVENTS, 0, append.records());
+    if (append.isRequest()) {
+      RemoteRequest request = new RemoteRequest(append, mirror, link.nowNanos());
+      return write(append, request.call(), request::explain);
+    }
     KeyAppend encoded = KeyMessages.encode(append);
     Call call =
         new Call(
@@ -75,13 +81,18 @@ record RemoteEvents(MemberLink link, RemoteLog log, RemoteAppends appends, Remot
             link.nowNanos(),
             append.bytes(),
             (request, passed) -> request.setKeyAppend(encoded));
+    return write(append, call, cause -> cause);
+  }
+
+  private CompletableFuture<AppendOutcome> write(
+      ConditionalAppend append, Call call, UnaryOperator<Throwable> explain) {
     call.about = new Faults.About(append.id(), -1, append.records().count());
     CompletableFuture<AppendOutcome> result = new CompletableFuture<>();
     RuntimeException rejection =
         appends.tryAdd(
             call,
             reply -> result.complete(KeyMessages.decode(reply.getKeyOutcome())),
-            cause -> result.completeExceptionally(namingId(call, cause)));
+            cause -> result.completeExceptionally(namingId(call, explain.apply(cause))));
     return rejection == null ? result : CompletableFuture.failedFuture(rejection);
   }
 

@@ -6,13 +6,17 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import io.raftlog.Header;
 import io.raftlog.LogRecord;
+import io.raftlog.Message;
 import io.raftlog.ReadResult;
+import io.raftlog.internal.events.ConditionalAppend;
 import io.raftlog.internal.remote.proto.Request;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -48,6 +52,19 @@ class ClientProtocolGoldenTest {
     assertThat(PackedRecords.pack(new ReadResult(records, 303, 0, 303), 1_000).getPacked())
         .isEqualTo(golden);
     assertThat(PackedRecords.unpack(golden)).isEqualTo(records);
+  }
+
+  @Test
+  void shouldKeepTheBytesOfAKeyRequest() {
+    ConditionalAppend append =
+        ConditionalAppend.ofRequest("id", "", Message.ofText("one"), OptionalLong.empty());
+    Request request =
+        Request.newBuilder()
+            .setKeyRequest(KeyMessages.encodeRequest(append).toBuilder().setSinceOffset(300))
+            .build();
+
+    assertThat(HexFormat.of().formatHex(request.toByteArray()))
+        .isEqualTo("c2011c0a02696412130000000ab151e74102000000026964006f6e6518ac02");
   }
 
   private static ByteBuffer utf8(String text) {
