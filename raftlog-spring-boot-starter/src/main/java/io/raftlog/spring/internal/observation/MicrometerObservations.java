@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,12 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 
 /** Times appends and listeners, and carries a trace between them in record headers. Thread-safe. */
 public final class MicrometerObservations implements Observations, SmartInitializingSingleton {
+  /**
+   * The headers that the log ignores when it compares a retry with the original request. With any
+   * other trace header, such as B3 or baggage, the log would reject the retry as a reused id.
+   */
+  private static final Set<String> W3C_TRACE_HEADERS = Set.of("traceparent", "tracestate");
+
   private final BeanFactory beans;
   private volatile ObservationRegistry registry = ObservationRegistry.NOOP;
 
@@ -51,13 +58,39 @@ public final class MicrometerObservations implements Observations, SmartInitiali
     if (registry.isNoop()) {
       return send.apply(messages);
     }
+    return observeAppend(
+        logId,
+        headers ->
+            send.apply(
+                messages.stream()
+                    .map(message -> withHeaders(message, headers, Message.MAX_HEADERS))
+                    .toList()));
+  }
+
+  @Override
+  public CompletableFuture<Long> appendRequest(
+      String logId, Message message, Function<Message, CompletableFuture<Long>> send) {
+    return observeAppend(
+        logId,
+        headers -> {
+          headers.keySet().retainAll(W3C_TRACE_HEADERS);
+          // Leave two headers free, which the log needs for the request id and its scope.
+          return send.apply(withHeaders(message, headers, Message.MAX_HEADERS - 2));
+        });
+  }
+
+  /** Passes the trace headers to {@code send}, and times the append until it has an outcome. */
+  private <T> CompletableFuture<T> observeAppend(
+      String logId, Function<Map<String, String>, CompletableFuture<T>> send) {
     Map<String, String> headers = new LinkedHashMap<>();
     Observation observation = sending("raftlog.template", logId, headers).start();
-    CompletableFuture<AppendResult> result =
-        send.apply(
-            messages.stream()
-                .map(message -> withHeaders(message, headers, Message.MAX_HEADERS))
-                .toList());
+    CompletableFuture<T> result;
+    try {
+      result = send.apply(headers);
+    } catch (RuntimeException e) {
+      observation.error(e).stop();
+      throw e;
+    }
     var unused =
         result.whenComplete(
             (appended, failure) -> {

@@ -23,6 +23,12 @@ public interface Observations {
     return send.apply(messages);
   }
 
+  /** Sends the message of a request, with only those trace headers that may differ in a retry. */
+  default CompletableFuture<Long> appendRequest(
+      String logId, Message message, Function<Message, CompletableFuture<Long>> send) {
+    return send.apply(message);
+  }
+
   /** Adds a message to an outbox, with trace headers if tracing is enabled. */
   default <T> T add(String logId, Message message, Function<Message, T> insert) {
     return insert.apply(message);

@@ -3,6 +3,7 @@ package io.raftlog.spring.internal.template;
 import io.raftlog.AccessRefusedException;
 import io.raftlog.Failure;
 import io.raftlog.NodeId;
+import io.raftlog.RaftLogException;
 import io.raftlog.spring.RaftLogTemplate;
 import io.raftlog.spring.internal.RecurringWarnings;
 import java.util.List;
@@ -33,14 +34,23 @@ public final class AppendFailures {
 
   public void add(String logId, Throwable thrown, boolean isCountedByLog) {
     Throwable cause = Failure.of(thrown).cause();
-    count.incrementAndGet();
-    if (!isCountedByLog) {
-      logMetrics.accept(logId, cause);
-    }
     String advice =
         cause instanceof AccessRefusedException
             ? ". Allow the template's producer id in the members' ACL, or set raftlog.producer-id"
             : "";
+    report(logId, cause, isCountedByLog, advice);
+  }
+
+  /** Adds the failure of a request's future. A request does not use the template's producer id. */
+  public void addRequest(String logId, Throwable cause) {
+    report(logId, cause, cause instanceof RaftLogException, "");
+  }
+
+  private void report(String logId, Throwable cause, boolean isCountedByLog, String advice) {
+    count.incrementAndGet();
+    if (!isCountedByLog) {
+      logMetrics.accept(logId, cause);
+    }
     warnings.add(
         List.of(logId, cause.getClass()),
         appends ->
