@@ -2,7 +2,7 @@
 #   mvn -q package -DskipTests -pl examples/deploy -am   (in the project's folder)
 #   ./secrets.sh secrets n1 n2 n3
 #   docker compose up --build
-#   curl -X PUT --data 'order 1' localhost:8081/orders/shop-1/0
+#   curl -H 'Idempotency-Key: ann-1' --data 'order 1' localhost:8081/orders
 #   curl localhost:8083/orders/0
 #   docker compose exec n1 raftlog status
 #   docker compose up -d --scale client=5

@@ -5,6 +5,7 @@
 raftlog:
   cluster: shop
   logs: orders, invoices, unbilled
+  events.logs: orders # the key index, which appendRequest needs
   listener.unknown-types: fail
 
 management:

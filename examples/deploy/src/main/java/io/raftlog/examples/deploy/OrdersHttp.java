@@ -2,6 +2,7 @@ package io.raftlog.examples.deploy;
 
 import static io.vertx.core.http.HttpMethod.GET;
 import static io.vertx.core.http.HttpMethod.HEAD;
+import static io.vertx.core.http.HttpMethod.POST;
 import static io.vertx.core.http.HttpMethod.PUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -11,6 +12,7 @@ import io.raftlog.Consistency;
 import io.raftlog.Failure;
 import io.raftlog.LogOptions;
 import io.raftlog.LogRecord;
+import io.raftlog.Message;
 import io.raftlog.OffsetOutOfRangeException;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.RaftLog;
@@ -29,12 +31,14 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.ext.web.Route;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The routes of {@link OrdersService}. They run on an event loop, so they must not block. */
 final class OrdersHttp {
-  private static final String USAGE = "PUT /orders/PRODUCER/SEQUENCE or GET /orders/OFFSET";
+  private static final String USAGE =
+      "POST /orders with an Idempotency-Key header, PUT /orders/PRODUCER/SEQUENCE or GET /orders/OFFSET";
   private static final String BODY = "order";
 
   /**
@@ -62,6 +66,7 @@ final class OrdersHttp {
     get(router, "/ready").handler(http -> respondToProbe(http, node.isReady()));
     get(router, "/metrics").blockingHandler(this::scrape);
     get(router, "/orders/:offset").handler(this::read);
+    router.post("/orders").handler(this::place);
     router.put("/orders/:producer/:sequence").handler(this::append);
     get(router, "/orders/*").method(PUT).handler(http -> http.fail(400));
     router.route().failureHandler(this::respondToFailure);
@@ -101,7 +106,22 @@ final class OrdersHttp {
 
   /**
    * Appends an order. A caller that receives no response can retry on any instance, because the log
-   * deduplicates by producer and sequence number.
+   * deduplicates by the {@code Idempotency-Key} header.
+   */
+  private void place(RoutingContext http) {
+    byte[] order = http.get(BODY);
+    // appendRequest rejects an empty or oversized id with IllegalArgumentException.
+    String requestId = Objects.requireNonNullElse(http.request().getHeader("Idempotency-Key"), "");
+    respondWhenDone(
+        http,
+        node.events(log.id())
+            .appendRequest(requestId, Message.of(order))
+            .thenApply(offset -> "stored at offset " + offset + "\n"));
+  }
+
+  /**
+   * Appends an order of a caller that sends one order at a time, numbered from 0 without gaps. The
+   * log deduplicates by producer and sequence number.
    */
   private void append(RoutingContext http) {
     byte[] order = http.get(BODY);
@@ -124,6 +144,9 @@ final class OrdersHttp {
     } else if (http.statusCode() != 500) {
       respond(
           http, http.statusCode(), (http.statusCode() == 503 ? "no result in time" : USAGE) + "\n");
+    } else if (http.request().method().equals(POST)
+        && Failure.of(http.failure()).cause() instanceof SequenceReusedException) {
+      respond(http, 422, "the Idempotency-Key belongs to another order; use a new key\n");
     } else {
       Failure failure = Failure.of(http.failure());
       int status = statusOf(failure);

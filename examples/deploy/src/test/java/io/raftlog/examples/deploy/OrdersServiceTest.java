@@ -83,6 +83,17 @@ class OrdersServiceTest {
       assertThat(put(clientUrl + "/orders/shop-1/1", "order 2"))
           .isEqualTo("APPENDED at offset 1\n");
 
+      // and: both processes recognize the same request
+      for (String each : List.of(clientUrl, url)) {
+        HttpRequest order =
+            HttpRequest.newBuilder(URI.create(each + "/orders"))
+                .header("Idempotency-Key", "ann-1")
+                .POST(BodyPublishers.ofString("order 3"))
+                .build();
+        assertThat(client.send(order, BodyHandlers.ofString()).body())
+            .isEqualTo("stored at offset 2\n");
+      }
+
       // and: the member exits on SIGTERM, which systemd and Kubernetes send to stop it
       process.destroy();
       assertThat(process.waitFor(1, TimeUnit.MINUTES)).isTrue();

@@ -3,6 +3,7 @@ package io.raftlog.examples.spring;
 import io.raftlog.AppendResult;
 import io.raftlog.DeadLetter;
 import io.raftlog.LogRecord;
+import io.raftlog.spring.RaftLogHeader;
 import io.raftlog.spring.RaftLogListener;
 import io.raftlog.spring.RaftLogTemplate;
 import io.raftlog.spring.RaftLogType;
@@ -44,7 +45,8 @@ class Billing {
       subscription = "billing",
       deadLetterLog = "unbilled",
       noRetryOn = IllegalArgumentException.class)
-  CompletableFuture<AppendResult> bill(String order, LogRecord record) {
+  CompletableFuture<AppendResult> bill(
+      String order, @RaftLogHeader("shop") @Nullable String shop, LogRecord record) {
     if (order.isBlank()) {
       throw new IllegalArgumentException("the order is blank");
     }
@@ -53,7 +55,7 @@ class Billing {
         new Invoice(
             record.keyText(),
             DeadLetter.originalOffset(record),
-            record.producerId(),
+            shop != null ? shop : record.producerId(), // A numbered order has no header.
             Instant.ofEpochMilli(record.timestamp())));
   }
 

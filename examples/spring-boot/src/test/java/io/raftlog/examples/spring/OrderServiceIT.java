@@ -82,6 +82,14 @@ class OrderServiceIT {
     List<ServiceProcess> left = List.copyOf(services.values());
     ServiceProcess client = services.get("pod");
     client.post("/orders/shop/20", " ");
+    for (ServiceProcess service : left) {
+      // The key "0" must collide neither with order number 0, nor with another shop's key.
+      assertThat(service.post("/orders/shop", "tea", "0").body()).isEqualTo("{\"offset\":21}");
+      assertThat(service.post("/orders/kiosk", "tea", "0").body()).isEqualTo("{\"offset\":22}");
+      assertThat(service.post("/orders/shop", "coffee", "0").statusCode()).isEqualTo(422);
+      assertThat(service.post("/orders/shop", "tea", "").statusCode()).isEqualTo(400);
+      assertThat(service.post("/orders/shop", "tea").statusCode()).isEqualTo(400);
+    }
     for (ServiceProcess service : List.of(left.get(0), client)) {
       checkListeners(service);
       checkActuator(service);
@@ -102,7 +110,7 @@ class OrderServiceIT {
             () -> {
               assertThat(service.get("/actuator/raftlog/unbilled").body())
                   .contains("\"endOffset\":1,");
-              assertThat(service.get("/billed").body()).isEqualTo("20");
+              assertThat(service.get("/billed").body()).isEqualTo("22");
               assertThat(service.get("/actuator/metrics/raftlog.listener").body())
                   .contains("billing.count");
             });

@@ -79,11 +79,16 @@ final class ServiceProcess {
     return send(HttpRequest.newBuilder(address.resolve(path)));
   }
 
-  HttpResponse<String> post(String path, String body) throws IOException, InterruptedException {
-    return send(
+  HttpResponse<String> post(String path, String body, String... idempotencyKeys)
+      throws IOException, InterruptedException {
+    HttpRequest.Builder request =
         HttpRequest.newBuilder(address.resolve(path))
             .header("Content-Type", "text/plain; charset=utf-8")
-            .POST(BodyPublishers.ofString(body)));
+            .POST(BodyPublishers.ofString(body));
+    for (String key : idempotencyKeys) {
+      request.header("Idempotency-Key", key);
+    }
+    return send(request);
   }
 
   private static HttpResponse<String> send(HttpRequest.Builder request)
