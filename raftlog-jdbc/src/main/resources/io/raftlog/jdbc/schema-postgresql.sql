@@ -30,7 +30,7 @@ CREATE TABLE IF NOT EXISTS raftlog_mark (
 -- failed is the offset of a record that a dead letter or a skip may pass, or -1.
 -- It is -2 while a consumer that is not transactional may still own the slice,
 -- and -3 if the database has lost commits whose records the log has trimmed.
--- lock_token identifies the last transaction that locked the row.
+-- lock_token identifies the last transaction that updated the row.
 CREATE TABLE IF NOT EXISTS raftlog_position (
   log VARCHAR(64) NOT NULL,
   name VARCHAR(255) NOT NULL,
