@@ -12,7 +12,10 @@ public enum StoreTracking {
    * An existing group is not changed.
    */
   AUTO,
-  /** Also starts to track an existing group. */
+  /**
+   * Also starts to track an existing group. Use it in the release that makes a group transactional,
+   * so that slices can move between old and new instances.
+   */
   ON,
   /** Does not start to track any group, so that a downgrade remains possible. */
   OFF

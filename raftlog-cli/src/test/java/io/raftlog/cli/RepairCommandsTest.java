@@ -137,6 +137,20 @@ class RepairCommandsTest {
   }
 
   @Test
+  void shouldSayThatATransactionalGroupSkipsAppliedRecordsAfterARewind() {
+    shell.ok("append orders a b c");
+    log.subscription("mails").join().close();
+    assertThat(shell.ok("subscriptions seek orders mails end --yes --json")).doesNotContain("skip");
+    String[] advice = {"skip the records that it has already applied", "Rebuilding a projection"};
+
+    for (String command :
+        List.of("subscriptions seek orders mails 0", "subscriptions remove orders mails")) {
+      assertThat(shell.fails(Exit.USAGE, command)).contains(advice).doesNotContain("It handles");
+      assertThat(shell.ok(command + " --yes --json")).contains("\"note\"").contains(advice);
+    }
+  }
+
+  @Test
   void shouldRemoveOnlyASubscriptionWithoutConsumers() {
     ConsumerFeed feed = consume(ConsumeOptions.DEFAULT);
     until(() -> feed.status().state() == ConsumerStatus.State.ACTIVE);

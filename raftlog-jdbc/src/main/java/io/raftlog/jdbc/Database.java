@@ -255,6 +255,9 @@ public final class Database {
    * An outbox searches the log from the offset on for rows that it has already relayed, so the
    * log's start is always safe for an outbox.
    *
+   * <p>To empty a group's tables and fill them again, follow "Rebuilding a projection" in
+   * docs/use/database.md. Emptying them before the move can apply records twice.
+   *
    * @param log the log
    * @param name the name of the consumer group or outbox. If both have the same name, the name
    *     selects the group, and {@code outbox/NAME} selects the outbox

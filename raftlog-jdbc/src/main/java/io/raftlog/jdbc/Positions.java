@@ -19,9 +19,9 @@ record Positions(Row own, Map<Integer, List<Row>> earlier) {
   static final long NO_FAILURE = -1;
 
   /**
-   * A special value of the column {@code failed}: no transactional consumer has handled the slice
-   * yet, so a non-transactional consumer may be advancing its committed offset in the log, as
-   * during a rolling update.
+   * A special value of the column {@code failed}: no transactional consumer has applied a batch of
+   * the slice yet, so a non-transactional consumer may be advancing its committed offset in the
+   * log, as during a rolling update.
    */
   static final long NOT_TAKEN_OVER = -2;
 

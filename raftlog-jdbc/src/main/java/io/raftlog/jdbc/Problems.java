@@ -20,6 +20,9 @@ final class Problems {
   static final String MOVE_TOOLS =
       ". Without code, use /actuator/raftlogmove or run io.raftlog.jdbc.MoveTo";
 
+  /** The length of a reason that a consumer's status shows in full, after its own prefix. */
+  static final int MAX_REASON_CHARS = 360;
+
   private Problems() {}
 
   static RetryLaterException blocked(String reason) {

@@ -46,7 +46,8 @@ abstract class MoveToContract extends DatabaseFixture {
     environment.put("RAFTLOG_CLIENT_TOKEN_FILE", token.toString());
     List<String> formations = query("SELECT formation FROM raftlog_mark ORDER BY log");
 
-    assertThat(run(2, "orders", "billing", "1")).contains("\"billing\"", "offset 1", "Add --yes");
+    assertThat(run(2, "orders", "billing", "1"))
+        .contains("\"billing\"", "offset 1", "Rebuilding a projection", "Add --yes");
     assertThat(query("SELECT formation FROM raftlog_mark ORDER BY log")).isEqualTo(formations);
 
     assertThat(run(0, "orders", "billing", "1", "--yes")).contains("was moved");

@@ -75,6 +75,19 @@ class PostgresTest {
   }
 
   @Nested
+  class Conversions extends ConversionContract {
+    @Override
+    String createDatabase() throws SQLException {
+      return newUrl();
+    }
+
+    @Override
+    String createOtherDatabase() throws SQLException {
+      return otherUrl(admin.getSchema());
+    }
+  }
+
+  @Nested
   class OffsetRows extends SliceLocksContract {
     @Override
     String createDatabase() throws SQLException {

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlog.ConsumerFeed;
 import io.raftlog.LogOptions;
 import io.raftlog.Retention;
+import io.raftlog.StartAt;
+import io.raftlog.StoreTracking;
 import io.raftlog.junit.TestCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -15,8 +17,13 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests that ordinary operation logs no misleading warning. */
+/**
+ * Tests that ordinary operation logs the warnings that an operator needs, and no misleading
+ * warning.
+ */
 class WarningsTest extends DatabaseFixture {
   private final ByteArrayOutputStream output = new ByteArrayOutputStream();
 
@@ -60,6 +67,45 @@ class WarningsTest extends DatabaseFixture {
         .singleElement()
         .asString()
         .contains("billing");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"AUTO, false", "OFF, true"})
+  void shouldWarnOnceForEachSeekThatSkipsAppliedRecords(StoreTracking tracking, boolean onClient)
+      throws Exception {
+    useClientIf(onClient);
+    append(items(0, 10));
+    startBilling(QUICK.withSlices(2).withStoreTracking(tracking));
+    assertBilled(items(0, 10));
+    Sql.update(admin, "DELETE FROM bills");
+    db.moveTo(log, "billing", 0);
+    assertBilled(items(0, 10));
+    assertThat(output.toString(UTF_8)).doesNotContain("was rewound");
+
+    for (int seeks = 1; seeks <= 2; seeks++) {
+      cluster.await(log.seek("billing", StartAt.earliest()));
+      assertBilled(items(0, 10));
+
+      assertThat(output.toString(UTF_8).lines().filter(line -> line.contains("was rewound")))
+          .hasSize(seeks)
+          .allSatisfy(
+              line -> assertThat(line).contains("WARN", "skips", "Rebuilding a projection"));
+    }
+  }
+
+  @Test
+  void shouldLogARepairThatIsTooLongForTheStatus() {
+    String name = "b".repeat(80);
+    append("a");
+    ConsumerFeed feed = db.consume(log, name, UNTRACKED, DatabaseFixture::bill);
+    cluster.await(feed.caughtUp());
+    stopBilling(feed);
+    append("b", "c");
+    cluster.await(log.seek(name, StartAt.offset(2)));
+
+    awaitPostponed(db.consume(log, name, UNTRACKED, DatabaseFixture::bill), "this instance's log");
+
+    assertThat(output.toString(UTF_8)).contains("= ('orders', '" + name + "')`");
   }
 
   @Test

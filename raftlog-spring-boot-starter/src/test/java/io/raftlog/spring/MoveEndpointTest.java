@@ -44,7 +44,9 @@ class MoveEndpointTest {
       database.commit(() -> outbox.add("orders", "a"));
       assertThat(billed.take()).isEqualTo("a");
 
-      assertThat(endpoint.move("orders", "billing", 0).getStatus()).isEqualTo(200);
+      var moved = endpoint.move("orders", "billing", 0);
+      assertThat(moved.getStatus()).isEqualTo(200);
+      assertThat(moved.getBody().get("note")).asString().contains("Rebuilding a projection");
       assertThat(billed.take()).isEqualTo("a");
 
       var tooFar = endpoint.move("orders", "billing", 2);

@@ -7,4 +7,12 @@ public interface BatchHistory {
    * slice, so that this instance does not know its cause.
    */
   boolean failedOnPreviousOwner();
+
+  /**
+   * Returns a number that identifies a seek, if this is the slice's first batch after that seek,
+   * and otherwise 0. The number is the same in all slices.
+   */
+  default long precedingSeek() {
+    return 0;
+  }
 }

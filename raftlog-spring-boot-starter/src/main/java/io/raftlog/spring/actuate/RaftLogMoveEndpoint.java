@@ -2,6 +2,7 @@ package io.raftlog.spring.actuate;
 
 import io.raftlog.RaftLogs;
 import io.raftlog.internal.shared.Printable;
+import io.raftlog.internal.shared.RewindAdvice;
 import io.raftlog.jdbc.Database;
 import java.sql.SQLException;
 import java.util.Map;
@@ -21,6 +22,9 @@ import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 @WebEndpoint(id = "raftlogmove", defaultAccess = Access.NONE)
 public final class RaftLogMoveEndpoint {
   private static final Logger LOG = LoggerFactory.getLogger(RaftLogMoveEndpoint.class);
+  private static final String NOTE =
+      "A consumer group that is moved backwards applies its records again, whereas it skips applied records after a seek. "
+          + RewindAdvice.REBUILD;
 
   private final RaftLogs node;
   private final Supplier<Database> database;
@@ -36,8 +40,8 @@ public final class RaftLogMoveEndpoint {
    * @param log the log's name
    * @param name the name of the consumer group or outbox
    * @param offset a retained offset, or the end of the log
-   * @return the arguments with status 200; or the field {@code error}, with status 400 for an
-   *     invalid argument, and 503 if the database or the log has failed
+   * @return the arguments and a {@code note} with status 200; or the field {@code error}, with
+   *     status 400 for an invalid argument, and 503 if the database or the log has failed
    * @throws InterruptedException if the thread is interrupted while it waits for the log
    */
   @WriteOperation
@@ -51,7 +55,8 @@ public final class RaftLogMoveEndpoint {
           log,
           Printable.of(name),
           offset);
-      return new WebEndpointResponse<>(Map.of("log", log, "name", name, "offset", offset));
+      return new WebEndpointResponse<>(
+          Map.of("log", log, "name", name, "offset", offset, "note", NOTE));
     } catch (IllegalArgumentException e) {
       return error(WebEndpointResponse.STATUS_BAD_REQUEST, String.valueOf(e.getMessage()));
     } catch (SQLException | RuntimeException e) {

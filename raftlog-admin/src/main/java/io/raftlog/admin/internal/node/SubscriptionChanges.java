@@ -8,6 +8,7 @@ import io.raftlog.StartAt;
 import io.raftlog.SubscriptionStatus;
 import io.raftlog.admin.internal.protocol.NodeView;
 import io.raftlog.admin.internal.protocol.Protocol;
+import io.raftlog.internal.shared.RewindAdvice;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -19,8 +20,9 @@ public final class SubscriptionChanges {
   public static NodeView.Done moveOrRemove(RaftLogNode node, RaftLog log, AdminCall request)
       throws IOException {
     String name = request.required("name");
+    String action = request.required("action");
     CompletableFuture<?> call =
-        switch (request.required("action")) {
+        switch (action) {
           case "skip" -> log.skip(name, request.offset("offset"));
           case "seek" ->
               log.seek(
@@ -34,7 +36,11 @@ public final class SubscriptionChanges {
                       removed -> removeHolds(node, new DeadLetterSource(log.id(), name)::equals));
           default -> throw new IllegalArgumentException("action must be skip, seek or remove");
         };
-    return NodeView.Done.of(log.id(), request.awaitChange(call));
+    Long offset = request.awaitChange(call) instanceof Long target ? target : null;
+    // A removal is a rewind too, because a consumer that returns creates the group again.
+    boolean mayRewind =
+        offset == null ? action.equals("remove") : offset < log.status().endOffset();
+    return new NodeView.Done(log.id(), offset, mayRewind ? RewindAdvice.SKIPS_APPLIED : null);
   }
 
   public static NodeView.Done pauseOrResume(RaftLog log, AdminCall request) throws IOException {

@@ -94,6 +94,11 @@ final class SliceBatch extends AbstractList<LogRecord>
     return slice.inheritedFailureOffset == firstOffset();
   }
 
+  @Override
+  public long precedingSeek() {
+    return slice.claim.seekTo(from);
+  }
+
   long firstOffset() {
     return get(0).offset();
   }

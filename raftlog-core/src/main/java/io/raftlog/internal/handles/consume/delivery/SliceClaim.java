@@ -66,6 +66,9 @@ public final class SliceClaim {
    */
   private volatile long confirmedOffset = ControlRun.UNTRACKED;
 
+  /** The state in which a seek left the slice, if this claim is the first since that seek. */
+  private volatile @Nullable Subscribed afterSeek;
+
   private @Nullable DeadLetters deadLetters;
 
   /**
@@ -114,6 +117,9 @@ public final class SliceClaim {
     Subscribed known = call.log().positions().get(id);
     if (known == null || (generation != 0 && known.generation() != generation)) {
       return CompletableFuture.failedFuture(fenced());
+    }
+    if (known.nonce() == 0) {
+      afterSeek = known;
     }
     long now = call.ports().wallMillis();
     AttemptMarker marker =
@@ -221,6 +227,12 @@ public final class SliceClaim {
   boolean isTracked() {
     Subscribed known = call.log().positions().get(id);
     return known != null && known.isTracked();
+  }
+
+  /** Returns the generation of the seek that made this claim begin at an offset, or 0 if none. */
+  long seekTo(long offset) {
+    Subscribed moved = afterSeek;
+    return moved != null && moved.position() == offset ? moved.generation() : 0;
   }
 
   long confirmedOffset() {
