@@ -27,7 +27,8 @@ public final class NodeStartException extends RaftLogException {
     /**
      * The data directory is a copy, or was overwritten with a copy. It is rejected for safety. Two
      * nodes with one identity, or a node whose storage has lost votes or entries that it had
-     * acknowledged, would endanger the log.
+     * acknowledged, would endanger the log. This reason is also given if the data was copied into a
+     * subfolder of the data directory.
      */
     COPIED_DIRECTORY,
     /**
