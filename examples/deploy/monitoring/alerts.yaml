@@ -95,7 +95,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The disk of {{ $labels.member }} is almost full
-          description: Shorten a retention or enlarge the disk.
+          description: Shorten the retention of a log that is not an event store, or enlarge the disk.
       - alert: RaftLogLeaderFlapping
         expr: max by (job) (increase(raftlog_leader_changes_total[15m])) > 8
         labels: {severity: warning}

@@ -21,6 +21,8 @@ import java.util.Objects;
  * snapshot or the commands after it, even if they exceed {@code maxBytes}.
  *
  * <p>Set a retention with {@link LogOptions.Builder#retention} or {@link RaftLog#changeRetention}.
+ * A log with a {@link Decider}'s events must keep the default, {@link #FOREVER}, because every call
+ * of the decider fails after the first trim.
  *
  * @param age how long records are retained, from 0 to 36,500 days. Only time in which the log had a
  *     leader counts, and no wall clock is used

@@ -13,6 +13,7 @@ import io.raftlog.internal.remote.proto.Reply;
 import io.raftlog.internal.remote.proto.Request;
 import io.raftlog.internal.remote.wire.Messages;
 import io.raftlog.internal.replica.append.AppendAccumulator;
+import io.raftlog.internal.shared.NodeInternals;
 import io.raftlog.memory.MemoryStorage;
 import io.raftlog.spi.ClientChannel;
 import io.raftlog.spi.ClientDialer;
@@ -101,6 +102,20 @@ class ClientEventsTest {
     isDropped = reply -> false;
     dialer.allowFailover(client);
     return append;
+  }
+
+  @Test
+  void shouldWarnOnEveryMemberOfARetentionOnTheLogOfAClientsDecider() throws Exception {
+    start("n1", "n2", "n3");
+    get(cluster.node("n1").log(LOG).changeRetention(Retention.ofMaxBytes(1L << 30)));
+
+    client
+        .decider(LOG, () -> 0, (count, event) -> count + 1)
+        .decide("id", "a", "open", count -> EVENT);
+
+    for (String id : List.of("n1", "n2", "n3")) {
+      until(() -> NodeInternals.of(cluster.node(id)).retentionWarning(LOG).isPresent());
+    }
   }
 
   @Test

@@ -193,6 +193,28 @@ class ReplicaNoticesTest {
     return members.get(2);
   }
 
+  @Test
+  void shouldWarnOfARetentionOnADecidersLogUntilTheSuggestedCommandIsRun() throws Exception {
+    Shell shell = members.get(0).shell;
+    members
+        .get(1)
+        .node
+        .decider("orders", () -> 0, (count, event) -> count + 1)
+        .decide("id", "key", "open", count -> List.of(Message.ofText("opened")));
+
+    shell.ok("retention orders --keep-for 7d --min-size 1MiB --max-size 1GiB --yes");
+
+    until(() -> members.stream().allMatch(member -> member.has(ReplicaNotice.Kind.TRIMMABLE)));
+    String remedy = "retention orders --keep-for forever --max-size unlimited --yes";
+    assertThat(shell.ok("status --wait 30s"))
+        .containsOnlyOnce("WARNING: log orders stores a decider's events")
+        .contains("`raftlog " + remedy + "`");
+
+    shell.ok(remedy);
+
+    until(() -> !shell.ok("status --wait 30s").contains("decider"));
+  }
+
   private void appendLargeEntries(int count) throws Exception {
     byte[] payload = new byte[256 << 10];
     new Random(1).nextBytes(payload);

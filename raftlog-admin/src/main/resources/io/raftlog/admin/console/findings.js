@@ -51,12 +51,12 @@ function bySeverity({ findings }) {
 }
 
 /**
- * Shows the commands in a group's finding as code, unless a backtick in the group's name makes them ambiguous.
+ * Shows the commands in a log's or group's finding as code, unless a backtick in the group's name makes them ambiguous.
  * @param {Finding} finding
  */
-function describe({ text: fullText, consoleText, group }) {
+function describe({ text: fullText, consoleText, log, group }) {
   const text = consoleText ?? fullText;
-  const parts = group && !group.includes("`") ? text.split(/`(raftlog [^`]+)`/) : [text];
+  const parts = log && !group?.includes("`") ? text.split(/`(raftlog [^`]+)`/) : [text];
   return html`<span class="text">${parts.map((part, index) => (index % 2 ? html`<code>${part}</code>` : part))}</span>`;
 }
 

@@ -79,10 +79,7 @@ public final class Deciders {
    */
   void warnIfTrimmable(EventLog log) {
     Retention retention = log.records().retention();
-    boolean expires =
-        retention.age().compareTo(Retention.FOREVER.age()) < 0
-            && retention.minBytes() < Long.MAX_VALUE;
-    if ((expires || retention.hasMaxBytes()) && trimmableLogs.add(log.records().logId())) {
+    if (RetentionWarning.appliesTo(retention) && trimmableLogs.add(log.records().logId())) {
       LOG.warn(
           "node={} log={} stores a decider's events, but can be trimmed by {}. After the first trim, every call of the decider fails; give the log Retention.FOREVER",
           instance,

@@ -11,6 +11,7 @@ import io.raftlog.spi.KeyIndex;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,7 @@ final class IndexBuilder {
   private final KeyIndex index;
   private final ReadOptions pageOptions;
   private final Runnable wakeUp;
+  private final Consumer<LogRecord> onRecord;
   private final Labels labels = new Labels();
   private long startOffset;
 
@@ -34,12 +36,23 @@ final class IndexBuilder {
   private @Nullable CompletableFuture<Boolean> verification;
   private @Nullable CompletableFuture<ReadResult> page;
 
-  /** Creates a builder, which runs {@code wakeUp} whenever {@link #step} can make progress. */
-  IndexBuilder(ReplicaBackend log, KeyIndex index, int pageRecords, Runnable wakeUp) {
+  /**
+   * Creates a builder, which runs {@code wakeUp} whenever {@link #step} can make progress.
+   *
+   * @param onRecord receives, on any thread, the last record of a stored index and each record that
+   *     is added
+   */
+  IndexBuilder(
+      ReplicaBackend log,
+      KeyIndex index,
+      int pageRecords,
+      Runnable wakeUp,
+      Consumer<LogRecord> onRecord) {
     this.pageOptions = ReadOptions.DEFAULT.withMaxRecords(pageRecords);
     this.log = log;
     this.index = index;
     this.wakeUp = wakeUp;
+    this.onRecord = onRecord;
     this.startOffset = IndexFailure.guard(index::startOffset);
     this.endOffset = IndexFailure.guard(index::endOffset);
     this.isVerified = endOffset == 0;
@@ -102,6 +115,7 @@ final class IndexBuilder {
       // A trim may have moved the end offset while the page was being read.
       if (record.offset() >= endOffset) {
         labels.addRows(record, rows);
+        onRecord.accept(record);
         last = record;
       }
     }
@@ -172,7 +186,11 @@ final class IndexBuilder {
     }
     return log.reader()
         .pick(new long[] {offset}, null)
-        .thenApply(records -> Labels.checksum(records.get(0)) == checksum);
+        .thenApply(
+            records -> {
+              onRecord.accept(records.get(0));
+              return Labels.checksum(records.get(0)) == checksum;
+            });
   }
 
   private <T> CompletableFuture<T> awaited(CompletableFuture<T> future) {

@@ -63,11 +63,17 @@ final class Labels {
         new KeyIndex.Row(
             DeadLetter.isReplay(record) ? ofReplays(events) : events, record.offset()));
     // Dead letters and forwarded results copy the header, but are no conditional appends.
-    if (record.producerId().equals(EVENTS_PRODUCER) && record.sequence() != LogRecord.NO_SEQUENCE) {
+    if (isConditional(record)) {
       record
           .header(ConditionalAppend.ID_HEADER)
           .ifPresent(id -> rows.add(new KeyIndex.Row(ofId(events, id.value()), record.offset())));
     }
+  }
+
+  /** Whether a conditional append has stored a record. */
+  static boolean isConditional(LogRecord record) {
+    return record.producerId().equals(EVENTS_PRODUCER)
+        && record.sequence() != LogRecord.NO_SEQUENCE;
   }
 
   /** Returns a value that tells a record from any other that a log could have at its offset. */

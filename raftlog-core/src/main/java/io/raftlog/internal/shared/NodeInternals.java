@@ -31,6 +31,9 @@ public interface NodeInternals {
   /** Returns the notices of this node's replicas. Does not block. */
   List<ReplicaNotice> notices();
 
+  /** Returns a warning if a log's retention can delete a decider's events. Does not block. */
+  Optional<String> retentionWarning(String logId);
+
   /**
    * Returns how often a log's corrupt entries were repaired since this node opened the log; 0 for
    * an unknown log.

@@ -4,8 +4,8 @@ import io.raftlog.NodeId;
 import java.util.List;
 
 /**
- * Something about one replica that every member's status shows: a problem, the progress of long
- * work, or the members that declare its log.
+ * Something about one replica that every member's status shows: a problem, a warning, the progress
+ * of long work, or the members that declare its log.
  *
  * @param text a phrase that follows the name of the member or of the log
  * @param offset the offset that the work has reached; 0 for other notices
@@ -23,7 +23,9 @@ public record ReplicaNotice(Kind kind, String logId, String text, long offset, l
     /** This member cannot bootstrap a log, or cannot run a log that only some members declare. */
     BLOCKED,
     /** Only some members declare the log. The text lists them. */
-    DECLARED
+    DECLARED,
+    /** The log's retention can delete a decider's events. The text follows the log's name. */
+    TRIMMABLE
   }
 
   public static ReplicaNotice unreadable(String logId, String problem) {
@@ -33,6 +35,10 @@ public record ReplicaNotice(Kind kind, String logId, String text, long offset, l
 
   public static ReplicaNotice blocked(String logId, String problem) {
     return new ReplicaNotice(Kind.BLOCKED, logId, shorten(problem), 0, 0);
+  }
+
+  public static ReplicaNotice trimmable(String logId, String warning) {
+    return new ReplicaNotice(Kind.TRIMMABLE, logId, warning, 0, 0);
   }
 
   public static ReplicaNotice declaredBy(String logId, List<NodeId> members) {

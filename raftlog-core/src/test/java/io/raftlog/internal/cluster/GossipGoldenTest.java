@@ -82,7 +82,8 @@ class GossipGoldenTest {
   @CsvSource({
     "UNREADABLE, 000a554e5245414441424c45",
     "COPYING, 0007434f5059494e47",
-    "INDEXING, 0008494e444558494e47"
+    "INDEXING, 0008494e444558494e47",
+    "TRIMMABLE, 00095452494d4d41424c45"
   })
   void shouldPutNoticesBehindTheHealthAndSkipUnknownKinds(ReplicaNotice.Kind kind, String name) {
     GossipMessage message = answerWith(List.of(new ReplicaNotice(kind, "a", "b", 3, 4)));

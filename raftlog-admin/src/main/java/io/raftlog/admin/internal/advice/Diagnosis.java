@@ -27,7 +27,8 @@ public final class Diagnosis {
     problems.addAll(NodeProblems.toleratedDuringUpdate(nodes, hasAllLogs));
     problems.addAll(Notices.unreadable(nodes));
     problems.addAll(Notices.blocked(nodes).stream().filter(f -> !problems.contains(f)).toList());
-    List<Finding> warnings = new ArrayList<>(MissingStateMachines.warnings(nodes));
+    List<Finding> warnings = new ArrayList<>(Notices.trimmable(nodes));
+    warnings.addAll(MissingStateMachines.warnings(nodes));
     warnings.addAll(MachineLine.warnings(nodes));
     warnings.addAll(GroupWarnings.of(groups, nodes));
     List<Finding> waits = new ArrayList<>(Blockages.waits(nodes));

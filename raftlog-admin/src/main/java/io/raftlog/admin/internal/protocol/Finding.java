@@ -4,8 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One line of {@code raftlog status}, with the consumer group and dead-letter log that it concerns,
- * if any.
+ * One line of {@code raftlog status}, with the log, consumer group and dead-letter log that it
+ * concerns, if any.
  *
  * @param consoleText the text without the commands for which the console has a button; null if the
  *     text has no such command
@@ -30,6 +30,10 @@ public record Finding(
 
   public static Finding of(String text) {
     return new Finding(text, null, null, null, null, null);
+  }
+
+  public static Finding ofLog(String log, String text) {
+    return new Finding(text, log, null, null, null, null);
   }
 
   public static Finding ofGroup(String log, String group, String text) {

@@ -1,0 +1,29 @@
+package io.raftlog.internal.events;
+
+import io.raftlog.Retention;
+import io.raftlog.internal.shared.SuggestedCommand;
+
+/** Decides whether a retention endangers a decider's events, and words the warning. Stateless. */
+final class RetentionWarning {
+  private RetentionWarning() {}
+
+  /** Whether a retention can ever trim a log. */
+  static boolean appliesTo(Retention retention) {
+    boolean expires =
+        retention.age().compareTo(Retention.FOREVER.age()) < 0
+            && retention.minBytes() < Long.MAX_VALUE;
+    return expires || retention.hasMaxBytes();
+  }
+
+  /** Returns the warning as a phrase that follows the log's name. */
+  static String text(String logId, boolean isTrimmed) {
+    String consequence =
+        isTrimmed
+            ? "has been trimmed, so every call of the decider fails. Only a backup can bring the deleted events back. To stop the retention from deleting more"
+            : "its retention will delete the oldest ones. After the first trim, every call of the decider fails. To keep the events";
+    return "stores a decider's events, but %s, run `%s`. If the retention comes from the application's configuration, you can instead set it to forever on every member"
+        .formatted(
+            consequence,
+            SuggestedCommand.of("retention --keep-for forever --max-size unlimited --yes", logId));
+  }
+}
