@@ -67,6 +67,11 @@ public record EarlierBuild(Path directory) {
     return contains("io/raftlog/Events.class");
   }
 
+  /** Whether the build has {@code Events.appendRequest}. */
+  boolean hasAppendRequest() {
+    return contains("io/raftlog/internal/remote/proto/KeyRequest.class");
+  }
+
   /** Whether the build has deciders. */
   boolean hasDecider() {
     return contains("io/raftlog/Decider.class");

@@ -26,15 +26,18 @@ public final class LoadedClient implements AutoCloseable, LongSupplier {
   private volatile boolean stopped;
 
   public LoadedClient(String id, String servers, LongConsumer handled) {
-    client =
-        RaftLogClient.builder()
-            .id(id)
-            .cluster("update")
-            .token(TOKEN)
-            .transport(NettyClients.dial(servers))
-            .start();
+    client = connect(id, servers);
     joinGroup(client.log("log"), handled);
     load = CompletableFuture.runAsync(() -> append(id), task -> new Thread(task).start());
+  }
+
+  static RaftLogClient connect(String id, String servers) {
+    return RaftLogClient.builder()
+        .id(id)
+        .cluster("update")
+        .token(TOKEN)
+        .transport(NettyClients.dial(servers))
+        .start();
   }
 
   static void joinGroup(RaftLog log, LongConsumer handled) {
