@@ -22,7 +22,15 @@ class EventsTrialTest {
       total.addAll(result.counters());
     }
 
-    assertThat(List.of("events.byMembers", "events.byClients", "events.conflicts", "events.found"))
+    assertThat(
+            List.of(
+                "events.byMembers",
+                "events.byClients",
+                "events.conflicts",
+                "events.found",
+                "requests.byMembers",
+                "requests.byClients",
+                "requests.deduplicated"))
         .allMatch(name -> total.of(name) > 0);
     if (seeds >= 20) {
       assertThat(
@@ -33,6 +41,8 @@ class EventsTrialTest {
                   "events.delete",
                   "events.failed.OffsetTrimmedException",
                   "events.failed.SequenceReusedException",
+                  "requests.failed.AppendOutcomeUnknownException",
+                  "requests.failed.SequenceReusedException",
                   "fault.index.corrupted",
                   "fault.index.foreign",
                   "fault.index.rolledBack",

@@ -81,6 +81,25 @@ public final class EventMutants {
                   LOOP,
                   "(hasChanged || !isVersion ||",
                   "(!isVersion ||"),
+              // Requests without a version
+              Mutant.of(
+                  "a member repeats a request whose attempt may be trimmed",
+                  "one call stores its record twice",
+                  LOOP,
+                  "call.wasSent() || append.sinceOffset().isPresent()",
+                  "append.sinceOffset().isPresent()"),
+              Mutant.of(
+                  "a client resends a request with a newer offset",
+                  "a lost reply and a trim store a record twice",
+                  "remote/client/RemoteRequest.java",
+                  "if (!call.mayBeInLog) {",
+                  "if (true) {"),
+              Mutant.of(
+                  "a member sends a request before it looks for the id",
+                  "a retry is stored again",
+                  LOOP,
+                  "if (offset == KeyView.NONE) {",
+                  "if (offset == KeyView.NONE || !call.wasSent()) {"),
               // The index
               Mutant.of(
                   "replayed copies count as events",

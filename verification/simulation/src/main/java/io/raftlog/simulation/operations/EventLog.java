@@ -89,6 +89,10 @@ final class EventLog {
     return StandardCharsets.UTF_8.decode(Objects.requireNonNull(bytes).duplicate()).toString();
   }
 
+  List<LogRecord> records() {
+    return List.copyOf(records);
+  }
+
   long endOffset() {
     return records.size();
   }

@@ -101,6 +101,46 @@ public final class EventStore {
     crashAfterSweep(history);
     script.await("EveryCallCompletes", () -> "the calls", history::haveCallsEnded);
     check(history);
+    runRequests(history, faultNanos / 4);
+  }
+
+  /**
+   * Sends requests without versions while the faults resume. This is a phase of its own, because
+   * its frequent trims would leave the other writers no history to check.
+   */
+  private void runRequests(EventHistory history, long faultNanos) {
+    RequestHistory requests = new RequestHistory(world, keys);
+    site.isHealed = false;
+    world.queue.after(faultNanos, () -> site.isHealed = true);
+    repeat(history, 20 * Site.MILLI, () -> requests.sendAny(random.pick(instances(history))));
+    repeat(history, 100 * Site.MILLI, () -> appendWithoutCondition(history));
+    repeat(history, 200 * Site.MILLI, () -> copyAndTrim(random.pick(members(history)), history));
+    repeat(history, 700 * Site.MILLI, () -> disturb(history));
+    repeat(history, Site.SECOND, () -> withholdReplies(random.pick(members(history))));
+    script.await("TimePasses", () -> "the end of the faults", () -> site.isHealed);
+    script.await("EveryCallCompletes", () -> "the requests", requests::haveCallsEnded);
+    script.insist("request", site::members, agent -> requests.sendNew(random.pick(clients)));
+    script.await("EveryCallCompletes", () -> "the requests", requests::haveCallsEnded);
+    copyAll(history);
+    requests.check(history.log);
+  }
+
+  /**
+   * Lets a member forward requests without learning that they are stored. If the member then
+   * crashes, its clients get no replies, and resend their requests to another member.
+   */
+  private void withholdReplies(NodeProcess member) {
+    long nanos = random.between(200 * Site.MILLI, Site.SECOND);
+    starve(member.server, nanos);
+    if (random.chance(0.5)) {
+      world.queue.after(
+          nanos,
+          () -> {
+            if (member.isAlive()) {
+              member.server.crash(100 * Site.MILLI);
+            }
+          });
+    }
   }
 
   private void awaitMembers() {
@@ -215,12 +255,16 @@ public final class EventStore {
       case 4 -> process.server.crash(random.logUniform(Site.MILLI, 500 * Site.MILLI));
       default -> {
         if (trims) {
-          count(
-              "log.trims.requested",
-              copy(process, history).thenCompose(copied -> trimSome(process, history)));
+          copyAndTrim(process, history);
         }
       }
     }
+  }
+
+  private void copyAndTrim(NodeProcess process, EventHistory history) {
+    count(
+        "log.trims.requested",
+        copy(process, history).thenCompose(copied -> trimSome(process, history)));
   }
 
   private void starve(Server server, long nanos) {
