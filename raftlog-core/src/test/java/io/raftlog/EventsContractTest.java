@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Tests the reads by key and the conditional appends of {@link Events} on a healthy cluster. */
+/** Tests the reads by key and the conditional appends of {@link Events} on three members. */
 @Execution(ExecutionMode.CONCURRENT)
 class EventsContractTest {
   private final TestCluster cluster = TestCluster.startedWithKeyIndex(3);
@@ -295,6 +295,31 @@ class EventsContractTest {
         .hasSize(40)
         .doesNotHaveDuplicates();
     assertThat(endOffset()).isEqualTo(40);
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldStoreEachRequestOnceWhenTheLeaderIsKilled() {
+    String leader = cluster.awaitLeader();
+    List<Events> survivors = cluster.others(leader).stream().map(this::events).toList();
+    Message order = event("shop", "order");
+    List<CompletableFuture<Long>> requests =
+        IntStream.range(0, 60)
+            .mapToObj(i -> survivors.get(0).appendRequest("id-" + i, order))
+            .toList();
+    get(requests.get(0));
+
+    cluster.kill(leader);
+    cluster.start(leader);
+
+    for (int i = 0; i < requests.size(); i++) {
+      String id = "id-" + i;
+      long offset = TestCluster.repeated(() -> survivors.get(1).appendRequest(id, order));
+      if (thrownBy(requests.get(i)) == null) {
+        assertThat(requests.get(i)).isCompletedWithValue(offset);
+      }
+    }
+    assertThat(endOffset()).isEqualTo(60);
   }
 
   @Test

@@ -23,6 +23,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -305,6 +306,33 @@ class KeyIndexTest {
     called.complete(null);
 
     assertThat(get(append).version("a")).isEqualTo(100_001);
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldTimeOutQueuedRequestsWithoutEffectAndThenServeTheirKey() {
+    options = TestCluster.calm().appendTimeout(Duration.ofSeconds(2)).build();
+    Events events = start(true);
+    Message message = EVENT.get(0).withTextKey("a");
+    TestCluster.repeated(() -> events.appendRequest("first", message));
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    fault = (method, result) -> released.thenApply(done -> result).join();
+    try {
+      List<CompletableFuture<Long>> requests = new ArrayList<>();
+      for (int i = 0; i < 50; i++) {
+        requests.add(events.appendRequest("id-" + i, message));
+      }
+
+      assertThat(requests)
+          .map(KeyIndexTest::thrownBy)
+          .allMatch(thrown -> Failure.of(thrown).effect() == Failure.Effect.NONE)
+          .filteredOn(BackpressureException.class::isInstance)
+          .map(Throwable::getMessage)
+          .anyMatch(text -> text.contains("earlier requests with its record key"));
+    } finally {
+      released.complete(null);
+    }
+    assertThat(TestCluster.repeated(() -> events.appendRequest("last", message))).isEqualTo(1);
   }
 
   @Test
