@@ -1,8 +1,10 @@
 package io.raftlog.jdbc;
 
 import io.raftlog.Batch;
+import io.raftlog.ConsumeOptions;
 import io.raftlog.ExternalStore;
 import io.raftlog.StartAt;
+import io.raftlog.StoreTracking;
 import io.raftlog.UnfitInstanceException;
 import java.sql.SQLException;
 import java.util.Collections;
@@ -26,17 +28,21 @@ final class Confirmations {
   private final PositionTable table;
   private final boolean startsLate;
 
+  /** Whether the options suggest that the group was not always transactional. */
+  private final boolean mayBeConverted;
+
   /**
    * The lowest committed offset at the first check. Newly created offset rows must not start beyond
    * this offset, because that could hide lost commits.
    */
   private volatile long firstCommitted = Long.MAX_VALUE;
 
-  Confirmations(Connections connections, Group group, PositionTable table, StartAt start) {
+  Confirmations(Connections connections, Group group, PositionTable table, ConsumeOptions options) {
     this.connections = connections;
     this.group = group;
     this.table = table;
-    this.startsLate = start.kind() != StartAt.Kind.EARLIEST;
+    this.startsLate = options.start().kind() != StartAt.Kind.EARLIEST;
+    this.mayBeConverted = options.storeTracking() == StoreTracking.ON;
   }
 
   /**
@@ -145,10 +151,16 @@ final class Confirmations {
     long committed = Collections.min(group.committedOffsets());
     long start = group.log().status().startOffset();
     if (firstLost >= start) {
+      String seek = group.seekCommand(Math.max(start, Math.min(firstLost, committed)));
+      if (mayBeConverted) {
+        // The rows do not show what a non-transactional consumer applied before the backup.
+        throw Problems.blocked(
+            "the database has lost commits from offset %d on, as after a failover or a restore. If its data is from after the group became transactional, run `%s` to apply the lost records. With older data, that applies records twice; see docs/operate/database-restore.md"
+                .formatted(firstLost, seek));
+      }
       throw Problems.blockedUntilMove(
           "the database has lost commits from offset %d on, as after a failover or a restore; run `%s` to apply the lost records, or call Database.moveTo to skip them"
-              .formatted(
-                  firstLost, group.seekCommand(Math.max(start, Math.min(firstLost, committed)))));
+              .formatted(firstLost, seek));
     }
     connections.transaction(connection -> table.markLost(connection, start));
     throw Problems.blockedUntilMove(

@@ -30,15 +30,4 @@ record SliceLock(Positions positions, long groupStart, Update update) {
           "the transaction ended while the handler was running; a handler must not commit, roll back or ignore a deadlock");
     }
   }
-
-  /**
-   * Like {@link #advance}, but keeps {@link Positions#NOT_TAKEN_OVER}. Until a batch succeeds, the
-   * log has no confirmed offset for the slice, so only that value explains the gap that a
-   * non-transactional consumer leaves if it gets the slice back.
-   */
-  void advanceWithoutApplying(Connection connection, long nextOffset, long failedOffset)
-      throws SQLException {
-    boolean isTakenOver = positions.own().failed() != Positions.NOT_TAKEN_OVER;
-    advance(connection, nextOffset, isTakenOver ? failedOffset : Positions.NOT_TAKEN_OVER);
-  }
 }

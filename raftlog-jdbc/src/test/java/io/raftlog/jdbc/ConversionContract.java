@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.ConsumeOptions;
 import io.raftlog.ConsumerFeed;
+import io.raftlog.StartAt;
 import io.raftlog.StoreTracking;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -40,17 +41,7 @@ abstract class ConversionContract extends DatabaseFixture {
     stopBilling(plain);
     // The first canary creates the offset rows, and the second advances them.
     for (int round = 0; round < 2; round++) {
-      appendOrders(10);
-      ConsumerFeed canary =
-          db.consume(
-              log,
-              name,
-              TRACKED,
-              (connection, record) -> {
-                throw new IllegalStateException("a bug");
-              });
-      awaitBlocked(canary, "IllegalStateException");
-      stopBilling(canary);
+      runFailingCanary(TRACKED);
       handleOrders(startPlain());
     }
 
@@ -91,6 +82,57 @@ abstract class ConversionContract extends DatabaseFixture {
 
     handleOrders(feed);
     assertThat(query("SELECT failed FROM raftlog_position")).containsOnly("-1");
+  }
+
+  @Test
+  void shouldDetectARestoreWithoutTrackingIfTheBackupFollowedAFailingCanary() throws Exception {
+    handleOrders(log.consume(name, QUICK, record -> bill(admin, record)));
+    runFailingCanary(QUICK);
+    backUp();
+    handleOrders(startBilling(QUICK));
+    restore();
+    appendOrders(10);
+
+    ConsumerFeed feed = startBilling(QUICK);
+
+    awaitPostponed(feed, "seek orders billing 10 --yes");
+    cluster.await(log.seek(name, StartAt.offset(10)));
+    handleOrders(feed);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldWarnAgainstASeekIfTheBackupMayPredateTheConversion(boolean hadCanary)
+      throws Exception {
+    handleOrders(startPlain());
+    if (hadCanary) {
+      handleOrders(startBilling(TRACKED));
+      handleOrders(startPlain());
+    }
+    backUp();
+    int firstMissing = end;
+    handleOrders(startBilling(TRACKED));
+    restore();
+
+    ConsumerFeed feed = startBilling(TRACKED);
+
+    awaitPostponed(feed, "applies records twice; see docs/operate/database-restore.md");
+    db.moveTo(log, name, firstMissing);
+    handleOrders(feed);
+  }
+
+  private void runFailingCanary(ConsumeOptions options) {
+    appendOrders(10);
+    ConsumerFeed canary =
+        db.consume(
+            log,
+            name,
+            options,
+            (connection, record) -> {
+              throw new IllegalStateException("a bug");
+            });
+    awaitBlocked(canary, "IllegalStateException");
+    stopBilling(canary);
   }
 
   private ConsumerFeed startPlain() {
