@@ -1,7 +1,7 @@
 package io.raftlog.internal.cluster;
 
 /** What a member says about itself in response to a status poll. */
-enum MemberHealth {
+public enum MemberHealth {
   /** The member is ready, or runs an earlier release that does not report its health. */
   READY(0),
   /** See {@link io.raftlog.RaftLogNode#isReady}. */
@@ -13,7 +13,12 @@ enum MemberHealth {
   /** The member is not ready, and waits for its {@link ShutdownTurn}. */
   WAITING_UNREADY(4),
   /** The member is closing, and may stop at any moment. */
-  LEAVING(5);
+  LEAVING(5),
+  /**
+   * The member's only problem is a state machine that advances, but lags behind its log. Earlier
+   * releases read this as {@link #NOT_READY}.
+   */
+  LAGGING(6);
 
   /** The byte that is sent on the wire, so it must not change. */
   final int code;

@@ -135,7 +135,7 @@ public final class ShutdownTurn {
     return other.isVoting()
         && switch (other.health()) {
           case READY, WAITING -> true;
-          case NOT_READY, WAITING_UNREADY -> own != MemberHealth.READY;
+          case NOT_READY, LAGGING, WAITING_UNREADY -> own != MemberHealth.READY;
           case STOPPED, LEAVING -> false;
         };
   }
@@ -149,7 +149,8 @@ public final class ShutdownTurn {
     Map<NodeId, LogsReport> reports = responses.reports();
     if (!responses.isFinal()
         || hasSilentVoter(reports)
-        || anyVoterReports(MemberHealth.READY, reports)) {
+        || anyVoterReports(MemberHealth.READY, reports)
+        || anyVoterReports(MemberHealth.LAGGING, reports)) {
       return false;
     }
     if (node.logs().replicas().allMatch(replica -> replica.status().leader().isEmpty())) {

@@ -22,6 +22,8 @@ final class Delay {
   private volatile @Nullable Measurement open;
   private volatile long roundNanos;
   private volatile boolean isInRound;
+  private volatile long advancedNanos;
+  private long reachedOffset = -1;
 
   void beginRound(long endOffset, long nowNanos) {
     roundNanos = nowNanos;
@@ -38,6 +40,10 @@ final class Delay {
    */
   void endRound(boolean isHeld, long nextOffset, long endOffset, long nowNanos) {
     isInRound = false;
+    if (nextOffset != reachedOffset) {
+      reachedOffset = nextOffset;
+      advancedNanos = nowNanos;
+    }
     Measurement last = open;
     if (last != null && !isHeld && nextOffset >= last.target()) {
       open =
@@ -51,6 +57,11 @@ final class Delay {
     Measurement last = open;
     return Duration.ofNanos(
         last == null ? 0 : Math.max(last.tookNanos(), nowNanos - last.sinceNanos()));
+  }
+
+  /** Whether a round that applied records has ended within the given time. */
+  boolean hasAdvancedWithin(Duration time, long nowNanos) {
+    return nowNanos - advancedNanos < time.toNanos();
   }
 
   /** Whether a round is in progress and has lasted at least {@code forNanos}. */

@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  * Forwards commands and queries to whichever state machine is currently running on one of this
  * node's logs. Any thread may call it.
  */
-record LocalCommands(LocalLog log) implements Commands, Host.Machine {
+record LocalCommands(LocalLog log, LagTolerance lag) implements Commands, Host.Machine {
   @Override
   public CompletableFuture<Answer> submit(byte[] command) {
     return call(machine -> machine.submit(command));
@@ -56,7 +56,10 @@ record LocalCommands(LocalLog log) implements Commands, Host.Machine {
 
   @Override
   public boolean isStalled() {
-    return log.machine().isPresent() ? !log.isMachineReady() : log.replica.positions().hasMachine();
+    if (log.machine().isEmpty()) {
+      return log.replica.positions().hasMachine();
+    }
+    return !log.isMachineReady() && !(log.isMachineAdvancing() && lag.toleratesLag());
   }
 
   @Override

@@ -200,4 +200,12 @@ public final class LocalLog {
   boolean isMachineReady() {
     return machine().map(MachineThreads::letsNodeBeReady).orElse(true);
   }
+
+  /** Whether the log has a state machine that is applying new commands, even if it lags. */
+  boolean isMachineAdvancing() {
+    return machine()
+        .flatMap(MachineThreads::machine)
+        .filter(running -> running.isAdvancing())
+        .isPresent();
+  }
 }

@@ -55,6 +55,7 @@ class GossipGoldenTest {
   @ParameterizedTest
   @CsvSource({
     "NOT_READY, 01",
+    "LAGGING, 06",
     "STOPPED, 02",
     "WAITING, 030000000100026e32",
     "WAITING_UNREADY, 040000000100026e32",

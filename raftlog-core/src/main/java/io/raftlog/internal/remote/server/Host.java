@@ -37,7 +37,10 @@ public interface Host {
 
   /** The state machine that runs on a log; see {@link Commands}. */
   interface Machine {
-    /** Whether the log has a state machine that is missing, stopped or far behind on this node. */
+    /**
+     * Whether the log has a state machine that is missing, stopped or far behind on this node. A
+     * lag does not count while all members lag.
+     */
     boolean isStalled();
 
     /**
