@@ -110,7 +110,8 @@ class LaggingMachinesTest {
 
       beginImport();
 
-      awaitLasting(client::isReady);
+      // The client learns of its member's health with a delay.
+      Awaitility.await().atMost(SOON).during(Duration.ofSeconds(3)).until(client::isReady);
       hung = Set.of("n1");
       until(() -> !client.isReady());
     }
