@@ -34,8 +34,24 @@ public interface LogObserver {
   default void appendTimed(AppendTiming timing) {}
 
   /**
-   * Reports an attempt to append that was rejected or has failed. A {@link Producer} or a blocking
-   * call may retry, so the application does not see every failure that is reported here.
+   * Reports an attempt to append that was rejected or has failed, for any reason. A {@link
+   * Producer} or a blocking call may retry, so the application does not see every failure that is
+   * reported here. A version conflict, and a request that a decision refuses, are not failures.
+   *
+   * <p>By default, this method passes each {@link RaftLogException} to {@link #appendFailed}.
+   *
+   * @param cause the reason, which may also be an {@link io.raftlog.AccessRefusedException} or an
+   *     {@link IllegalArgumentException}, for example
+   */
+  default void appendFailedWith(Throwable cause) {
+    if (cause instanceof RaftLogException known) {
+      appendFailed(known);
+    }
+  }
+
+  /**
+   * Reports an attempt to append that has failed with a {@link RaftLogException}. To receive all
+   * failures, override {@link #appendFailedWith} instead.
    *
    * @param cause the reason
    */

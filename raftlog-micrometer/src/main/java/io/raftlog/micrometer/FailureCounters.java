@@ -1,6 +1,7 @@
 package io.raftlog.micrometer;
 
 import io.micrometer.core.instrument.Counter;
+import io.raftlog.AccessRefusedException;
 import io.raftlog.AppendOutcomeUnknownException;
 import io.raftlog.BackpressureException;
 import io.raftlog.CorruptedLogException;
@@ -35,7 +36,11 @@ final class FailureCounters {
           SequenceReusedException.class,
           "sequence",
           UnknownProducerException.class,
-          "sequence");
+          "sequence",
+          AccessRefusedException.class,
+          "denied",
+          IllegalArgumentException.class,
+          "invalid");
   private static final Map<Class<?>, String> OF_READS =
       Map.of(
           BackpressureException.class,
@@ -75,6 +80,14 @@ final class FailureCounters {
   }
 
   void count(Throwable cause) {
-    counters.getOrDefault(cause.getClass(), other).increment();
+    counters.getOrDefault(typeOf(cause), other).increment();
+  }
+
+  /** Treats all mistakes in the arguments of a single call alike, including a reused request id. */
+  private static Class<?> typeOf(Throwable cause) {
+    boolean isInvalid =
+        cause instanceof IllegalArgumentException
+            || (cause instanceof SequenceReusedException reused && reused.sequence() < 0);
+    return isInvalid ? IllegalArgumentException.class : cause.getClass();
   }
 }

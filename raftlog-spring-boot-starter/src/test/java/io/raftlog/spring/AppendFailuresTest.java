@@ -39,6 +39,27 @@ class AppendFailuresTest {
   }
 
   @Test
+  @RaftLogCluster(nodes = 1)
+  void shouldCountEachFailedRequestAndNumberedAppendOnce(TestCluster cluster) {
+    try (var context = Contexts.on(cluster.leader(), new Object())) {
+      RaftLogTemplate template = context.getBean(RaftLogTemplate.class);
+      List<Runnable> calls =
+          List.of(
+              () -> template.appendRequest("test", "", null, "empty id").join(),
+              () -> template.appendRequest("test", "no index", null, "a").join(),
+              () -> template.appendRequest("test", "no value", null, null).join(),
+              () -> template.appendOnce("test", "shop", 0, new byte[2 << 20]).join(),
+              () -> template.appendOnce("test", "shop", 0, null).join());
+
+      for (int i = 0; i < calls.size(); i++) {
+        assertThatThrownBy(calls.get(i)::run).isInstanceOf(RuntimeException.class);
+        assertThat(Contexts.count(context, "raftlog.template.failures")).isEqualTo(i + 1);
+        assertThat(Contexts.count(context, "raftlog.append.failures")).isEqualTo(i + 1);
+      }
+    }
+  }
+
+  @Test
   @RaftLogCluster(nodes = 2)
   void shouldReportTimeoutsAndTheAppendsThatAShutdownAbandons(TestCluster cluster) {
     cluster.kill(cluster.node("n2"));

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -84,6 +85,35 @@ record DeciderCalls<S>(
       Function<Map<String, S>, List<Message>> decision)
       throws InterruptedException {
     Objects.requireNonNull(decision, "decision must not be null");
+    AtomicReference<RuntimeException> refusal = new AtomicReference<>();
+    try {
+      return lockAndDecide(
+          id,
+          keys,
+          request,
+          states -> {
+            try {
+              return decision.apply(states);
+            } catch (RuntimeException e) {
+              refusal.set(e);
+              throw e;
+            }
+          });
+    } catch (RuntimeException e) {
+      // A decision may throw to refuse its request, which is not a failed append.
+      if (!e.equals(refusal.get())) {
+        shared.reportFailure(logId, e);
+      }
+      throw e;
+    }
+  }
+
+  private Outcome lockAndDecide(
+      String id,
+      List<String> keys,
+      String request,
+      Function<Map<String, S>, List<Message>> decision)
+      throws InterruptedException {
     var unused = Arguments.id(id);
     List<String> ownKeys = checked(keys);
     DecisionRequest checkedRequest = DecisionRequest.of(id, ownKeys, request);

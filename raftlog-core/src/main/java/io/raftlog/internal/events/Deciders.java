@@ -74,6 +74,17 @@ public final class Deciders {
   }
 
   /**
+   * Tells a log's observers that a request has failed, even if it did not get as far as its append.
+   */
+  void reportFailure(String logId, RuntimeException cause) {
+    try {
+      log(logId).records().reportFailedAppend(cause);
+    } catch (RuntimeException noLog) {
+      // A log that is missing or closed has no observers.
+    }
+  }
+
+  /**
    * Warns once for each event log that its retention can trim. Call this after using the log,
    * because a client or a restarted member may not know the retention before.
    */

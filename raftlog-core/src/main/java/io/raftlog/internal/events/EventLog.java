@@ -5,7 +5,8 @@ import io.raftlog.internal.support.AppendGate;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One log as a decider uses it. Its futures may complete on any thread. Thread-safe.
+ * One log as deciders and {@link EventCalls} use it. Its futures may complete on any thread.
+ * Thread-safe.
  *
  * @param events reads by key
  * @param records reads by offset

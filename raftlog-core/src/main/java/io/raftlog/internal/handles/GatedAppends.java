@@ -7,11 +7,11 @@ import io.raftlog.internal.format.entry.EntryDraft;
 import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.internal.format.entry.RecordBodies;
 import io.raftlog.internal.replica.append.AppendCaller;
-import io.raftlog.internal.replica.port.Probe;
 import io.raftlog.internal.support.AppendGate;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,19 +25,28 @@ record GatedAppends(LogBackend log, AppendGate gate) {
       return log.append(producer, sequence, records);
     }
     RecordBodies copy = records.copy();
+    return pass(EntryDraft.bytesFor(producer, copy), () -> log.append(producer, sequence, copy));
+  }
+
+  /**
+   * Makes an append when the gate allows it, and reports its failure unless the log has received
+   * it.
+   */
+  <T> CompletableFuture<T> pass(long bytes, Supplier<CompletableFuture<T>> append) {
     AtomicBoolean isSent = new AtomicBoolean();
-    CompletableFuture<AppendResult> result =
+    CompletableFuture<T> result =
         gate.pass(
-            EntryDraft.bytesFor(producer, copy),
+            bytes,
             () -> {
+              CompletableFuture<T> sent = append.get();
               isSent.set(true);
-              return log.append(producer, sequence, copy);
+              return sent;
             });
     var unused =
         result.whenComplete(
             (appended, thrown) -> {
-              if (!isSent.get() && thrown instanceof RaftLogException failure) {
-                countFailure(failure);
+              if (thrown != null && !isSent.get() && !result.isCancelled()) {
+                log.reportFailedAppend(thrown);
               }
             });
     return result;
@@ -58,9 +67,13 @@ record GatedAppends(LogBackend log, AppendGate gate) {
         gate.tryQueue(
             EntryDraft.bytesFor(producer, copy),
             new AppendGate.Call() {
+              /** The log's last rejection, which the log has already reported. */
+              private volatile @Nullable RaftLogException reported;
+
               @Override
               public @Nullable Throwable trySend(Executor afterwards) {
-                return log.tryAppend(producer, registration, sequence, copy, caller);
+                reported = log.tryAppend(producer, registration, sequence, copy, caller);
+                return reported;
               }
 
               /**
@@ -69,6 +82,9 @@ record GatedAppends(LogBackend log, AppendGate gate) {
                */
               @Override
               public void fail(Throwable cause) {
+                if (!cause.equals(reported)) {
+                  log.reportFailedAppend(cause);
+                }
                 caller.failed(
                     cause instanceof RaftLogException known
                         ? known
@@ -77,16 +93,8 @@ record GatedAppends(LogBackend log, AppendGate gate) {
               }
             });
     if (rejection != null) {
-      countFailure(rejection);
+      log.reportFailedAppend(rejection);
     }
     return rejection;
-  }
-
-  /** Tells the log's observers about an append that failed before it reached the log. */
-  void countFailure(RaftLogException cause) {
-    Probe probe = log.probe();
-    if (probe != null) {
-      probe.appendFailed(cause);
-    }
   }
 }

@@ -13,7 +13,8 @@ import java.util.function.Function;
  * new records while a consumer group is being created. Commands must pass the gate because they
  * become records, just as appends do.
  */
-public record GatedCommands(Commands machine, AppendGate gate, UnflushedRecords unflushed)
+public record GatedCommands(
+    Commands machine, LogBackend log, AppendGate gate, UnflushedRecords unflushed)
     implements Commands {
   @Override
   public CompletableFuture<Answer> submit(byte[] command) {
@@ -28,11 +29,16 @@ public record GatedCommands(Commands machine, AppendGate gate, UnflushedRecords 
 
   private CompletableFuture<Answer> pass(
       byte[] command, Function<byte[], CompletableFuture<Answer>> submit) {
-    if (gate.isOpen()) {
-      return submit.apply(command);
+    try {
+      if (gate.isOpen()) {
+        return submit.apply(command);
+      }
+      byte[] copy = command.clone();
+      return new GatedAppends(log, gate).pass(copy.length, () -> submit.apply(copy));
+    } catch (RuntimeException e) {
+      log.reportFailedAppend(e);
+      throw e;
     }
-    byte[] copy = command.clone();
-    return gate.pass(copy.length, () -> submit.apply(copy));
   }
 
   @Override

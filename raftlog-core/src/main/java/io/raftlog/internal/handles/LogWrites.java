@@ -100,8 +100,8 @@ final class LogWrites implements ProducerLog {
   }
 
   @Override
-  public void rejected(RaftLogException cause) {
-    appends.countFailure(cause);
+  public void rejected(RuntimeException cause) {
+    log.reportFailedAppend(cause);
   }
 
   @Override

@@ -33,7 +33,7 @@ interface ProducerLog {
   void checkLimits(ProducerId producer, long firstSequence, RecordBodies records);
 
   /** Reports to the log's observers that the producer itself has rejected an append. */
-  default void rejected(RaftLogException cause) {}
+  default void rejected(RuntimeException cause) {}
 
   /** Returns a random number above 0, which identifies a registration or a claim. */
   long nonce();

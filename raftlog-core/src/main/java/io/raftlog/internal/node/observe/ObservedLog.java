@@ -3,7 +3,6 @@ package io.raftlog.internal.node.observe;
 import io.raftlog.Feed;
 import io.raftlog.LogStatus;
 import io.raftlog.RaftLog;
-import io.raftlog.RaftLogException;
 import io.raftlog.ReadOptions;
 import io.raftlog.internal.replica.port.Probe;
 import io.raftlog.spi.AppendTiming;
@@ -117,10 +116,10 @@ final class ObservedLog implements Probe {
   }
 
   @Override
-  public void appendFailed(RaftLogException cause) {
+  public void appendFailedWith(Throwable cause) {
     for (LogObserver observer : targets) {
       try {
-        observer.appendFailed(cause);
+        observer.appendFailedWith(cause);
       } catch (Throwable e) {
         failures.report(log.id(), e);
       }

@@ -3,7 +3,6 @@ package io.raftlog.spring.internal.template;
 import io.raftlog.AccessRefusedException;
 import io.raftlog.Failure;
 import io.raftlog.NodeId;
-import io.raftlog.RaftLogException;
 import io.raftlog.spring.RaftLogTemplate;
 import io.raftlog.spring.internal.RecurringWarnings;
 import java.util.List;
@@ -41,9 +40,12 @@ public final class AppendFailures {
     report(logId, cause, isCountedByLog, advice);
   }
 
-  /** Adds the failure of a request's future. A request does not use the template's producer id. */
+  /**
+   * Adds a failure that the log has reported for a request. A request does not use the template's
+   * producer id.
+   */
   public void addRequest(String logId, Throwable cause) {
-    report(logId, cause, cause instanceof RaftLogException, "");
+    report(logId, cause, true, "");
   }
 
   private void report(String logId, Throwable cause, boolean isCountedByLog, String advice) {

@@ -81,7 +81,7 @@ public final class MachineMutants {
                   "a stopped machine reports its commands as not appended",
                   "an indefinite failure was reported as definite",
                   "machine/Submissions.java",
-                  "first.sequence == NONE ? notAppended : maybeAppended",
+                  "first.sequence == NONE ? reported(notAppended) : maybeAppended",
                   "notAppended"),
               Mutant.of(
                   "a closed machine leaves its queries waiting",
