@@ -421,12 +421,11 @@ class RaftLogMetricsTest {
             .matcher(queries)
             .results()
             .map(name -> name.group() + "{")
-            // The Spring starter registers these meters, except the one of a key index, which this
-            // log lacks.
+            // These meters need the Spring starter, a key index, an outbox or a running consumer.
             .filter(
                 name ->
                     !name.matches(
-                        "raftlog_(template_failures_total|listener_skipped_total|listener_retrying|outbox_blocked|outbox_oldest_age_seconds|table_election_problem|key_index_ready)."))
+                        "raftlog_(template_failures_total|listener_skipped_total|listener_retrying|outbox_blocked|outbox_oldest_age_seconds|table_election_problem|key_index_ready|decider_trimmable|subscription_outbox_age_seconds|consumer_blocked)."))
             .toList();
 
     await().untilAsserted(() -> assertThat(registry.scrape()).contains(used));

@@ -46,18 +46,22 @@ final class StarterMeters implements SmartInitializingSingleton {
     beans.getBeanProvider(MeterRegistry.class).ifUnique(this::register);
   }
 
-  private static boolean isRetrying(RaftLogListeners listeners, String name) {
+  private static boolean isRetrying(RaftLogListeners listeners, ListenerStatus listener) {
     return listeners.statuses().stream()
         .anyMatch(
             status ->
-                status.name().equals(name) && status.state() == ListenerStatus.State.RETRYING);
+                status.name().equals(listener.name())
+                    && status.log().equals(listener.log())
+                    && status.subscription().equals(listener.subscription())
+                    && status.state() == ListenerStatus.State.RETRYING);
   }
 
   private void registerOutbox(MeterRegistry registry, OutboxReports outbox, String log) {
     if (!outboxLogs.add(log)) {
       return;
     }
-    Tags tags = Tags.of("member", node.id().value(), "log", log);
+    Tags tags =
+        Tags.of("member", node.id().value(), "log", log, "subscription", outbox.subscription());
     Gauge.builder("raftlog.outbox.backlog", outbox, all -> (double) all.report(log).backlog())
         .description("Due rows in the outbox table")
         .tags(tags)
@@ -94,22 +98,26 @@ final class StarterMeters implements SmartInitializingSingleton {
         .description("Appends of the RaftLogTemplate that failed")
         .tag("member", member)
         .register(registry);
-    listeners.forEachListener(
-        name ->
-            Gauge.builder(
-                    "raftlog.listener.retrying", listeners, all -> isRetrying(all, name) ? 1 : 0)
-                .description(
-                    "Whether a listener is retrying, restarting or waiting for a missing log")
-                .tags("member", member, "listener", name)
-                .register(registry));
-    listeners.forEachListener(
-        name ->
-            FunctionCounter.builder(
-                    "raftlog.listener.skipped",
-                    listeners,
-                    all -> all.skipped().getOrDefault(name, 0L).doubleValue())
-                .description("Records that a listener skipped because their type is unknown")
-                .tags("member", member, "listener", name)
-                .register(registry));
+    listeners.forEachListener(listener -> registerListener(registry, listener));
+  }
+
+  private void registerListener(MeterRegistry registry, ListenerStatus listener) {
+    Tags tags = Tags.of("member", node.id().value(), "listener", listener.name());
+    Gauge.builder("raftlog.listener.retrying", listeners, all -> isRetrying(all, listener) ? 1 : 0)
+        .description("Whether a listener is retrying, restarting or waiting for a missing log")
+        .tags(
+            tags.and(
+                "log",
+                listener.log(),
+                "subscription",
+                listener.subscription().isEmpty() ? "none" : listener.subscription()))
+        .register(registry);
+    FunctionCounter.builder(
+            "raftlog.listener.skipped",
+            listeners,
+            all -> all.skipped().getOrDefault(listener.name(), 0L).doubleValue())
+        .description("Records that a listener skipped because their type is unknown")
+        .tags(tags)
+        .register(registry);
   }
 }

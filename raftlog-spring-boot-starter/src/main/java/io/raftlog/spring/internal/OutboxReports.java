@@ -17,6 +17,9 @@ public interface OutboxReports {
   record Report(
       boolean relaying, long relayed, long backlog, long oldestAgeMillis, String problem) {}
 
+  /** {@return the consumer group of the outbox's relays, such as {@code outbox/shop}} */
+  String subscription();
+
   /** {@return the ids of the logs that the outbox writes to} */
   Set<String> logs();
 
