@@ -1,142 +1,167 @@
 # promtool test rules alerts-test.yaml
+#
+# `.ci/run alerts` checks the rules on the scrapes of real clusters. The invented series below cover the rest:
+# the Spring starter's meters, and states that take too long to produce or are too brief to record.
 rule_files: [alerts.yaml]
 tests:
-  - name: a rolling update or a paused group raises no alert
+  - name: a crash loop raises an alert, but an orderly shutdown does not
     interval: 1m
     input_series:
-      - {series: 'raftlog_leader_known{log="a"}', values: '1+0x5 0 1+0x24'}
-      - {series: 'raftlog_term{log="a"}', values: '1+0x30'}
-      - {series: 'raftlog_node_alive{member="n1"}', values: '1+0x30'}
-      - {series: 'raftlog_node_alive{job="other"}', values: '1+0x30'}
-      - {series: 'raftlog_node_ready{member="n1"}', values: '1+0x18 0 0 1+0x10'}
       - {series: 'raftlog_disk_level{member="n1"}', values: '0+0x30'}
-      - {series: 'raftlog_disk_level{member="n2"}', values: 'NaN'}
-      - {series: 'raftlog_storage_delay_seconds{member="n1"}', values: '0.1+0x30'}
-      - {series: 'raftlog_peer_connected{peer="n2"}', values: '1+0x18 0 0 1+0x10'}
-      - {series: 'raftlog_leader_changes_total{log="a"}', values: '0+0x10 1 2 3+0x18'}
-      - {series: 'raftlog_append_failures_total{reason="no_leader"}', values: '0+0x10 50+0x20'}
-      - {series: 'raftlog_follower_lag{peer="n2"}', values: '900000-20000x30'}
-      - {series: 'raftlog_subscription_lag{subscription="s"}', values: '9+0x30'}
-      - {series: 'raftlog_subscription_position{subscription="s"}', values: '0+1x30'}
-      - {series: 'raftlog_subscription_blocked{subscription="s"}', values: '0+0x9 1 1 0+0x18'}
-      - {series: 'raftlog_state_stopped{log="a"}', values: '0+0x30'}
-      - {series: 'raftlog_certificate_expiry_seconds{member="n1"}', values: '9000+0x10 90000+0x19'}
-      - {series: 'raftlog_certificate_due{member="n1"}', values: '0+0x5 1+0x4 0+0x19'}
-      - {series: 'raftlog_certificate_refused{member="n1"}', values: '0+0x9 1 0+0x19'}
-      - {series: 'raftlog_subscription_dead_letters{subscription="s"}', values: '0+0x30'}
-      - {series: 'raftlog_template_failures_total{member="n1"}', values: '0+0x30'}
-      - {series: 'raftlog_listener_skipped_total{listener="l"}', values: '0+0x30'}
-      - {series: 'raftlog_listener_retrying{listener="l"}', values: '0+0x9 1 1 0+0x18'}
-      - {series: 'raftlog_subscription_paused{subscription="paused"}', values: '1+0x30'}
-      - {series: 'raftlog_subscription_lag{subscription="paused"}', values: '1+0x30'}
-      - {series: 'raftlog_subscription_position{subscription="paused"}', values: '1+0x30'}
-      - {series: 'raftlog_subscription_blocked{subscription="paused"}', values: '1+0x30'}
-      - {series: 'raftlog_outbox_blocked{log="a"}', values: '0+0x9 1 1 0+0x18'}
-      - {series: 'raftlog_outbox_oldest_age_seconds{log="a"}', values: '0+0x9 60 120 0+0x18'}
-      - {series: 'raftlog_client_quota_used{principal="p"}', values: '1900+0x30'}
-      - {series: 'raftlog_client_quota_limit{principal="p"}', values: '2500+0x30'}
+      - {series: 'raftlog_disk_level{member="n2"}', values: '0+0x30'}
+      - {series: 'raftlog_node_alive{member="n1"}', values: '1 0 stale 1+0x27'}
+      - {series: 'raftlog_node_alive{member="n2"}', values: '1 0 1 0 1 0 1 0 1 0'}
     promql_expr_test:
-      - expr: count(count by (alertname) (last_over_time(ALERTS{alertstate="firing"}[30m])))
+      - expr: count without (alertstate, severity) (last_over_time(ALERTS{alertstate="firing"}[1h]))
         eval_time: 30m
-        exp_samples: []
-  - name: each lasting fault raises its alert
+        exp_samples:
+          - {labels: '{alertname="RaftLogReplicaStopped", member="n2"}', value: 1}
+  - name: a new cluster names its missing member
     interval: 1m
     input_series:
-      - {series: 'raftlog_leader_known{log="a"}', values: '0+0x30'}
-      - {series: 'raftlog_term{log="a"}', values: '1+0x30'}
-      - {series: 'raftlog_node_alive{member="n1"}', values: '0+0x30'}
-      - {series: 'raftlog_node_alive{job="other"}', values: '1+0x5'}
+      - {series: 'raftlog_disk_level{member="n1"}', values: '0+0x30'}
       - {series: 'raftlog_node_ready{member="n1"}', values: '0+0x30'}
-      - {series: 'raftlog_disk_level{member="n1"}', values: '1+0x30'}
-      - {series: 'raftlog_disk_level{member="n2"}', values: '3+0x30'}
-      - {series: 'raftlog_storage_delay_seconds{member="n1"}', values: '0+60x30'}
-      - {series: 'raftlog_peer_connected{peer="n2"}', values: '0+0x30'}
+      - {series: 'raftlog_leader{member="n1", log="a"}', values: '0+0x30'}
+      - {series: 'raftlog_leader_known{member="n1", log="a"}', values: '0+0x30'}
+      - {series: 'raftlog_term{member="n1", log="a"}', values: '0+0x30'}
+      - {series: 'raftlog_log_ready{member="n1", log="a"}', values: '0+0x30'}
+      - {series: 'raftlog_peer_connected{member="n1", log="a", peer="n2"}', values: '0+0x30'}
+    promql_expr_test:
+      - expr: count without (alertstate, severity) (last_over_time(ALERTS{alertstate="firing"}[1h]))
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="RaftLogMemberUnreachable", peer="n2"}', value: 1}
+  - name: slow faults of members raise an alert only if they last
+    interval: 1m
+    input_series:
+      - {series: 'raftlog_leader{log="a"}', values: '1+0x30'}
       - {series: 'raftlog_leader_changes_total{log="a"}', values: '0+1x30'}
-      - {series: 'raftlog_append_failures_total{reason="no_leader"}', values: '0+9x30'}
-      - {series: 'raftlog_follower_lag{peer="n2"}', values: '200000+9x30'}
-      - {series: 'raftlog_subscription_lag{subscription="s"}', values: '9+0x30'}
-      - {series: 'raftlog_subscription_position{subscription="s"}', values: '7+0x30'}
-      - {series: 'raftlog_subscription_blocked{subscription="s"}', values: '1+0x30'}
-      - {series: 'raftlog_state_stopped{log="a"}', values: '1+0x30'}
-      - {series: 'raftlog_certificate_expiry_seconds{member="n1"}', values: '1200+0x30'}
-      - {series: 'raftlog_certificate_due{member="n1"}', values: '1+0x30'}
-      - {series: 'raftlog_certificate_refused{member="n1"}', values: '1+0x30'}
-      - {series: 'raftlog_subscription_dead_letters{subscription="s"}', values: '0+1x30'}
-      - {series: 'raftlog_template_failures_total{member="n1"}', values: '0+1x30'}
-      - {series: 'raftlog_listener_skipped_total{listener="l"}', values: '0+1x30'}
-      - {series: 'raftlog_listener_retrying{listener="l"}', values: '1+0x30'}
-      - {series: 'raftlog_client_quota_used{principal="p"}', values: '2100+0x30'}
-      - {series: 'raftlog_client_quota_limit{principal="p"}', values: '2500+0x30'}
-      - {series: 'raftlog_subscription_paused{subscription="s"}', values: '0+0x30'}
-      - {series: 'raftlog_outbox_blocked{log="a"}', values: '1+0x30'}
-      - {series: 'raftlog_outbox_oldest_age_seconds{log="a"}', values: '0+60x30'}
+      - {series: 'raftlog_follower_lag{log="a", peer="n2"}', values: '200000+9x30'}
+      - {series: 'raftlog_follower_lag{log="b", peer="n2"}', values: '200000+9x30'}
+      - {series: 'raftlog_follower_lag{log="a", peer="n3"}', values: '900000-20000x30'}
+      - {series: 'raftlog_disk_level{member="n2"}', values: '0+0x30'}
+      - {series: 'raftlog_node_ready{member="n2"}', values: '0+0x30'}
+      - {series: 'raftlog_disk_level{member="n4"}', values: '0+0x30'}
+      - {series: 'raftlog_node_ready{member="n4"}', values: '0+0x30'}
+      - {series: 'raftlog_key_index_ready{log="stuck"}', values: '0+0x30'}
+      - {series: 'raftlog_key_index_ready{log="rebuilt"}', values: '0+0x9 1+0x20'}
     promql_expr_test:
-      - expr: count(count by (alertname) (last_over_time(ALERTS{alertstate="firing"}[30m])))
+      - expr: count without (alertstate, severity) (last_over_time(ALERTS{alertstate="firing"}[1h]))
         eval_time: 30m
-        exp_samples: [{labels: '{}', value: 24}]
-  - name: the subscription of a renamed outbox raises an alert
-    interval: 1m
-    input_series:
-      - {series: 'raftlog_subscription_lag{subscription="outbox/old"}', values: '0+5x30'}
-      - {series: 'raftlog_subscription_position{subscription="outbox/old"}', values: '7+0x30'}
-    promql_expr_test:
-      - expr: count by (alertname) (ALERTS{alertstate="firing"})
-        eval_time: 30m
-        exp_samples: [{labels: '{alertname="RaftLogSubscriptionStuck"}', value: 1}]
-  - name: a group that waits for its delay raises no alert
-    interval: 1m
-    input_series:
-      - {series: 'raftlog_subscription_lag{subscription="reminders"}', values: '0+5x30'}
-      - {series: 'raftlog_subscription_position{subscription="reminders"}', values: '7+0x30'}
-      - {series: 'raftlog_subscription_delayed{subscription="reminders"}', values: '1+0x30'}
-    promql_expr_test:
-      - expr: count by (alertname) (last_over_time(ALERTS{alertstate="firing"}[30m]))
-        eval_time: 30m
-        exp_samples: []
+        exp_samples:
+          - {labels: '{alertname="RaftLogLeaderFlapping"}', value: 1}
+          - {labels: '{alertname="RaftLogFollowerBehind", peer="n2"}', value: 1}
+          - {labels: '{alertname="RaftLogNodeNotReady", member="n4"}', value: 1}
+          - {labels: '{alertname="RaftLogKeyIndexStuck", log="stuck"}', value: 1}
   - name: a trim past a paused group raises an alert, but a trim past a bookmark does not
     interval: 1m
     input_series:
-      - {series: 'raftlog_log_start_offset{log="a", member="n1"}', values: '0+0x5 50+0x5'}
-      - {series: 'raftlog_subscription_position{log="a", member="n1", subscription="lost"}', values: '7+0x11'}
-      - {series: 'raftlog_subscription_paused{log="a", member="n1", subscription="lost"}', values: '1+0x11'}
-      - {series: 'raftlog_subscription_position{log="a", member="n1", subscription="current"}', values: '50+0x11'}
-      - {series: 'raftlog_subscription_position{log="a", member="n1", subscription="replay/b/mails"}', values: '7+0x11'}
-      - {series: 'raftlog_subscription_position{log="a", member="n1", subscription="dead-letters-3/b/mails"}', values: '7+0x11'}
-      - {series: 'raftlog_subscription_position{log="a", member="n1", subscription="outbox/shop"}', values: '7+0x11'}
+      - {series: 'raftlog_leader{job="raft", log="a"}', values: '1+0x30'}
+      - {series: 'raftlog_log_ready{job="raft", log="a"}', values: '1+0x30'}
+      - {series: 'raftlog_log_start_offset{job="raft", log="a"}', values: '0+0x5 50+0x25'}
+      - {series: 'raftlog_subscription_paused{job="raft", log="a", subscription="lost"}', values: '1+0x30'}
+      - {series: 'raftlog_subscription_position{job="raft", log="a", subscription="lost"}', values: '7+0x30'}
+      - {series: 'raftlog_subscription_position{job="raft", log="a", subscription="replay/b/mails"}', values: '7+0x30'}
+      - {series: 'raftlog_subscription_position{job="raft", log="a", subscription="dead-letters-3/b/mails"}', values: '7+0x30'}
+      - {series: 'raftlog_subscription_position{job="raft", log="a", subscription="outbox/shop"}', values: '7+0x30'}
     promql_expr_test:
-      - expr: count by (alertname, subscription) (last_over_time(ALERTS{alertstate="firing"}[10m]))
-        eval_time: 10m
-        exp_samples:
-          - {labels: '{alertname="RaftLogRecordsLost", subscription="lost"}', value: 1}
-  - name: a slow group, a stuck group and a long pause each raise one alert
-    interval: 1m
-    input_series:
-      - {series: 'raftlog_subscription_lag_time_seconds{subscription="slow"}', values: '0+30x70'}
-      - {series: 'raftlog_subscription_lag_time_seconds{subscription="current"}', values: '200+0x70'}
-      - {series: 'raftlog_subscription_lag_time_seconds{subscription="delayed"}', values: '900+0x70'}
-      - {series: 'raftlog_subscription_delayed{subscription="delayed"}', values: '1+0x70'}
-      - {series: 'raftlog_subscription_lag_time_seconds{subscription="paused"}', values: '0+60x70'}
-      - {series: 'raftlog_subscription_paused{subscription="paused"}', values: '1+0x70'}
-      - {series: 'raftlog_subscription_lag_time_seconds{subscription="stuck"}', values: '0+60x70'}
-      - {series: 'raftlog_subscription_lag{subscription="stuck"}', values: '9+0x70'}
-      - {series: 'raftlog_subscription_position{subscription="stuck"}', values: '7+0x70'}
-    promql_expr_test:
-      - expr: count by (alertname, subscription) (last_over_time(ALERTS{alertstate="firing"}[70m]))
-        eval_time: 70m
-        exp_samples:
-          - {labels: '{alertname="RaftLogGroupBehind", subscription="slow"}', value: 1}
-          - {labels: '{alertname="RaftLogGroupPaused", subscription="paused"}', value: 1}
-          - {labels: '{alertname="RaftLogSubscriptionStuck", subscription="stuck"}', value: 1}
-  - name: a key index or an election raises an alert only if its fault lasts
-    interval: 1m
-    input_series:
-      - {series: 'raftlog_key_index_ready{log="stuck"}', values: '0+0x30'}
-      - {series: 'raftlog_key_index_ready{log="rebuilt"}', values: '0+0x9 1+0x20'}
-      - {series: 'raftlog_table_election_problem{election="failing"}', values: '1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0'}
-      - {series: 'raftlog_table_election_problem{election="once"}', values: '0 1 0+0x28'}
-    promql_expr_test:
-      - expr: count by (alertname, subscription) (last_over_time(ALERTS{alertstate="firing"}[30m]))
+      - expr: count without (alertstate, severity) (last_over_time(ALERTS{alertstate="firing"}[1h]))
         eval_time: 30m
         exp_samples:
-          - {labels: '{alertname="RaftLogKeyIndexStuck"}', value: 1}
-          - {labels: '{alertname="RaftLogElectionFailing"}', value: 1}
+          - {labels: '{alertname="RaftLogRecordsLost", job="raft", log="a", subscription="lost"}', value: 1}
+  - name: a Spring application's faults raise an alert only if they last or lose records
+    interval: 1m
+    input_series:
+      - {series: 'raftlog_listener_skipped_total{listener="l"}', values: '0+1x30'}
+      - {series: 'raftlog_listener_retrying{listener="brief"}', values: '0+0x9 1 1 0+0x18'}
+      - {series: 'raftlog_outbox_blocked{log="brief"}', values: '0+0x9 1 1 0+0x18'}
+      - {series: 'raftlog_outbox_oldest_age_seconds{log="brief"}', values: '0+0x9 60 120 0+0x18'}
+      - {series: 'raftlog_outbox_oldest_age_seconds{log="slow"}', values: '0+60x30'}
+      - {series: 'raftlog_table_election_problem{election="failing"}', values: '1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 1'}
+      - {series: 'raftlog_table_election_problem{election="once"}', values: '0 1 0+0x28'}
+    promql_expr_test:
+      - expr: count without (alertstate, severity) (last_over_time(ALERTS{alertstate="firing"}[1h]))
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="RaftLogListenerSkipping", listener="l"}', value: 1}
+          - {labels: '{alertname="RaftLogOutboxBehind", log="slow"}', value: 1}
+          - {labels: '{alertname="RaftLogElectionFailing", election="failing"}', value: 1}
+  - name: the template's failures raise one alert, unless they are callers' mistakes
+    interval: 1m
+    input_series:
+      - {series: 'raftlog_template_failures_total{job="once"}', values: '0 0 1+0x28'}
+      - {series: 'raftlog_template_failures_total{job="denied"}', values: '0+1x30'}
+      - {series: 'raftlog_append_failures_total{job="denied", reason="denied"}', values: '0+1x30'}
+      - {series: 'raftlog_template_failures_total{job="mistakes"}', values: '0+1x30'}
+      - {series: 'raftlog_append_failures_total{job="mistakes", reason="invalid"}', values: '0+1x30'}
+      - {series: 'raftlog_template_failures_total{job="both"}', values: '0 0 1+0x28'}
+      - {series: 'raftlog_append_failures_total{job="both", reason="invalid"}', values: '0+1x30'}
+      - {series: 'raftlog_append_failures_total{job="both", reason="no_leader"}', values: '0 0 1+0x28'}
+    promql_expr_test:
+      - expr: count without (alertstate, severity) (last_over_time(ALERTS{alertstate="firing"}[1h]))
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="RaftLogTemplateFailures", job="once"}', value: 1}
+          - {labels: '{alertname="RaftLogTemplateFailures", job="denied"}', value: 1}
+          - {labels: '{alertname="RaftLogTemplateFailures", job="both"}', value: 1}
+  - name: a listener's bad record and a blocked Spring outbox raise one alert each
+    interval: 1m
+    input_series:
+      - {series: 'raftlog_leader{job="raft", log="a"}', values: '1+0x30'}
+      - {series: 'raftlog_log_ready{job="raft", log="a"}', values: '1+0x30'}
+      - {series: 'raftlog_subscription_blocked{job="raft", log="a", subscription="s"}', values: '1+0x30'}
+      - {series: 'raftlog_subscription_lag{job="raft", log="a", subscription="s"}', values: '1+0x30'}
+      - {series: 'raftlog_subscription_position{job="raft", log="a", subscription="s"}', values: '1+0x30'}
+      - {series: 'raftlog_subscription_lag{job="shop", log="a", subscription="s"}', values: '1+0x30'}
+      - {series: 'raftlog_log_ready{job="shop", log="a"}', values: '1+0x30'}
+      - {series: 'raftlog_listener_retrying{job="shop", log="a", subscription="s", listener="l"}', values: '1+0x30'}
+      - {series: 'raftlog_subscription_blocked{job="raft", log="a", subscription="outbox/shop"}', values: '1+0x30'}
+      - {series: 'raftlog_subscription_lag{job="raft", log="a", subscription="outbox/shop"}', values: '1+0x30'}
+      - {series: 'raftlog_subscription_position{job="raft", log="a", subscription="outbox/shop"}', values: '1+0x30'}
+      - {series: 'raftlog_subscription_lag{job="shop", log="a", subscription="outbox/shop"}', values: '1+0x30'}
+      - {series: 'raftlog_outbox_blocked{job="shop", log="a", subscription="outbox/shop"}', values: '1+0x30'}
+      - {series: 'raftlog_outbox_oldest_age_seconds{job="shop", log="a", subscription="outbox/shop"}', values: '0+60x30'}
+    promql_expr_test:
+      - expr: count without (alertstate, severity) (last_over_time(ALERTS{alertstate="firing"}[1h]))
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="RaftLogConsumerBlocked", job="raft", log="a", subscription="s"}', value: 1}
+          - {labels: '{alertname="RaftLogOutboxBlocked", job="shop", log="a", subscription="outbox/shop"}', value: 1}
+  - name: a blocked group does not hide a listener that may use another cluster
+    interval: 1m
+    input_series:
+      - {series: 'raftlog_leader{job="raft", log="a"}', values: '1+0x30'}
+      - {series: 'raftlog_log_ready{job="raft", log="a"}', values: '1+0x30'}
+      - {series: 'raftlog_leader{job="staging", log="a"}', values: '1+0x30'}
+      - {series: 'raftlog_log_ready{job="staging", log="a"}', values: '1+0x30'}
+      - {series: 'raftlog_subscription_blocked{job="raft", log="a", subscription="s"}', values: '1+0x30'}
+      - {series: 'raftlog_subscription_lag{job="raft", log="a", subscription="s"}', values: '1+0x30'}
+      - {series: 'raftlog_subscription_position{job="raft", log="a", subscription="s"}', values: '1+0x30'}
+      - {series: 'raftlog_subscription_lag{job="shop", log="a", subscription="s"}', values: '1+0x30'}
+      - {series: 'raftlog_log_ready{job="shop", log="a"}', values: '1+0x30'}
+      - {series: 'raftlog_listener_retrying{job="shop", log="a", subscription="s", listener="l"}', values: '1+0x30'}
+    promql_expr_test:
+      - expr: count without (alertstate, severity) (last_over_time(ALERTS{alertstate="firing"}[1h]))
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="RaftLogConsumerBlocked", job="raft", log="a", subscription="s"}', value: 1}
+          - {labels: '{alertname="RaftLogListenerRetrying", job="shop", listener="l"}', value: 1}
+  - name: a lost majority raises no alert for a Spring client, even after the recovery
+    interval: 1m
+    input_series:
+      - {series: 'raftlog_disk_level{job="raft"}', values: '0+0x30'}
+      - {series: 'raftlog_term{job="raft", log="a"}', values: '1+0x30'}
+      - {series: 'raftlog_leader{job="raft", log="a"}', values: '1 0+0x14 1+0x14'}
+      - {series: 'raftlog_leader_known{job="raft", log="a"}', values: '1 0+0x14 1+0x14'}
+      - {series: 'raftlog_log_ready{job="raft", log="a"}', values: '1 0+0x14 1+0x14'}
+      - {series: 'raftlog_log_ready{job="shop", log="a"}', values: '1 0+0x14 1+0x14'}
+      - {series: 'raftlog_node_ready{job="shop"}', values: '1 0+0x14 1+0x14'}
+      - {series: 'raftlog_outbox_blocked{job="shop", log="a"}', values: '0 1+0x14 0+0x14'}
+      - {series: 'raftlog_listener_retrying{job="shop", log="a"}', values: '0 1+0x14 0+0x14'}
+      - {series: 'raftlog_table_election_problem{job="shop", log="a"}', values: '0 1+0x14 0+0x14'}
+      - {series: 'raftlog_template_failures_total{job="shop"}', values: '0+1x15 15+0x14'}
+    promql_expr_test:
+      - expr: count without (alertstate, severity) (last_over_time(ALERTS{alertstate="firing"}[1h]))
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="RaftLogNoLeader", job="raft"}', value: 1}
