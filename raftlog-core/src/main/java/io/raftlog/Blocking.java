@@ -63,7 +63,7 @@ final class Blocking {
 
     @Override
     public long offsetAt(Instant time) throws InterruptedException {
-      return await(() -> log.offsetAt(time));
+      return awaitRead(() -> log.offsetAt(time));
     }
   }
 

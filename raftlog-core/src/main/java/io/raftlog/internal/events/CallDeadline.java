@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -25,26 +26,49 @@ final class CallDeadline {
   private final long timeoutNanos;
   private final String logId;
   private final List<String> keys;
+  private final BooleanSupplier hasLeader;
 
-  CallDeadline(TaskTimer timer, Duration timeout, String logId, List<String> keys) {
+  CallDeadline(
+      TaskTimer timer,
+      Duration timeout,
+      String logId,
+      List<String> keys,
+      BooleanSupplier hasLeader) {
     this.timer = timer;
     this.startNanos = timer.nowNanos();
     this.timeoutNanos = NANOSECONDS.convert(timeout);
     this.logId = logId;
     this.keys = keys;
+    this.hasLeader = hasLeader;
   }
 
   long remainingNanos() {
     return timeoutNanos - (timer.nowNanos() - startNanos);
   }
 
+  void awaitTurn(CompletableFuture<?> turn) throws InterruptedException {
+    if (!timer.awaitLock(turn, remainingNanos())) {
+      throw busy();
+    }
+  }
+
+  /** Waits for a read, and cancels it after a timeout or an interrupt. */
   <T> T awaitRead(CompletableFuture<T> read) throws InterruptedException {
-    return await(
-        read,
-        () ->
-            new NoLeaderException(
-                "log %s: keys %s were not read within %s ms; this call stored nothing. Retry with the same id. Check that a majority of the members is reachable; if a history is long, use snapshots or a longer timeout"
-                    .formatted(logId, keys, timeoutMillis())));
+    try {
+      return await(read, this::lateRead);
+    } finally {
+      read.cancel(false);
+    }
+  }
+
+  private NoLeaderException lateRead() {
+    String advice =
+        hasLeader.getAsBoolean()
+            ? "The log has a known leader, so the member's disk is probably busy or slow"
+            : "Check that a majority of the members is reachable";
+    return new NoLeaderException(
+        "log %s: keys %s were not read within %s ms; this call stored nothing. Retry with the same id. %s; if a history is long, use snapshots or a longer timeout"
+            .formatted(logId, keys, timeoutMillis(), advice));
   }
 
   <T> T awaitAppend(CompletableFuture<T> append, String id) throws InterruptedException {

@@ -147,7 +147,7 @@ record DeciderCalls<S>(
 
   private CallDeadline begin(List<String> keys) {
     NonBlockingThread.checkMayWait("Call the decider from another thread, or use Events");
-    return new CallDeadline(shared.timer, timeout, logId, keys);
+    return new CallDeadline(shared.timer, timeout, logId, keys, () -> shared.hasLeader(logId));
   }
 
   @Override

@@ -73,6 +73,15 @@ public final class Deciders {
     return logs.apply(logId);
   }
 
+  /** Whether this instance knows a leader of a log. */
+  boolean hasLeader(String logId) {
+    try {
+      return log(logId).records().status().leader().isPresent();
+    } catch (RuntimeException deletedOrClosed) {
+      return false;
+    }
+  }
+
   /**
    * Tells a log's observers that a request has failed, even if it did not get as far as its append.
    */

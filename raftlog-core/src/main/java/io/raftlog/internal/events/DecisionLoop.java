@@ -173,12 +173,16 @@ record DecisionLoop<S>(
     }
     List<CompletableFuture<EventBackend.Page>> newer = new ArrayList<>();
     versions.forEach((key, version) -> newer.add(log.readLatest(key, version)));
-    for (CompletableFuture<EventBackend.Page> page : newer) {
-      if (!deadline.awaitRead(page).records().isEmpty()) {
-        return false;
+    try {
+      for (CompletableFuture<EventBackend.Page> page : newer) {
+        if (!deadline.awaitRead(page).records().isEmpty()) {
+          return false;
+        }
       }
+      return true;
+    } finally {
+      newer.forEach(page -> page.cancel(false));
     }
-    return true;
   }
 
   /**
@@ -188,13 +192,17 @@ record DecisionLoop<S>(
   private Optional<List<Message>> findStored() throws InterruptedException {
     List<CompletableFuture<Optional<AppendOutcome>>> lookups =
         request.keys().stream().map(key -> log.events().find(request.id(), key)).toList();
-    for (CompletableFuture<Optional<AppendOutcome>> lookup : lookups) {
-      Optional<AppendOutcome> found = deadline.awaitRead(lookup);
-      if (found.isPresent()) {
-        return Optional.of(readStored(found.get()));
+    try {
+      for (CompletableFuture<Optional<AppendOutcome>> lookup : lookups) {
+        Optional<AppendOutcome> found = deadline.awaitRead(lookup);
+        if (found.isPresent()) {
+          return Optional.of(readStored(found.get()));
+        }
       }
+      return Optional.empty();
+    } finally {
+      lookups.forEach(lookup -> lookup.cancel(false));
     }
-    return Optional.empty();
   }
 
   /** Reads the events of a stored append. Throws if they belong to another request. */

@@ -32,6 +32,9 @@ final class EventCall<T> {
   /** Whether the call is a request that is waiting in {@link RequestQueues}. */
   volatile boolean waitsForTurn;
 
+  /** Whether the call is waiting for records from the log's storage. */
+  volatile boolean waitsForDisk;
+
   private final AtomicReference<State> state = new AtomicReference<>(State.UNSENT);
 
   EventCall(long deadlineNanos, @Nullable ConditionalAppend append) {
@@ -54,6 +57,23 @@ final class EventCall<T> {
                   fail(Futures.cause(thrown));
                   return null;
                 });
+  }
+
+  /** Like {@link #after}, and cancels the read if this call ends first. */
+  <V> void afterRead(CompletableFuture<V> read, Consumer<V> step) {
+    var unused = Futures.cancelling(read, result);
+    after(read, step);
+  }
+
+  /** Like {@link #afterRead}, for a read of {@link StoredEvents}. */
+  <V> void afterDisk(CompletableFuture<V> read, Consumer<V> step) {
+    waitsForDisk = true;
+    afterRead(
+        read,
+        value -> {
+          waitsForDisk = false;
+          step.accept(value);
+        });
   }
 
   /** Records that an attempt begins. Returns false if the call has failed, so that none may. */

@@ -3,6 +3,7 @@ package io.raftlog.internal.events;
 import io.raftlog.internal.handles.LogBackend;
 import io.raftlog.internal.support.AppendGate;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * One log as deciders and {@link EventCalls} use it. Its futures may complete on any thread.
@@ -17,7 +18,17 @@ public record EventLog(EventBackend events, LogBackend records, AppendGate gate)
   }
 
   CompletableFuture<AppendOutcome> append(ConditionalAppend append) {
-    return events.track(
-        append.events().size(), () -> gate.pass(append.bytes(), () -> events.append(append)));
+    return send(append, () -> events.append(append));
+  }
+
+  /** See {@link EventBackend#appendRequest}. */
+  CompletableFuture<AppendOutcome> appendRequest(
+      ConditionalAppend request, CompletableFuture<?> caller) {
+    return send(request, () -> events.appendRequest(request, caller));
+  }
+
+  private CompletableFuture<AppendOutcome> send(
+      ConditionalAppend append, Supplier<CompletableFuture<AppendOutcome>> call) {
+    return events.track(append.events().size(), () -> gate.pass(append.bytes(), call));
   }
 }

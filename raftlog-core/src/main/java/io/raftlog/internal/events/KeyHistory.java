@@ -43,18 +43,23 @@ record KeyHistory<S>(String key, S state, long version, @Nullable TrialState<S> 
         snapshots == null
             ? keys.stream().map(key -> KeySnapshots.Newest.<S>unknown()).toList()
             : snapshots.find(keys, deadline);
+    CompletableFuture<Boolean> recovery = snapshots == null ? null : snapshots.pendingProbe();
     List<KeyHistory<S>> histories = new ArrayList<>();
     Queue<Reader<S>> readers = new ArrayDeque<>();
-    for (int i = 0; i < keys.size(); i++) {
-      if (readers.size() == MAX_CONCURRENT_READS) {
-        histories.add(readers.remove().finish());
+    try {
+      for (int i = 0; i < keys.size(); i++) {
+        if (readers.size() == MAX_CONCURRENT_READS) {
+          histories.add(readers.remove().finish(recovery));
+        }
+        readers.add(new Reader<>(log, rules, keys.get(i), newest.get(i), needsTrial, deadline));
       }
-      readers.add(new Reader<>(log, rules, keys.get(i), newest.get(i), needsTrial, deadline));
+      while (!readers.isEmpty()) {
+        histories.add(readers.remove().finish(recovery));
+      }
+      return histories;
+    } finally {
+      readers.forEach(Reader::cancel);
     }
-    while (!readers.isEmpty()) {
-      histories.add(readers.remove().finish());
-    }
-    return histories;
   }
 
   /**
@@ -72,7 +77,7 @@ record KeyHistory<S>(String key, S state, long version, @Nullable TrialState<S> 
       }
       // The decoded state may be at fault, for example an immutable list, and would lock the key.
       KeyHistory<S> whole =
-          new Reader<>(log, rules, key, KeySnapshots.Newest.unknown(), true, deadline).finish();
+          new Reader<>(log, rules, key, KeySnapshots.Newest.unknown(), true, deadline).finish(null);
       // If the key has changed meanwhile, the append conflicts and stores nothing.
       if (whole.version() == version) {
         whole.tryEvents(events, log, rules, deadline);
@@ -112,7 +117,39 @@ record KeyHistory<S>(String key, S state, long version, @Nullable TrialState<S> 
       this.bounds = snapshot == null ? null : log.records().readEnd(MemberEvents.LINEARIZABLE);
     }
 
-    KeyHistory<S> finish() throws InterruptedException {
+    /**
+     * Builds the state. If the snapshot lookup was given up, but the snapshot arrives before the
+     * first page, starts over from the snapshot. Otherwise one stall of the disk would queue so
+     * many whole histories that later snapshots were late too.
+     *
+     * @param recovery see {@link KeySnapshots#pendingProbe}; null never to start over
+     */
+    KeyHistory<S> finish(@Nullable CompletableFuture<Boolean> recovery)
+        throws InterruptedException {
+      try {
+        if (recovery != null && newest.isUnknown()) {
+          KeySnapshots.Newest<S> late =
+              Objects.requireNonNull(rules.snapshots())
+                  .findBefore(firstPage, key, recovery, deadline);
+          if (late.snapshot() != null) {
+            cancel();
+            return new Reader<>(log, rules, key, late, needsTrial, deadline).finish(null);
+          }
+        }
+        return build();
+      } finally {
+        cancel();
+      }
+    }
+
+    void cancel() {
+      firstPage.cancel(false);
+      if (bounds != null) {
+        bounds.cancel(false);
+      }
+    }
+
+    private KeyHistory<S> build() throws InterruptedException {
       KeySnapshot<S> snapshot = newest.snapshot();
       if (snapshot != null && isValid(snapshot)) {
         Page page = deadline.awaitRead(firstPage);

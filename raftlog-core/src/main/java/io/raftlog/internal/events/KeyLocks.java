@@ -2,18 +2,12 @@ package io.raftlog.internal.events;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ForkJoinTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Queues an instance's concurrent decisions on a key. The locks only save attempts; safety comes
- * from the keys' versions. A key has a lock only while a thread holds it or waits for it.
- * Thread-safe.
+ * from the keys' versions. Thread-safe.
  */
 final class KeyLocks {
   /** Set while a thread holds locks, of any instance. More locks could break the locking order. */
@@ -21,9 +15,7 @@ final class KeyLocks {
 
   private record Name(String logId, String key) {}
 
-  private record Entry(ReentrantLock lock, int users) {}
-
-  private final Map<Name, Entry> entries = new ConcurrentHashMap<>();
+  private final KeyTurns<Name> turns = new KeyTurns<>();
 
   /**
    * Locks keys in sorted order, so that two calls cannot deadlock.
@@ -41,41 +33,26 @@ final class KeyLocks {
       throw new IllegalStateException(
           "a decision must not call decide, because it may run several times; pass all keys to one call");
     }
-    List<Name> used = new ArrayList<>(keys.size());
+    List<KeyTurns.Turn<Name>> used = new ArrayList<>(keys.size());
     HOLDS_LOCKS.set(true);
     try {
       for (String key : new TreeSet<>(keys)) {
-        Name name = new Name(logId, key);
-        ReentrantLock lock = entries.merge(name, newEntry(), KeyLocks::withAnotherUser).lock();
-        used.add(name);
-        if (!lock.tryLock(deadline.remainingNanos(), TimeUnit.NANOSECONDS)) {
-          throw deadline.busy();
-        }
+        KeyTurns.Turn<Name> turn = new KeyTurns.Turn<>(new Name(logId, key));
+        used.add(turn);
+        turns.enter(turn);
+        deadline.awaitTurn(turn.started);
       }
     } catch (Throwable e) {
-      release(used);
+      release(used, true);
       throw e;
     }
-    return () -> release(used);
+    return () -> release(used, deadline.remainingNanos() <= 0);
   }
 
-  private static Entry newEntry() {
-    return new Entry(new ReentrantLock(true), 1);
-  }
-
-  private static Entry withAnotherUser(Entry current, Entry added) {
-    return new Entry(current.lock(), current.users() + added.users());
-  }
-
-  private void release(List<Name> used) {
+  private void release(List<KeyTurns.Turn<Name>> used, boolean hasGivenUp) {
     HOLDS_LOCKS.remove();
-    for (Name name : used) {
-      ReentrantLock lock = Objects.requireNonNull(entries.get(name)).lock();
-      if (lock.isHeldByCurrentThread()) {
-        lock.unlock();
-      }
-      entries.computeIfPresent(
-          name, (same, entry) -> entry.users() == 1 ? null : new Entry(lock, entry.users() - 1));
+    for (KeyTurns.Turn<Name> turn : used) {
+      turns.leave(turn, hasGivenUp);
     }
   }
 }

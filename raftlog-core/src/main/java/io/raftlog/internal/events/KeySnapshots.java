@@ -57,6 +57,10 @@ record KeySnapshots<S>(
     static <S> Newest<S> unknown() {
       return none(UNKNOWN_VERSION);
     }
+
+    boolean isUnknown() {
+      return version == UNKNOWN_VERSION;
+    }
   }
 
   /**
@@ -69,11 +73,50 @@ record KeySnapshots<S>(
     long untilNanos =
         shared.timer.nowNanos() + Math.min(MAX_WAIT_NANOS, deadline.remainingNanos() / 4);
     List<Newest<S>> found = new ArrayList<>();
-    for (CompletableFuture<Optional<LogRecord>> lookup :
-        keys.stream().map(key -> lookUp(key, EventBackend::lastKnown)).toList()) {
-      found.add(await(lookup, untilNanos - shared.timer.nowNanos()));
+    List<CompletableFuture<Optional<LogRecord>>> lookups =
+        keys.stream().map(key -> lookUp(key, EventBackend::lastKnown)).toList();
+    try {
+      for (CompletableFuture<Optional<LogRecord>> lookup : lookups) {
+        found.add(await(lookup, untilNanos - shared.timer.nowNanos()));
+      }
+      return found;
+    } finally {
+      lookups.stream().skip(found.size()).forEach(lookup -> lookup.cancel(false));
     }
-    return found;
+  }
+
+  /**
+   * Returns a future that tells whether the snapshot log responds again; null if no probe is in
+   * flight.
+   */
+  @Nullable CompletableFuture<Boolean> pendingProbe() {
+    CompletableFuture<Boolean> probe = shared.snapshotProbes.get(logId);
+    return probe == null || probe.isDone() ? null : probe;
+  }
+
+  /**
+   * Looks for a key's snapshot once a probe has succeeded. Gives up when the first page of the
+   * key's whole history arrives, so the search never delays a call.
+   */
+  Newest<S> findBefore(
+      CompletableFuture<?> page,
+      String key,
+      CompletableFuture<Boolean> probe,
+      CallDeadline deadline)
+      throws InterruptedException {
+    var unused = deadline.awaitRead(CompletableFuture.anyOf(page, probe));
+    if (page.isDone() || !probe.getNow(false)) {
+      return Newest.unknown();
+    }
+    CompletableFuture<Optional<LogRecord>> lookup = lookUp(key, EventBackend::lastKnown);
+    try {
+      CompletableFuture<Optional<LogRecord>> found =
+          lookup.exceptionally(thrown -> Optional.empty());
+      var unusedToo = deadline.awaitRead(CompletableFuture.anyOf(page, found));
+      return found.getNow(Optional.empty()).map(this::decode).orElse(Newest.unknown());
+    } finally {
+      lookup.cancel(false);
+    }
   }
 
   /**
@@ -98,7 +141,12 @@ record KeySnapshots<S>(
     return false;
   }
 
+  /** Makes a lookup the probe, or cancels the lookup if another probe is in flight. */
   private void probeWith(CompletableFuture<?> lookup) {
+    if (pendingProbe() != null) {
+      lookup.cancel(false);
+      return;
+    }
     var unused =
         shared.snapshotProbes.put(
             logId,
@@ -156,7 +204,7 @@ record KeySnapshots<S>(
    * history can happen in every call. The append is then repeated once, from the log's new start.
    */
   void save(String key, Newest<S> replaced, KeySnapshot<S> snapshot) {
-    if (replaced.version() == UNKNOWN_VERSION) {
+    if (replaced.isUnknown()) {
       return;
     }
     try {

@@ -4,6 +4,7 @@ import io.raftlog.BackpressureException;
 import io.raftlog.NoLeaderException;
 import io.raftlog.internal.handles.ReplicaBackend;
 import io.raftlog.internal.support.BargingLock;
+import io.raftlog.internal.support.Futures;
 import io.raftlog.internal.support.TaskTimer;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -74,7 +75,7 @@ final class PendingCalls {
               }
             });
     call.after(CompletableFuture.completedFuture(call), step);
-    return result;
+    return append == null ? Futures.cancelling(call.result, result) : result;
   }
 
   private void remove(EventCall<?> call, long bytes) {
@@ -112,6 +113,12 @@ final class PendingCalls {
     if (call.waitsForTurn && log.status().leader().isPresent()) {
       return new BackpressureException(
           "%s could not start the request within %s ms, because earlier requests with its record key were pending; retry later, or spread the requests over more keys"
+              .formatted(label, millis));
+    }
+    if (call.waitsForDisk) {
+      // Callers catch this type for any read that times out, even though a leader may exist.
+      return new NoLeaderException(
+          "%s could not read the key's records within %s ms, because its disk is busy or slow; retry later, or on another member"
               .formatted(label, millis));
     }
     return call.waitsForIndex

@@ -1,7 +1,8 @@
 package io.raftlog.internal.events;
 
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import io.raftlog.BackpressureException;
+import io.raftlog.internal.support.TaskTimer;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Runs a member's requests for one key one at a time, because the leader would reject all but one
@@ -9,23 +10,44 @@ import java.util.concurrent.ConcurrentHashMap;
  * {@link PendingCalls} limits the number of waiting requests and their time. Thread-safe.
  */
 final class RequestQueues {
-  /** The newest pending request of each key. */
-  private final Map<String, EventCall<?>> newest = new ConcurrentHashMap<>();
+  private final KeyTurns<String> turns = new KeyTurns<>();
+  private final TaskTimer timer;
+  private final String label;
 
-  /** Runs a request's first step when the key's previous request has ended. */
-  void enqueue(String key, EventCall<?> call, Runnable firstStep) {
-    EventCall<?> previous = newest.put(key, call);
-    var unused = call.result.whenComplete((outcome, thrown) -> newest.remove(key, call));
-    if (previous == null) {
-      firstStep.run();
-      return;
-    }
+  RequestQueues(TaskTimer timer, String label) {
+    this.timer = timer;
+    this.label = label;
+  }
+
+  /**
+   * Runs a request's first step when the request has its key's turn.
+   *
+   * @param caller completes when the caller stops waiting, which fails a request that is still
+   *     queued
+   */
+  void enqueue(String key, EventCall<?> call, CompletableFuture<?> caller, Runnable firstStep) {
+    KeyTurns.Turn<String> turn = new KeyTurns.Turn<>(key);
     call.waitsForTurn = true;
+    turns.enter(turn);
+    var unused =
+        call.result.whenComplete(
+            (outcome, thrown) ->
+                turns.leave(turn, caller.isDone() || timer.nowNanos() - call.deadlineNanos >= 0));
     call.after(
-        previous.result.handle((outcome, thrown) -> true),
-        hasEnded -> {
+        turn.started,
+        hasStarted -> {
           call.waitsForTurn = false;
           firstStep.run();
         });
+    var unusedToo =
+        caller.whenComplete(
+            (value, thrown) -> {
+              if (!turn.started.isDone()) {
+                call.fail(
+                    new BackpressureException(
+                        "%s dropped a request, because its caller stopped waiting while earlier requests with its record key were pending; retry later"
+                            .formatted(label)));
+              }
+            });
   }
 }

@@ -4,6 +4,7 @@ import io.raftlog.BackpressureException;
 import io.raftlog.LogRecord;
 import io.raftlog.internal.replica.memory.ReadLease;
 import io.raftlog.internal.replica.read.LogReader;
+import io.raftlog.internal.support.Futures;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,24 +20,24 @@ record StoredEvents(LogReader reader, Indexer indexer, String label) {
   /** Reads the first of the records at some offsets; see {@link LogReader#pick}. */
   CompletableFuture<List<LogRecord>> firstAt(
       long[] offsets, ByteBuffer key, @Nullable ReadLease lease) {
-    return reader
-        .pick(offsets, lease)
-        .thenApply(
-            records -> {
-              records.forEach(record -> checkKey(record, key));
-              return records;
-            });
+    return Futures.mapRead(
+        reader.pick(offsets, lease),
+        records -> {
+          records.forEach(record -> checkKey(record, key));
+          return records;
+        });
   }
 
   /** Reads all the records at some offsets. */
   CompletableFuture<List<LogRecord>> allAt(long[] offsets, ByteBuffer key) {
-    return firstAt(offsets, key, null)
-        .thenCompose(
-            first ->
-                first.size() == offsets.length
-                    ? CompletableFuture.completedFuture(first)
-                    : allAt(Arrays.copyOfRange(offsets, first.size(), offsets.length), key)
-                        .thenApply(rest -> joined(first, rest)));
+    return Futures.composeReads(
+        firstAt(offsets, key, null),
+        first ->
+            first.size() == offsets.length
+                ? CompletableFuture.completedFuture(first)
+                : Futures.mapRead(
+                    allAt(Arrays.copyOfRange(offsets, first.size(), offsets.length), key),
+                    rest -> joined(first, rest)));
   }
 
   private static List<LogRecord> joined(List<LogRecord> first, List<LogRecord> rest) {
@@ -47,13 +48,12 @@ record StoredEvents(LogReader reader, Indexer indexer, String label) {
 
   /** Reads all records of the atomic append that holds an offset. */
   CompletableFuture<List<LogRecord>> listAt(long offset, ByteBuffer key) {
-    return reader
-        .listAt(offset)
-        .thenApply(
-            list -> {
-              checkKey(list.get((int) (offset - list.get(0).offset())), key);
-              return list;
-            });
+    return Futures.mapRead(
+        reader.listAt(offset),
+        list -> {
+          checkKey(list.get((int) (offset - list.get(0).offset())), key);
+          return list;
+        });
   }
 
   private void checkKey(LogRecord record, ByteBuffer key) {

@@ -38,6 +38,9 @@ public interface NodeRuntime extends InstanceRuntime {
   /** The executor that reads old entries for the application. It may reject a task. */
   Executor reads();
 
+  /** Like {@link #reads}, for single entries that the key index has named. */
+  Executor lookups();
+
   /** The pauses that throttle the tasks of {@link #reads}. */
   ReadPauses readPauses();
 

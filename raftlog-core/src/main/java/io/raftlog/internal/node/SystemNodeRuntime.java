@@ -21,6 +21,7 @@ final class SystemNodeRuntime extends SystemRuntime implements NodeRuntime {
   private final SecureRandom secureRandom = new SecureRandom();
   private final NodeLoop loop;
   private final ThreadPoolExecutor reads;
+  private final ThreadPoolExecutor lookups;
   private final ThreadPoolExecutor prefetches;
   private final ThreadPoolExecutor catchUpReads;
   private final ThreadPoolExecutor keyIndexes;
@@ -30,6 +31,7 @@ final class SystemNodeRuntime extends SystemRuntime implements NodeRuntime {
     this.id = config.id();
     this.loop = new NodeLoop(id, config.transport()::send);
     this.reads = threads.track(NodeThreads.blockingReads(id));
+    this.lookups = threads.track(NodeThreads.lookups(id));
     this.prefetches = threads.track(NodeThreads.prefetches(id));
     this.catchUpReads = threads.track(NodeThreads.catchUpReads(id));
     this.keyIndexes = threads.track(NodeThreads.keyIndexes(id));
@@ -81,6 +83,11 @@ final class SystemNodeRuntime extends SystemRuntime implements NodeRuntime {
     return task -> NodeThreads.executeOrReject(reads, task);
   }
 
+  @Override
+  public Executor lookups() {
+    return task -> NodeThreads.executeOrReject(lookups, task);
+  }
+
   /**
    * Returns pauses in which a thread sleeps only while no other read is queued, because otherwise a
    * large number of readers would never catch up.
@@ -123,7 +130,8 @@ final class SystemNodeRuntime extends SystemRuntime implements NodeRuntime {
     NodeThreads.awaitEnd(keyIndexes);
     catchUpReads.shutdown();
     reads.shutdown();
+    lookups.shutdown();
     prefetches.shutdown();
-    NodeThreads.awaitEnd(catchUpReads, reads, prefetches);
+    NodeThreads.awaitEnd(catchUpReads, reads, lookups, prefetches);
   }
 }

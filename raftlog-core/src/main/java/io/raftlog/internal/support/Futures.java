@@ -5,11 +5,13 @@ import io.raftlog.ModuleWaits;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Unwraps failures: a dependent stage wraps them in {@code CompletionException}, but callers should
- * get the failure itself.
+ * get the failure itself. Also passes cancellations on to reads, which a dependent stage does not
+ * do.
  */
 public final class Futures {
   private Futures() {}
@@ -42,6 +44,39 @@ public final class Futures {
               }
             },
             executor);
+  }
+
+  /**
+   * Returns {@code result}, and cancels {@code read} if the result completes first, for example
+   * through {@code cancel} or {@code orTimeout}. No other caller may share the read.
+   */
+  public static <T> CompletableFuture<T> cancelling(
+      CompletableFuture<?> read, CompletableFuture<T> result) {
+    if (!read.isDone()) {
+      var unused = result.whenComplete((value, thrown) -> read.cancel(false));
+    }
+    return result;
+  }
+
+  /** Like {@code thenApply}, but cancels the read if the returned future completes first. */
+  public static <T, R> CompletableFuture<R> mapRead(CompletableFuture<T> read, Function<T, R> map) {
+    return cancelling(read, read.thenApply(map));
+  }
+
+  /** Like {@code thenCompose}, but cancels both reads if the returned future completes first. */
+  public static <T, R> CompletableFuture<R> composeReads(
+      CompletableFuture<T> first, Function<T, CompletableFuture<R>> next) {
+    CompletableFuture<R> result = new CompletableFuture<>();
+    forward(
+        first.thenCompose(
+            value -> {
+              CompletableFuture<R> second = next.apply(value);
+              var unused = cancelling(second, result);
+              return second;
+            }),
+        result,
+        Runnable::run);
+    return cancelling(first, result);
   }
 
   /** Whether a call was rejected immediately because too much is in flight. */

@@ -2,6 +2,7 @@ package io.raftlog.internal.support;
 
 import io.raftlog.ModuleWaits;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -31,5 +32,17 @@ public interface TaskTimer {
   default <T> T await(CompletableFuture<T> future, long timeoutNanos)
       throws InterruptedException, ExecutionException, TimeoutException {
     return ModuleWaits.get(future, timeoutNanos, TimeUnit.NANOSECONDS);
+  }
+
+  /**
+   * Waits for a future as a thread waits for a lock, and returns whether the future has completed.
+   * Unlike {@link #await}, this adds no thread to a {@code ForkJoinPool}, where further threads
+   * would only lengthen the lock's queue.
+   */
+  default boolean awaitLock(CompletableFuture<?> granted, long timeoutNanos)
+      throws InterruptedException {
+    CountDownLatch done = new CountDownLatch(1);
+    var unused = granted.whenComplete((value, thrown) -> done.countDown());
+    return done.await(timeoutNanos, TimeUnit.NANOSECONDS);
   }
 }

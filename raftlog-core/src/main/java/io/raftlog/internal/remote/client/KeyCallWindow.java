@@ -1,46 +1,50 @@
 package io.raftlog.internal.remote.client;
 
-import java.util.LinkedHashSet;
-import java.util.Set;
+import io.raftlog.internal.support.TurnQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Limits how many calls of {@link io.raftlog.Events} a client sends at a time for one log. The rest
- * of a burst waits here in order. The member would otherwise throttle those calls, and each would
- * wait for its own backoff. Guarded by the lock of the {@link MemberLink}.
+ * of a burst waits here in a {@link TurnQueue}. The member would otherwise throttle those calls,
+ * and each would wait for its own backoff. Guarded by the lock of the {@link MemberLink}.
+ *
+ * <p>Reads and appends have separate limits. Otherwise a decision that has read its history would
+ * time out while its append waits behind the reads of later decisions.
  */
 final class KeyCallWindow {
   private static final int MAX_CALLS = 256;
 
-  private final Set<Call> waiting = new LinkedHashSet<>();
-  private int admitted;
+  private final TurnQueue<Call> reads = new TurnQueue<>(MAX_CALLS);
+  private final TurnQueue<Call> appends = new TurnQueue<>(MAX_CALLS);
 
   void add(Call call) {
     if (call.needsKeyIndex) {
-      waiting.add(call);
+      queueOf(call).add(call);
     }
   }
 
   /** Whether a call must not be sent yet. */
   boolean holds(Call call) {
-    return call.needsKeyIndex && waiting.contains(call);
+    return call.needsKeyIndex && queueOf(call).isWaiting(call);
   }
 
-  /** Admits the oldest waiting call. Returns null if there is none, or the window is full. */
+  /** Admits the next waiting call. Returns null if there is none, or its window is full. */
   @Nullable Call tryAdmit() {
-    if (admitted >= MAX_CALLS || waiting.isEmpty()) {
-      return null;
-    }
-    Call oldest = waiting.iterator().next();
-    waiting.remove(oldest);
-    admitted++;
-    return oldest;
+    Call read = reads.tryStart();
+    return read == null ? appends.tryStart() : read;
   }
 
-  /** Must be called once for each call that leaves the {@link Outbox}. */
+  /** Removes a call that leaves the {@link Outbox}. */
   void remove(Call call) {
-    if (call.needsKeyIndex && !waiting.remove(call)) {
-      admitted--;
-    }
+    queueOf(call).finish(call);
+  }
+
+  /** Removes a call that has timed out or was cancelled. */
+  void abandon(Call call) {
+    queueOf(call).abandon(call);
+  }
+
+  private TurnQueue<Call> queueOf(Call call) {
+    return call.kind == Call.Kind.READ ? reads : appends;
   }
 }

@@ -69,10 +69,7 @@ record RemoteEvents(
   @Override
   public CompletableFuture<AppendOutcome> append(ConditionalAppend append) {
     log.sizes().check(ProducerId.EVENTS, 0, append.records());
-    if (append.isRequest()) {
-      RemoteRequest request = new RemoteRequest(append, mirror, link.nowNanos());
-      return write(append, request.call(), request::explain);
-    }
+
     KeyAppend encoded = KeyMessages.encode(append);
     Call call =
         new Call(
@@ -82,6 +79,16 @@ record RemoteEvents(
             append.bytes(),
             (request, passed) -> request.setKeyAppend(encoded));
     return write(append, call, cause -> cause);
+  }
+
+  @Override
+  public CompletableFuture<AppendOutcome> appendRequest(
+      ConditionalAppend append, CompletableFuture<?> caller) {
+    log.sizes().check(ProducerId.EVENTS, 0, append.records());
+    RemoteRequest request = new RemoteRequest(append, mirror, link.nowNanos());
+    CompletableFuture<AppendOutcome> result = write(append, request.call(), request::explain);
+    appends.withdrawAfter(caller, request.call());
+    return result;
   }
 
   private CompletableFuture<AppendOutcome> write(

@@ -40,7 +40,7 @@ public record ReplicaPorts(
     BiConsumer<NodeId, Frame> send,
     LogStorage storage,
     Callbacks callbacks,
-    Executor blockingReads,
+    ReadExecutor blockingReads,
     Executor catchUpReads,
     LongSupplier wallMillis,
     RandomGenerator random,

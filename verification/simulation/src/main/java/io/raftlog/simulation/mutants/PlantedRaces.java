@@ -183,9 +183,9 @@ public final class PlantedRaces {
               "decisionsOnAKeyNeverOverlap",
               "a key's lock is removed after a separate check for other users",
               "a lock is removed while a call uses it",
-              "events/KeyLocks.java",
-              "entries.computeIfPresent(",
-              "if (entries.get(name).users() == 1) entries.remove(name); else entries.computeIfPresent("),
+              "events/KeyTurns.java",
+              "queues.remove(turn.key);",
+              "lock.unlock(); lock.lock(); queues.remove(turn.key);"),
           race(
               "decisionsOnAKeyNeverOverlap",
               "keys are locked in the caller's order",
@@ -198,7 +198,7 @@ public final class PlantedRaces {
               "a call that times out keeps the locks of its first keys",
               "a key stays locked permanently",
               "events/KeyLocks.java",
-              "release(used);\n      throw e;",
+              "release(used, true);\n      throw e;",
               "HOLDS_LOCKS.remove(); throw e;"),
           race(
               "stoppedWriterLeavesNoWrite",

@@ -15,6 +15,8 @@ import io.raftlog.simulation.cluster.Settings;
 import io.raftlog.simulation.cluster.SimulatedThreads;
 import io.raftlog.simulation.cluster.World;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -41,9 +43,14 @@ final class MemberRuntime extends ProcessRuntime implements NodeRuntime {
   private final SimulatedPool catchUpReads;
   private final SimulatedPool keyIndexes;
   private final int maxReadRecords;
+  private final Server server;
+
+  /** The reader threads that can block, by name. They exist only once the disk is slow. */
+  private final Map<String, SimulatedThreads> slowReaders = new TreeMap<>();
 
   MemberRuntime(World world, Site site, NodeProcess process) {
     super(world, site, process);
+    this.server = process.server;
     Settings.ReplicaSettings drawn = world.settings.replica();
     // Small pages end inside atomic appends.
     int pageRecords =
@@ -125,7 +132,27 @@ final class MemberRuntime extends ProcessRuntime implements NodeRuntime {
 
   @Override
   public Executor reads() {
-    return reads;
+    return readerThread("reads");
+  }
+
+  @Override
+  public Executor lookups() {
+    return readerThread("lookups");
+  }
+
+  private Executor readerThread(String name) {
+    return task -> {
+      if (server.readNanos == 0) {
+        reads.execute(task);
+      } else {
+        slowReaders.computeIfAbsent(name, any -> newThread()).inBackground(task);
+      }
+    };
+  }
+
+  /** Whether the caller is a reader thread that must wait for {@link Server#readNanos}. */
+  boolean isSlowReader() {
+    return slowReaders.values().stream().anyMatch(SimulatedThreads::isBackground);
   }
 
   @Override

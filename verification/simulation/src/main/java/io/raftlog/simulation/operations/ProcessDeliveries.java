@@ -65,15 +65,20 @@ final class ProcessDeliveries implements DeliveryThreads, TaskTimer {
   @Override
   public <T> T await(CompletableFuture<T> future, long timeoutNanos)
       throws InterruptedException, ExecutionException, TimeoutException {
-    if (!future.isDone() && timeoutNanos > 0) {
-      CompletableFuture<Boolean> timeout = new CompletableFuture<>();
-      execute(() -> timeout.complete(true), timeoutNanos);
-      awaitDone.accept(CompletableFuture.anyOf(future, timeout));
-    }
-    if (!future.isDone()) {
+    if (!awaitLock(future, timeoutNanos)) {
       throw new TimeoutException();
     }
     return future.get();
+  }
+
+  @Override
+  public boolean awaitLock(CompletableFuture<?> granted, long timeoutNanos) {
+    if (!granted.isDone() && timeoutNanos > 0) {
+      CompletableFuture<Boolean> timeout = new CompletableFuture<>();
+      execute(() -> timeout.complete(true), timeoutNanos);
+      awaitDone.accept(CompletableFuture.anyOf(granted, timeout));
+    }
+    return granted.isDone();
   }
 
   @Override

@@ -48,6 +48,18 @@ final class Server {
   /** The time that is added to each sync of the disk. */
   long extraSyncNanos;
 
+  /** The time that the disk needs for each written byte; used only in a run that measures. */
+  long writeNanosPerByte;
+
+  /**
+   * The time that a reader thread waits for each entry. If it is positive, the disk does not read
+   * ahead.
+   */
+  long readNanos;
+
+  /** The number of entries for which reader threads have waited. */
+  long slowReads;
+
   /** The number of syncs of the disk; counted only in a run that measures. */
   long syncs;
 

@@ -57,6 +57,9 @@ final class Site {
   /** The names of the logs whose keys the members index. */
   final Set<String> indexedLogs = new HashSet<>();
 
+  /** Options that replace {@link #optionsOf} for statically configured logs, by log name. */
+  final Map<String, LogOptions> ownOptions = new HashMap<>();
+
   /** The storage ids of the logs whose deletion was acknowledged. */
   final Set<String> deletedLogs = new HashSet<>();
 

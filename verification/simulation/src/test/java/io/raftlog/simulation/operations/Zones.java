@@ -3,6 +3,7 @@ package io.raftlog.simulation.operations;
 import io.raftlog.ClientRights;
 import io.raftlog.Codec;
 import io.raftlog.Decider;
+import io.raftlog.LogOptions;
 import io.raftlog.Message;
 import io.raftlog.Producer;
 import io.raftlog.simulation.cluster.SeededRandom;
@@ -12,8 +13,10 @@ import io.raftlog.simulation.cluster.World;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -42,13 +45,13 @@ final class Zones {
   private final List<ClientProcess> clients = new ArrayList<>();
   private long lastId;
 
-  private Zones() {
+  private Zones(long cacheBytes) {
     SeededRandom random = new SeededRandom(1);
     Settings drawn = Settings.draw(random);
     // Whole nodes use only the sizes of the cache and of the checkpoint interval.
     var replica =
         new Settings.ReplicaSettings(
-            0, 0, 0, 0, 0, 0, 0, 0, 0, 32L << 20, 32L << 20, Settings.FORGETS_NOBODY);
+            0, 0, 0, 0, 0, 0, 0, 0, 0, cacheBytes, 32L << 20, Settings.FORGETS_NOBODY);
     var network =
         new Settings.NetworkSettings(
             ROUND_TRIP_NANOS / 2, 0, true, false, 0, 0, 0, 0, Settings.RateSettings.UNBOUNDED);
@@ -68,7 +71,16 @@ final class Zones {
 
   /** Starts a cluster, and runs a scenario on it. */
   static void run(int voters, Consumer<Zones> scenario) {
-    Zones zones = new Zones();
+    run(voters, 32L << 20, Map.of(), scenario);
+  }
+
+  /**
+   * Like {@link #run(int, Consumer)}, with a limit on each log's cache, and options for some logs.
+   */
+  static void run(
+      int voters, long cacheBytes, Map<String, LogOptions> options, Consumer<Zones> scenario) {
+    Zones zones = new Zones(cacheBytes);
+    zones.site.ownOptions.putAll(options);
     try {
       zones.script.runToEnd(
           () -> {
@@ -168,17 +180,24 @@ final class Zones {
 
   /** Starts a blocking call on an instance's application thread. */
   static <T> CompletableFuture<T> call(Instance instance, Callable<T> call) {
+    return callOn(instance.runtime()::call, call);
+  }
+
+  /** Starts a blocking call on a new thread, so that it runs beside the instance's other calls. */
+  static <T> CompletableFuture<T> callConcurrently(Instance instance, Callable<T> call) {
+    return callOn(instance.runtime().newThread()::inBackground, call);
+  }
+
+  private static <T> CompletableFuture<T> callOn(Executor thread, Callable<T> call) {
     CompletableFuture<T> result = new CompletableFuture<>();
-    instance
-        .runtime()
-        .call(
-            () -> {
-              try {
-                result.complete(call.call());
-              } catch (Exception e) {
-                result.completeExceptionally(e);
-              }
-            });
+    thread.execute(
+        () -> {
+          try {
+            result.complete(call.call());
+          } catch (Exception e) {
+            result.completeExceptionally(e);
+          }
+        });
     return result;
   }
 }

@@ -44,7 +44,8 @@ public final class KeyLocksRaces {
   }
 
   private void decide(List<String> keys, Duration timeout) throws InterruptedException {
-    Runnable unlock = locks.lock("log", keys, new CallDeadline(new Clock(), timeout, "log", keys));
+    Runnable unlock =
+        locks.lock("log", keys, new CallDeadline(new Clock(), timeout, "log", keys, () -> true));
     keys.forEach(key -> check(keysInUse.add(key), "two decisions hold the key %s", key));
     Race.delay(64);
     keys.forEach(keysInUse::remove);
