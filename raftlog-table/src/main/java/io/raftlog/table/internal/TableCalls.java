@@ -71,9 +71,10 @@ public final class TableCalls {
       ReadOptions options,
       Codec.Conversion<DataInputStream, T> result) {
     byte[] encoded = Fields.encode(arguments);
-    return new Call<>(log -> log.ask(name, encoded, options), options.timeout())
-        .start()
-        .thenApply(bytes -> Fields.decode(bytes, result));
+    Call<byte[]> call = new Call<>(log -> log.ask(name, encoded, options), options.timeout());
+    CompletableFuture<T> decoded = call.start().thenApply(bytes -> Fields.decode(bytes, result));
+    var unused = decoded.whenComplete((value, thrown) -> call.result.cancel(false));
+    return decoded;
   }
 
   /** Changes a key. After a conflict, reads the key's current row. */
@@ -96,7 +97,10 @@ public final class TableCalls {
         .thenApply(answer -> Outcome.decode(answer.value()));
   }
 
-  /** One command or query, with its retries. Its attempts never overlap. */
+  /**
+   * One command or query, with its retries. Its attempts never overlap. Only a query's result is
+   * ever cancelled, which ends its attempts.
+   */
   private final class Call<T> {
     private final CompletableFuture<T> result = new CompletableFuture<>();
     private final Function<Commands, CompletableFuture<T>> send;
@@ -120,24 +124,31 @@ public final class TableCalls {
     }
 
     private void attempt() {
+      if (result.isDone()) {
+        return;
+      }
       try {
         log = log == null ? commands.get() : log;
+        CompletableFuture<T> sent = send.apply(log);
+        var unusedStage = result.whenComplete((value, thrown) -> sent.cancel(false));
         var unused =
-            send.apply(log)
-                .whenComplete(
-                    (value, thrown) -> {
-                      if (thrown == null) {
-                        result.complete(value);
-                      } else {
-                        retryOrFail(Failure.of(thrown));
-                      }
-                    });
+            sent.whenComplete(
+                (value, thrown) -> {
+                  if (thrown == null) {
+                    result.complete(value);
+                  } else {
+                    retryOrFail(Failure.of(thrown));
+                  }
+                });
       } catch (RuntimeException e) {
         retryOrFail(Failure.of(e));
       }
     }
 
     private void retryOrFail(Failure failure) {
+      if (result.isDone()) {
+        return;
+      }
       if (failure.effect() != Failure.Effect.NONE) {
         unknownOutcome = failure.cause();
       }
