@@ -76,7 +76,7 @@ final class DeadLetterReader {
    */
   private @Nullable LogRecord peek() throws IOException {
     while (page.isEmpty() && nextOffset <= to && nextOffset < deadLetterLog.status().endOffset()) {
-      var result = request.await(deadLetterLog.read(nextOffset, PAGE_RECORDS));
+      var result = request.awaitRead(deadLetterLog.read(nextOffset, PAGE_RECORDS));
       page.addAll(result.records());
       nextOffset = result.nextOffset();
     }

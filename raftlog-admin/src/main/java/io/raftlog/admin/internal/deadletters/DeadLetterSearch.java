@@ -132,7 +132,7 @@ public final class DeadLetterSearch {
   private Optional<String> search(RaftLog deadLetterLog) throws IOException {
     long end = request.endOffset(deadLetterLog);
     long start = deadLetterLog.status().startOffset();
-    if (start > 0 && request.await(deadLetterLog.offsetAt(earliestFailure())) <= start) {
+    if (start > 0 && request.awaitRead(deadLetterLog.offsetAt(earliestFailure())) <= start) {
       notes.add(
           "the dead letters before offset %s of log %s were trimmed, so a committed record may have failed"
               .formatted(start, deadLetterLog.id()));
@@ -140,7 +140,7 @@ public final class DeadLetterSearch {
     long from = start;
     if (end - start > ScanBudget.MAX_OFFSETS) {
 
-      from = Math.max(start, request.await(deadLetterLog.offsetAt(earliestFailure())));
+      from = Math.max(start, request.awaitRead(deadLetterLog.offsetAt(earliestFailure())));
     }
     long to = Math.min(end, from + ScanBudget.MAX_OFFSETS);
     ScanBudget budget = new ScanBudget(request);

@@ -102,7 +102,7 @@ public record StoredDeadLetter(LogRecord content, LogRecord description, DeadLet
     }
     try {
       return offset.get() >= logEnd
-          || request.await(log.read(offset.get(), 1)).records().stream()
+          || request.awaitRead(log.read(offset.get(), 1)).records().stream()
               .noneMatch(record -> record.payload().equals(content.payload()));
     } catch (OffsetTrimmedException | CorruptedLogException e) {
       return false;

@@ -122,6 +122,15 @@ public class AdminCall {
     }
   }
 
+  /** Waits for a read from the disk until the request's deadline, and then cancels the read. */
+  public <T> T awaitRead(CompletableFuture<T> read) throws InterruptedIOException {
+    try {
+      return await(read);
+    } finally {
+      read.cancel(false);
+    }
+  }
+
   /**
    * Waits for a call that changes data, until the request's deadline. A timeout is reported as
    * {@code OUTCOME_UNKNOWN}, because the change may still take effect.

@@ -75,7 +75,7 @@ record KeyScan(List<LogRecord> matches, long fromOffset) {
       for (ByteBuffer key : keys) {
         byte[] bytes = new byte[key.remaining()];
         key.duplicate().get(bytes);
-        page.addAll(request.await(node.findKey(log.id(), bytes, before, INDEX_PAGE_RECORDS)));
+        page.addAll(request.awaitRead(node.findKey(log.id(), bytes, before, INDEX_PAGE_RECORDS)));
       }
       page.removeIf(record -> record.offset() < from);
       page.sort(Comparator.comparingLong(LogRecord::offset).reversed());
@@ -153,7 +153,7 @@ record KeyScan(List<LogRecord> matches, long fromOffset) {
       long bytes = 0;
       do {
         ReadResult page =
-            request.await(log.read(next, (int) Math.min(Protocol.MAX_RECORDS, to - next)));
+            request.awaitRead(log.read(next, (int) Math.min(Protocol.MAX_RECORDS, to - next)));
         for (LogRecord record : page.records()) {
           bytes += ScanBudget.sizeOf(record);
           if (filter.test(record)) {

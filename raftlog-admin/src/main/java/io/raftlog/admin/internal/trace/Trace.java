@@ -66,7 +66,7 @@ public final class Trace {
           "log %s has no record at offset %s; its next offset is %s"
               .formatted(log.id(), offset, end));
     }
-    List<LogRecord> records = new ArrayList<>(request.await(log.read(offset, 1)).records());
+    List<LogRecord> records = new ArrayList<>(request.awaitRead(log.read(offset, 1)).records());
     TraceView alone = view(new KeyScan(records, offset), offset + 1, end, false);
     if (alone.records().stream()
         .flatMap(match -> match.groups().stream())
@@ -265,7 +265,7 @@ public final class Trace {
 
   private boolean blocksSlice(long offset, int slice, GroupStatus group) throws IOException {
     try {
-      return request.await(log.read(offset, 1)).records().stream()
+      return request.awaitRead(log.read(offset, 1)).records().stream()
           .anyMatch(record -> sliceOf(record, group) == slice);
     } catch (OffsetTrimmedException | CorruptedLogException e) {
       return true; // An unreadable record blocks every slice that has not passed it.
