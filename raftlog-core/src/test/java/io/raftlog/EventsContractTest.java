@@ -310,6 +310,7 @@ class EventsContractTest {
     get(requests.get(0));
 
     cluster.kill(leader);
+    cluster.network.heal();
     cluster.start(leader);
 
     for (int i = 0; i < requests.size(); i++) {
