@@ -8,6 +8,7 @@ import io.micrometer.observation.transport.ReceiverContext;
 import io.micrometer.observation.transport.SenderContext;
 import io.raftlog.AppendResult;
 import io.raftlog.ConsumeHandler;
+import io.raftlog.Decider;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
 import io.raftlog.spring.internal.payloads.Payloads;
@@ -103,6 +104,17 @@ public final class MicrometerObservations implements Observations, SmartInitiali
   }
 
   @Override
+  public Decider.Outcome decide(String logId, DeciderCall call) throws InterruptedException {
+    Map<String, String> headers = new LinkedHashMap<>();
+    Observation.CheckedCallable<Decider.Outcome, InterruptedException> traced =
+        () -> new DecisionTrace(headers).run(call);
+    return Objects.requireNonNull(
+        sending("raftlog.decider", logId, headers)
+            .contextualName(logId + " decide")
+            .observeChecked(traced));
+  }
+
+  @Override
   public <T> T add(String logId, Message message, Function<Message, T> insert) {
     Map<String, String> headers = new LinkedHashMap<>();
     // Leave one header free, which the outbox relay needs for the row's id.
@@ -121,7 +133,7 @@ public final class MicrometerObservations implements Observations, SmartInitiali
         .lowCardinalityKeyValue("log", logId);
   }
 
-  private static Message withHeaders(Message message, Map<String, String> headers, int maxHeaders) {
+  static Message withHeaders(Message message, Map<String, String> headers, int maxHeaders) {
     if (message.headers().size() + headers.size() > maxHeaders) {
       return message;
     }

@@ -2,11 +2,13 @@ package io.raftlog.spring.internal.observation;
 
 import io.raftlog.AppendResult;
 import io.raftlog.ConsumeHandler;
+import io.raftlog.Decider;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * Wraps appends and listener calls for timing and tracing. Refers to no Micrometer class, because
@@ -27,6 +29,17 @@ public interface Observations {
   default CompletableFuture<Long> appendRequest(
       String logId, Message message, Function<Message, CompletableFuture<Long>> send) {
     return send.apply(message);
+  }
+
+  /** One call of {@link Decider#decide}. */
+  interface DeciderCall {
+    /** Makes the call, and passes each event of each run of the decision through {@code trace}. */
+    Decider.Outcome run(UnaryOperator<Message> trace) throws InterruptedException;
+  }
+
+  /** Runs a decider's request as one observation, however often its decision runs. */
+  default Decider.Outcome decide(String logId, DeciderCall call) throws InterruptedException {
+    return call.run(UnaryOperator.identity());
   }
 
   /** Adds a message to an outbox, with trace headers if tracing is enabled. */

@@ -3,27 +3,32 @@ package io.raftlog.spring.internal.template;
 import io.raftlog.Codec;
 import io.raftlog.Decider;
 import io.raftlog.Message;
+import io.raftlog.spring.internal.observation.Observations;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
- * Passes each new event to a check, which can reject the decision by throwing. A decider's {@code
- * apply} function cannot be stricter with new events, because it also receives the stored events.
+ * Times and traces the requests of a template's decider. Also passes each new event to a check,
+ * which can reject the decision by throwing. A decider's {@code apply} function cannot be stricter
+ * with new events, because it also receives the stored events.
  */
-public record CheckedDecider<S>(Decider<S> delegate, Consumer<Message> check)
+public record TemplateDecider<S>(
+    Decider<S> delegate, Consumer<Message> check, String eventLogId, Observations observations)
     implements Decider<S> {
   @Override
   public Decider<S> withTimeout(Duration limit) {
-    return new CheckedDecider<>(delegate.withTimeout(limit), check);
+    return new TemplateDecider<>(delegate.withTimeout(limit), check, eventLogId, observations);
   }
 
   @Override
   public Decider<S> withSnapshots(String logId, String format, Codec<S> codec) {
-    return new CheckedDecider<>(delegate.withSnapshots(logId, format, codec), check);
+    return new TemplateDecider<>(
+        delegate.withSnapshots(logId, format, codec), check, eventLogId, observations);
   }
 
   @Override
@@ -34,7 +39,8 @@ public record CheckedDecider<S>(Decider<S> delegate, Consumer<Message> check)
   @Override
   public Outcome decide(String id, String key, String request, Function<S, List<Message>> decision)
       throws InterruptedException {
-    return delegate.decide(id, key, request, checked(decision));
+    return observations.decide(
+        eventLogId, trace -> delegate.decide(id, key, request, checked(decision, trace)));
   }
 
   @Override
@@ -44,16 +50,19 @@ public record CheckedDecider<S>(Decider<S> delegate, Consumer<Message> check)
       String request,
       Function<Map<String, S>, List<Message>> decision)
       throws InterruptedException {
-    return delegate.decide(id, keys, request, checked(decision));
+    return observations.decide(
+        eventLogId, trace -> delegate.decide(id, keys, request, checked(decision, trace)));
   }
 
-  private <T> Function<T, List<Message>> checked(Function<T, List<Message>> decision) {
+  private <T> Function<T, List<Message>> checked(
+      Function<T, List<Message>> decision, UnaryOperator<Message> trace) {
     Objects.requireNonNull(decision, "decision must not be null");
     return state -> {
       List<Message> events = decision.apply(state);
       // The delegate rejects null with its own message.
       if (events != null) {
         events.forEach(check);
+        events = events.stream().map(trace).toList();
       }
       return events;
     };

@@ -1,0 +1,76 @@
+package io.raftlog.spring.internal.observation;
+
+import io.raftlog.Decider;
+import io.raftlog.Header;
+import io.raftlog.Message;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+
+/**
+ * Adds trace headers to the events of one request, and removes them from the request's outcome, so
+ * that tracing does not change what the application sees. A decider recognizes a retry by its id
+ * and request text, so the retry may run in another trace. Owned by the thread that calls the
+ * decider.
+ */
+final class DecisionTrace {
+  /**
+   * The W3C and B3 headers. Baggage is omitted, because events are kept permanently, and its header
+   * names can differ in a retry.
+   */
+  private static final Pattern NAMES = Pattern.compile("(?i)traceparent|tracestate|b3|x-b3-.+");
+
+  /**
+   * Leaves three headers free, which the log needs for the id, its scope and the request's
+   * fingerprint.
+   */
+  private static final int MAX_HEADERS = Message.MAX_HEADERS - 3;
+
+  private record Untraced(List<Message> events) implements Decider.Outcome {}
+
+  private final Map<String, String> headers;
+
+  /** Whether the decision has set a trace header itself. */
+  private boolean hasOwnTrace;
+
+  DecisionTrace(Map<String, String> propagated) {
+    headers = new LinkedHashMap<>(propagated);
+    headers.keySet().removeIf(name -> !isTraceHeader(name));
+  }
+
+  Decider.Outcome run(Observations.DeciderCall call) throws InterruptedException {
+    Decider.Outcome outcome = call.run(this::withTrace);
+    return headers.isEmpty() || hasOwnTrace
+        ? outcome
+        : new Untraced(outcome.events().stream().map(DecisionTrace::withoutTrace).toList());
+  }
+
+  private Message withTrace(Message event) {
+    hasOwnTrace |= event.headers().stream().anyMatch(header -> isTraceHeader(header.name()));
+    return hasOwnTrace ? event : MicrometerObservations.withHeaders(event, headers, MAX_HEADERS);
+  }
+
+  private static Message withoutTrace(Message event) {
+    Message plain =
+        Message.of(bytesOf(event.payload())).withKey(bytesOf(Objects.requireNonNull(event.key())));
+    for (Header header : event.headers()) {
+      if (!isTraceHeader(header.name())) {
+        plain = plain.withHeader(header.name(), bytesOf(header.value()));
+      }
+    }
+    return plain;
+  }
+
+  private static boolean isTraceHeader(String name) {
+    return NAMES.matcher(name).matches();
+  }
+
+  private static byte[] bytesOf(ByteBuffer buffer) {
+    byte[] bytes = new byte[buffer.remaining()];
+    buffer.get(buffer.position(), bytes);
+    return bytes;
+  }
+}
