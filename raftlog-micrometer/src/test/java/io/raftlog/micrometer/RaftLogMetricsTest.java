@@ -425,7 +425,7 @@ class RaftLogMetricsTest {
             .filter(
                 name ->
                     !name.matches(
-                        "raftlog_(template_failures_total|listener_skipped_total|listener_retrying|outbox_blocked|outbox_oldest_age_seconds|table_election_problem|key_index_ready|decider_trimmable|subscription_outbox_age_seconds|consumer_blocked)."))
+                        "raftlog_(template_failures_total|listener_skipped_total|listener_retrying|outbox_blocked|outbox_backlog|outbox_relayed_total|outbox_oldest_age_seconds|table_election_problem|key_index_ready|decider_trimmable|subscription_outbox_age_seconds|consumer_blocked)."))
             .toList();
 
     await().untilAsserted(() -> assertThat(registry.scrape()).contains(used));
