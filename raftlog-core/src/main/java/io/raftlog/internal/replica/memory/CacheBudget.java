@@ -18,6 +18,7 @@ public final class CacheBudget {
   private volatile long capacityBytes;
   private volatile long maxHeldBytes;
   private final AtomicLong addedBytes = new AtomicLong();
+  private final AtomicLong recordBytes = new AtomicLong();
 
   /**
    * The total size of the entries in all caches, including entries that are due for eviction but
@@ -46,6 +47,17 @@ public final class CacheBudget {
   public long add(int bytes) {
     heldBytes.addAndGet(bytes);
     return addedBytes.addAndGet(bytes);
+  }
+
+  /** Like {@link #add}, for an appended entry that contains records. */
+  public long addRecords(int bytes) {
+    recordBytes.addAndGet(bytes);
+    return add(bytes);
+  }
+
+  /** Returns the total bytes that {@link #addRecords} has counted. */
+  public long recordBytes() {
+    return recordBytes.get();
   }
 
   /** Counts a removed entry. */
