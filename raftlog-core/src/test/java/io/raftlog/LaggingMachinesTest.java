@@ -69,6 +69,20 @@ class LaggingMachinesTest {
   }
 
   @Test
+  void shouldNotMistakeSlowCommandsForAHang() {
+    cluster.hook =
+        (id, event) -> {
+          long end = System.nanoTime() + 500_000_000;
+          while (slow.contains(id) && end - System.nanoTime() > 0) {
+            LockSupport.parkNanos(end - System.nanoTime());
+          }
+        };
+    beginImport();
+
+    Awaitility.await().atMost(SOON).during(Duration.ofSeconds(3)).until(node("n1")::isReady);
+  }
+
+  @Test
   void shouldBecomeUnreadyWhenItHangsWhileAllLag() {
     beginImport();
 
