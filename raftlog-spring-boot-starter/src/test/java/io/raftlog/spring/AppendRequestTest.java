@@ -92,7 +92,7 @@ class AppendRequestTest {
   }
 
   @Test
-  void shouldCountAReusedIdAndAnInvalidId() {
+  void shouldNotCountACallersMistakeAsAFailureOfTheTemplate() {
     template.appendRequest("orders", "r1", null, "tea").join();
 
     assertThat(failureOf(template.appendRequest("orders", "r1", null, "coffee")))
@@ -100,10 +100,21 @@ class AppendRequestTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> template.appendRequest("orders", "", null, "tea"));
 
-    assertThat(template.failures().count()).isEqualTo(2);
+    assertThat(template.failures().count()).isZero();
     assertThat(
             meters.get("raftlog.template").tag("error", "IllegalArgumentException").timer().count())
         .isOne();
+  }
+
+  @Test
+  void shouldWithdrawQueuedRequestsThatAreCancelled() {
+    int requests = 1_000;
+    for (int i = 0; i < requests; i++) {
+      template.appendRequest("orders", "r" + i, "hot", "tea").cancel(false);
+    }
+
+    assertThat(template.appendRequest("orders", "last", "hot", "tea").join()).isLessThan(requests);
+    assertThat(template.failures().count()).isPositive();
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.raftlog.spring.internal.template;
 import io.raftlog.AccessRefusedException;
 import io.raftlog.Failure;
 import io.raftlog.NodeId;
+import io.raftlog.SequenceReusedException;
 import io.raftlog.spring.RaftLogTemplate;
 import io.raftlog.spring.internal.RecurringWarnings;
 import java.util.List;
@@ -42,10 +43,13 @@ public final class AppendFailures {
 
   /**
    * Adds a failure that the log has reported for a request. A request does not use the template's
-   * producer id.
+   * producer id. An invalid or reused request is the remote caller's mistake, and must raise no
+   * alert.
    */
   public void addRequest(String logId, Throwable cause) {
-    report(logId, cause, true, "");
+    if (!(cause instanceof IllegalArgumentException || cause instanceof SequenceReusedException)) {
+      report(logId, cause, true, "");
+    }
   }
 
   private void report(String logId, Throwable cause, boolean isCountedByLog, String advice) {
