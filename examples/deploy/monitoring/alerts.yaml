@@ -8,10 +8,12 @@ groups:
     rules:
       # ---- Which nodes to believe
 
-      # The members that serve a log. A client or a partitioned member may report outdated values.
+      # The members that serve a log. A client, a partitioned member or a follower with an exhausted disk may report outdated values.
       # Only members have the gauge raftlog_leader. The two minutes keep an election from resetting the alerts.
       - record: raftlog:replica:serving
-        expr: group by (cluster, namespace, job, member, log) (max_over_time(raftlog_log_ready[2m]) == 1 and raftlog_leader)
+        expr: |
+          group by (cluster, namespace, job, member, log) (max_over_time(raftlog_log_ready[2m]) == 1 and raftlog_leader)
+          unless on (cluster, namespace, job, member, log) (raftlog_leader == 0 and on (cluster, namespace, job, member) raftlog_disk_level == 3)
       # The serving members, or all members if none serves the log, so that an outage does not resolve earlier alerts.
       - record: raftlog:replica:informed
         expr: raftlog:replica:serving or on (cluster, namespace, job, log) group by (cluster, namespace, job, member, log) (raftlog_leader)

@@ -1,5 +1,6 @@
 package io.raftlog.examples.deploy.alerts;
 
+import static io.raftlog.examples.deploy.alerts.Alert.ofGroup;
 import static io.raftlog.examples.deploy.alerts.Alert.ofMembers;
 
 import io.raftlog.ClusterBackup;
@@ -20,11 +21,26 @@ class DiskAlertsTest extends Scenario {
     expectNow(alert("DiskLow"));
     host.diskLevel = DiskSpace.Level.FULL;
     recordBusy(LONG, total(2, "disk_level").and(total(0, "leader", "n3")).and(ready(4)));
-    expectNow(alert("DiskFull"));
-    host.diskLevel = DiskSpace.Level.EXHAUSTED;
-    recordBusy(LONG, total(3, "disk_level"));
 
     assertAlerts(alert("DiskFull"));
+  }
+
+  @Test
+  void shouldNotLetAMemberWithAnExhaustedDiskHideAStoppedGroup() throws Exception {
+    abandonGroup("billing");
+    awaitState(
+        total(0, "subscription_consumers", "billing")
+            .and(scrape -> cluster.member("n3").log("orders").subscriptions().size() == 2));
+    host.diskLevel = DiskSpace.Level.EXHAUSTED;
+    awaitState(total(3, "disk_level").and(total(0, "leader", "n3")));
+    append(cluster.member("n1").log("orders")).join();
+    recordBusy(
+        LONG,
+        scrape ->
+            scrape.sum("subscription_lag", "billing", "n1") > 0
+                && scrape.sum("subscription_lag", "billing", "n2") > 0);
+
+    assertAlerts(alert("DiskFull"), ofGroup("SubscriptionStuck", "billing"));
   }
 
   @Test
