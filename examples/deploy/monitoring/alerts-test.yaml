@@ -86,13 +86,15 @@ tests:
           - {labels: '{alertname="RaftLogListenerSkipping", listener="l"}', value: 1}
           - {labels: '{alertname="RaftLogOutboxBehind", log="slow"}', value: 1}
           - {labels: '{alertname="RaftLogElectionFailing", election="failing"}', value: 1}
-  - name: the template's failures raise one alert, unless they are callers' mistakes
+  - name: the template's failures raise one alert, even for an oversized record
     interval: 1m
     input_series:
       - {series: 'raftlog_template_failures_total{job="once"}', values: '0 0 1+0x28'}
       - {series: 'raftlog_template_failures_total{job="denied"}', values: '0+1x30'}
       - {series: 'raftlog_append_failures_total{job="denied", reason="denied"}', values: '0+1x30'}
-      - {series: 'raftlog_template_failures_total{job="mistakes"}', values: '0+1x30'}
+      - {series: 'raftlog_template_failures_total{job="oversized"}', values: '0 0 1+0x28'}
+      - {series: 'raftlog_append_failures_total{job="oversized", reason="invalid"}', values: '0 0 1+0x28'}
+      - {series: 'raftlog_template_failures_total{job="mistakes"}', values: '0+0x30'}
       - {series: 'raftlog_append_failures_total{job="mistakes", reason="invalid"}', values: '0+1x30'}
       - {series: 'raftlog_template_failures_total{job="both"}', values: '0 0 1+0x28'}
       - {series: 'raftlog_append_failures_total{job="both", reason="invalid"}', values: '0+1x30'}
@@ -104,6 +106,7 @@ tests:
           - {labels: '{alertname="RaftLogTemplateFailures", job="once"}', value: 1}
           - {labels: '{alertname="RaftLogTemplateFailures", job="denied"}', value: 1}
           - {labels: '{alertname="RaftLogTemplateFailures", job="both"}', value: 1}
+          - {labels: '{alertname="RaftLogTemplateFailures", job="oversized"}', value: 1}
   - name: a listener's bad record and a blocked Spring outbox raise one alert each
     interval: 1m
     input_series:

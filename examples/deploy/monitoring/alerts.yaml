@@ -296,7 +296,7 @@ groups:
             raftlog:node:explained
             or (raftlog_node_ready == 0 unless raftlog_disk_level and on (cluster, namespace, job) ALERTS{alertstate="firing", alertname="RaftLogClientNotReady"})
           )
-      # A node is left out if an outage or its callers' mistakes explain its failures. The delay lets the outage's alert fire first.
+      # A node is left out if an outage explains its failures. The delay lets the outage's alert fire first.
       - alert: RaftLogTemplateFailures
         expr: |
           sum by (cluster, namespace, job) (
@@ -304,11 +304,6 @@ groups:
             unless on (cluster, namespace, job, member) (
               last_over_time(raftlog:node:down[17m])
               unless on (cluster, namespace, job, member) increase(raftlog_append_failures_total{reason=~"fenced|sequence"}[15m]) > 0
-            )
-            unless on (cluster, namespace, job, member) (
-              sum by (cluster, namespace, job, member) (increase(raftlog_append_failures_total{reason="invalid"}[15m]))
-                >= 0.99 * sum by (cluster, namespace, job, member) (increase(raftlog_template_failures_total[15m]))
-              unless on (cluster, namespace, job, member) increase(raftlog_append_failures_total{reason!="invalid"}[15m]) > 0
             )
           ) > 0
         for: 8m
