@@ -8,12 +8,13 @@ import java.lang.annotation.Target;
 
 /**
  * Gives a payload class a stable type name. Subclasses inherit the name unless they declare their
- * own. The {@link RaftLogTemplate} writes the name into the header {@value #HEADER}; without this
- * annotation it writes the simple class name.
+ * own, so annotate each subclass that listeners must distinguish. The {@link RaftLogTemplate}
+ * writes the name into the header {@value #HEADER}; without this annotation it writes the simple
+ * class name.
  *
  * <p>A {@link RaftLogListener} for an annotated class never receives records of other types, but it
- * does receive records without the header. See {@link RaftLogListener.UnknownTypes} for types that
- * no listener accepts.
+ * does receive the subclasses in its {@code JsonSubTypes}, and records without the header. See
+ * {@link RaftLogListener.UnknownTypes} for types that no listener accepts.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

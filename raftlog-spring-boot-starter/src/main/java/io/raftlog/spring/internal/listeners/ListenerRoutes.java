@@ -3,13 +3,15 @@ package io.raftlog.spring.internal.listeners;
 import static java.util.stream.Collectors.joining;
 
 import io.raftlog.LogRecord;
-import io.raftlog.spring.RaftLogListener.UnknownTypes;
 import io.raftlog.spring.RaftLogType;
+import io.raftlog.spring.internal.payloads.DeliveryTable;
+import io.raftlog.spring.internal.payloads.DeliveryTable.Action;
+import io.raftlog.spring.internal.payloads.DeliveryTable.Parameter;
+import io.raftlog.spring.internal.payloads.DeliveryTable.TypeHeader;
 import io.raftlog.spring.internal.payloads.PayloadReader;
 import io.raftlog.spring.internal.payloads.Payloads;
 import io.raftlog.spring.internal.payloads.TypeCollisions;
 import io.raftlog.spring.internal.payloads.TypeNames;
-import io.raftlog.spring.internal.payloads.TypeRules;
 import io.raftlog.spring.internal.payloads.UnconvertibleException;
 import java.util.ArrayList;
 import java.util.List;
@@ -171,21 +173,27 @@ public final class ListenerRoutes {
     if (method != null) {
       return method;
     }
-    if (type == null) {
-      throw noMethod(record, "no header " + RaftLogType.HEADER);
+    TypeHeader header = TypeHeader.OTHER;
+    for (ListenerMethod each : methods) {
+      TypeHeader relation = each.arguments().payload().orElseThrow().classify(type);
+      if (relation == TypeHeader.OWN || relation == TypeHeader.SUBCLASS) {
+        return each;
+      }
+      if (relation != TypeHeader.OTHER) {
+        header = relation;
+      }
     }
-    TypeRules rules = first().arguments().rules();
-    Class<?> known = rules.known().get(type);
-    if (known != null) {
-      return methods.stream()
-          .filter(each -> each.arguments().payload().orElseThrow().isSupertypeOf(known))
-          .findFirst()
-          .orElse(null);
+    // Like a sealed type, the methods are a closed set among which only the header can choose.
+    Action action =
+        DeliveryTable.actionFor(Parameter.SEALED, header, first().arguments().rules().unknown());
+    String shortName = type == null ? "" : PayloadReader.cut(type);
+    if (action == Action.FAIL) {
+      throw noMethod(
+          record, type == null ? "no header " + RaftLogType.HEADER : "the type " + shortName);
     }
-    if (rules.unknown() != UnknownTypes.SKIP) {
-      throw noMethod(record, "the type " + PayloadReader.cut(type));
+    if (action == Action.SKIP) {
+      skipped.add(new PayloadReader.Skipped(shortName, record.offset(), false));
     }
-    skipped.add(new PayloadReader.Skipped(PayloadReader.cut(type), record.offset(), false));
     return null;
   }
 

@@ -31,6 +31,12 @@ abstract class JacksonConverter implements JsonConverters.Json {
   /** Whether a copy of the mapper may read another value than the mapper itself. */
   abstract boolean mayDifferFromCopy();
 
+  /**
+   * Whether a read has failed because the payload's type id names no subtype of {@code base}. A
+   * missing type id, or an unknown type id in a nested value, does not count.
+   */
+  abstract boolean isUnknownSubtype(Exception failure, Class<?> base);
+
   @Override
   public final @Nullable Object read(byte[] payload, Type type) throws IOException {
     Differences differences = new Differences();

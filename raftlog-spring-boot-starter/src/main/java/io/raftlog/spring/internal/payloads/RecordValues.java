@@ -36,7 +36,8 @@ public final class RecordValues {
   public void checkNewEvent(Message event, Class<?> type) {
     if (converter instanceof JacksonConverter json && Payloads.needsConverter(type)) {
       LogRecord record = new LogRecord(0, 0, "new", 0, null, event.headers(), event.payload());
-      json.checkComplete(record.payloadBytes(), readerOf(type).typeNamedIn(record));
+      json.checkComplete(
+          record.payloadBytes(), readerOf(type).accepted().typeFor(TypeNames.in(record)));
     }
   }
 
@@ -66,7 +67,7 @@ public final class RecordValues {
       throw new IllegalArgumentException(
           failure.get()
               + "its type %s is not one of %s; add a class or a @RaftLogType alias for that type"
-                  .formatted(typeOf(record), reader.typeNames()));
+                  .formatted(typeOf(record), reader.accepted().ownNames()));
     }
     return (T) value;
   }

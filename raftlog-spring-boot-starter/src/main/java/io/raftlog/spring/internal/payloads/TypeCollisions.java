@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
@@ -15,13 +16,20 @@ import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 
 /**
- * Warns once for each pair of types that an application uses on one log under the same default
- * name. A collision is not an error, because the types may be two views of one event. Thread-safe.
+ * Warns once for each case in which the type header cannot distinguish an application's classes on
+ * one log. A collision is not an error, because the classes may be two views of one event.
+ * Thread-safe.
  */
 public final class TypeCollisions {
-  private record Use(String log, Type type, boolean isRead) {}
+  private enum Role {
+    PARAMETER,
+    READ,
+    WRITTEN
+  }
 
-  private record Name(String log, String simpleName) {}
+  private record Use(String log, Type type, Role role) {}
+
+  private record Name(String log, String typeName) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(TypeCollisions.class);
 
@@ -32,28 +40,90 @@ public final class TypeCollisions {
   private final ReentrantLock lock = new ReentrantLock();
   private final Map<Name, List<ResolvableType>> typesByName = new HashMap<>();
 
+  /** The first class that was appended under each inherited name. */
+  private final Map<Name, Class<?>> writtenByInheritedName = new ConcurrentHashMap<>();
+
   /** Checks the types of a listener or decider. */
   public void checkReader(String log, PayloadReader reader) {
-    reader.acceptedTypes().forEach(type -> check(new Use(log, type, true)));
+    AcceptedTypes accepted = reader.accepted();
+    if (tryMarkChecked(new Use(log, accepted.type(), Role.PARAMETER))) {
+      checkOptional(log, ResolvableType.forType(accepted.type()));
+      checkInheritedNames(log, accepted);
+      accepted.types().forEach(type -> checkSimpleName(new Use(log, type, Role.READ)));
+    }
   }
 
   /** Checks the class of an appended value. */
   public void checkValue(String log, Object value) {
-    if (!(value instanceof Message)) {
-      check(new Use(log, ClassUtils.getUserClass(TypeNames.classOf(value)), false));
+    if (value instanceof Message) {
+      return;
+    }
+    Class<?> type = ClassUtils.getUserClass(TypeNames.classOf(value));
+    Use use = new Use(log, type, Role.WRITTEN);
+    if (tryMarkChecked(use)) {
+      checkWrittenName(log, type);
+      checkSimpleName(use);
     }
   }
 
-  private void check(Use use) {
-    if (checked.contains(use) || checked.size() >= MAX_USES || !checked.add(use)) {
+  private boolean tryMarkChecked(Use use) {
+    return !checked.contains(use) && checked.size() < MAX_USES && checked.add(use);
+  }
+
+  private static void checkOptional(String log, ResolvableType parameter) {
+    Class<?> content = parameter.getGeneric().toClass();
+    if (parameter.toClass() == Optional.class
+        && !TypeNames.of(content).isEmpty()
+        && !AcceptedTypes.isAbstract(content)) {
+      LOG.warn(
+          "log={} the parameter {} ignores the type header, so records of every type are read as {}; declare the parameter without Optional",
+          log,
+          parameter,
+          content.getSimpleName());
+    }
+  }
+
+  /** Warns without waiting for a second class, because another application may write that class. */
+  private static void checkInheritedNames(String log, AcceptedTypes accepted) {
+    for (Class<?> target : accepted.targetClasses()) {
+      Class<?> source = TypeNames.sourceOf(target);
+      if (!accepted.raw().isAssignableFrom(source)) {
+        LOG.warn(
+            "log={} {} inherits the type name \"{}\" from {}, so the records of every class with that name are read as {}; give each subclass its own @RaftLogType (stored records keep the inherited name)",
+            log,
+            target.getName(),
+            TypeNames.of(target).get(0),
+            source.getName(),
+            target.getSimpleName());
+      }
+    }
+  }
+
+  private void checkWrittenName(String log, Class<?> type) {
+    if (TypeNames.sourceOf(type) == type
+        || type.isAnonymousClass()
+        || AcceptedTypes.hasTypeIdInPayload(type)) {
       return;
     }
+    String name = TypeNames.of(type).get(0);
+    Class<?> other = writtenByInheritedName.putIfAbsent(new Name(log, name), type);
+    if (other != null) {
+      LOG.warn(
+          "log={} {} and {} are both written with the inherited type name \"{}\", so a listener for one class also receives the other; give each subclass its own @RaftLogType (stored records keep the inherited name)",
+          log,
+          other.getName(),
+          type.getName(),
+          name);
+    }
+  }
+
+  private void checkSimpleName(Use use) {
     ResolvableType type = ResolvableType.forType(use.type());
     Class<?> raw = type.toClass();
     // A class that is written under another name still reads records with its simple name.
     if (!TypeNames.of(raw).isEmpty()
         && !TypeNames.explicit(raw).contains(raw.getSimpleName())
-        && (use.isRead() || writesSimpleName(type))) {
+        && (use.role() == Role.READ || writesSimpleName(type))) {
       claim(new Name(use.log(), raw.getSimpleName()), type);
     }
   }
@@ -72,7 +142,7 @@ public final class TypeCollisions {
               name.log(),
               other,
               type,
-              name.simpleName());
+              name.typeName());
         }
       }
       others.add(type);

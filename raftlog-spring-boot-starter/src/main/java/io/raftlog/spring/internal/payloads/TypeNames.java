@@ -43,6 +43,11 @@ public final class TypeNames {
     return annotationOf(type).isPresent();
   }
 
+  /** Returns the supertype from which a class inherits its type name, or else the class itself. */
+  static Class<?> sourceOf(Class<?> type) {
+    return annotationOf(type).getSource() instanceof Class<?> annotated ? annotated : type;
+  }
+
   /** Returns the names that are spelled out in a class's {@link RaftLogType}. */
   static List<String> explicit(Class<?> type) {
     MergedAnnotation<RaftLogType> declared = annotationOf(type);

@@ -1,0 +1,127 @@
+package io.raftlog.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.raftlog.junit.RaftLogCluster;
+import io.raftlog.junit.TestCluster;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/** Runs listeners whose payload classes have a supertype with {@link RaftLogType}. */
+@RaftLogCluster(nodes = 1, logs = "test")
+class TypeHierarchyTest {
+  @RaftLogType("event")
+  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
+  @JsonSubTypes({
+    @JsonSubTypes.Type(Paid.class),
+    @JsonSubTypes.Type(Refunded.class),
+    @JsonSubTypes.Type(Opened.class),
+    @JsonSubTypes.Type(Closed.class)
+  })
+  interface Event {}
+
+  @RaftLogType("paid")
+  record Paid(int id) implements Event {}
+
+  @RaftLogType("refunded")
+  record Refunded(int id) implements Event {}
+
+  record Opened(int id) implements Event {}
+
+  record Closed(int id) implements Event {}
+
+  @RaftLogType("paid")
+  @JsonIgnoreProperties("@type")
+  record PaidView(int id) {}
+
+  @RaftLogType("transfer")
+  sealed interface Transfer {}
+
+  record Credit(int id) implements Transfer {}
+
+  record Debit(int id) implements Transfer {}
+
+  @AutoClose private final LogLines lines = new LogLines("io.raftlog.spring.internal.payloads");
+  private final List<Object> single = new CopyOnWriteArrayList<>();
+  private final List<Object> batched = new CopyOnWriteArrayList<>();
+  private final List<Object> routed = new CopyOnWriteArrayList<>();
+
+  final class Correct {
+    @RaftLogListener(log = "test", subscription = "view")
+    void audit(PaidView event) {}
+
+    @RaftLogListener(log = "test", subscription = "single")
+    void single(Event event) {
+      single.add(event);
+    }
+
+    @RaftLogListener(log = "test", subscription = "batched", batch = true)
+    void batch(List<Event> events) {
+      batched.addAll(events);
+    }
+
+    @RaftLogListener(log = "test", subscription = "routed")
+    void other(Event event) {
+      routed.add(event);
+    }
+
+    @RaftLogListener(log = "test", subscription = "routed")
+    void refund(Refunded event) {
+      routed.add("refund");
+    }
+  }
+
+  static final class Mistaken {
+    @RaftLogListener(log = "test", subscription = "a")
+    void debit(Debit event) {}
+
+    @RaftLogListener(log = "test", subscription = "b")
+    void debitAgain(Debit event) {}
+
+    @RaftLogListener(log = "test", subscription = "c", batch = true)
+    void wrapped(List<Optional<PaidView>> events) {}
+
+    @RaftLogListener(log = "test", subscription = "d")
+    void anything(Optional<Object> event) {}
+  }
+
+  @Test
+  void shouldDeliverSubtypesToEveryFormOfListenerWithoutAWarning(TestCluster cluster) {
+    Closed last = new Closed(4);
+    List<Object> events = List.of(new Paid(1), new Refunded(2), new Opened(3), last);
+    try (var context = Contexts.on(cluster.leader("test"), new Correct())) {
+      cluster.await(context.getBean(RaftLogTemplate.class).appendAll("test", events));
+      cluster.await(() -> single.contains(last) && batched.contains(last) && routed.contains(last));
+    }
+    assertThat(single).isEqualTo(events);
+    assertThat(batched).isEqualTo(events);
+    assertThat(routed).containsExactly(new Paid(1), "refund", new Opened(3), last);
+    assertThat(lines.warnings()).isEmpty();
+  }
+
+  @Test
+  void shouldWarnOnceIfTheHeaderCannotDistinguishClasses(TestCluster cluster) {
+    try (var context = Contexts.on(cluster.leader("test"), new Mistaken())) {
+      assertThat(lines.warnings())
+          .satisfiesExactlyInAnyOrder(
+              line -> assertThat(line).contains("$Debit inherits", "$Transfer", "own @RaftLogType"),
+              line -> assertThat(line).contains("$PaidView>", "without Optional"));
+
+      cluster.await(
+          context
+              .getBean(RaftLogTemplate.class)
+              .appendAll("test", List.of(new Credit(1), new Debit(2), new Debit(3))));
+      assertThat(lines.warnings())
+          .hasSize(3)
+          .last()
+          .asString()
+          .contains("$Credit and", "$Debit are both written");
+    }
+  }
+}
