@@ -1,10 +1,12 @@
 package io.raftlog;
 
+import io.raftlog.internal.shared.Printable;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -159,5 +161,35 @@ public final class Message {
    */
   public List<Header> headers() {
     return headers;
+  }
+
+  /**
+   * Compares the payloads, the keys and the headers by content. The order of the headers matters,
+   * and an empty key differs from no key.
+   */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Message message
+        && Arrays.equals(key, message.key)
+        && headers.equals(message.headers)
+        && Arrays.equals(payload, message.payload);
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(Arrays.hashCode(key), headers, Arrays.hashCode(payload));
+  }
+
+  /**
+   * Returns one line with the header names and the sizes of the key and the payload. It omits the
+   * payload, the key and the header values, because they may be confidential.
+   */
+  @Override
+  public String toString() {
+    return "Message[key=%s, headers=%s, payload=%s bytes]"
+        .formatted(
+            key == null ? "none" : key.length + " bytes",
+            Printable.of(headers.stream().map(Header::name).toList()),
+            payload.length);
   }
 }
