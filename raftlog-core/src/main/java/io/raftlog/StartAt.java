@@ -45,6 +45,10 @@ public final class StartAt {
    * later records are delivered. Records whose appends were acknowledged on the same node before
    * that are not delivered, unless the node has crashed since and has not heard from a leader yet.
    *
+   * <p>On a member that is catching up, a subscriber also receives the old records that the member
+   * still lacks, and the member logs a warning. To avoid this, start at the {@link #offset(long)
+   * offset} that {@link RaftLog#endOffset} returns for {@link Consistency#LINEARIZABLE}.
+   *
    * @return the start
    */
   public static StartAt latest() {

@@ -7,10 +7,14 @@ import io.raftlog.internal.handles.subscription.RecordSource;
 import io.raftlog.internal.replica.memory.ReadLease;
 import java.util.concurrent.CompletableFuture;
 
-/** Reads a log's records for a subscriber, from a {@link StartAt} on. Thread-safe. */
-record RecordsFromStart(NodeLog log, StartAt start) implements RecordSource {
+/**
+ * Reads a log's records for a subscriber, from a {@link StartAt} on. Runs {@code onStart} before
+ * each lookup of the first offset. Thread-safe.
+ */
+record RecordsFromStart(NodeLog log, StartAt start, Runnable onStart) implements RecordSource {
   @Override
   public CompletableFuture<Long> firstOffset() {
+    onStart.run();
     CompletableFuture<Long> offset = log.offsets().of(start);
     if (start.kind() == StartAt.Kind.LATEST) {
       // Hold back later appends until the start offset is known. A client must ask its member for

@@ -1,0 +1,172 @@
+package io.raftlog.documents;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlog.Consistency;
+import io.raftlog.Feed;
+import io.raftlog.LogOptions;
+import io.raftlog.Message;
+import io.raftlog.RaftLog;
+import io.raftlog.RaftLogNode;
+import io.raftlog.ReadOptions;
+import io.raftlog.StartAt;
+import io.raftlog.junit.RaftLogCluster;
+import io.raftlog.junit.TestCluster;
+import io.raftlog.table.Table;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tests the recipes for new records in docs/use/reading.md and for watching a key in
+ * docs/use/table.md. {@link DocumentedCodeTest} checks that the snippets match the pages.
+ */
+@Tag("slow")
+class FollowingRecipesTest {
+  private final PrintStream out = System.out;
+  private final PrintStream err = System.err;
+  private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
+  private final List<String> seen = new CopyOnWriteArrayList<>();
+
+  @BeforeEach
+  void captureOutput() {
+    System.setOut(new PrintStream(printed, true, UTF_8));
+    System.setErr(System.out);
+  }
+
+  @AfterEach
+  void restoreOutput() {
+    System.setOut(out);
+    System.setErr(err);
+    out.print(printed.toString(UTF_8));
+  }
+
+  private List<String> linesWith(String text) {
+    return printed.toString(UTF_8).lines().filter(line -> line.contains(text)).toList();
+  }
+
+  @Test
+  @RaftLogCluster(nodes = 3, logs = "orders")
+  void shouldWarnOnceOnALaggingMemberWhereOnlyTheRecipeSkipsOldRecords(TestCluster cluster) {
+    RaftLogNode lagging = cluster.followers().get(0);
+    RaftLog log = lagging.log("orders");
+    cluster.partition(lagging);
+    cluster.await(cluster.log().append("shop", 0, Message.ofText("old tea")));
+    cluster.await(() -> !log.status().caughtUp());
+    log.subscribe(StartAt.earliest(), record -> {});
+    assertThat(linesWith("latest()")).isEmpty();
+
+    log.subscribe(StartAt.latest(), record -> seen.add(record.text()));
+    log.subscribe(StartAt.latest(), record -> {});
+    FutureTask<Feed> recipe = new FutureTask<>(() -> subscribeToNewRecords(log));
+    Thread subscriber = new Thread(recipe);
+    subscriber.start();
+    cluster.await(() -> subscriber.getState() != Thread.State.RUNNABLE);
+    cluster.heal();
+    cluster.await(recipe::isDone);
+    assertThat(recipe).succeedsWithin(Duration.ZERO);
+    cluster.await(cluster.log().append("shop", 1, Message.ofText("new tea")));
+
+    cluster.awaitAsserted(() -> assertThat(seen).containsExactly("old tea", "new tea"));
+    cluster.awaitAsserted(() -> assertThat(linesWith(" tea")).containsExactly("new tea"));
+    assertThat(linesWith("latest()"))
+        .singleElement()
+        .asString()
+        .contains("WARN", "log=orders", "LINEARIZABLE");
+  }
+
+  private static Feed subscribeToNewRecords(RaftLog log) {
+    // snippet newRecords
+    long end = log.endOffset(Consistency.LINEARIZABLE).join();
+    Feed news = log.subscribe(StartAt.offset(end), record -> System.out.println(record.text()));
+    // end
+    return news;
+  }
+
+  @Test
+  @RaftLogCluster(nodes = 1, logs = "orders")
+  void shouldNotWarnOnAMemberThatHasCaughtUpOrOnAClient(TestCluster cluster) {
+    cluster.await();
+
+    for (RaftLog log : List.of(cluster.log(), cluster.addClient().log("orders"))) {
+      cluster.await(log.subscribe(StartAt.latest(), record -> {}).caughtUp());
+    }
+
+    assertThat(linesWith("latest()")).isEmpty();
+  }
+
+  @Test
+  @Tag("full") // waits for the 10-second timeout of a read
+  void shouldWatchAKeyThroughAChangeDuringTheCallbackAndAPartition() throws InterruptedException {
+    LogOptions options = TestCluster.quickOptions().appendTimeout(Duration.ofSeconds(2)).build();
+    try (TestCluster cluster = TestCluster.builder().log("shared", options).start()) {
+      List<Table> tables =
+          cluster.nodes().stream().map(node -> Table.host(node, "shared")).toList();
+      RaftLogNode watching = cluster.nodes().get(0);
+      Table writer = tables.get(1);
+      cluster.await(writer.put("limit", "100"));
+      Consumer<Table.Entry> onChange =
+          entry -> {
+            seen.add(entry.version() == 0 ? "absent" : entry.text());
+            if (seen.size() == 1) {
+              writer.put("limit", "200").join();
+            } else if (seen.size() == 2) {
+              // Another key's record makes the watcher read again, when it has no leader.
+              tables.get(0).put("other", "1").join();
+              cluster.partition(watching);
+            }
+          };
+      Thread watcher =
+          new Thread(
+              () -> {
+                try {
+                  watch(tables.get(0), watching.log("shared"), "limit", onChange);
+                } catch (InterruptedException e) {
+                  Thread.currentThread().interrupt();
+                }
+              });
+      watcher.start();
+      try {
+        cluster.await(() -> seen.size() == 2 && !linesWith("retrying the watch").isEmpty());
+        cluster.await(writer.remove("limit"));
+        cluster.heal();
+
+        cluster.awaitAsserted(() -> assertThat(seen).containsExactly("100", "200", "absent"));
+      } finally {
+        watcher.interrupt();
+        watcher.join();
+      }
+    }
+  }
+
+  // snippet watch
+  void watch(Table table, RaftLog log, String key, Consumer<Table.Entry> onChange)
+      throws InterruptedException {
+    long version = -1;
+    while (!Thread.currentThread().isInterrupted()) {
+      try {
+        long end = log.endOffset(Consistency.LINEARIZABLE).get(); // must precede the key's read
+        Table.Entry entry = table.get(key).get();
+        if (entry.version() != version) {
+          version = entry.version();
+          onChange.accept(entry);
+        }
+        log.read(end, ReadOptions.DEFAULT.withWaitFor(Duration.ofSeconds(30))).get();
+      } catch (ExecutionException e) { // for example, the log has no leader or was trimmed
+        System.err.println("retrying the watch of " + key + ": " + e.getCause());
+        Thread.sleep(1_000);
+      }
+    }
+  }
+  // end
+}
