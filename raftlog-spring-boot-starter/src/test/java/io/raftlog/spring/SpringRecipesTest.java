@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.raftlog.Consistency;
+import io.raftlog.ConsumerFeed;
 import io.raftlog.Message;
 import io.raftlog.RaftLog;
+import io.raftlog.RaftLogNode;
 import io.raftlog.RaftLogs;
 import io.raftlog.StartAt;
 import io.raftlog.harness.Manual;
 import io.raftlog.table.Table;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.net.ConnectException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -42,6 +46,7 @@ class SpringRecipesTest {
       import java.net.*;
       import java.net.http.*;
       import java.time.*;
+      import java.util.concurrent.CompletableFuture;
       import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
       import org.springframework.beans.factory.annotation.Autowired;
       import org.springframework.scheduling.annotation.Scheduled;
@@ -145,6 +150,50 @@ class SpringRecipesTest {
     assertThat(log("accounts").read(0).join().records())
         .map(event -> event.header(RaftLogType.HEADER).orElseThrow().text())
         .containsExactly("Declined", "Deposited", "Declined", "Withdrawn");
+  }
+
+  @Test
+  void shouldRetryARecordWhoseMonoFailsAfterTheMethodHasReturned() throws Exception {
+    String method =
+        MANUAL
+            .block("spring-listeners.md", "toFuture()")
+            .replace(
+                "warehouse.reserve(order)",
+                "reactor.core.publisher.Mono.just(order).delayElement(Duration.ofMillis(20)).doOnNext(partner)");
+    start("Shipping", "class Shipping { record Order(String item) {} " + method + "}");
+    partner.failuresLeft.set(2);
+
+    append("orders", "Order", "{\"item\":\"tea\"}");
+    append("orders", "Order", "{\"item\":\"pot\"}");
+
+    await().atMost(LIMIT).until(() -> partner.received.contains("Order[item=pot]"));
+    assertThat(partner.received).containsExactly("Order[item=tea]", "Order[item=pot]");
+  }
+
+  @Test
+  void shouldRetryAndResumeOnALogThatWasCreatedAtRuntime() throws Exception {
+    start(
+        "Tenants",
+        "class Tenants { record Order(String item) {} @Autowired RaftLogs logs; @Autowired RaftLogTemplate template;"
+            + MANUAL.block("spring-listeners.md", "listenTo").replace("bill(", "partner.accept(")
+            + "}");
+    Object tenants = context.getBean("tenants");
+    Method listenTo = tenants.getClass().getDeclaredMethod("listenTo", String.class);
+    listenTo.setAccessible(true);
+    RaftLog log = context.getBean(RaftLogNode.class).createLog("tenant-7").join();
+
+    for (String item : List.of("tea", "pot")) {
+      partner.failuresLeft.set(1);
+      append(log.id(), "Order", "{\"item\":\"" + item + "\"}");
+      long end = log.endOffset(Consistency.LINEARIZABLE).join();
+      ConsumerFeed feed = (ConsumerFeed) listenTo.invoke(tenants, log.id());
+      await()
+          .atMost(LIMIT)
+          .until(() -> log.subscriptions().stream().anyMatch(group -> group.position() == end));
+      feed.close();
+    }
+
+    assertThat(partner.received).containsExactly("Order[item=tea]", "Order[item=pot]");
   }
 
   private void awaitPayments(long count) {

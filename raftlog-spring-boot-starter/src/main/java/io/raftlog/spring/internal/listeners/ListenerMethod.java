@@ -72,7 +72,7 @@ public record ListenerMethod(
     Assert.isTrue(
         CompletionStage.class.isAssignableFrom(method.getReturnType())
             || (method.getReturnType() == void.class && !isAsync(method, type)),
-        "it must return a CompletionStage, or be void and not @Async: a record is committed when the method is done");
+        "it must return a CompletionStage, or be void and not @Async: a record is committed when the method is done; for a Mono, return mono.toFuture(), and for a suspend function, call it inside runBlocking { } from a function that returns Unit");
     String log = names.apply(annotation.log());
     String deadLetterLog = names.apply(annotation.deadLetterLog());
     TypeRules rules =
