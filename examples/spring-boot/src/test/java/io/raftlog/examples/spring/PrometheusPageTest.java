@@ -10,6 +10,7 @@ import io.raftlog.RaftLogs;
 import io.raftlog.harness.Manual;
 import io.raftlog.spring.RaftLogTemplate;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URL;
@@ -106,7 +107,7 @@ class PrometheusPageTest {
                   .invoke(
                       null,
                       context.getBean(RaftLogNode.class),
-                      new InetSocketAddress("127.0.0.1", 0));
+                      new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       try {
         assertThat(scrape(server.getAddress().getPort(), "plain Java"))
             .contains("raftlog_node_alive{", "raftlog_appends_total{");
