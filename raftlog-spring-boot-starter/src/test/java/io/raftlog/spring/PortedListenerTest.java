@@ -21,6 +21,8 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.context.annotation.Scope;
+import org.springframework.context.annotation.ScopedProxyMode;
 
 /** Tests what the startup reports about declarations that work in Spring Kafka, but not here. */
 class PortedListenerTest {
@@ -108,6 +110,17 @@ class PortedListenerTest {
     }
   }
 
+  @Scope(scopeName = "prototype", proxyMode = ScopedProxyMode.INTERFACES)
+  static final class ScopedBilling extends Billing {}
+
+  static final class ScopedAndAdvised {
+    @Bean
+    @Scope(proxyMode = ScopedProxyMode.TARGET_CLASS)
+    Billing advised() {
+      return new VisibleBeans().subclassed();
+    }
+  }
+
   static final class Suspending {
     /** Kotlin compiles a suspend function to a method of this shape. */
     @RaftLogListener(log = "a")
@@ -130,6 +143,14 @@ class PortedListenerTest {
   @Test
   void shouldNotWarnOfAProxyWhoseTargetListensOrIsLazy() {
     assertThat(warnings(1, VisibleBeans.class)).isEmpty();
+  }
+
+  @Test
+  void shouldWarnOfAScopedProxyOnlyIfItHidesTheListener() {
+    assertThat(warnings(1, ScopedBilling.class, ScopedAndAdvised.class))
+        .singleElement()
+        .asString()
+        .contains("ScopedBilling never runs", "TARGET_CLASS");
   }
 
   @Test
