@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.raftlog.LogRecord;
 import io.raftlog.junit.RaftLogCluster;
 import io.raftlog.junit.TestCluster;
 import java.util.List;
@@ -29,8 +30,11 @@ class TypeHierarchyTest {
   @RaftLogType("paid")
   record Paid(int id) implements Event {}
 
+  @RaftLogType("reversal")
+  interface Reversal extends Event {}
+
   @RaftLogType("refunded")
-  record Refunded(int id) implements Event {}
+  record Refunded(int id) implements Reversal {}
 
   record Opened(int id) implements Event {}
 
@@ -77,6 +81,24 @@ class TypeHierarchyTest {
     }
   }
 
+  @RaftLogListener(log = "test", subscription = "levels")
+  final class Levels {
+    @RaftLogHandler
+    void any(LogRecord record) {
+      routed.add("default");
+    }
+
+    @RaftLogHandler
+    void event(Event event) {
+      routed.add("event");
+    }
+
+    @RaftLogHandler
+    void reversal(Reversal event) {
+      routed.add("reversal");
+    }
+  }
+
   static final class Mistaken {
     @RaftLogListener(log = "test", subscription = "a")
     void debit(Debit event) {}
@@ -103,6 +125,16 @@ class TypeHierarchyTest {
     assertThat(batched).isEqualTo(events);
     assertThat(routed).containsExactly(new Paid(1), "refund", new Opened(3), last);
     assertThat(lines.warnings()).isEmpty();
+  }
+
+  @Test
+  void shouldRouteASubtypeToTheMethodOfItsNearestSupertype(TestCluster cluster) {
+    List<Object> events = List.of(new Paid(1), new Refunded(2), new Credit(3));
+    try (var context = Contexts.on(cluster.leader("test"), new Levels())) {
+      cluster.await(context.getBean(RaftLogTemplate.class).appendAll("test", events));
+      cluster.await(() -> routed.size() == events.size());
+    }
+    assertThat(routed).containsExactly("event", "reversal", "default");
   }
 
   @Test

@@ -169,19 +169,29 @@ public final class ListenerRoutes {
   private @Nullable ListenerMethod methodFor(LogRecord record, List<PayloadReader.Skipped> skipped)
       throws UnconvertibleException {
     String type = TypeNames.in(record);
-    ListenerMethod method = type == null ? defaultMethod : byType.getOrDefault(type, defaultMethod);
+    ListenerMethod method = type == null ? defaultMethod : byType.get(type);
     if (method != null) {
       return method;
     }
     TypeHeader header = TypeHeader.OTHER;
     for (ListenerMethod each : methods) {
-      TypeHeader relation = each.arguments().payload().orElseThrow().classify(type);
-      if (relation == TypeHeader.OWN || relation == TypeHeader.SUBCLASS) {
-        return each;
+      if (each.equals(defaultMethod)) {
+        continue;
       }
-      if (relation != TypeHeader.OTHER) {
+      TypeHeader relation = readerOf(each).classify(record, type);
+      // A named parameter would ignore an undeclared subclass, so the default method receives it.
+      if (relation == TypeHeader.OWN
+          || (relation == TypeHeader.SUBCLASS && defaultMethod == null)) {
+        if (method == null
+            || (relation == TypeHeader.OWN && readerOf(each).isSubtypeOf(readerOf(method)))) {
+          method = each;
+        }
+      } else if (relation != TypeHeader.OTHER) {
         header = relation;
       }
+    }
+    if (method != null || defaultMethod != null) {
+      return method == null ? defaultMethod : method;
     }
     // Like a sealed type, the methods are a closed set among which only the header can choose.
     Action action =
@@ -195,6 +205,10 @@ public final class ListenerRoutes {
       skipped.add(new PayloadReader.Skipped(shortName, record.offset(), false));
     }
     return null;
+  }
+
+  private static PayloadReader readerOf(ListenerMethod method) {
+    return method.arguments().payload().orElseThrow();
   }
 
   private UnconvertibleException noMethod(LogRecord record, String found) {

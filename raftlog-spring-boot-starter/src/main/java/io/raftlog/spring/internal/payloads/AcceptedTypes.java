@@ -71,7 +71,10 @@ final class AcceptedTypes {
       kind = isReadable ? Parameter.NAMED_SEALED : Parameter.SEALED;
       ownNames.addAll(subclasses.keySet());
     }
-    ownsUnlistedSubclasses = kind == Parameter.NAMED && isAbstract(raw) && hasTypeIdInPayload(raw);
+    ownsUnlistedSubclasses =
+        (kind == Parameter.NAMED || kind == Parameter.NAMED_SEALED)
+            && isAbstract(raw)
+            && hasTypeIdInPayload(raw);
     siblingNames =
         sealedSupertypes(raw)
             .flatMap(AcceptedTypes::concreteClasses)
@@ -119,7 +122,18 @@ final class AcceptedTypes {
     if (!raw.isAssignableFrom(named)) {
       return TypeHeader.OTHER;
     }
-    return ownsUnlistedSubclasses ? TypeHeader.OWN : TypeHeader.SUBCLASS;
+    return ownsUnlistedSubclasses && subclasses.isEmpty() ? TypeHeader.OWN : TypeHeader.SUBCLASS;
+  }
+
+  boolean ownsUnlistedSubclasses() {
+    return ownsUnlistedSubclasses;
+  }
+
+  /**
+   * Whether subclasses inherit this name, so that only the payload's type id distinguishes them.
+   */
+  boolean isBaseName(String name) {
+    return ownsUnlistedSubclasses && subclasses.isEmpty() && TypeNames.of(raw).contains(name);
   }
 
   /** Returns the subclass that a type name selects, or else the parameter's type. */

@@ -63,6 +63,10 @@ public final class RecordValues {
     if (value == null) {
       throw new IllegalArgumentException(failure.get() + "its value is null");
     }
+    if (value instanceof PayloadReader.Skipped && reader.accepted().isBaseName(typeOf(record))) {
+      throw new IllegalArgumentException(
+          failure.get() + "its payload has an unknown type id; add that subclass to @JsonSubTypes");
+    }
     if (value == PayloadReader.OTHER_TYPE || value instanceof PayloadReader.Skipped) {
       throw new IllegalArgumentException(
           failure.get()

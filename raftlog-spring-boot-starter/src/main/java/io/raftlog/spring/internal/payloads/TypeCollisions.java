@@ -33,6 +33,9 @@ public final class TypeCollisions {
 
   private static final Logger LOG = LoggerFactory.getLogger(TypeCollisions.class);
 
+  private static final String INHERITED_NAME_REMEDY =
+      "give each subclass its own @RaftLogType, with the inherited name as an alias until the stored records are consumed; if a listener takes the supertype, first list the subclasses in its @JsonSubTypes or aliases";
+
   /** Bounds the memory if an application keeps creating logs. Further uses are not checked. */
   private static final int MAX_USES = 10_000;
 
@@ -89,7 +92,8 @@ public final class TypeCollisions {
       Class<?> source = TypeNames.sourceOf(target);
       if (!accepted.raw().isAssignableFrom(source)) {
         LOG.warn(
-            "log={} {} inherits the type name \"{}\" from {}, so the records of every class with that name are read as {}; give each subclass its own @RaftLogType (stored records keep the inherited name)",
+            "log={} {} inherits the type name \"{}\" from {}, so the records of every class with that name are read as {}; "
+                + INHERITED_NAME_REMEDY,
             log,
             target.getName(),
             TypeNames.of(target).get(0),
@@ -109,7 +113,8 @@ public final class TypeCollisions {
     Class<?> other = writtenByInheritedName.putIfAbsent(new Name(log, name), type);
     if (other != null) {
       LOG.warn(
-          "log={} {} and {} are both written with the inherited type name \"{}\", so a listener for one class also receives the other; give each subclass its own @RaftLogType (stored records keep the inherited name)",
+          "log={} {} and {} are both written with the inherited type name \"{}\", so a listener for one class also receives the other; "
+              + INHERITED_NAME_REMEDY,
           log,
           other.getName(),
           type.getName(),

@@ -105,6 +105,20 @@ class DeliveryTableTest {
 
   record Other(String reason) {}
 
+  @RaftLogType("unlisted")
+  record UnlistedView(String id) {}
+
+  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, defaultImpl = Cash.class)
+  @JsonSubTypes({@JsonSubTypes.Type(Cash.class), @JsonSubTypes.Type(Voucher.class)})
+  sealed interface Tender {}
+
+  @RaftLogType("cash")
+  record Cash(String id) implements Tender {}
+
+  non-sealed interface Cashless extends Tender {}
+
+  record Voucher(String id) implements Cashless {}
+
   /** A parameter, a value of its own type, and a value of a subclass that it does not declare. */
   private record Sample(Class<?> parameter, Object own, Object subclass) {}
 
@@ -213,6 +227,35 @@ class DeliveryTableTest {
       assertThat(reader(Named.class, setting, Event.class).read(paid)).isSameAs(OTHER_TYPE);
     }
     assertThat(new RecordValues(converter).readEvent(paid, Event.class)).isEqualTo(new Paid("a"));
+  }
+
+  @Test
+  void shouldDeliverASubclassThatOnlyTheMapperKnows() throws IOException {
+    LogRecord unlisted = recordOf("unlisted", json(new Unlisted("a")));
+    LogRecord voucher = recordOf("Voucher", json(new Voucher("b")));
+    for (UnknownTypes setting : COLUMNS) {
+      assertThat(reader(Event.class, setting).read(unlisted)).isEqualTo(new Unlisted("a"));
+      assertThat(reader(Event.class, setting, UnlistedView.class).read(unlisted))
+          .isEqualTo(new Unlisted("a"));
+      assertThat(reader(Tender.class, setting).read(voucher)).isEqualTo(new Voucher("b"));
+    }
+    assertThat(outcome(reader(Tender.class, UnknownTypes.SKIP), "New", FOREIGN))
+        .as("an unrelated payload that the mapper reads as the defaultImpl")
+        .isEqualTo("skip");
+  }
+
+  @Test
+  void shouldSkipANewSubclassThatInheritsItsName() {
+    String newer = "{\"@class\":\"shop.Newer\"}";
+    PayloadReader reader = reader(Event.class, UnknownTypes.SKIP);
+    assertThat(outcome(reader, "event", newer)).isEqualTo("skip");
+    assertThat(outcome(reader, "event", "{}")).isEqualTo("fail");
+    assertThat(outcome(reader, "paid", newer)).isEqualTo("fail");
+    assertThat(outcome(reader(Event.class, UnknownTypes.DEFAULT), "event", newer))
+        .isEqualTo("fail");
+    assertThatThrownBy(
+            () -> new RecordValues(converter).readEvent(recordOf("event", newer), Event.class))
+        .hasMessageContaining("unknown type id");
   }
 
   @Test
