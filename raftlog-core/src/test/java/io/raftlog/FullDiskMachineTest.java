@@ -206,7 +206,8 @@ class FullDiskMachineTest {
 
   @Test
   void shouldStartTheFirstStateMachineOfALog() {
-    try (TestCluster fresh = TestCluster.of(1, TestCluster.FAST)) {
+    // A writer that needs an election timeout to begin first appends a sign of life, at offset 0.
+    try (TestCluster fresh = TestCluster.of(1, TestCluster.CALM)) {
       fresh.stored("n1").fillTo(Level.FULL);
 
       var machine = fresh.start("n1").replicated(TestCluster.LOG, () -> new Ledger(event -> {}));
