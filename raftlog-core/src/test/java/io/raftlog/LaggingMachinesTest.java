@@ -14,7 +14,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Tests readiness during an import that outlasts the test on each slow state machine. */
+/** Tests readiness during an import that slow state machines cannot keep up with. */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class LaggingMachinesTest {
@@ -131,8 +135,68 @@ class LaggingMachinesTest {
     }
   }
 
+  /** A restarted member waits out the backlog, so each restart gets a new import. */
+  @Test
+  @Tag("full")
+  void shouldAlwaysHaveAReadyMemberDuringARollingRestart() throws Exception {
+    List<String> members = cluster.nodes.members();
+    List<RaftLogNode> probed =
+        new CopyOnWriteArrayList<>(members.stream().map(this::node).toList());
+    BooleanSupplier anyReady = () -> probed.stream().anyMatch(RaftLogNode::isReady);
+    var prober = Executors.newSingleThreadScheduledExecutor();
+    try {
+      // Readiness can move to a member that the first pass has already probed.
+      var probes =
+          prober.scheduleWithFixedDelay(
+              () ->
+                  assertThat(anyReady.getAsBoolean() || anyReady.getAsBoolean())
+                      .as("a member is ready")
+                      .isTrue(),
+              0,
+              10,
+              TimeUnit.MILLISECONDS);
+      for (String restarted : members) {
+        cluster.hook =
+            (id, command) -> LockSupport.parkNanos(command.equals(restarted) ? 20_000_000 : 0);
+        beginImport(restarted, 350);
+        until(() -> probed.stream().allMatch(RaftLogNode::isReady));
+
+        probed.remove(node(restarted));
+        cluster.nodes.stop(restarted);
+        // As the manual asks, the state machine starts before the node can become ready.
+        cluster.nodes.network.isolate(restarted);
+        cluster.start(restarted);
+        cluster.nodes.network.heal();
+        probed.add(node(restarted));
+
+        until(node(restarted)::isReady);
+        assertThat(cluster.on(restarted).status().nextOffset())
+            .isGreaterThanOrEqualTo(350L * (members.indexOf(restarted) + 1));
+        until(() -> members.stream().allMatch(id -> cluster.on(id).status().isReady()));
+      }
+      if (probes.isDone()) {
+        probes.get(); // throws the failed probe's assertion
+      }
+    } finally {
+      prober.shutdownNow();
+    }
+    cluster.assertLines(
+        members.stream()
+            .flatMap(id -> Collections.nCopies(350, id).stream())
+            .toArray(String[]::new));
+  }
+
+  /** Begins an import that outlasts the test on each slow state machine. */
   private void beginImport() {
-    get(cluster.nodes.log("n1").append("import", 0, Collections.nCopies(6_000, bytes("a"))));
+    beginImport("a", 6_000);
+  }
+
+  private void beginImport(String command, int count) {
+    get(
+        cluster
+            .nodes
+            .log("n1")
+            .append("import-" + command, 0, Collections.nCopies(count, bytes(command))));
     until(
         () -> cluster.nodes.running().stream().noneMatch(id -> cluster.on(id).status().isReady()));
   }

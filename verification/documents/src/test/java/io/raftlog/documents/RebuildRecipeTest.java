@@ -7,15 +7,21 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftlog.Batch;
 import io.raftlog.ConsumeOptions;
+import io.raftlog.DeadLetter;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.StartAt;
 import io.raftlog.StoreTracking;
+import io.raftlog.admin.AdminServer;
 import io.raftlog.harness.database.PostgresServer;
 import io.raftlog.jdbc.Database;
 import java.lang.reflect.Proxy;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -28,6 +34,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import javax.sql.ConnectionPoolDataSource;
@@ -40,6 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGConnectionPoolDataSource;
 
 /** Tests the procedure with which docs/use/database.md rebuilds a projection. */
@@ -49,6 +57,7 @@ class RebuildRecipeTest {
   private JdbcConnectionPool pool;
   private DataSource dataSource;
   private Database db;
+  private RaftLogNode node;
   private RaftLog log;
 
   // snippet rebuild
@@ -156,6 +165,62 @@ class RebuildRecipeTest {
     awaitInvoicesBefore(2);
   }
 
+  @Tag("slow")
+  @Tag("full")
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldApplyAReplayedDeadLetterTwiceUnlessItsOriginIsUnique(
+      boolean isUnique, @TempDir Path folder) throws Exception {
+    start(postgres(folder));
+    if (isUnique) {
+      execute("ALTER TABLE invoices ADD UNIQUE (n)");
+    }
+    node.createLog("failed").join();
+    AtomicBoolean isFixed = new AtomicBoolean();
+    db.consume(
+        log,
+        "billing",
+        ConsumeOptions.DEFAULT.withDeadLetters("failed").withAttempts(1),
+        (connection, record) -> {
+          if (record.offset() == 0 && !isFixed.get()) {
+            throw new IllegalStateException("a bug in the handler");
+          }
+          try (var insert =
+              connection.prepareStatement(
+                  "INSERT INTO invoices VALUES (?) ON CONFLICT DO NOTHING")) {
+            insert.setLong(1, DeadLetter.originalOffset(record));
+            insert.execute();
+          }
+        });
+    order();
+    order();
+    assertThat(invoicesBefore(2)).containsExactly(1L);
+    isFixed.set(true);
+    replayFirstDeadLetter();
+    assertThat(invoicesBefore(3)).containsExactly(0L, 1L);
+
+    rebuildInvoices();
+    order();
+
+    assertThat(invoicesBefore(4))
+        .isEqualTo(isUnique ? List.of(0L, 1L, 3L) : List.of(0L, 0L, 1L, 3L));
+  }
+
+  private void replayFirstDeadLetter() throws Exception {
+    try (AdminServer admin =
+        AdminServer.builder(node).address("127.0.0.1:0").token(DrillService.TOKEN).start()) {
+      String route = "/v1/replay/group?log=orders&name=billing&letters=failed&until=1";
+      HttpRequest request =
+          HttpRequest.newBuilder(
+                  URI.create("http://127.0.0.1:" + admin.address().getPort() + route))
+              .header("Authorization", "Bearer " + DrillService.TOKEN)
+              .POST(HttpRequest.BodyPublishers.noBody())
+              .build();
+      var response = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+      assertThat(response.statusCode()).as("%s", response.body()).isEqualTo(200);
+    }
+  }
+
   private static ConnectionPoolDataSource h2() {
     JdbcDataSource source = new JdbcDataSource();
     source.setUrl("jdbc:h2:mem:%s;LOCK_TIMEOUT=30000".formatted(UUID.randomUUID()));
@@ -178,7 +243,7 @@ class RebuildRecipeTest {
     db = Database.of(pool);
     db.createTables();
     execute("CREATE TABLE invoices (n BIGINT)");
-    RaftLogNode node = MemoryNode.start();
+    node = MemoryNode.start();
     resources.push(node);
     log = node.log("orders");
   }
@@ -202,6 +267,11 @@ class RebuildRecipeTest {
 
   /** Waits until the group has passed an offset, and expects one invoice for each earlier order. */
   private void awaitInvoicesBefore(long end) throws SQLException {
+    assertThat(invoicesBefore(end)).isEqualTo(LongStream.range(0, end).boxed().toList());
+  }
+
+  /** Waits until the group has passed an offset, and returns the invoices of earlier orders. */
+  private List<Long> invoicesBefore(long end) throws SQLException {
     await()
         .atMost(Duration.ofMinutes(1))
         .untilAsserted(
@@ -217,6 +287,6 @@ class RebuildRecipeTest {
         invoices.add(rows.getLong(1));
       }
     }
-    assertThat(invoices).isEqualTo(LongStream.range(0, end).boxed().toList());
+    return invoices;
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlog.ClusterBackup;
+import io.raftlog.ConsumeOptions;
 import io.raftlog.ConsumerFeed;
 import io.raftlog.LogBackup;
 import io.raftlog.LogOptions;
@@ -31,12 +32,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the shell blocks of docs/operate in the situations that they must survive. */
 @Tag("slow")
@@ -44,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ShellRecipesTest {
   private static final Manual MANUAL = new Manual(Path.of("../../docs/operate"));
   private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final ConsumeOptions SLICED = ConsumeOptions.DEFAULT.withSlices(4);
   private static final LogOptions OPTIONS =
       LogOptions.builder()
           .electionTimeout(Duration.ofSeconds(2))
@@ -100,35 +105,94 @@ class ShellRecipesTest {
       Database db = Database.of(source);
       db.createTables();
       execute(connection, "CREATE TABLE bills (id VARCHAR)");
-      LogBackup backup = backUpWithAnUncommittedOrder();
-      bill(db, start("shop", "old", "n1", "n2"));
-      stopAll();
-      succeed(
-          "file=shop.zip\n"
-              + MANUAL.block("backup.md", "raftlog restore").replace("/var/lib/shop", "new/n1"));
-      RaftLog log = start("shop2", "new", "n1");
+      order(start("shop", "old", "n1", "n2"), 0).join();
+      LogBackup backup = backUpWithUncommittedOrders(1);
+      bill(db, start("shop", "old", "n1", "n2"), ConsumeOptions.DEFAULT);
+      RaftLog log = restore();
       order(log, 2).join();
 
-      String listed =
-          succeed(
-              "COMMITTED=%d END=%d\n".formatted(backup.committedOffset(), backup.endOffset())
-                  + MANUAL.block("database-restore.md", "raftlog read"));
-      assertThat(listed).contains("order-1").doesNotContain("order-2");
+      assertThat(listUncommitted(backup)).contains("order-1").doesNotContain("order-2");
       assertThat(bills(connection)).containsExactly("order-0", "order-1");
       db.moveTo(log, "billing", backup.endOffset());
-      bill(db, log);
+      bill(db, log, ConsumeOptions.DEFAULT);
 
       assertThat(bills(connection)).containsExactly("order-0", "order-1", "order-2");
     }
   }
 
-  /** Backs up a leader that has stored its last order, but has received no acknowledgment of it. */
-  private LogBackup backUpWithAnUncommittedOrder() throws Exception {
-    order(start("shop", "old", "n1", "n2"), 0).join();
+  /** Orders 1 to 3 are uncommitted in the backup, and the restore loses orders 4 and 5. */
+  @ParameterizedTest
+  @CsvSource({"0, '', 1, 0123", "01, '', 2, 0123", "0135, 2, 4, 01235"})
+  void shouldBillOnceIfTheDatabaseLacksSomeRestoredRecords(
+      String applied, String gaps, long offset, String expected) throws Exception {
+    JdbcDataSource source = new JdbcDataSource();
+    source.setURL("jdbc:h2:" + folder.resolve("shop"));
+    try (Connection connection = source.getConnection()) {
+      Database db = Database.of(source);
+      db.createTables();
+      execute(connection, "CREATE TABLE bills (id VARCHAR)");
+      RaftLog log = start("shop", "old", "n1", "n2");
+      order(log, 0).join();
+      bill(db, log, SLICED);
+      LogBackup backup = backUpWithUncommittedOrders(3);
+      log = start("shop", "old", "n1", "n2");
+      order(log, 4).join();
+      order(log, 5).join();
+      db.consume(
+          log,
+          "billing",
+          SLICED,
+          (transaction, record) -> {
+            if (!ids(applied).contains(record.text())) {
+              throw new IllegalStateException("this order blocks its slice");
+            }
+            insertBill(transaction, record.text());
+          });
+      await()
+          .atMost(LIMIT)
+          .untilAsserted(() -> assertThat(bills(connection)).isEqualTo(ids(applied)));
+      log = restore();
+      // New orders reuse the offsets of the lost orders.
+      log.appendMessages("new-shop", 0, List.of(message(6), message(7))).join();
+
+      assertThat(listUncommitted(backup)).contains(ids("123")).doesNotContain("order-6");
+      for (String id : ids(gaps)) {
+        insertBill(connection, id);
+      }
+      db.moveTo(log, "billing", offset);
+      bill(db, log, SLICED);
+
+      assertThat(bills(connection)).isEqualTo(ids(expected + "67"));
+    }
+  }
+
+  /** Returns an order id for each digit. */
+  private static List<String> ids(String digits) {
+    return digits.chars().mapToObj(digit -> "order-" + (char) digit).toList();
+  }
+
+  private RaftLog restore() throws Exception {
+    stopAll();
+    succeed(
+        "file=shop.zip\n"
+            + MANUAL.block("backup.md", "raftlog restore").replace("/var/lib/shop", "new/n1"));
+    return start("shop2", "new", "n1");
+  }
+
+  private String listUncommitted(LogBackup backup) throws Exception {
+    return succeed(
+        "COMMITTED=%d END=%d\n".formatted(backup.committedOffset(), backup.endOffset())
+            + MANUAL.block("database-restore.md", "raftlog read"));
+  }
+
+  /** Backs up a leader that has stored its last orders, but has received no acknowledgment. */
+  private LogBackup backUpWithUncommittedOrders(int count) throws Exception {
     int position = nodes.get(0).log("orders").status().role() == LogStatus.Role.LEADER ? 0 : 1;
     RaftLogNode leader = nodes.get(position);
     network.isolate(leader.id());
-    assertThat(order(leader.log("orders"), 1)).failsWithin(LIMIT);
+    List<Message> orders =
+        IntStream.rangeClosed(1, count).mapToObj(ShellRecipesTest::message).toList();
+    assertThat(leader.log("orders").appendMessages("shop", 1, orders)).failsWithin(LIMIT);
     stopAll();
     network.heal();
     succeed("raftlog backup shop.zip --dir old/" + leader.id());
@@ -142,18 +206,27 @@ class ShellRecipesTest {
   }
 
   private static CompletableFuture<?> order(RaftLog log, int number) {
-    return log.append("shop", number, Message.ofText("order-" + number));
+    return log.append("shop", number, message(number));
   }
 
-  private static void bill(Database db, RaftLog log) {
+  /** Returns an order. Even and odd orders belong to different slices. */
+  private static Message message(int number) {
+    return Message.ofText("order-" + number).withTextKey("customer-" + number % 2);
+  }
+
+  private static void bill(Database db, RaftLog log, ConsumeOptions options) {
     try (ConsumerFeed feed =
         db.consume(
             log,
             "billing",
-            (connection, record) ->
-                execute(connection, "INSERT INTO bills VALUES ('" + record.text() + "')"))) {
+            options,
+            (connection, record) -> insertBill(connection, record.text()))) {
       assertThat(feed.caughtUp()).succeedsWithin(LIMIT);
     }
+  }
+
+  private static void insertBill(Connection connection, String id) throws SQLException {
+    execute(connection, "INSERT INTO bills VALUES ('" + id + "')");
   }
 
   private static void execute(Connection connection, String sql) throws SQLException {
