@@ -15,14 +15,15 @@ final class RetentionWarning {
     return expires || retention.hasMaxBytes();
   }
 
-  /** Returns the warning as a phrase that follows the log's name. */
+  /** Returns the warning with its remedy. */
   static String text(String logId, boolean isTrimmed) {
     String consequence =
         isTrimmed
             ? "has been trimmed, so every call of the decider fails. Only a backup can bring the deleted events back. To stop the retention from deleting more"
             : "its retention will delete the oldest ones. After the first trim, every call of the decider fails. To keep the events";
-    return "stores a decider's events, but %s, run `%s`. If the retention comes from the application's configuration, you can instead set it to forever on every member"
+    return "log %s stores a decider's events, but %s, run `%s`. If the retention comes from the application's configuration, you can instead set it to forever on every member"
         .formatted(
+            logId,
             consequence,
             SuggestedCommand.of("retention --keep-for forever --max-size unlimited --yes", logId));
   }

@@ -7,7 +7,8 @@ import java.util.List;
  * Something about one replica that every member's status shows: a problem, a warning, the progress
  * of long work, or the members that declare its log.
  *
- * @param text a phrase that follows the name of the member or of the log
+ * @param text a phrase that follows the name of the member or of the log; for {@link
+ *     Kind#TRIMMABLE}, the whole warning
  * @param offset the offset that the work has reached; 0 for other notices
  * @param left the entries left to copy, or the records left to index; 0 for other notices
  */

@@ -35,11 +35,7 @@ public final class Notices {
     distinct(nodes)
         .filter(notice -> notice.is(Kind.TRIMMABLE))
         .forEach(
-            notice ->
-                byLog.putIfAbsent(
-                    notice.log(),
-                    Finding.ofLog(
-                        notice.log(), "log %s %s".formatted(notice.log(), notice.text()))));
+            notice -> byLog.putIfAbsent(notice.log(), Finding.ofLog(notice.log(), notice.text())));
     return List.copyOf(byLog.values());
   }
 
