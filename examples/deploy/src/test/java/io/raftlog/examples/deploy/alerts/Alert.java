@@ -1,6 +1,5 @@
 package io.raftlog.examples.deploy.alerts;
 
-
 /** An expected alert, whose job is either the members' job or the clients' job. */
 record Alert(String labels, boolean isOfClients) {
   static Alert ofMembers(String name) {
