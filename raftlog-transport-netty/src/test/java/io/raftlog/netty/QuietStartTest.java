@@ -61,8 +61,8 @@ final class QuietStartTest {
   @Tag("slow")
   void shouldLogNoWarningInAStaggeredStartOrARollingRestart() throws Exception {
     // given: two members wait for the third until their consumers report it
-    ConsumerFeed first = startWithConsumers("n1");
-    var unused = startWithConsumers("n2");
+    ConsumerFeed first = startWithConsumers("n1", StartAt.latest());
+    var unused = startWithConsumers("n2", StartAt.latest());
     await().atMost(SOON).until(() -> first.status().problem().contains("needs all members"));
     assertThat(first.status().problem()).contains("not connected to n3 (connection refused");
     assertThatThrownBy(() -> nodes.get("n1").awaitReady(Duration.ZERO))
@@ -71,13 +71,14 @@ final class QuietStartTest {
     assertThat(log.linesWith("INFO", "node=n1 is waiting", "needs all members", "n3")).isNotEmpty();
 
     // when: the third member starts, and then each member restarts
-    unused = startWithConsumers("n3");
+    unused = startWithConsumers("n3", StartAt.latest());
     await().atMost(SOON).until(() -> log.linesWith(" is ready").size() == 3);
     order("n1", "first");
     for (String id : IDS) {
       nodes.remove(id).close();
       order(id.equals("n1") ? "n2" : "n1", "without " + id);
-      unused = startWithConsumers(id);
+      // At latest(), the subscriber would receive the missed order, which deserves a warning.
+      unused = startWithConsumers(id, StartAt.earliest());
       nodes.get(id).awaitReady(SOON);
       order(id, "after " + id);
     }
@@ -174,10 +175,10 @@ final class QuietStartTest {
             .start());
   }
 
-  private ConsumerFeed startWithConsumers(String id) {
+  private ConsumerFeed startWithConsumers(String id, StartAt subscriberStart) {
     start(id, "shop");
     RaftLog orders = nodes.get(id).log("orders");
-    var unused = orders.subscribe(StartAt.latest(), record -> {});
+    var unused = orders.subscribe(subscriberStart, record -> {});
     return orders.consume("billing", record -> billed.add(record.text()));
   }
 

@@ -6,15 +6,20 @@ import io.raftlog.StartAt;
 import io.raftlog.internal.handles.subscription.RecordSource;
 import io.raftlog.internal.replica.memory.ReadLease;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a log's records for a subscriber, from a {@link StartAt} on. Runs {@code onStart} before
- * each lookup of the first offset. Thread-safe.
+ * Reads a log's records for a subscriber, from a {@link StartAt} on. Thread-safe.
+ *
+ * @param staleStart null unless the subscriber expects only new records
  */
-record RecordsFromStart(NodeLog log, StartAt start, Runnable onStart) implements RecordSource {
+record RecordsFromStart(NodeLog log, StartAt start, @Nullable StaleStartWarning staleStart)
+    implements RecordSource {
   @Override
   public CompletableFuture<Long> firstOffset() {
-    onStart.run();
+    if (staleStart != null) {
+      staleStart.onStart();
+    }
     CompletableFuture<Long> offset = log.offsets().of(start);
     if (start.kind() == StartAt.Kind.LATEST) {
       // Hold back later appends until the start offset is known. A client must ask its member for
@@ -41,6 +46,10 @@ record RecordsFromStart(NodeLog log, StartAt start, Runnable onStart) implements
 
   @Override
   public CompletableFuture<ReadResult> read(long offset, ReadOptions options, ReadLease lease) {
-    return log.read(offset, options, lease);
+    CompletableFuture<ReadResult> read = log.read(offset, options, lease);
+    if (staleStart != null) {
+      staleStart.onRead(read);
+    }
+    return read;
   }
 }

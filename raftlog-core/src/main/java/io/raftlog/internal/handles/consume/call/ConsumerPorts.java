@@ -21,8 +21,8 @@ public interface ConsumerPorts {
   long nonce();
 
   /**
-   * Returns the wall-clock time, which is used only for delayed delivery and for the due times of
-   * retries.
+   * Returns the wall-clock time, which is used only for delayed delivery, the due times of retries,
+   * and warnings.
    */
   long wallMillis();
 
