@@ -53,7 +53,8 @@ class AppendFailuresTest {
 
       for (int i = 0; i < calls.size(); i++) {
         assertThatThrownBy(calls.get(i)::run).isInstanceOf(RuntimeException.class);
-        assertThat(Contexts.count(context, "raftlog.template.failures")).isEqualTo(i + 1);
+        // The empty id is the remote caller's mistake, which only the log counts.
+        assertThat(Contexts.count(context, "raftlog.template.failures")).isEqualTo(i);
         assertThat(Contexts.count(context, "raftlog.append.failures")).isEqualTo(i + 1);
       }
     }
