@@ -19,6 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -149,7 +150,7 @@ class LaggingMachinesTest {
       var probes =
           prober.scheduleWithFixedDelay(
               () ->
-                  assertThat(anyReady.getAsBoolean() || anyReady.getAsBoolean())
+                  assertThat(IntStream.range(0, 2).anyMatch(pass -> anyReady.getAsBoolean()))
                       .as("a member is ready")
                       .isTrue(),
               0,
