@@ -144,10 +144,14 @@ class EarlierBuildTest {
     return withoutVariableParts(text.toString());
   }
 
-  /** Masks the times, and each replica's term and feature level. Removes the tables' padding. */
+  /**
+   * Masks the times, and each replica's term and feature level. Removes the tables' padding, and
+   * the progress lines that only a slow command prints.
+   */
   private static String withoutVariableParts(String transcript) {
     return transcript
         .replaceAll(" +", " ")
+        .replaceAll("(?m)^raftlog: \\w+: at offset \\d+ of \\d+\\R", "")
         .replaceAll("\\d{4}-\\d\\d-\\d\\dT[\\d:.]+Z", "TIME")
         .replaceAll("(?m)^(\\w+ n1 leader) \\d+ (.*) \\d+ ?$", "$1 TERM $2 LEVEL");
   }
