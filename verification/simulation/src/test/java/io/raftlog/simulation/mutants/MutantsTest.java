@@ -104,10 +104,8 @@ class MutantsTest {
   @Test
   @Tag("long")
   void shouldKillQuickMutants() throws Exception {
-    List<Killed> killed =
-        each(select(mutant -> !mutant.slow()), mutant -> kill(mutant, MAX_SEEDS_OF_QUICK));
+    List<Killed> killed = killEach(select(mutant -> !mutant.slow()), MAX_SEEDS_OF_QUICK);
 
-    killed.forEach(one -> System.out.println(rule(one) + ": " + entry(one)));
     assertThat(survivors(killed)).isEmpty();
   }
 
@@ -123,14 +121,7 @@ class MutantsTest {
   void shouldKillEveryMutant() throws Exception {
     List<Mutant> chosen = select(mutant -> ONLY.matcher(mutant.name() + " " + mutant.run()).find());
 
-    List<Killed> killed =
-        each(
-            chosen,
-            mutant -> {
-              Killed one = kill(mutant, MAX_SEEDS);
-              System.out.println(rule(one) + ": " + entry(one));
-              return one;
-            });
+    List<Killed> killed = killEach(chosen, MAX_SEEDS);
 
     if (chosen.size() == ALL.size()) {
       report(killed);
@@ -175,6 +166,17 @@ class MutantsTest {
         .filter(one -> one.by().isEmpty())
         .map(one -> one.mutant().name())
         .toList();
+  }
+
+  /** Prints each result immediately, because the whole run takes many minutes. */
+  private static List<Killed> killEach(List<Mutant> mutants, int maxSeeds) throws Exception {
+    return each(
+        mutants,
+        mutant -> {
+          Killed one = kill(mutant, maxSeeds);
+          System.out.println(rule(one) + ": " + entry(one));
+          return one;
+        });
   }
 
   private static Killed kill(Mutant mutant, int maxSeeds) throws Exception {
