@@ -14,14 +14,9 @@ import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.StartAt;
 import io.raftlog.StoreTracking;
-import io.raftlog.admin.AdminServer;
 import io.raftlog.harness.database.PostgresServer;
 import io.raftlog.jdbc.Database;
 import java.lang.reflect.Proxy;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -196,7 +191,7 @@ class RebuildRecipeTest {
     order();
     assertThat(invoicesBefore(2)).containsExactly(1L);
     isFixed.set(true);
-    replayFirstDeadLetter();
+    AdminCalls.replayFirstDeadLetter(node, "billing");
     assertThat(invoicesBefore(3)).containsExactly(0L, 1L);
 
     rebuildInvoices();
@@ -204,21 +199,6 @@ class RebuildRecipeTest {
 
     assertThat(invoicesBefore(4))
         .isEqualTo(isUnique ? List.of(0L, 1L, 3L) : List.of(0L, 0L, 1L, 3L));
-  }
-
-  private void replayFirstDeadLetter() throws Exception {
-    try (AdminServer admin =
-        AdminServer.builder(node).address("127.0.0.1:0").token(DrillService.TOKEN).start()) {
-      String route = "/v1/replay/group?log=orders&name=billing&letters=failed&until=1";
-      HttpRequest request =
-          HttpRequest.newBuilder(
-                  URI.create("http://127.0.0.1:" + admin.address().getPort() + route))
-              .header("Authorization", "Bearer " + DrillService.TOKEN)
-              .POST(HttpRequest.BodyPublishers.noBody())
-              .build();
-      var response = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
-      assertThat(response.statusCode()).as("%s", response.body()).isEqualTo(200);
-    }
   }
 
   private static ConnectionPoolDataSource h2() {
