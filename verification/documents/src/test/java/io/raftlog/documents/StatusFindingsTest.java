@@ -11,7 +11,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Compares the messages in the source of {@code status} with the troubleshooting page. */
+/**
+ * Checks that each message in the source of {@code status} states its own remedy, or is a symptom
+ * on the troubleshooting page.
+ */
 class StatusFindingsTest {
   private static final Path PAGE = Path.of("../../docs/operate/troubleshooting.md");
   private static final Path ADVICE =
@@ -28,8 +31,12 @@ class StatusFindingsTest {
               + "|subscriptions \\w+ --yes"
               + "|(group|consumer) %s of log %s( has %s| on %s .*)?");
 
+  /** An instruction that follows the finding in the same message. */
+  private static final Pattern REMEDY =
+      Pattern.compile("(?i)[;.] (add|check|fix|renew|repeat|run|start|stop) ");
+
   @Test
-  void shouldQuoteEveryFindingAsASymptom() throws IOException {
+  void shouldGiveEveryFindingARemedy() throws IOException {
     List<Pattern> symptoms =
         Files.readAllLines(PAGE).stream()
             .filter(line -> line.startsWith("| "))
@@ -39,8 +46,9 @@ class StatusFindingsTest {
 
     assertThat(findings())
         .isNotEmpty()
+        .filteredOn(REMEDY.asPredicate().negate())
         .filteredOn(text -> symptoms.stream().noneMatch(symptom -> symptom.matcher(text).find()))
-        .as("findings that no symptom in %s quotes", PAGE)
+        .as("findings without a remedy that no symptom in %s quotes", PAGE)
         .isEmpty();
   }
 
