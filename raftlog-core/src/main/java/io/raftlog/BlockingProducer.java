@@ -7,11 +7,11 @@ import java.util.List;
  * by {@link Producer#blocking}. Thread-safe; concurrent appends are numbered in an unspecified
  * order.
  *
- * <p>As with {@link BlockingRaftLog}, exceptions are thrown unwrapped, and the methods must not be
- * called from a future's callback. {@link InterruptedException} is thrown only after the append has
- * started, even if the thread was already interrupted. That append keeps its sequence number and
- * continues in the background. Later appends follow it, and {@link #lastSequence} shows when it is
- * in the log.
+ * <p>As with {@link BlockingRaftLog}, exceptions are thrown unwrapped, appends do not wait for
+ * capacity, and the methods must not be called from a future's callback. {@link
+ * InterruptedException} is thrown only after the append has started, even if the thread was already
+ * interrupted. That append keeps its sequence number and continues in the background. Later appends
+ * follow it, and {@link #lastSequence} shows when it is in the log.
  */
 public interface BlockingProducer extends AutoCloseable {
   /**

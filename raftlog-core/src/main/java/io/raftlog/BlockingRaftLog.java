@@ -9,8 +9,11 @@ import java.util.List;
  * Subscriptions and the status are available only in {@link RaftLog}. Thread-safe.
  *
  * <p>Each method throws the {@link RaftLogException} with which the future fails, with the caller's
- * stack trace. On a node's callback thread, where blocking would deadlock, each method throws an
- * {@link IllegalStateException} and does nothing. Subscribers may call these methods.
+ * stack trace. {@link AccessRefusedException} is thrown directly too, and any other failure is
+ * wrapped in a {@link java.util.concurrent.CompletionException}. Unlike {@link
+ * Producer#send(byte[])}, an append does not wait for capacity. On a node's callback thread, where
+ * blocking would deadlock, each method throws an {@link IllegalStateException} and does nothing.
+ * Subscribers may call these methods.
  *
  * <p>If the thread is interrupted before the call, the method throws {@link InterruptedException}
  * and does nothing. If it is interrupted while it waits, the method throws immediately. That does

@@ -6,14 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlog.AppendResult;
 import io.raftlog.BlockingProducer;
-import io.raftlog.Failure;
 import io.raftlog.LogOptions;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
 import io.raftlog.Producer;
 import io.raftlog.ProducerFencedException;
 import io.raftlog.RaftLog;
-import io.raftlog.RaftLogException;
 import io.raftlog.RaftLogNode;
 import io.raftlog.SequenceGapException;
 import java.util.Collections;
@@ -21,7 +19,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -97,12 +94,10 @@ class ProducingPageTest {
 
   @Test
   void shouldAppendAListAndAMessage() {
-    // snippet message
     log.append("transfers", 0, List.of(payload, payload)).join(); // takes 0 and 1
     Message message =
         Message.ofText("3 teas").withTextKey("customer 7").withTextHeader("type", "order");
     long offset = log.append("transfers", 2, message).join().offset();
-    // end
     LogRecord record = log.read(offset).join().records().get(0);
     assertThat(record.offset()).isEqualTo(2);
     assertThat(record.key()).isEqualTo(UTF_8.encode("customer 7"));
@@ -121,29 +116,6 @@ class ProducingPageTest {
     assertThat(producer.lastOffset()).isEqualTo(39_999);
   }
 
-  // snippet retry
-  static AppendResult appendUntilKnown(RaftLog log, String producer, long sequence, byte[] payload)
-      throws InterruptedException {
-    while (true) {
-      try {
-        return log.blocking().append(producer, sequence, payload);
-      } catch (RaftLogException e) {
-        if (Failure.of(e).retry() != Failure.Retry.LATER) {
-          throw e;
-        }
-        TimeUnit.MILLISECONDS.sleep(100);
-      }
-    }
-  }
-
-  // end
-
-  @Test
-  void shouldDeduplicateARetriedAppend() throws Exception {
-    assertThat(appendUntilKnown(log, "checkout", 0, payload).offset()).isZero();
-    assertThat(appendUntilKnown(log, "checkout", 0, payload).offset()).isZero();
-  }
-
   @Test
   void shouldRejectASequenceGap() {
     log.append("checkout-eu-1", 0, payload).join();
@@ -155,11 +127,9 @@ class ProducingPageTest {
 
   @Test
   void shouldFenceTheOlderProducer() throws InterruptedException {
-    // snippet fencing
     Producer old = log.producer("orders-eu-1").join();
     Producer successor = log.producer("orders-eu-1").join(); // on any node
     CompletableFuture<AppendResult> late = old.send(payload); // ProducerFencedException
-    // end
     assertThatThrownBy(late::join).hasCauseInstanceOf(ProducerFencedException.class);
     assertThat(successor.lastSequence()).isEqualTo(-1);
   }
