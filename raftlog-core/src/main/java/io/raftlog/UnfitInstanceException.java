@@ -9,6 +9,10 @@ import org.jspecify.annotations.Nullable;
  * it does not count as a delivery attempt. In addition, the consumer is marked as unfit until a
  * handler call succeeds, or for 30 seconds. The slices of an unfit consumer move to another
  * instance if one is fit; otherwise the consumer keeps retrying.
+ *
+ * <p>If the cause affects only some keys, such as one tenant's database, throw {@link
+ * RetryLaterException} instead, because this exception moves all slices of the instance. Pausing
+ * and resuming the group ends the wait.
  */
 public class UnfitInstanceException extends RetryLaterException {
   private static final long serialVersionUID = 1L;
