@@ -43,6 +43,11 @@ import org.slf4j.LoggerFactory;
  * nothing: after a crash or a failure, the next pass finds the files that are left.
  *
  * <p>Appends wait behind a move, so the pass rests between moves ({@link MovePacer}).
+ *
+ * <p>A move of at least 2 MiB or 32,768 entries gets its own file, which later passes keep until
+ * one of its entries is removed. Smaller moves share a file with new appends. Appends between two
+ * large moves also get a file of their own, with about 256 KiB of preallocated space. The counts of
+ * each file's entries are kept in memory, so a later pass need not read the file again.
  */
 final class Eraser {
   /** How long a pass waits for a repair or a RocksDB flush before it fails. */

@@ -12,6 +12,10 @@ import java.util.function.LongSupplier;
  * <p>A job rests seven times as long as its moves took. It does not rest while the disk is low on
  * space, or if nothing was appended since its last move began. Skipped rests add up, so that
  * infrequent appends do not each find a move in progress.
+ *
+ * <p>One rest lasts at most five seconds. Reclaiming does not rest until it has copied four times
+ * as many bytes as were appended meanwhile. A sparse file is less than 80% live, so at that pace
+ * moves free space as fast as a busy queue uses it.
  */
 final class MovePacer {
   /** Moves take one part in this many of the writer's time. */

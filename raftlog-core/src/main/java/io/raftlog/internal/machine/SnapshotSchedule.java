@@ -17,6 +17,11 @@ import java.util.Set;
  * <p>After {@code save} has thrown, the next writer does a dry run, so that repeated failures do
  * not fill the log. If {@code save} hangs on all other members, and there are at least two of them,
  * the last node starts no snapshot automatically, so that one state machine keeps running.
+ *
+ * <p>A writer that is silent for 6 election timeouts loses its turn, and the turns are two election
+ * timeouts apart. The backoff grows to 96 election timeouts. A writer gives up if {@code save}
+ * writes nothing for 20 election timeouts; if that {@code save} continues later, the node doubles
+ * this timeout.
  */
 final class SnapshotSchedule {
   /**

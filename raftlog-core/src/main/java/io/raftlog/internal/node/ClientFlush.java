@@ -15,6 +15,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Flushes a closing client's records, and logs a warning about any records that it has to abandon.
  * Runs on the thread that closes the client.
+ *
+ * <p>The flush first waits for pending producer registrations, whose callbacks may still append. It
+ * then rejects new records, waits until every accepted record has an outcome ({@code
+ * UnflushedRecords}), and logs what remains.
  */
 record ClientFlush(NodeId id, MemberLink link, InstanceRuntime runtime, Duration timeout) {
   private static final Logger LOG = LoggerFactory.getLogger(ClientFlush.class);

@@ -34,6 +34,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The application may keep its own files in {@code keys}. This class therefore deletes only
  * subfolders that have the name of an index, and never {@code keys} itself.
+ *
+ * <p>All indexes share a second block cache of {@code blockCacheBytes}. When their write buffers
+ * together exceed 262,144 rows, the largest buffer is flushed.
  */
 public final class KeyIndexes implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(KeyIndexes.class);

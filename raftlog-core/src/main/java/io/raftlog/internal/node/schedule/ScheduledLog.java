@@ -23,6 +23,29 @@ import org.jspecify.annotations.Nullable;
  * token to its leader. A replica sleeps as long as it receives its own token back from those nodes.
  * Anything that changes or stops a replica withdraws its token, which wakes the replicas on the
  * other nodes.
+ *
+ * <p>A replica is idle when its entries are durable and committed, its membership is stable, and it
+ * knows of no full disk. A leader may also sleep while a minority of its followers is down. The
+ * shared heartbeat transmits the tokens only when they change. These events affect a sleeping
+ * replica:
+ *
+ * <ul>
+ *   <li>An append, a read or a message arrives: The replica runs immediately, without an extra
+ *       round trip.
+ *   <li>A replica stops or changes its term: Its token disappears, which wakes its peers.
+ *   <li>The members' common feature level changes: The leader sends its own heartbeats until each
+ *       running follower has responded.
+ *   <li>A node stops responding: The replicas wake. Their election timeouts count from the last
+ *       heartbeat that confirmed their token.
+ *   <li>A link works in only one direction: The node that receives nothing withdraws its tokens, so
+ *       both sides wake.
+ *   <li>A disk becomes full: All replicas on that node wake. At other times, 16 logs refresh their
+ *       free disk space with each heartbeat.
+ *   <li>The log has a retention age: The leader wakes to check it 256 times per retention period,
+ *       but at most once per election timeout.
+ *   <li>Nothing happens: The replica runs once every 120 election timeouts. Log time advances
+ *       during sleep.
+ * </ul>
  */
 public final class ScheduledLog {
   /**

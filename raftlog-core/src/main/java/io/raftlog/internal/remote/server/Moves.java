@@ -9,6 +9,9 @@ import io.raftlog.internal.remote.wire.Messages;
  * serves clients.
  *
  * <p>A member counts an accepted client immediately, which limits how many clients move at once.
+ *
+ * <p>A member has clearly fewer clients if the difference is at least 3, and at least an eighth of
+ * the current member's clients.
  */
 record Moves(Endpoint endpoint) {
   /**
