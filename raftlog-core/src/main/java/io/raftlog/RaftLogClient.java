@@ -35,6 +35,12 @@ import org.jspecify.annotations.Nullable;
  * before its timeout fails with {@link NoLeaderException}. If the connection is lost after a write
  * was sent, and the retry on another member does not succeed, the write fails with {@link
  * AppendOutcomeUnknownException}. A client cannot change the retention or transfer leadership.
+ *
+ * <p>A call for which the member had no capacity before the timeout fails with {@link
+ * BackpressureException}. A call that a member accepts but does not answer fails within about a
+ * second after its timeout: a write with {@link AppendOutcomeUnknownException}, and a read or query
+ * with {@link NoLeaderException}. A read waits longer while the connection is transferring records.
+ * A {@link Producer}'s append and a commit with results keep waiting.
  */
 public final class RaftLogClient implements RaftLogs {
   /** The default of {@link Builder#closeTimeout}: 10 seconds, which is enough for a failover. */
