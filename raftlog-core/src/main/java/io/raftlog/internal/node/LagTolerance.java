@@ -15,6 +15,10 @@ import java.util.function.Supplier;
  * <p>A member polls the others only while it lags, and keeps its previous readiness until the first
  * poll completes. It reports {@link MemberHealth#LAGGING} whether or not it is ready, so the
  * members' decisions do not depend on each other.
+ *
+ * <p>The polls begin with the first readiness check that sees the lag, so the only slow member can
+ * pass one more probe. Counting every advancing state machine as ready would let a release that is
+ * too slow reach all members, and rejecting commands during a backlog would fail imports.
  */
 final class LagTolerance {
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);

@@ -38,6 +38,9 @@ import java.util.TreeMap;
  *   <li>A snapshot has the i64 limit, an i32 count and the rows of the keys, then an i32 count and
  *       the rows of the elections.
  * </ul>
+ *
+ * <p>This class uses only the public API, so the table gets its snapshots, request ids, clients and
+ * backups from the log.
  */
 public final class TableMachine extends TypedStateMachine<Command, Outcome>
     implements NamedQueries, StatusLines {
