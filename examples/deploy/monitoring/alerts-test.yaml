@@ -53,6 +53,24 @@ tests:
           - {labels: '{alertname="RaftLogFollowerBehind", peer="n2"}', value: 1}
           - {labels: '{alertname="RaftLogNodeNotReady", member="n4"}', value: 1}
           - {labels: '{alertname="RaftLogKeyIndexStuck", log="stuck"}', value: 1}
+  - name: state machines that lag together raise one alert, but not for a burst or on an unready member
+    interval: 1m
+    input_series:
+      - {series: 'raftlog_node_ready{member="n1"}', values: '1+0x30'}
+      - {series: 'raftlog_node_ready{member="n2"}', values: '1+0x30'}
+      - {series: 'raftlog_node_ready{member="n3"}', values: '0+0x30'}
+      - {series: 'raftlog_disk_level{member="n3"}', values: '0+0x30'}
+      - {series: 'raftlog_state_delay_seconds{member="n1", log="behind"}', values: '5+10x30'}
+      - {series: 'raftlog_state_delay_seconds{member="n2", log="behind"}', values: '2+0x30'}
+      - {series: 'raftlog_state_delay_seconds{member="n1", log="burst"}', values: '60+0x10 0+0x19'}
+      - {series: 'raftlog_state_delay_seconds{member="n1", log="busy"}', values: '1.5+0x30'}
+      - {series: 'raftlog_state_delay_seconds{member="n3", log="alone"}', values: '60+0x30'}
+    promql_expr_test:
+      - expr: count without (alertstate, severity) (last_over_time(ALERTS{alertstate="firing"}[1h]))
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="RaftLogStateMachineBehind", log="behind"}', value: 1}
+          - {labels: '{alertname="RaftLogNodeNotReady", member="n3"}', value: 1}
   - name: a trim past a paused group raises an alert, but a trim past a bookmark does not
     interval: 1m
     input_series:

@@ -14,8 +14,10 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.Test;
 class StateAlertsTest extends Scenario {
   private static final byte[] COMMAND = {1};
   private static final byte[] EMPTY_COMMAND = {};
+  private static final byte SLOW = 2;
 
   @Test
   void shouldRaiseOneAlertForACommandThatStopsAllStateMachines() throws Exception {
@@ -48,6 +51,19 @@ class StateAlertsTest extends Scenario {
     recordBusy(LONG, scrape -> scrape.sum("state_differs") > 0 && scrape.sum("state_stopped") == 1);
 
     assertAlerts(alert("StatesDiffer"));
+  }
+
+  @Test
+  void shouldRaiseOneAlertIfAllStateMachinesLag() throws Exception {
+    replicate(StateOptions.DEFAULT, id -> new Sum(0));
+    cluster
+        .member("n1")
+        .log("other")
+        .append("import", 0, Collections.nCopies(6_000, new byte[] {SLOW}))
+        .join();
+    recordBusy(LONG, ready(4).and(total(0, "state_ready")));
+
+    assertAlerts(alert("StateMachineBehind"));
   }
 
   @Test
@@ -100,7 +116,11 @@ class StateAlertsTest extends Scenario {
 
     @Override
     public byte[] apply(LogRecord command) {
-      value += command.payload().get();
+      byte amount = command.payload().get();
+      if (amount == SLOW) {
+        LockSupport.parkNanos(20_000_000);
+      }
+      value += amount;
       return new byte[0];
     }
 
