@@ -1,11 +1,13 @@
 package io.raftlog.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.raftlog.LogRecord;
+import io.raftlog.Message;
 import io.raftlog.junit.RaftLogCluster;
 import io.raftlog.junit.TestCluster;
 import java.util.List;
@@ -50,6 +52,18 @@ class TypeHierarchyTest {
   record Credit(int id) implements Transfer {}
 
   record Debit(int id) implements Transfer {}
+
+  interface Shop {
+    record Opened(String city) {}
+  }
+
+  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
+  @JsonSubTypes({@JsonSubTypes.Type(Refund.class), @JsonSubTypes.Type(Fee.class)})
+  static class Payment {}
+
+  static final class Refund extends Payment {}
+
+  static final class Fee extends Payment {}
 
   @AutoClose private final LogLines lines = new LogLines("io.raftlog.spring.internal.payloads");
   private final List<Object> single = new CopyOnWriteArrayList<>();
@@ -99,6 +113,24 @@ class TypeHierarchyTest {
     }
   }
 
+  @RaftLogListener(log = "test", subscription = "ledger")
+  final class Ledger {
+    @RaftLogHandler
+    void any(LogRecord record) {
+      routed.add("default");
+    }
+
+    @RaftLogHandler
+    void paid(Payment payment) {
+      routed.add("paid");
+    }
+
+    @RaftLogHandler
+    void charged(Fee fee) {
+      routed.add("charged");
+    }
+  }
+
   static final class Mistaken {
     @RaftLogListener(log = "test", subscription = "a")
     void debit(Debit event) {}
@@ -135,6 +167,53 @@ class TypeHierarchyTest {
       cluster.await(() -> routed.size() == events.size());
     }
     assertThat(routed).containsExactly("event", "reversal", "default");
+  }
+
+  @Test
+  void shouldTellAnOldRecordOfASubtypeFromAnUnrelatedClassWithItsSimpleName(TestCluster cluster) {
+    Closed last = new Closed(2);
+    try (var context = Contexts.on(cluster.leader("test"), new Correct())) {
+      RaftLogTemplate template = context.getBean(RaftLogTemplate.class);
+      Message old = template.message(new Opened(1)).withTextHeader(RaftLogType.HEADER, "Opened");
+      cluster.await(template.appendAll("test", List.of(new Shop.Opened("Oslo"), old, last)));
+      cluster.await(() -> single.contains(last) && batched.contains(last) && routed.contains(last));
+    }
+    assertThat(List.of(single, batched, routed)).containsOnly(List.of(new Opened(1), last));
+  }
+
+  @Test
+  void shouldNotMistakeAMalformedOldRecordOfASubtypeForAnUnrelatedClass(TestCluster cluster) {
+    try (var context = Contexts.on(cluster.leader("test"), new Object())) {
+      RaftLogTemplate template = context.getBean(RaftLogTemplate.class);
+      String malformed = "{\"@type\":\"TypeHierarchyTest$Opened\",\"id\":\"one\"}";
+      cluster.await(
+          template.append(
+              "test", Message.ofText(malformed).withTextHeader(RaftLogType.HEADER, "Opened")));
+      LogRecord record = cluster.await(cluster.log("test").read(0)).records().get(0);
+
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> template.value(record, Event.class))
+          .withStackTraceContaining("InvalidFormatException");
+    }
+  }
+
+  @Test
+  void shouldWarnOfASubclassThatBypassesTheDefaultMethod(TestCluster cluster) {
+    try (LogLines routes = new LogLines("io.raftlog.spring.internal.listeners.ListenerRoutes");
+        var context = Contexts.on(cluster.leader("test"), new Ledger())) {
+      assertThat(routes.warnings())
+          .singleElement()
+          .asString()
+          .contains(".paid", "$Refund]", ".any")
+          .doesNotContain("$Fee");
+
+      cluster.await(
+          context
+              .getBean(RaftLogTemplate.class)
+              .appendAll("test", List.of(new Refund(), new Fee(), new Credit(1))));
+      cluster.await(() -> routed.size() == 3);
+    }
+    assertThat(routed).containsExactly("paid", "charged", "default");
   }
 
   @Test
