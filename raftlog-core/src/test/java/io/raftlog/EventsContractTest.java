@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
+import io.raftlog.internal.handles.NodeLog;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -55,6 +56,23 @@ class EventsContractTest {
 
   private static Throwable thrownBy(CompletableFuture<?> call) {
     return get(call.handle((value, thrown) -> thrown));
+  }
+
+  @Test
+  void shouldDropRequestsThatAreCancelledWhileAGroupIsBeingCreated() {
+    get(events("n1").appendRequest("first", event("a", "first")));
+    NodeLog log = (NodeLog) cluster.instance("n1").log(TestCluster.LOG);
+    CompletableFuture<Void> group = new CompletableFuture<>();
+    log.gate().holdUntil(group);
+    for (int i = 0; i < 10; i++) {
+      events("n1").appendRequest("r" + i, event("a", "cancelled")).cancel(false);
+    }
+
+    group.complete(null);
+
+    get(log.append("other", 0, bytes("b")));
+    get(events("n1").appendRequest("last", event("a", "last")));
+    assertThat(history("n1", "a", 0)).containsExactly("first", "last");
   }
 
   @Test

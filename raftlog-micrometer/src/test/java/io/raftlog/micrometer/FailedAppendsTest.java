@@ -18,6 +18,8 @@ import io.raftlog.RaftLog;
 import io.raftlog.RaftLogClient;
 import io.raftlog.RaftLogNode;
 import io.raftlog.RaftLogs;
+import io.raftlog.SequenceReusedException;
+import io.raftlog.internal.shared.ComparedAppends;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
 import java.time.Duration;
@@ -101,6 +103,8 @@ class FailedAppendsTest {
     assertCounts(
         "invalid", () -> decider.decide("decision", "key", "close", count -> List.of(SMALL)));
     assertCounts("sequence", () -> log.append("q", 7, SMALL).get());
+    log.append("q", 0, SMALL).get();
+    assertCounts("sequence", () -> log.append("q", 0, Message.ofText("b")).get());
     log.producer("p").get();
     assertCounts("fenced", () -> producer.append(SMALL).get());
     assertCounts("fenced", () -> producer.append(SMALL).get());
@@ -126,6 +130,37 @@ class FailedAppendsTest {
                       throw new IllegalArgumentException("no credit");
                     }))
         .hasMessage("no credit");
+
+    assertThat(counts()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldNotCountCancelledRequests(boolean isClient) throws Exception {
+    start(isClient, "n1=n1", LogOptions.builder());
+    Message keyed = SMALL.withTextKey("busy");
+    events.appendRequest("first", keyed).get();
+
+    for (int i = 0; i < 200; i++) {
+      events.appendRequest("r" + i, keyed).cancel(false);
+    }
+    events.appendRequest("last", keyed).get();
+
+    assertThat(counts()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldLeaveAReusedSequenceToACallerThatCompares(boolean isClient) throws Exception {
+    start(isClient, "n1=n1", LogOptions.builder());
+    if (isClient) {
+      new RaftLogMetrics(member).bindTo(registry);
+    }
+    log.append("q", 0, SMALL).get();
+
+    assertThatThrownBy(((ComparedAppends) log).appendToCompare("q", 0, Message.ofText("b"))::get)
+        .hasCauseInstanceOf(SequenceReusedException.class);
+    log.append("q", 1, SMALL).get();
 
     assertThat(counts()).isEmpty();
   }

@@ -1,6 +1,7 @@
 package io.raftlog.internal.replica.append;
 
 import io.raftlog.RaftLogException;
+import io.raftlog.SequenceReusedException;
 import io.raftlog.internal.replica.port.Probe;
 
 /**
@@ -35,7 +36,9 @@ final class AppendTally {
   }
 
   void failed(PendingAppend append, RaftLogException cause) {
-    if (append instanceof PendingAppend.Records) {
+    // The caller reports a reused explicit sequence number, unless it recognizes a retry.
+    if (append instanceof PendingAppend.Records records
+        && !(cause instanceof SequenceReusedException && records.registration == 0)) {
       accumulator.reportFailure(cause);
     }
   }
