@@ -3,6 +3,7 @@ package io.raftlog.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.observation.DefaultMeterObservationHandler;
@@ -17,6 +18,7 @@ import io.raftlog.DeadLetter;
 import io.raftlog.SequenceReusedException;
 import io.raftlog.junit.RaftLogCluster;
 import io.raftlog.junit.TestCluster;
+import io.raftlog.micrometer.RaftLogMetrics;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -119,12 +121,17 @@ class MicrometerObservationsTest {
                   .observe(() -> template.appendOnce("test", "shop", 0, value));
 
       AppendResult first = cluster.await(request.apply("first", "a"));
+      new RaftLogMetrics(cluster.leader()).bindTo(meters);
+      Counter reuses =
+          meters.get("raftlog.append.failures").tags("log", "test", "reason", "sequence").counter();
 
       assertThat(cluster.await(request.apply("retry", "a")))
           .isEqualTo(
               new AppendResult(first.offset(), first.timestamp(), AppendResult.Outcome.DUPLICATE));
+      assertThat(reuses.count()).isZero();
       assertThatThrownBy(request.apply("mistake", "b")::join)
           .hasCauseInstanceOf(SequenceReusedException.class);
+      assertThat(reuses.count()).isOne();
       assertThat(cluster.await(cluster.leader().log("test").read(0)).records())
           .extracting(record -> DeadLetter.header(record, "trace").orElseThrow())
           .containsExactly("first");
