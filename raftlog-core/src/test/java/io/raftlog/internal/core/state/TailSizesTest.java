@@ -99,4 +99,19 @@ final class TailSizesTest {
       }
     }
   }
+
+  @Test
+  void shouldKeepTheSizesWhenItsRingShrinks() {
+    TailSizes shrinking = new TailSizes(1);
+    for (int index = 1; index <= 5_000; index++) {
+      shrinking.add(index);
+    }
+
+    for (int from = 2; from <= 5_000; from++) {
+      shrinking.forgetBefore(from);
+
+      assertThat(shrinking.between(from, from)).isEqualTo(from);
+      assertThat(shrinking.bytesAfter(from - 1)).isEqualTo((from + 5_000L) * (5_001 - from) / 2);
+    }
+  }
 }
