@@ -52,19 +52,21 @@ public final class StoppedBackup {
   private final ArchiveWriter archive;
   private final List<String> omissions = new ArrayList<>();
 
-  private StoppedBackup(List<Source> sources, boolean salvage, OutputStream out) {
+  private StoppedBackup(List<Source> sources, boolean salvage, ArchiveWriter archive) {
     this.sources = sources;
     this.salvage = salvage;
-    this.archive = new ArchiveWriter(out);
+    this.archive = archive;
   }
 
   /** See {@link ClusterBackup#exportStopped} and {@link ClusterBackup#salvage}. */
   public static ClusterBackup write(
       String clusterId, List<Source> sources, boolean salvage, OutputStream out)
       throws IOException {
-    StoppedBackup backup = new StoppedBackup(sources, salvage, out);
-    backup.addAll();
-    return backup.archive.finish(clusterId, backup.omissions);
+    try (ArchiveWriter archive = new ArchiveWriter(out)) {
+      StoppedBackup backup = new StoppedBackup(sources, salvage, archive);
+      backup.addAll();
+      return archive.finish(clusterId, backup.omissions);
+    }
   }
 
   private void addAll() throws IOException {

@@ -8,8 +8,11 @@ import org.jspecify.annotations.Nullable;
  * are removed lazily, once they are the majority, since removing each would cost a search.
  */
 final class ReadDeadlines {
-  /** The minimum number of ended reads to remove in one sweep. */
-  private static final int MIN_SWEPT = 1024;
+  /**
+   * The minimum number of ended reads to remove in one sweep. It is small, because a cancelled read
+   * keeps its closed subscriber in the heap.
+   */
+  private static final int MIN_SWEPT = 16;
 
   private final PriorityQueue<WaitingRead> reads =
       new PriorityQueue<>((left, right) -> Long.signum(left.deadlineNanos - right.deadlineNanos));

@@ -9,6 +9,7 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,6 +61,10 @@ public final class NodeTimer implements TaskTimer {
   private final long startNanos = System.nanoTime();
   private final Thread thread;
   private final Queue<Task> submitted = new ConcurrentLinkedQueue<>();
+
+  /** The number of cancellations since the cancelled tasks were last removed. */
+  private final AtomicInteger cancellations = new AtomicInteger();
+
   private volatile long sleepsUntilNanos;
   private volatile boolean isShutDown;
 
@@ -123,7 +128,11 @@ public final class NodeTimer implements TaskTimer {
   @Override
   public Runnable repeat(Runnable task, long intervalNanos) {
     Task periodic = new Task(task, intervalNanos, Repeat.ALWAYS);
-    Runnable cancel = () -> periodic.action = null;
+    Runnable cancel =
+        () -> {
+          periodic.action = null;
+          cancellations.incrementAndGet();
+        };
     return submit(periodic) ? cancel : () -> {};
   }
 
@@ -161,6 +170,11 @@ public final class NodeTimer implements TaskTimer {
     // shutdown is missed.
     boolean isEnding = isShutDown;
     scheduleSubmitted();
+    if (cancellations.get() > scheduled.size() / 2) {
+      // A cancelled task would otherwise stay until it is due, which can take days.
+      cancellations.set(0);
+      scheduled.removeIf(task -> task.action == null);
+    }
     Task next = scheduled.peek();
     if (next == null && isEnding) {
       return false;
