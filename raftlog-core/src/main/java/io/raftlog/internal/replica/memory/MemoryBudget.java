@@ -1,10 +1,14 @@
 package io.raftlog.internal.replica.memory;
 
+import io.raftlog.NodeId;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Limits the memory that all logs of a node use together. Each log has limits of its own, but with
- * many logs these add up to more than the heap. Any thread may call this class.
+ * many logs these add up to more than the heap. Any thread may call this class, except where a
+ * method says otherwise.
  */
 public final class MemoryBudget {
   /**
@@ -24,6 +28,8 @@ public final class MemoryBudget {
   private final CacheBudget newest = new CacheBudget(0, 0);
   private final CacheBudget cold = new CacheBudget(0, 0);
   private final ReadBudget reads;
+  private final CheckpointBudget checkpoints = new CheckpointBudget();
+  private final Map<NodeId, CheckpointBudget> snapshots = new HashMap<>();
   private long sharedInFlightBytes;
 
   /**
@@ -87,5 +93,20 @@ public final class MemoryBudget {
   /** Memory for records that are held for readers. */
   public ReadBudget reads() {
     return reads;
+  }
+
+  /** Memory for checkpoints that are being encoded or written. */
+  public CheckpointBudget checkpoints() {
+    return checkpoints;
+  }
+
+  /**
+   * Memory for the checkpoints that are being sent to one member. Each member has its own budget,
+   * so that a slow member delays no other member and no local checkpoint. Loop thread only. The
+   * caller must use the budget immediately, because unused budgets are discarded.
+   */
+  public CheckpointBudget snapshotsFor(NodeId follower) {
+    snapshots.values().removeIf(CheckpointBudget::isUnused);
+    return snapshots.computeIfAbsent(follower, unused -> new CheckpointBudget());
   }
 }

@@ -38,6 +38,7 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -56,6 +57,7 @@ final class VirtualCluster {
   final SplittableRandom random;
   BiPredicate<Host, Host> isLost = (from, to) -> false;
   Predicate<Envelope> isDropped = message -> false;
+  BiPredicate<String, Envelope> isDroppedByLog = (log, message) -> false;
   long now;
   int logFrames;
   int nodeFrames;
@@ -74,6 +76,12 @@ final class VirtualCluster {
     boolean isReluctant;
     boolean ignoresTransfers;
     boolean isDiskHung;
+
+    /** Whether writes wait in {@link #slowWrites} until the next heartbeat. */
+    boolean isDiskSlow;
+
+    final List<Runnable> slowWrites = new ArrayList<>();
+    LongConsumer onCheckpointBytes = bytes -> {};
     int featureLevel = FeatureLevels.OWN;
     private boolean isWoken;
 
@@ -159,7 +167,9 @@ final class VirtualCluster {
       logFrames++;
       Addressed addressed = codec.decode(frame.header());
       Envelope sent = addressed.envelope();
-      if (isDropped.test(sent) || (ignoresTransfers && sent.message() instanceof TimeoutNow)) {
+      if (isDropped.test(sent)
+          || isDroppedByLog.test(addressed.logId(), sent)
+          || (ignoresTransfers && sent.message() instanceof TimeoutNow)) {
         return;
       }
       int level = Math.min(sent.featureLevel(), Math.min(featureLevel, from.featureLevel));
@@ -190,7 +200,12 @@ final class VirtualCluster {
 
     @Override
     public void write(StorageWrite write) {
-      if (!host.isDiskHung) {
+      if (write.checkpoint() != null) {
+        host.onCheckpointBytes.accept(write.checkpoint().remaining());
+      }
+      if (host.isDiskSlow) {
+        host.slowWrites.add(() -> log.write(write));
+      } else if (!host.isDiskHung) {
         log.write(write);
       }
     }
@@ -224,6 +239,10 @@ final class VirtualCluster {
       network.forEach(Runnable::run);
       network.clear();
       for (Host host : hosts) {
+        if (now % BEAT == 0) {
+          host.slowWrites.forEach(Runnable::run);
+          host.slowWrites.clear();
+        }
         if (host.isUp && (host.isWoken || host.scheduler.nextDeadlineNanos() <= now)) {
           host.isWoken = false;
           host.scheduler.runRound();
