@@ -39,9 +39,9 @@ public interface OutboxReports {
   String problem();
 
   /**
-   * Passes the id of each current and future log to an action, at least once.
+   * Passes {@link #logs} to an action, now and after each change. The calls do not overlap.
    *
    * @param action must not block
    */
-  void forEachLog(Consumer<String> action);
+  void watchLogs(Consumer<Set<String>> action);
 }

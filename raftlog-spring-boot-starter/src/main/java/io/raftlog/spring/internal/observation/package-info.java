@@ -1,4 +1,7 @@
-/** Traces appends and listener calls with Micrometer, if it is present. Not for applications. */
+/**
+ * Traces appends and listener calls, and measures the outbox, with Micrometer, if it is present.
+ * Not for applications.
+ */
 @NullMarked
 package io.raftlog.spring.internal.observation;
 
