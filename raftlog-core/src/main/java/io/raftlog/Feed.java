@@ -34,8 +34,9 @@ public interface Feed extends AutoCloseable {
    * </ul>
    *
    * <p>The future has no timeout of its own. Cancelling it does not affect the feed. At most 65,536
-   * calls may be pending, and at most 1,024 whose {@code get} has timed out and that nobody waits
-   * for. A further call, or the oldest timed-out call, fails with {@link BackpressureException}.
+   * calls may be pending, and at most 1,024 whose only {@code get} has timed out and that nobody
+   * waits for. A further call, or the oldest timed-out call, fails with {@link
+   * BackpressureException}.
    *
    * @return a future that fails with {@link NoLeaderException} or another exception of a
    *     linearizable read, with the failure that ends the feed, or with {@link NodeClosedException}

@@ -21,7 +21,10 @@ class CatchUpsTest {
   }
 
   private CompletableFuture<Void> startAndTimeOut(long target) {
-    CompletableFuture<Void> call = start(target);
+    return timeOut(start(target));
+  }
+
+  private static CompletableFuture<Void> timeOut(CompletableFuture<Void> call) {
     assertThatThrownBy(() -> call.get(0, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
     return call;
   }
@@ -42,19 +45,23 @@ class CatchUpsTest {
   @Test
   void shouldKeepOnlyTheNewestTimedOutCallsAndThoseThatSomebodyWaitsFor() {
     var untouched = start(0);
+    var awaitedTwice = timeOut(startAndTimeOut(0));
+    var awaitedLate = start(0);
     var withCallback = startAndTimeOut(0).thenRun(() -> {});
 
     List<CompletableFuture<Void>> polls =
         LongStream.range(0, CatchUps.MAX_TIMED_OUT_CALLS + 10)
             .mapToObj(this::startAndTimeOut)
             .toList();
+    assertThat(timeOut(awaitedLate)).isNotDone();
     calls.reached(Long.MAX_VALUE, Runnable::run);
 
-    assertThat(polls.subList(0, 10))
+    assertThat(polls.subList(0, 11))
         .allMatch(poll -> Futures.failureOf(poll) instanceof BackpressureException);
-    assertThat(polls.subList(10, polls.size())).allSatisfy(poll -> assertThat(poll).isCompleted());
+    assertThat(polls.subList(11, polls.size())).allSatisfy(poll -> assertThat(poll).isCompleted());
     assertThat(untouched).isCompleted();
     assertThat(withCallback).isCompleted();
+    assertThat(awaitedTwice).isCompleted();
   }
 
   @Test
