@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
@@ -47,6 +48,28 @@ class ReorderedRetryTest {
   record Sizes(Map<String, Integer> counts) {}
 
   record Route(List<Item> stops) {}
+
+  @SuppressWarnings("NonApiType") // The declared type is what makes the order matter.
+  record Tour(List<LinkedHashSet<Item>> days) {}
+
+  /** Reading changes its name, as reading a time changes its zone. */
+  static final class Labelled {
+    public Set<Item> items = Set.of();
+    private String name = "Mixed Case";
+
+    public String getName() {
+      return name;
+    }
+
+    public void setName(String written) {
+      name = written.toLowerCase(Locale.ROOT);
+    }
+
+    Labelled with(Set<Item> chosen) {
+      items = chosen;
+      return this;
+    }
+  }
 
   /** Its price is written, but never read. */
   static final class Offer {
@@ -90,6 +113,10 @@ class ReorderedRetryTest {
     return Stream.of(
         argumentSet("set", new Basket(set(TEA, CUP)), new Basket(set(CUP, TEA))),
         argumentSet("map", new Sizes(map("S", 1, "M", 2)), new Sizes(map("M", 2, "S", 1))),
+        argumentSet(
+            "normalized field",
+            new Labelled().with(set(TEA, CUP)),
+            new Labelled().with(set(CUP, TEA))),
         argumentSet("map as the value", map("S", 1, "M", 2), map("M", 2, "S", 1)));
   }
 
@@ -100,6 +127,10 @@ class ReorderedRetryTest {
         argumentSet("prices in a set", new Basket(set(TEA, CUP)), swappedPrices),
         argumentSet("counts", new Sizes(map("S", 1, "M", 2)), new Sizes(map("S", 2, "M", 1))),
         argumentSet("order of a list", new Route(List.of(TEA, CUP)), new Route(List.of(CUP, TEA))),
+        argumentSet(
+            "order of a linked set",
+            new Tour(List.of(new LinkedHashSet<>(set(TEA, CUP)))),
+            new Tour(List.of(new LinkedHashSet<>(set(CUP, TEA))))),
         argumentSet("class", new Basket(set(TEA, CUP)), new Gift(set(CUP, TEA))),
         argumentSet("unread field", new Offer().at(21), new Offer()),
         argumentSet("header", Message.ofText("{}").withTextHeader("h", "1"), Map.of()),
