@@ -2,6 +2,7 @@ package io.raftlog.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlog.ModuleThreads;
 import io.raftlog.RaftLogNode;
 import io.raftlog.junit.TestCluster;
 import java.io.IOException;
@@ -11,6 +12,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -57,6 +60,28 @@ class ElectionTest {
       assertThat(table.elections()).isEmpty();
       cluster.await(() -> terms.size() > 1);
       assertThat(terms.get(1).token()).isGreaterThan(terms.get(0).token());
+    }
+  }
+
+  @Test
+  void shouldLeadAfterATaskThreadCouldNotStart() {
+    AtomicInteger created = new AtomicInteger();
+    ThreadFactory threads =
+        work ->
+            created.incrementAndGet() != 2
+                ? ModuleThreads.factory("test").newThread(work)
+                : new Thread(work) {
+                  @Override
+                  public synchronized void start() {
+                    throw new OutOfMemoryError("unable to create native thread");
+                  }
+                };
+    try (Election election =
+        new Election(cluster.leader(), "shared", "job", LEASE, this::lead, threads)) {
+      election.start(() -> {});
+
+      cluster.await(() -> !terms.isEmpty());
+      assertThat(created).hasValueGreaterThan(2);
     }
   }
 
