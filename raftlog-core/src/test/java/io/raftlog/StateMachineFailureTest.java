@@ -59,6 +59,24 @@ class StateMachineFailureTest {
   }
 
   @Test
+  void shouldRestoreItselfAfterTheHeapWasFullForAMoment() {
+    try (MachineCluster cluster = new MachineCluster(1, TestCluster.fast(), StateOptions.DEFAULT)) {
+      cluster.submit("n1", "a");
+      cluster.hook =
+          (node, event) -> {
+            throw new OutOfMemoryError();
+          };
+      assertThat(thrown(cluster.on("n1").submit(bytes("b")))).hasMessageContaining("will retry");
+
+      cluster.hook = (node, event) -> {};
+
+      cluster.awaitPhase("n1", StateStatus.Phase.RUNNING);
+      cluster.submit("n1", "c");
+      cluster.assertLines("a", "b", "c");
+    }
+  }
+
+  @Test
   void shouldSurviveAFailedSaveButStopAfterAFailedLoad() {
     try (MachineCluster cluster = new MachineCluster(1, TestCluster.fast(), StateOptions.DEFAULT)) {
       cluster.submit("n1", "a");

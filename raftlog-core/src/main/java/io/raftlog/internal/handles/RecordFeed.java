@@ -73,23 +73,29 @@ public final class RecordFeed implements Feed, Flow.Subscriber<LogRecord> {
         consumer.accept(record);
       }
     } catch (Throwable e) {
-      LOG.error(
-          "log={} offset={} a subscriber was stopped because its callback threw an exception",
-          logId,
-          record.offset(),
-          e);
-      ended.fail(e);
+      try {
+        LOG.error(
+            "log={} offset={} a subscriber was stopped because its callback threw an exception",
+            logId,
+            record.offset(),
+            e);
+      } finally {
+        ended.fail(e); // Even if logging runs out of memory.
+      }
     }
   }
 
   @Override
   public void onError(Throwable failure) {
-    if (!(failure instanceof NodeClosedException
-        || failure.getCause() instanceof LogDroppedException)) {
-      LOG.error(
-          "log={} a subscriber was stopped because the log could not be read", logId, failure);
+    try {
+      if (!(failure instanceof NodeClosedException
+          || failure.getCause() instanceof LogDroppedException)) {
+        LOG.error(
+            "log={} a subscriber was stopped because the log could not be read", logId, failure);
+      }
+    } finally {
+      ended.fail(failure);
     }
-    ended.fail(failure);
   }
 
   @Override

@@ -75,7 +75,11 @@ public final class PooledDeliveries implements DeliveryThreads {
     if (mayRunNow(task)) {
       start(first);
     } else {
-      shortage.begins(this::hasWaitingTasks, this::warnOfShortage);
+      try {
+        shortage.begins(this::hasWaitingTasks, this::warnOfShortage);
+      } catch (OutOfMemoryError e) {
+        // The task is queued. An error would tell the caller that the task will not run.
+      }
     }
   }
 
@@ -112,7 +116,11 @@ public final class PooledDeliveries implements DeliveryThreads {
     } catch (OutOfMemoryError e) {
       timer.executeWithRetry(() -> startOrThrow(first), RETRY_NANOS);
       if (!lacksThreads.getAndSet(true)) {
-        LOG.warn("no thread could be started for a subscriber, will try again", e);
+        try {
+          LOG.warn("no thread could be started for a subscriber, will try again", e);
+        } catch (OutOfMemoryError again) {
+          // The retry is scheduled. An error would tell the caller that the task will not run.
+        }
       }
     }
   }

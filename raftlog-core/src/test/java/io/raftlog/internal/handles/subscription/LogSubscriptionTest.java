@@ -56,6 +56,31 @@ class LogSubscriptionTest {
   }
 
   @Test
+  void shouldEndWithTheErrorIfMemoryRunsOutWhileItIsWoken() {
+    subscribe(new FakeSource(0, 10));
+    threads.isHeapFull = true;
+
+    request(1);
+
+    assertThat(recorder.errors).singleElement().isInstanceOf(OutOfMemoryError.class);
+    assertThat(subscriptions.count()).isZero();
+  }
+
+  @Test
+  void shouldEndWithTheErrorIfMemoryRunsOutBetweenTwoBatches() {
+    FakeSource source = new FakeSource(0, 10);
+    subscribe(source);
+    request(20);
+    source.grow(11);
+    threads.isHeapFull = true;
+
+    threads.runAll();
+
+    assertThat(recorder.errors).singleElement().isInstanceOf(OutOfMemoryError.class);
+    assertThat(source.budget.heldBytes()).isZero();
+  }
+
+  @Test
   void shouldHoldOneReadInTheBudgetUntilItIsDeliveredOrCancelled() {
     FakeSource source = new FakeSource(0, 1_000);
     subscribe(source);

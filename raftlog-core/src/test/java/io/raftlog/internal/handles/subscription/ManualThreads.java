@@ -9,6 +9,7 @@ import java.util.List;
 final class ManualThreads implements DeliveryThreads, TaskTimer {
   final List<Long> delays = new ArrayList<>();
   boolean shortOfThreads;
+  boolean isHeapFull;
   long nowNanos;
 
   /** How far the clock moves each time it is read. */
@@ -19,6 +20,7 @@ final class ManualThreads implements DeliveryThreads, TaskTimer {
 
   @Override
   public void execute(Runnable task) {
+    checkHeap();
     tasks.add(task);
   }
 
@@ -45,8 +47,15 @@ final class ManualThreads implements DeliveryThreads, TaskTimer {
 
   @Override
   public long nowNanos() {
+    checkHeap();
     nowNanos += stepNanos;
     return nowNanos;
+  }
+
+  private void checkHeap() {
+    if (isHeapFull) {
+      throw new OutOfMemoryError();
+    }
   }
 
   /** Runs tasks until none is left, and returns how many ran. */
