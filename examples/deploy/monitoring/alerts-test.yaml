@@ -71,6 +71,20 @@ tests:
         exp_samples:
           - {labels: '{alertname="RaftLogStateMachineBehind", log="behind"}', value: 1}
           - {labels: '{alertname="RaftLogNodeNotReady", member="n3"}', value: 1}
+  - name: a starved leader raises an alert, but a cold start and a starved follower do not
+    interval: 30s
+    input_series:
+      - {series: 'raftlog_leader{member="n1", log="orders"}', values: '1+0x30'}
+      - {series: 'raftlog_leader{member="n2", log="orders"}', values: '0+0x30'}
+      - {series: 'raftlog_leader{member="n3", log="mails"}', values: '1+0x30'}
+      - {series: 'raftlog_node_loop_starved{member="n1"}', values: '0.4+0x30'}
+      - {series: 'raftlog_node_loop_starved{member="n2"}', values: '0.4+0x30'}
+      - {series: 'raftlog_node_loop_starved{member="n3"}', values: '0.5+0x4 0.01+0x25'}
+    promql_expr_test:
+      - expr: count without (alertstate, severity) (last_over_time(ALERTS{alertstate="firing", alertname="RaftLogLeaderStarved"}[1h]))
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="RaftLogLeaderStarved", member="n1"}', value: 1}
   - name: a trim past a paused group raises an alert, but a trim past a bookmark does not
     interval: 1m
     input_series:

@@ -6,6 +6,7 @@ import io.raftlog.DiskSpace;
 import io.raftlog.RaftLogNode;
 import io.raftlog.RaftLogs;
 import io.raftlog.ReadOptions;
+import io.raftlog.internal.shared.NodeInternals;
 import io.raftlog.spi.AppendTiming;
 import java.time.Instant;
 import java.util.Map;
@@ -73,6 +74,10 @@ final class NodeMeters {
         "raftlog.node.loop.delay",
         "Age of the event loop's current iteration",
         node::eventLoopDelay);
+    meters.gauge(
+        "raftlog.node.loop.starved",
+        "Share of the time for which the event loop waited for CPU time or garbage collection",
+        NodeInternals.of(node)::starvedShare);
     meters.gauge(
         "raftlog.clients", "Clients connected to this member", () -> node.clients().size());
     // Registered even without TLS, because a client or admin port may be opened later.
