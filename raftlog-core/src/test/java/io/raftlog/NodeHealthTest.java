@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlog.ChaosNetwork.Fate;
+import io.raftlog.internal.shared.NodeInternals;
 import io.raftlog.spi.StorageException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -259,6 +260,7 @@ class NodeHealthTest {
     } finally {
       released.complete(null);
     }
+    await().atMost(SOON).until(() -> NodeInternals.of(stuck).starvedShare() > 0.2);
     awaitReady();
   }
 }
