@@ -2,6 +2,7 @@ package io.raftlog.jdbc;
 
 import io.raftlog.Batch;
 import io.raftlog.LogRecord;
+import io.raftlog.ModuleThreads;
 import io.raftlog.jdbc.SqlFailure.Phase;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -30,6 +31,7 @@ final class HandlerCall {
   private @Nullable Running running;
   private volatile Phase phase = Phase.BEFORE_HANDLER;
   private volatile boolean isAbandoned;
+  private volatile boolean isAborting;
 
   HandlerCall(Batch batch) {
     this.batch = batch;
@@ -57,6 +59,11 @@ final class HandlerCall {
       LOG.debug("an abandoned handler has failed", e);
     } finally {
       leave();
+      if (isAborting) {
+        // The background abort may still be pending. If the connection returned to the pool alive,
+        // that abort could end the transaction of its next user.
+        abort(connection);
+      }
     }
     if (isAbandoned) {
       throw new TimeoutException(
@@ -139,7 +146,7 @@ final class HandlerCall {
 
   /**
    * Ends the transaction, which frees its locks even if the handler never returns. Returns whether
-   * the handler was running.
+   * the handler was running. Does not wait for the network.
    */
   boolean abandon() {
     lock.lock();
@@ -150,7 +157,7 @@ final class HandlerCall {
       if (current != null && !wasAbandoned) {
         try {
           if (Dialect.of(current.connection) == Dialect.POSTGRESQL) {
-            current.connection.abort(Runnable::run);
+            abortInBackground(current.connection);
           } else {
             current.connection.rollback(); // Use a rollback, because H2 ignores Connection.abort.
           }
@@ -162,6 +169,23 @@ final class HandlerCall {
       return current != null;
     } finally {
       lock.unlock();
+    }
+  }
+
+  /**
+   * With TLS, an abort waits for the handler's current write, which a silent server can block for
+   * many minutes. Neither the lock nor the slice's next call may wait that long.
+   */
+  private void abortInBackground(Connection connection) {
+    isAborting = true;
+    ModuleThreads.factory("raftlog-jdbc-abort").newThread(() -> abort(connection)).start();
+  }
+
+  private static void abort(Connection connection) {
+    try {
+      connection.abort(Runnable::run);
+    } catch (SQLException e) {
+      LOG.debug("cannot abort the connection of an abandoned handler", e);
     }
   }
 }

@@ -43,6 +43,7 @@ class ReservedNamesPageTest {
           "raftlog-election",
           "raftlog-index",
           "raftlog-jdbc-",
+          "raftlog-jdbc-abort",
           "raftlog-jdbc-refresh",
           "raftlog-jdbc-timer",
           "raftlog-listener",
