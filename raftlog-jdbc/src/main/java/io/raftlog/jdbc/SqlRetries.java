@@ -20,6 +20,17 @@ import java.util.function.LongSupplier;
  */
 public final class SqlRetries {
   /**
+   * The number of consecutive failures with the SQL state of a lost connection after which the
+   * status suspects the record. A failover can break two connections in a row.
+   */
+  private static final int SUSPICIOUS_FAILURES = 3;
+
+  /**
+   * A record's consecutive failures that {@linkplain SqlFailure#mayBeBadData bad data can cause}.
+   */
+  private record AmbiguousFailures(long offset, int count) {}
+
+  /**
    * The times of a slice's first and latest schema error (such as a missing table) since its last
    * successful batch.
    */
@@ -29,6 +40,7 @@ public final class SqlRetries {
   private final LongSupplier clockNanos;
   private final Map<Integer, SchemaErrors> schemaErrorsBySlice = new ConcurrentHashMap<>();
   private final Map<Integer, Long> idleTimeoutOffsetBySlice = new ConcurrentHashMap<>();
+  private final Map<Integer, AmbiguousFailures> ambiguousBySlice = new ConcurrentHashMap<>();
 
   SqlRetries(Reachability reachability, LongSupplier clockNanos) {
     this.reachability = reachability;
@@ -74,7 +86,8 @@ public final class SqlRetries {
     } catch (Exception e) {
       boolean hadConnection = SqlFailure.of(e) != SqlFailure.NO_CONNECTION;
       reachability.record(hadConnection, startNanos);
-      throwIfExemptFromAttempts(batch, hadConnection ? Phase.IN_HANDLER : Phase.BEFORE_HANDLER, e);
+      throwIfExemptFromAttempts(
+          batch, hadConnection ? Phase.IN_HANDLER : Phase.BEFORE_HANDLER, e, false);
       throw e;
     }
     reachability.record(true, startNanos);
@@ -84,13 +97,24 @@ public final class SqlRetries {
   void recordSuccess(Batch batch) {
     schemaErrorsBySlice.remove(batch.slice());
     idleTimeoutOffsetBySlice.remove(batch.slice());
+    ambiguousBySlice.remove(batch.slice());
   }
 
   /**
    * Throws a {@link RetryLaterException} if the failure must not count as a delivery attempt. If
-   * this method returns, the caller rethrows the original failure.
+   * this method returns, the caller rethrows the original failure. The caller must have run its own
+   * statements around the handler, and passes their failure if they have failed.
    */
   void throwIfExemptFromAttempts(Batch batch, Phase phase, Throwable failure) {
+    throwIfExemptFromAttempts(batch, phase, failure, true);
+  }
+
+  private void throwIfExemptFromAttempts(
+      Batch batch, Phase phase, Throwable failure, boolean hasOwnStatements) {
+    if (countAmbiguousFailures(batch, phase, failure) >= SUSPICIOUS_FAILURES) {
+      // Use no attempt, because an outage of the handler's second database looks the same.
+      throw Problems.suspectRecord(batch.get(0).offset(), hasOwnStatements, failure);
+    }
     SqlFailure kind = SqlFailure.of(failure);
     SqlFailure.Situation situation =
         new SqlFailure.Situation(
@@ -105,6 +129,21 @@ public final class SqlRetries {
           ? Problems.unreachable(failure)
           : Problems.retryLater(failure);
     }
+  }
+
+  /**
+   * Records a failure, and returns how many times in a row the handler has failed on this record in
+   * a way that either an outage or bad data can cause.
+   */
+  private int countAmbiguousFailures(Batch batch, Phase phase, Throwable failure) {
+    AmbiguousFailures before = ambiguousBySlice.remove(batch.slice());
+    if (phase != Phase.IN_HANDLER || batch.size() > 1 || !SqlFailure.mayBeBadData(failure)) {
+      return 0;
+    }
+    long offset = batch.get(0).offset();
+    int count = before != null && before.offset == offset ? before.count + 1 : 1;
+    ambiguousBySlice.put(batch.slice(), new AmbiguousFailures(offset, count));
+    return count;
   }
 
   /**

@@ -214,6 +214,31 @@ abstract class ConsumerContract extends DatabaseFixture {
   }
 
   @Test
+  void shouldAdviseSkippingARecordThatKeepsFailingLikeALostConnection() {
+    append("a", "corrupt", "b");
+    ConsumerFeed feed =
+        db.consume(
+            log,
+            "billing",
+            ONE_ATTEMPT.withSlices(1),
+            (connection, record) -> {
+              if (text(record).equals("corrupt")) {
+                throw new SQLException("cannot read the stream", "58030");
+              }
+              bill(connection, record);
+            });
+
+    awaitPostponed(feed, "skip offset 1");
+    assertThat(feed.status().problem())
+        .contains("own statements succeed")
+        .doesNotContain("unavailable");
+    cluster.await(log.skip("billing", 1));
+
+    assertBilled("a", "b");
+    assertThat(deadLetters()).isEmpty();
+  }
+
+  @Test
   void shouldDeliverRecordsSinglyAfterTheirBatchHasDeadlocked() {
     append("a", "b", "c");
 

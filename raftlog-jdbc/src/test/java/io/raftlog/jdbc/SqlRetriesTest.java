@@ -14,6 +14,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the retry decisions that depend on earlier SQL failures, using a virtual clock. */
 class SqlRetriesTest {
@@ -47,6 +49,29 @@ class SqlRetriesTest {
     assertThat(fail(first, "25P03")).isExactlyInstanceOf(RetryLaterException.class);
     assertThat(fail(first, "25P03")).isInstanceOf(SQLException.class);
     assertThat(fail(second, "25P03")).isExactlyInstanceOf(RetryLaterException.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"08006", "08P01", "58030"})
+  void shouldSuspectARecordThatKeepsFailingLikeALostConnection(String state) {
+    assertThat(fail(first, state)).hasMessageNotContaining("skip");
+    assertThat(fail(first, state)).hasMessageNotContaining("skip");
+    assertThat(fail(first, state))
+        .isExactlyInstanceOf(RetryLaterException.class)
+        .hasMessageContainingAll("either the database is unavailable", "skip offset 0", state);
+    assertThat(fail(second, state)).hasMessageNotContaining("skip");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"08001", "25006", "40P01", "53100", "57P01"})
+  void shouldNotSuspectARecordDuringARealOutage(String state) {
+    fail(first, "08006");
+    fail(first, "08006");
+
+    for (int i = 0; i < 3; i++) {
+      assertThat(fail(first, state)).hasMessageNotContaining("skip");
+    }
+    assertThat(fail(first, "08006")).hasMessageNotContaining("skip");
   }
 
   @Test
