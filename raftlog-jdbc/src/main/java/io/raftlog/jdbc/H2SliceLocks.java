@@ -3,6 +3,7 @@ package io.raftlog.jdbc;
 import io.raftlog.Batch;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +30,8 @@ final class H2SliceLocks {
   }
 
   /** Returns null if the batch's slice has no active row. */
-  @Nullable SliceRows lock(Connection connection, Batch batch) throws SQLException {
+  @Nullable SliceRows lock(Connection connection, Batch batch, boolean readsLedger)
+      throws SQLException {
     String log = group.logId();
     String name = group.rowName();
     int slices = batch.slices();
@@ -43,7 +45,17 @@ final class H2SliceLocks {
         tables.query(connection, SELECT_OWN, PositionTable::toRow, log, name, slices, slice),
         tables.query(connection, SliceRows.SELECT_MARK, SliceRows::toMark, log, name),
         tables.query(connection, SliceRows.SELECT_OTHER_COUNTS, PositionTable::toRow, ranges),
+        readsLedger ? readLedger(connection, batch) : null,
         (same, next, failed) ->
             tables.update(same, STORE, next, failed, log, name, slices, slice, token) > 0);
+  }
+
+  private Ledger.Seen readLedger(Connection connection, Batch batch) throws SQLException {
+    Object[] range = group.ledgerKey(batch.get(0).offset(), batch.get(batch.size() - 1).offset());
+    Object[] slice = group.ledgerKey(batch.slices(), batch.slice());
+    return new Ledger.Seen(
+        Set.copyOf(
+            tables.query(connection, FailureTable.SELECT_ORIGINS, row -> row.getLong(1), range)),
+        !tables.query(connection, GapTable.SELECT_INITIAL, row -> true, slice).isEmpty());
   }
 }

@@ -6,10 +6,13 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,18 +21,30 @@ import org.jspecify.annotations.Nullable;
  * row, which the next transaction finds through {@link RowAddresses}. Thread-safe.
  */
 final class PostgresSliceLocks {
-  private static final Map<Search, String> LOCK =
-      forEachSearch(
-          String.join(
-              ";",
-              PositionTable.LOCK_TABLE_FOR_WRITING,
-              SliceRows.SELECT_OFFSETS
-                  + ", %s, lock_token, txid_current() FROM raftlog_position p"
-                  + SliceRows.OF_SLICE
-                  + " AND %s FOR NO KEY UPDATE",
-              // Separate statements see what was committed while the lock was awaited.
-              SliceRows.SELECT_MARK,
-              SliceRows.SELECT_OTHER_COUNTS));
+  private static final String LOCK_AND_READ =
+      String.join(
+          ";",
+          PositionTable.LOCK_TABLE_FOR_WRITING,
+          SliceRows.SELECT_OFFSETS
+              + ", %s, lock_token, txid_current() FROM raftlog_position p"
+              + SliceRows.OF_SLICE
+              + " AND %s FOR NO KEY UPDATE",
+          // Separate statements see what was committed while the lock was awaited.
+          SliceRows.SELECT_MARK,
+          SliceRows.SELECT_OTHER_COUNTS);
+
+  /** Locks the ledger's tables for writing, and reads a batch's failures and the initial gap. */
+  private static final String READ_LEDGER =
+      "WITH f AS (%s), g AS (%s) SELECT ARRAY(%s) AS failures, EXISTS (%s)"
+          .formatted(
+              FailureTable.LOCK_TABLE_FOR_WRITING,
+              GapTable.LOCK_TABLE_FOR_WRITING,
+              FailureTable.SELECT_ORIGINS,
+              GapTable.SELECT_INITIAL);
+
+  private static final Map<Search, String> LOCK = forEachSearch(LOCK_AND_READ);
+  private static final Map<Search, String> LOCK_WITH_LEDGER =
+      forEachSearch(LOCK_AND_READ + ";" + READ_LEDGER);
 
   private static final Map<Search, String> STORE =
       forEachSearch(
@@ -87,25 +102,36 @@ final class PostgresSliceLocks {
    *
    * @param settings the {@link Connections#settings} to send first, or an empty string
    */
-  @Nullable SliceRows lock(Connection connection, String settings, Batch batch)
+  @Nullable SliceRows lock(Connection connection, String settings, Batch batch, boolean readsLedger)
       throws SQLException {
     String address = addresses.of(batch.slice());
-    SliceRows rows = tryLock(connection, settings, batch, address);
+    SliceRows rows = tryLock(connection, settings, batch, address, readsLedger);
     return rows != null || address.equals(RowAddresses.NONE)
         ? rows
-        : tryLock(connection, "", batch, RowAddresses.NONE);
+        : tryLock(connection, "", batch, RowAddresses.NONE, readsLedger);
   }
 
   private @Nullable SliceRows tryLock(
-      Connection connection, String settings, Batch batch, String address) throws SQLException {
+      Connection connection, String settings, Batch batch, String address, boolean readsLedger)
+      throws SQLException {
     String log = group.logId();
     String name = group.rowName();
     int slices = batch.slices();
     int slice = batch.slice();
-    try (PreparedStatement lock = prepare(connection, settings, LOCK, address)) {
+    List<Object> values =
+        new ArrayList<>(
+            List.of(
+                log, name, slices, slice, address, log, name, log, name, slices, log, name,
+                slices));
+    if (readsLedger) {
+      long last = batch.get(batch.size() - 1).offset();
+      Collections.addAll(values, group.ledgerKey(batch.get(0).offset(), last));
+      Collections.addAll(values, group.ledgerKey(slices, slice));
+    }
+    try (PreparedStatement lock =
+        prepare(connection, settings, readsLedger ? LOCK_WITH_LEDGER : LOCK, address)) {
       lock.setQueryTimeout(lockWaitSeconds);
-      Sql.bind(
-          lock, log, name, slices, slice, address, log, name, log, name, slices, log, name, slices);
+      Sql.bind(lock, values.toArray());
       lock.execute();
       List<Version> own = Sql.nextRows(lock, "slices", PostgresSliceLocks::toVersion);
       if (own.isEmpty()) {
@@ -117,6 +143,7 @@ final class PostgresSliceLocks {
           own.stream().map(Version::row).toList(),
           Sql.nextRows(lock, "formation", SliceRows::toMark),
           Sql.nextRows(lock, "slices", PositionTable::toRow),
+          readsLedger ? Sql.nextRows(lock, "failures", PostgresSliceLocks::toSeen).get(0) : null,
           (same, next, failed) ->
               tryStore(same, locked, locked.address, next, failed)
                   || tryStore(same, locked, RowAddresses.NONE, next, failed));
@@ -150,6 +177,11 @@ final class PostgresSliceLocks {
       throws SQLException {
     String sql = Objects.requireNonNull(statements.get(addresses.searchFor(address)));
     return tables.prepare(connection, settings, sql);
+  }
+
+  private static Ledger.Seen toSeen(ResultSet row) throws SQLException {
+    return new Ledger.Seen(
+        Set.copyOf(List.of((Long[]) row.getArray(1).getArray())), row.getBoolean(2));
   }
 
   private static Version toVersion(ResultSet row) throws SQLException {

@@ -85,7 +85,7 @@ final class RowAddresses {
       selectNothing(connection, Search.BY_ADDRESS, "(0,1)", timeoutSeconds);
       areUsable.set(true);
     } catch (SQLException e) {
-      if (!isAboutSchema(e)) {
+      if (!SqlFailure.of(e).isAboutSchema()) {
         throw e;
       }
       if (areUsable.getAndSet(false)) {
@@ -112,14 +112,9 @@ final class RowAddresses {
 
   /** Asks for another probe if a statement's failure shows that a table or a grant has changed. */
   void onFailure(SQLException failure) {
-    if (isAboutSchema(failure)) {
+    if (SqlFailure.of(failure).isAboutSchema()) {
       isProbed = false;
     }
-  }
-
-  private static boolean isAboutSchema(SQLException failure) {
-    SqlFailure kind = SqlFailure.of(failure);
-    return kind == SqlFailure.SCHEMA || kind == SqlFailure.OWN_SCHEMA;
   }
 
   /** Returns the last known address of a slice's row, or {@link #NONE}. */

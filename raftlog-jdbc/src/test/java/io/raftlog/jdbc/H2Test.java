@@ -130,7 +130,12 @@ class H2Test {
   }
 
   @ParameterizedTest
-  @CsvSource({"schema-h2.sql, feedc73d77e4a117", "schema-postgresql.sql, 917c69e3b6e8d5e3"})
+  @CsvSource({
+    "schema-h2.sql, feedc73d77e4a117",
+    "schema-postgresql.sql, 917c69e3b6e8d5e3",
+    "schema-h2-2.sql, 1529a538fcb8a437",
+    "schema-postgresql-2.sql, 1529a538fcb8a437"
+  })
   void shouldKeepTheStatementsOfTheSchemaFiles(String file, String digest) throws Exception {
     byte[] statements = Schema.read(file).replaceAll("(--.*|\\s)+", " ").getBytes(UTF_8);
 

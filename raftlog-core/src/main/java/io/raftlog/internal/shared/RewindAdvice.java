@@ -4,7 +4,7 @@ package io.raftlog.internal.shared;
 public final class RewindAdvice {
   /** Names the procedure that applies all records again to emptied tables. */
   public static final String REBUILD =
-      "To rebuild the group's tables, follow \"Rebuilding a projection\" in raftlog's docs/use/database.md";
+      "To rebuild the group's tables, call Database.rebuild; see \"Rebuilding a projection\" in raftlog's docs/use/database.md";
 
   /**
    * Describes a rewind in the log alone. The text is conditional, because the log cannot tell

@@ -52,6 +52,7 @@ final class Deployment implements AutoCloseable {
     standby = primary.startSynchronousStandby();
     new ResourceDatabasePopulator(
             new ClassPathResource("io/raftlog/jdbc/schema-postgresql.sql"),
+            new ClassPathResource("io/raftlog/jdbc/schema-postgresql-2.sql"),
             new ClassPathResource("payments.sql"))
         .execute(new DriverManagerDataSource(primary.url()));
     for (String account : Customers.ACCOUNTS) {
