@@ -21,7 +21,7 @@ final class FramePackerTest {
     queue.offer(new FrameCursor(frame));
 
     // when
-    ByteBuf packets = Objects.requireNonNull(packer.pack());
+    ByteBuf packets = Objects.requireNonNull(packer.pack(Integer.MAX_VALUE));
 
     // then
     assertThat(packets.readableBytes()).isEqualTo(PacketHeader.BYTES + "heartbeat".length());
@@ -37,11 +37,11 @@ final class FramePackerTest {
     }
 
     // when
-    ByteBuf packets = Objects.requireNonNull(packer.pack());
+    ByteBuf packets = Objects.requireNonNull(packer.pack(Integer.MAX_VALUE));
 
     // then
     assertThat(packets.readableBytes()).isEqualTo(100 * (PacketHeader.BYTES + 501));
-    assertThat(packer.pack()).isNull();
+    assertThat(packer.pack(Integer.MAX_VALUE)).isNull();
     packets.release();
   }
 }
