@@ -28,10 +28,16 @@ enum Fault {
   DROPPED_CONNECTIONS,
   /** Crashes the primary. The standby stays read-only for longer than a record's attempts last. */
   FAILOVER,
+  /** Crashes the primary, and restarts all instances while the standby is still read-only. */
+  ROLLOUT_IN_OUTAGE,
   /** Fails over from a primary whose connections never respond or close. */
   SILENT_PRIMARY,
   /** Silences the database connections of one instance, and leaves it without a database. */
   SILENT_LINK;
+
+  boolean isFailover() {
+    return this == FAILOVER || this == ROLLOUT_IN_OUTAGE || this == SILENT_PRIMARY;
+  }
 
   void inject(Deployment deployment, Random random, Console console)
       throws IOException, InterruptedException {
@@ -62,6 +68,13 @@ enum Fault {
       case FAILOVER -> {
         deployment.losePrimary();
         Thread.sleep(random.nextInt(15_000, 30_000));
+        deployment.promoteStandby();
+      }
+      case ROLLOUT_IN_OUTAGE -> {
+        deployment.losePrimary();
+        rollOut(cluster);
+        // Only new instances are left. The outage outlasts a record's attempts on them too.
+        Thread.sleep(random.nextInt(10_000, 15_000));
         deployment.promoteStandby();
       }
       case SILENT_PRIMARY -> {

@@ -103,9 +103,7 @@ public final class ServiceTrial {
       }
       if (round == 0) {
         // The failovers come first, so that even a short run includes them.
-        faults.sort(
-            Comparator.comparing(
-                fault -> fault != Fault.FAILOVER && fault != Fault.SILENT_PRIMARY));
+        faults.sort(Comparator.comparing(fault -> !fault.isFailover()));
       }
       customers.start(round, random);
       deployment.repair();
