@@ -42,7 +42,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGConnectionPoolDataSource;
 
 /** Tests the procedure with which docs/use/database.md rebuilds a projection. */
@@ -57,8 +56,23 @@ class RebuildRecipeTest {
 
   // snippet rebuild
   void rebuildInvoices() throws Exception {
+    db.rebuild(
+        log,
+        "billing",
+        0,
+        connection -> {
+          try (var sql = connection.createStatement()) {
+            sql.execute("DELETE FROM invoices");
+          }
+        });
+  }
+
+  // end
+
+  /** The steps of "Rebuilding without code" in docs/operate/database-restore.md. */
+  private void rebuildStepByStep() throws Exception {
     log.pause("billing").join();
-    db.moveTo(log, "billing", 0); // throws if the log is trimmed
+    db.moveTo(log, "billing", 0);
     try (Connection connection = dataSource.getConnection();
         var sql = connection.createStatement()) {
       connection.setAutoCommit(false);
@@ -69,8 +83,6 @@ class RebuildRecipeTest {
     log.seek("billing", StartAt.offset(0)).join();
     log.resume("billing").join();
   }
-
-  // end
 
   @AfterEach
   void stop() throws Exception {
@@ -96,7 +108,11 @@ class RebuildRecipeTest {
     awaitInvoicesBefore(50);
     for (int round = 0; round < 2; round++) {
       execute("INSERT INTO invoices VALUES (-1)");
-      rebuildInvoices();
+      if (round == 0) {
+        rebuildInvoices();
+      } else {
+        rebuildStepByStep();
+      }
       awaitInvoicesBefore(orders.get() + 20);
     }
 
@@ -139,7 +155,7 @@ class RebuildRecipeTest {
                   return pool.getConnection();
                 });
 
-    rebuildInvoices();
+    rebuildStepByStep();
     order();
 
     awaitInvoicesBefore(3);
@@ -154,7 +170,6 @@ class RebuildRecipeTest {
     log.trimBefore(1).join();
 
     assertThatThrownBy(this::rebuildInvoices).isInstanceOf(IllegalArgumentException.class);
-    log.resume("billing").join();
     order();
 
     awaitInvoicesBefore(2);
@@ -163,10 +178,13 @@ class RebuildRecipeTest {
   @Tag("slow")
   @Tag("full")
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void shouldApplyAReplayedDeadLetterTwiceUnlessItsOriginIsUnique(
-      boolean isUnique, @TempDir Path folder) throws Exception {
+  @CsvSource({"true, false", "false, false", "false, true"})
+  void shouldApplyAReplayedDeadLetterOnceIfItIsGuardedOrItsOriginIsUnique(
+      boolean isGuarded, boolean isUnique, @TempDir Path folder) throws Exception {
     start(postgres(folder));
+    if (!isGuarded) {
+      execute("DROP TABLE raftlog_failure, raftlog_gap");
+    }
     if (isUnique) {
       execute("ALTER TABLE invoices ADD UNIQUE (n)");
     }
@@ -198,7 +216,7 @@ class RebuildRecipeTest {
     order();
 
     assertThat(invoicesBefore(4))
-        .isEqualTo(isUnique ? List.of(0L, 1L, 3L) : List.of(0L, 0L, 1L, 3L));
+        .isEqualTo(isGuarded || isUnique ? List.of(0L, 1L, 3L) : List.of(0L, 0L, 1L, 3L));
   }
 
   private static ConnectionPoolDataSource h2() {
