@@ -39,7 +39,13 @@ abstract class DatabaseFixture {
   static final ConsumeOptions UNTRACKED = QUICK.withStoreTracking(StoreTracking.OFF);
 
   private static final List<String> TABLES =
-      List.of("raftlog_outbox", "raftlog_mark", "raftlog_position", "bills");
+      List.of(
+          "raftlog_outbox",
+          "raftlog_mark",
+          "raftlog_position",
+          "raftlog_failure",
+          "raftlog_gap",
+          "bills");
 
   private final Deque<AutoCloseable> resources = new ArrayDeque<>();
   String url;

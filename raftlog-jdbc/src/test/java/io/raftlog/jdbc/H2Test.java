@@ -39,6 +39,19 @@ class H2Test {
   }
 
   @Nested
+  class ReplayedCopies extends ReplayContract {
+    @Override
+    String createDatabase() {
+      return newUrl();
+    }
+
+    @Override
+    String createOtherDatabase() {
+      return newUrl();
+    }
+  }
+
+  @Nested
   class Conversions extends ConversionContract {
     @Override
     String createDatabase() {

@@ -75,6 +75,54 @@ class PostgresTest {
   }
 
   @Nested
+  class ReplayedCopies extends ReplayContract {
+    @Override
+    String createDatabase() throws SQLException {
+      return newUrl();
+    }
+
+    @Override
+    String createOtherDatabase() throws SQLException {
+      return otherUrl(admin.getSchema());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+        strings = {
+          "prepareThreshold=-1",
+          "preferQueryMode=simple&autosave=always",
+          "stringtype=unspecified&reWriteBatchedInserts=true"
+        })
+    void shouldReplayInAnyDriverMode(String mode) throws Exception {
+      db = Database.of(closeLater(new FaultyPool(url + "&" + mode, 1)).dataSource());
+
+      shouldApplyOneOfTwoDeadLettersAndADeliberateSecondReplay();
+    }
+
+    @Test
+    void shouldWorkForARoleThatMayUseOnlyTheOlderTables() throws Exception {
+      String role = admin.getSchema();
+      Sql.update(
+          admin,
+          """
+          CREATE ROLE %1$s; GRANT USAGE ON SCHEMA %1$s TO %1$s;
+          GRANT ALL ON raftlog_outbox, raftlog_mark, raftlog_position, bills TO %1$s
+          """
+              .formatted(role));
+      db =
+          Database.of(
+              closeLater(new FaultyPool(url + "&options=-c%20role=" + role, 1)).dataSource());
+
+      db.createTables();
+      startBilling(ONE_ATTEMPT);
+      append("a");
+
+      assertBilled("a");
+      assertThat(query("SELECT next FROM raftlog_gap")).isEmpty();
+    }
+  }
+
+  @Nested
   class Conversions extends ConversionContract {
     @Override
     String createDatabase() throws SQLException {

@@ -3,6 +3,7 @@ package io.raftlog.jdbc;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlog.ConsumeOptions;
 import io.raftlog.ConsumerFeed;
 import io.raftlog.LogOptions;
 import io.raftlog.Retention;
@@ -91,6 +92,64 @@ class WarningsTest extends DatabaseFixture {
           .allSatisfy(
               line -> assertThat(line).contains("WARN", "skips", "Rebuilding a projection"));
     }
+  }
+
+  @Test
+  void shouldNotReportAForwardMoveAsARewind() throws Exception {
+    append(items(0, 6));
+    ConsumerFeed feed =
+        db.consume(
+            log,
+            "billing",
+            QUICK.withSlices(2),
+            (connection, record) -> {
+              if (record.offset() == 0) {
+                throw new IllegalArgumentException("invalid");
+              }
+              bill(connection, record);
+            });
+    cluster.await(
+        () -> feed.status().failures() > 0 && query("SELECT item FROM bills").size() == 3);
+
+    db.moveTo(log, "billing", 1);
+
+    assertBilled(items(1, 6));
+    assertThat(output.toString(UTF_8)).doesNotContain("was rewound");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"AUTO", "OFF"})
+  void shouldNotReportASkipAsARewind(StoreTracking tracking) throws Exception {
+    ConsumeOptions options = QUICK.withStoreTracking(tracking);
+    ConsumerFeed feed = startBilling(options);
+    append("a");
+    assertBilled("a");
+    stopBilling(feed);
+    append("b", "c", "d");
+    // Record b has failed, and an owner with two slices has applied c without committing its
+    // offset.
+    Sql.update(admin, "UPDATE raftlog_position SET failed = 1");
+    Sql.update(
+        admin,
+        "INSERT INTO raftlog_position VALUES ('orders', 'billing', 2, 0, 3, -1, FALSE, 0), ('orders', 'billing', 2, 1, 1, -1, FALSE, 0)");
+
+    cluster.await(log.skip("billing", 1));
+    startBilling(options);
+
+    assertBilled("a", "d");
+    assertThat(output.toString(UTF_8)).doesNotContain("was rewound");
+  }
+
+  @Test
+  void shouldNameTheMissingMigrationOnce() throws Exception {
+    Sql.update(admin, "DROP TABLE raftlog_gap");
+    append(items(0, 4));
+
+    startBilling(ONE_ATTEMPT.withSlices(2));
+
+    assertBilled(items(0, 4));
+    assertThat(output.toString(UTF_8).lines().filter(line -> line.contains("schema-h2-2.sql")))
+        .hasSize(1);
   }
 
   @Test
