@@ -41,6 +41,9 @@ public final class JepsenMain {
       System.out.println("SKIPPED: the Jepsen-style harness (no Docker engine can be reached)");
       return 0;
     }
+    if (options.burstCpus() > 0) {
+      return Burst.run(options) ? 0 : 1;
+    }
     System.out.println("seed " + options.seed() + ", the same again: " + options.command());
     new Run(options).run();
     return check(options.folder());

@@ -24,6 +24,7 @@ import java.util.stream.Collectors;
  * @param rate approximate number of appends per second, for each workload that appends
  * @param retentionKib the log's size-based retention, in KiB; 0 to keep everything
  * @param members whether each round of faults also adds, removes or replaces a node
+ * @param burstCpus the CPU limit of each member in a {@link Burst}; 0 for a run with faults
  * @param base the base image of the containers; empty to build one from this machine's JDK
  * @param subnet the first three octets of the IP addresses in the private network
  * @param mutant the name of one of the simulator's mutants to run; empty for none
@@ -43,6 +44,7 @@ record Options(
     int rate,
     int retentionKib,
     boolean members,
+    double burstCpus,
     String base,
     String subnet,
     String mutant,
@@ -75,6 +77,7 @@ record Options(
         Integer.getInteger("rate", 150),
         Integer.parseInt(System.getProperty("retention", "0")),
         Boolean.getBoolean("members"),
+        Double.parseDouble(System.getProperty("burst", "0")),
         System.getProperty("image", ""),
         System.getProperty("subnet", "10.213.77"),
         System.getProperty("mutant", ""),
@@ -98,6 +101,11 @@ record Options(
     }
     if (seconds < 10) {
       throw new IllegalArgumentException("minutes must be at least 0.17, are " + seconds / 60.0);
+    }
+    if (burstCpus < 0 || (burstCpus > 0 && nodes < 2)) {
+      throw new IllegalArgumentException(
+          "burst needs a positive CPU limit and at least 2 nodes, but they were %s and %s"
+              .formatted(burstCpus, nodes));
     }
     if (retentionKib < 0) {
       throw new IllegalArgumentException("retention must not be negative, is " + retentionKib);

@@ -52,6 +52,7 @@ final class Run {
             Cluster.start(
                 options.nodes(),
                 options.clients(),
+                0,
                 options.base(),
                 options.subnet(),
                 mutated,

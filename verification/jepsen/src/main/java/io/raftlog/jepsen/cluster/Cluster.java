@@ -75,6 +75,8 @@ public final class Cluster implements Servers, Closeable {
    *
    * @param size number of nodes
    * @param clients number of additional containers, each with a {@code RaftLogClient}
+   * @param cpus the CPU limit of each member, which then runs as in production, with TLS and
+   *     default settings; 0 for members that are prepared for faults
    * @param base the base image; see {@link Image#make}
    * @param subnet the first three octets of the IP addresses in the private network
    * @param mutated directories of classes that replace the original ones; may be empty
@@ -86,6 +88,7 @@ public final class Cluster implements Servers, Closeable {
   public static Cluster start(
       int size,
       int clients,
+      double cpus,
       String base,
       String subnet,
       List<Path> mutated,
@@ -109,7 +112,12 @@ public final class Cluster implements Servers, Closeable {
     Cluster cluster = new Cluster(capabilities, network, listener);
     try {
       cluster.create(
-          size, clients, subnet, mutated, disk, new ClusterSetting(image, network.getId(), folder));
+          size,
+          clients,
+          subnet,
+          mutated,
+          disk,
+          new ClusterSetting(image, network.getId(), folder, cpus));
       cluster.awaitLeader(START_SECONDS);
       return cluster;
     } catch (IOException | InterruptedException | RuntimeException e) {
@@ -131,16 +139,21 @@ public final class Cluster implements Servers, Closeable {
     }
     voterSets = List.of(Set.copyOf(addresses.keySet()));
     String classPath = ClassPath.stage(mutated, setting.directory("classes"), "/app");
+    if (setting.cpus() > 0) {
+      createCertificate(setting.directory("classes"));
+    }
     for (Map.Entry<String, String> member : addresses.entrySet()) {
       String name = member.getKey();
       Volume volume = volume(name, disk, setting, capabilities.volumes().isEmpty());
       String script =
-          NodeScript.of(
-              name,
-              classPath,
-              addresses,
-              !capabilities.netem().isEmpty(),
-              capabilities.clock().isEmpty());
+          setting.cpus() > 0
+              ? NodeScript.ofProduction(name, classPath, addresses)
+              : NodeScript.of(
+                  name,
+                  classPath,
+                  addresses,
+                  !capabilities.netem().isEmpty(),
+                  capabilities.clock().isEmpty());
       nodes.put(name, new Node(setting, capabilities, name, member.getValue(), volume, script));
     }
     List<String> hosts = List.copyOf(addresses.values());
@@ -166,6 +179,27 @@ public final class Cluster implements Servers, Closeable {
       up.add(node.name());
     }
     notifyListener();
+  }
+
+  /** Creates one self-signed certificate for all members. */
+  private void createCertificate(Path directory) {
+    Shell.must(
+        "openssl",
+        "req",
+        "-x509",
+        "-newkey",
+        "rsa:2048",
+        "-nodes",
+        "-days",
+        "90",
+        "-subj",
+        "/CN=member",
+        "-addext",
+        "subjectAltName=IP:" + String.join(",IP:", addresses.values()),
+        "-keyout",
+        directory.resolve(NodeMain.KEY_FILE).toString(),
+        "-out",
+        directory.resolve(NodeMain.CERTIFICATE_FILE).toString());
   }
 
   private static Volume volume(

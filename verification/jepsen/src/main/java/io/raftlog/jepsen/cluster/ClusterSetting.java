@@ -10,8 +10,9 @@ import java.nio.file.Path;
  * @param image the image of the containers
  * @param network the ID of the containers' network
  * @param folder the folder of the run
+ * @param cpus the CPU limit of each container; 0 for none
  */
-record ClusterSetting(String image, String network, Path folder) {
+record ClusterSetting(String image, String network, Path folder, double cpus) {
   /** Creates a directory in the run's folder, if it does not exist. */
   Path directory(String name) throws IOException {
     return Files.createDirectories(folder.resolve(name).toAbsolutePath());

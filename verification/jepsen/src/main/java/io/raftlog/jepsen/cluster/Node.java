@@ -88,7 +88,9 @@ final class Node {
             .withFileSystemBind(volume.directory().toString(), "/data", BindMode.READ_WRITE)
             .withCreateContainerCmdModifier(
                 command -> {
-                  hostConfig(command).withCapAdd(Capability.NET_ADMIN);
+                  hostConfig(command)
+                      .withCapAdd(Capability.NET_ADMIN)
+                      .withNanoCPUs(Math.round(setting.cpus() * 1e9));
                   command.withHostName(name).withIpv4Address(address);
                 })
             .waitingFor(NO_WAIT);

@@ -13,12 +13,9 @@ final class NodeScript {
   /** The directory in which {@link ClassPath} puts RocksDB's native library. */
   private static final String LIBRARIES = "/app/native";
 
-  /**
-   * The command of the JVM. It has a small heap and starts quickly, as these processes are killed
-   * often. RocksDB loads its unpacked native library.
-   */
-  private static final String JVM =
-      "java -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+ExitOnOutOfMemoryError"
+  /** The options of every JVM. RocksDB loads its unpacked native library. */
+  private static final String OPTIONS =
+      " -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError"
           + " -Djava.library.path="
           + LIBRARIES
           + " -XX:+IgnoreUnrecognizedVMOptions --enable-native-access=ALL-UNNAMED"
@@ -26,6 +23,13 @@ final class NodeScript {
           + " -Dorg.slf4j.simpleLogger.defaultLogLevel=info"
           + " -Dorg.slf4j.simpleLogger.showDateTime=true"
           + " -Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS";
+
+  /** A JVM that has a small heap and starts quickly, as these processes are killed often. */
+  private static final String JVM = "java -Xmx256m -XX:TieredStopAtLevel=1" + OPTIONS;
+
+  /** A JVM with the heap that the manual recommends, and the directory of its certificate. */
+  private static final String PRODUCTION_JVM =
+      "java -Xms512m -Xmx512m -D" + NodeMain.TLS_PROPERTY + "=/app" + OPTIONS;
 
   private NodeScript() {}
 
@@ -60,7 +64,17 @@ final class NodeScript {
       script.append(" FAKETIME_FORCE_MONOTONIC_FIX=0");
       script.append(" LD_PRELOAD=").append(Capabilities.FAKETIME).append("; ");
     }
-    script.append("exec ").append(JVM).append(" -cp ").append(classPath).append(' ');
+    return script + member(JVM, name, classPath, addresses, proxied);
+  }
+
+  static String ofProduction(String name, String classPath, Map<String, String> addresses) {
+    return member(PRODUCTION_JVM, name, classPath, addresses, false);
+  }
+
+  private static String member(
+      String jvm, String name, String classPath, Map<String, String> addresses, boolean proxied) {
+    StringBuilder script = new StringBuilder();
+    script.append("exec ").append(jvm).append(" -cp ").append(classPath).append(' ');
     script.append(NodeMain.class.getName()).append(' ').append(name).append(" /data/node ");
     script.append(proxied ? "proxied" : "direct");
     addresses.forEach(

@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * N deliver CLAIM MAX                                 N ok END OFFSET:PRODUCER:SEQUENCE:BASE64,…
  * N commit CLAIM POSITION                             N ok
  * N consume CONFIRMED_OFFSET …                        N ok END OFFSET:PRODUCER:SEQUENCE:BASE64,…
+ * N burst RECORDS BYTES_PER_RECORD                    N ok
  * N retain BYTES                                      N ok
  * N add NODE, N remove NODE, N replace OLD NEW        N ok
  * N create NAME                                       N ok NAME@FORMATION

@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -49,6 +50,11 @@ final class MemberCommands extends Commands {
               node.createLog(fields[2], NodeMain.logOptions().build()),
               created -> "ok " + id(fields[2], created),
               reply);
+      case "burst" ->
+          answer(
+              burst(Integer.parseInt(fields[2]), Integer.parseInt(fields[3])),
+              nothing -> "ok",
+              reply);
       case "delete" -> answer(node.deleteLog(fields[2]), nothing -> "ok", reply);
       case "logs" -> reply.accept(createdLogs());
       case "query" -> query(fields[2], reply);
@@ -66,6 +72,18 @@ final class MemberCommands extends Commands {
       }
       default -> throw new IllegalArgumentException("no such command: " + fields[1]);
     }
+  }
+
+  /** Appends incompressible records without waiting between them. */
+  private CompletableFuture<Void> burst(int records, int bytes) {
+    SplittableRandom random = new SplittableRandom(1);
+    CompletableFuture<?>[] appends = new CompletableFuture<?>[records];
+    byte[] payload = new byte[bytes];
+    for (int sequence = 0; sequence < records; sequence++) {
+      random.nextBytes(payload);
+      appends[sequence] = log.append("burst", sequence, payload);
+    }
+    return CompletableFuture.allOf(appends);
   }
 
   private CompletableFuture<Void> change(String[] fields) {

@@ -10,6 +10,7 @@ import io.raftlog.StateOptions;
 import io.raftlog.netty.NettyClients;
 import io.raftlog.netty.NettyTransport;
 import io.raftlog.rocksdb.RocksDbStorage;
+import io.raftlog.tls.Certificates;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,6 +28,15 @@ public final class NodeMain {
 
   /** The port for connections of a {@link ClientMain}. */
   static final int CLIENT_PORT = 7700;
+
+  /**
+   * The system property that names a directory with {@link #CERTIFICATE_FILE} and {@link
+   * #KEY_FILE}. If it is set, the node runs as in production, with TLS and default log options.
+   */
+  public static final String TLS_PROPERTY = "tls";
+
+  public static final String CERTIFICATE_FILE = "tls.crt";
+  public static final String KEY_FILE = "tls.key";
 
   static final String CLUSTER_ID = "jepsen";
   static final String TOKEN = "token-of-the-jepsen-clients";
@@ -93,12 +103,18 @@ public final class NodeMain {
     }
     String host = addresses.get(id);
     Map<String, LinkProxy> links = new LinkedHashMap<>();
+    NettyTransport.Builder transport = NettyTransport.builder().bindAddress(host + ":" + RAFT_PORT);
+    String tls = System.getProperty(TLS_PROPERTY);
+    if (tls != null) {
+      Path certificate = Path.of(tls, CERTIFICATE_FILE);
+      transport.tls(Certificates.ofPem(certificate, Path.of(tls, KEY_FILE), certificate));
+    }
     RaftLogNode.Builder builder =
         RaftLogNode.builder(id)
             .cluster(CLUSTER_ID)
-            .transport(NettyTransport.builder().bindAddress(host + ":" + RAFT_PORT).build())
+            .transport(transport.build())
             .storage(RocksDbStorage.at(Path.of(arguments[1])))
-            .log(LOG_ID, logOptions().build())
+            .log(LOG_ID, tls == null ? logOptions().build() : LogOptions.DEFAULT)
             .log(MACHINE_LOG_ID, logOptions().retention(Retention.NEEDED).build());
     for (Map.Entry<String, String> member : addresses.entrySet()) {
       String address = member.getValue() + ":" + RAFT_PORT;
