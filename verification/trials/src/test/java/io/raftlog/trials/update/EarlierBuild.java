@@ -29,6 +29,9 @@ public record EarlierBuild(Path directory) {
   private static final List<String> MODULES =
       List.of("raftlog-core", "raftlog-transport-netty", "raftlog-storage-rocksdb");
 
+  private static final List<String> OPTIONAL_MODULES =
+      List.of("raftlog-table", "raftlog-jdbc", "raftlog-admin");
+
   private static final List<String> SHARED_TYPES =
       List.of(Ledger.class.getName(), Account.class.getName(), Deposits.class.getName());
 
@@ -79,11 +82,16 @@ public record EarlierBuild(Path directory) {
 
   /** Whether the build has raftlog-table. */
   boolean hasTable() {
-    return Files.exists(tableJar());
+    return Files.exists(jar("raftlog-table"));
   }
 
-  private Path tableJar() {
-    return directory.resolve("raftlog-table.jar");
+  /** Whether the build has raftlog-jdbc. */
+  boolean hasJdbc() {
+    return Files.exists(jar("raftlog-jdbc"));
+  }
+
+  private Path jar(String module) {
+    return directory.resolve(module + ".jar");
   }
 
   private boolean contains(String entry) {
@@ -112,8 +120,10 @@ public record EarlierBuild(Path directory) {
     for (Path jar : jars()) {
       urls.add(jar.toUri().toURL());
     }
-    if (hasTable()) {
-      urls.add(tableJar().toUri().toURL());
+    for (String module : OPTIONAL_MODULES) {
+      if (Files.exists(jar(module))) {
+        urls.add(jar(module).toUri().toURL());
+      }
     }
     urls.add(LoadedNode.class.getProtectionDomain().getCodeSource().getLocation());
     ClassLoader shared =
@@ -130,7 +140,7 @@ public record EarlierBuild(Path directory) {
   }
 
   private List<Path> jars() {
-    List<Path> jars = MODULES.stream().map(module -> directory.resolve(module + ".jar")).toList();
+    List<Path> jars = MODULES.stream().map(this::jar).toList();
     jars.forEach(jar -> assertThat(jar).isRegularFile());
     return jars;
   }

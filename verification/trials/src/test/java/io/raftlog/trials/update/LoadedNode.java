@@ -46,8 +46,7 @@ public final class LoadedNode implements AutoCloseable, BooleanSupplier, LongSup
     return builder(id, addresses, directory).start();
   }
 
-  private static RaftLogNode.Builder builder(
-      String id, Map<String, String> addresses, Path directory) {
+  static RaftLogNode.Builder builder(String id, Map<String, String> addresses, Path directory) {
     RaftLogNode.Builder builder = RaftLogNode.builder(id).cluster("update");
     addresses.forEach(builder::member);
     return builder
