@@ -24,14 +24,16 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.awaitility.core.ConditionFactory;
 
 /**
- * One random sequence of faults and repairs, after which each order must have one invoice. The seed
- * decides the steps, but not how far the consumers get between them. Owned by one thread.
+ * One sequence of faults and repairs, after which each order must have one invoice. A seed or a
+ * {@link RepairScript} decides the steps. A seed does not decide how far the consumers get between
+ * them. Owned by one thread.
  *
  * <p>There are three exceptions:
  *
@@ -50,7 +52,12 @@ final class RepairSequence {
       Pattern.compile("`raftlog [^`]*seek [^`]*?(\\d+)[^`\\d]*`");
   private static final Pattern ADVISED_MOVE = Pattern.compile("moveTo\\(log, \"\\w+\", (\\d+)\\)");
 
-  private enum Step {
+  /** The steps of a whole sequence. */
+  interface Steps {
+    void takeIn(RepairSequence sequence) throws Exception;
+  }
+
+  enum Step {
     BUG(3),
     FIX(3),
     REPLAY(4),
@@ -122,23 +129,37 @@ final class RepairSequence {
     SplittableRandom random = new SplittableRandom(seed);
     int slices = 1 + random.nextInt(MAX_SLICES);
     int maxBatch = random.nextBoolean() ? 3 : 100;
+    String failure = "seed %d failed; repeat it with -Dseed=%d".formatted(seed, seed);
+    run(failure, random, slices, maxBatch, RepairSequence::takeRandomSteps);
+  }
+
+  /** Runs a script, and throws an error with its name and the steps if it fails. */
+  static void run(RepairScript script) {
+    Steps steps =
+        sequence -> {
+          script.takeIn(sequence);
+          sequence.checkEachOrder();
+        };
+    run(script + " failed", new SplittableRandom(0), script.slices, 100, steps);
+  }
+
+  private static void run(
+      String failure, SplittableRandom random, int slices, int maxBatch, Steps steps) {
     List<String> history = new ArrayList<>();
     history.add("start with %d slices and batches of %d".formatted(slices, maxBatch));
     try (InvoiceDatabase invoices = new InvoiceDatabase();
         BillingCluster cluster = new BillingCluster(invoices.dataSource(), slices, maxBatch)) {
-      new RepairSequence(random, invoices, cluster, history).run();
+      steps.takeIn(new RepairSequence(random, invoices, cluster, history));
     } catch (Exception | AssertionError e) {
       throw new AssertionError(
-          "seed %d failed; repeat it with -Dseed=%d: %s%n  %s"
-              .formatted(seed, seed, e.getMessage(), String.join("\n  ", history)),
-          e);
+          "%s: %s%n  %s".formatted(failure, e.getMessage(), String.join("\n  ", history)), e);
     }
   }
 
-  private void run() throws Exception {
+  private void takeRandomSteps() throws Exception {
     orderInEachSlice();
     catchUp();
-    invoices.takeOlderDump();
+    takeOlderDump();
     take(Step.BACK_UP);
     take(Step.BUG);
     order(12);
@@ -165,7 +186,7 @@ final class RepairSequence {
     }
   }
 
-  private void take(Step step) throws Exception {
+  void take(Step step) throws Exception {
     switch (step) {
       case BUG -> {
         int remainder = random.nextInt(3);
@@ -188,8 +209,7 @@ final class RepairSequence {
         if (cluster.group().isPaused()) {
           resume();
         } else {
-          note("pause");
-          retrying(() -> log.pause(GROUP).join());
+          pause();
         }
       }
       case TRIM -> {
@@ -203,11 +223,7 @@ final class RepairSequence {
         note("%s %s, and start it again", crashes ? "kill" : "stop", id);
         cluster.restart(id, crashes);
       }
-      case CHANGE_SLICES -> {
-        int slices = 1 + random.nextInt(MAX_SLICES);
-        note("change to %d slices", slices);
-        cluster.changeSlices(slices);
-      }
+      case CHANGE_SLICES -> changeSlices(1 + random.nextInt(MAX_SLICES));
       case BACK_UP -> {
         note("back up the database");
         invoices.backUp();
@@ -218,9 +234,7 @@ final class RepairSequence {
         recover();
       }
       case RESTORE_OLDER_DUMP -> {
-        note("restore the first backup, except for the failure tables");
-        invoices.restoreOlderDump();
-        firstExactOrder = offsets.size();
+        restoreOlderDump();
         recover();
       }
       case LOSE_FAILURE_TABLES -> {
@@ -229,6 +243,30 @@ final class RepairSequence {
         firstExactOrder = offsets.size();
       }
     }
+  }
+
+  void failFor(int order) {
+    note("fail for id %d", order);
+    cluster.failFor(id -> id == order);
+  }
+
+  void changeSlices(int slices) {
+    note("change to %d slices", slices);
+    cluster.changeSlices(slices);
+  }
+
+  void awaitSlices(int slices) {
+    polling().until(() -> cluster.group().committedOffsets().size() == slices);
+  }
+
+  void takeOlderDump() throws SQLException {
+    invoices.takeOlderDump();
+  }
+
+  void restoreOlderDump() throws SQLException {
+    note("restore the first backup, except for the failure tables");
+    invoices.restoreOlderDump();
+    firstExactOrder = offsets.size();
   }
 
   /** Returns the log's start, or a later offset up to the lowest committed offset. */
@@ -240,25 +278,32 @@ final class RepairSequence {
 
   /** Appends orders with their own keys, with a shared key, and without a key. */
   private void order(int count) {
-    List<Message> orders = new ArrayList<>();
-    for (int id = offsets.size(); orders.size() < count; id++) {
-      Message order = Message.ofText(String.valueOf(id));
-      int kind = random.nextInt(3);
-      orders.add(kind == 0 ? order : order.withTextKey(kind == 1 ? "shared" : "key" + id));
-    }
-    append(orders);
+    append(
+        count,
+        (id, order) -> {
+          int kind = random.nextInt(3);
+          return kind == 0 ? order : order.withTextKey(kind == 1 ? "shared" : "key" + id);
+        });
   }
 
   /** Consecutive records without a key go to all slices in turn. */
   private void orderInEachSlice() {
-    List<Message> orders = new ArrayList<>();
-    for (int id = offsets.size(); orders.size() < MAX_SLICES; id++) {
-      orders.add(Message.ofText(String.valueOf(id)));
-    }
-    append(orders);
+    orderWithoutKey(MAX_SLICES);
   }
 
-  private void append(List<Message> orders) {
+  void orderWithoutKey(int count) {
+    append(count, (id, order) -> order);
+  }
+
+  void orderWithSharedKey(int count) {
+    append(count, (id, order) -> order.withTextKey("shared"));
+  }
+
+  private void append(int count, BiFunction<Integer, Message, Message> addKey) {
+    List<Message> orders = new ArrayList<>();
+    for (int id = offsets.size(); orders.size() < count; id++) {
+      orders.add(addKey.apply(id, Message.ofText(String.valueOf(id))));
+    }
     int first = offsets.size();
     note("append orders %d to %d at offset %d", first, first + orders.size() - 1, trackedEnd);
     retrying(() -> log.appendMessages("shop", first, orders).join());
@@ -272,7 +317,7 @@ final class RepairSequence {
     }
   }
 
-  private void replay() {
+  void replay() {
     long end = end(cluster.deadLetters());
     boolean hasWarned = retrying(cluster::replay).contains("Warning");
     if (hasWarned) {
@@ -286,19 +331,24 @@ final class RepairSequence {
         trackedEnd - firstCopy, firstCopy, hasWarned ? ", with a warning" : "");
   }
 
-  private void seek(long offset) {
+  void seek(long offset) {
     note("seek to %d", offset);
     retrying(() -> log.seek(GROUP, StartAt.offset(offset)).join());
   }
 
-  private void resume() {
+  void pause() {
+    note("pause");
+    retrying(() -> log.pause(GROUP).join());
+  }
+
+  void resume() {
     if (cluster.group().isPaused()) {
       note("resume");
       retrying(() -> log.resume(GROUP).join());
     }
   }
 
-  private void rebuild(long offset) {
+  void rebuild(long offset) {
     note("rebuild from %d", offset);
     retrying(
         () -> {
@@ -336,7 +386,7 @@ final class RepairSequence {
   }
 
   /** Continues without the records before an offset that the restored database has not applied. */
-  private void moveTo(long offset) throws SQLException {
+  void moveTo(long offset) throws SQLException {
     List<Integer> invoiced = invoices.invoicedOrders();
     acceptLoss(offset, order -> !invoiced.contains(order));
     note("moveTo %d", offset);
@@ -357,7 +407,7 @@ final class RepairSequence {
   }
 
   /** Waits until the group has committed all records, and follows the status's advice meanwhile. */
-  private void catchUp() {
+  void catchUp() {
     Set<String> followed = new HashSet<>();
     try {
       polling()
@@ -395,6 +445,13 @@ final class RepairSequence {
     }
   }
 
+  /** Checks the invoices, and accepts no warning or skip as a reason for a wrong number. */
+  void checkEachOrder() throws SQLException {
+    warnedOrders.clear();
+    skippedOffsets.clear();
+    check();
+  }
+
   private void check() throws SQLException {
     List<Integer> invoiced = invoices.invoicedOrders();
     List<String> faults = new ArrayList<>();
@@ -412,8 +469,7 @@ final class RepairSequence {
 
   private void checkDeliberateSecondReplay() throws Exception {
     int order = offsets.size();
-    note("fail for id %d", order);
-    cluster.failFor(id -> id == order);
+    failFor(order);
     order(1);
     catchUp();
     take(Step.FIX);

@@ -10,12 +10,14 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Combines the manual's repairs of a transactional consumer in random {@linkplain RepairSequence
- * sequences}. {@code -Dseed=N} runs one sequence.
+ * sequences} and in {@linkplain RepairScript scripts}. {@code -Dseed=N} selects one random
+ * sequence.
  */
 @Tag("slow")
 @Tag("scaled")
@@ -25,8 +27,16 @@ class RepairSequencesTest {
 
   @Test
   void shouldLeaveOneInvoiceForEachOrder() throws InterruptedException {
-    List<Callable<Object>> sequences =
-        seeds().mapToObj(seed -> Executors.callable(() -> RepairSequence.run(seed))).toList();
+    assertAllPass(seeds().mapToObj(seed -> () -> RepairSequence.run(seed)));
+  }
+
+  @Test
+  void shouldLeaveOneInvoiceForEachOrderInRareCases() throws InterruptedException {
+    assertAllPass(Stream.of(RepairScript.values()).map(script -> () -> RepairSequence.run(script)));
+  }
+
+  private static void assertAllPass(Stream<Runnable> runs) throws InterruptedException {
+    List<Callable<Object>> sequences = runs.map(Executors::callable).toList();
     List<Throwable> failures = new ArrayList<>();
     ExecutorService threads = Executors.newFixedThreadPool(THREADS);
     try {
