@@ -161,9 +161,7 @@ final class FrameDecoderTest {
       listener.received().clear();
 
       // when
-      for (ByteBuf packets = packer.pack(Integer.MAX_VALUE);
-          packets != null;
-          packets = packer.pack(Integer.MAX_VALUE)) {
+      for (ByteBuf packets = packer.pack(); packets != null; packets = packer.pack()) {
         assertThat(packets.readableBytes()).isBetween(1, PacketHeader.MAX_PACKET_BYTES);
         int cut = random.nextInt(packets.readableBytes());
         channel.writeInbound(packets.readRetainedSlice(cut));

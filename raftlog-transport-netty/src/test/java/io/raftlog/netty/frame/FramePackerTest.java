@@ -21,7 +21,7 @@ final class FramePackerTest {
     queue.offer(new FrameCursor(frame));
 
     // when
-    ByteBuf packets = Objects.requireNonNull(packer.pack(Integer.MAX_VALUE));
+    ByteBuf packets = Objects.requireNonNull(packer.pack());
 
     // then
     assertThat(packets.readableBytes()).isEqualTo(PacketHeader.BYTES + "heartbeat".length());
@@ -37,11 +37,11 @@ final class FramePackerTest {
     }
 
     // when
-    ByteBuf packets = Objects.requireNonNull(packer.pack(Integer.MAX_VALUE));
+    ByteBuf packets = Objects.requireNonNull(packer.pack());
 
     // then
     assertThat(packets.readableBytes()).isEqualTo(100 * (PacketHeader.BYTES + 501));
-    assertThat(packer.pack(Integer.MAX_VALUE)).isNull();
+    assertThat(packer.pack()).isNull();
     packets.release();
   }
 }
