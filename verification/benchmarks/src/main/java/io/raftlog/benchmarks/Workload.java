@@ -22,6 +22,7 @@ import io.raftlog.benchmarks.scenario.SlowFollowerScenario;
 import io.raftlog.benchmarks.scenario.StateScenario;
 import io.raftlog.benchmarks.scenario.SustainedScenario;
 import io.raftlog.benchmarks.scenario.TableScenario;
+import io.raftlog.benchmarks.scenario.TlsScenario;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
@@ -90,6 +91,8 @@ enum Workload {
   METRICS,
   /** Random records and text, with and without compression. */
   COMPRESSION,
+  /** Bursts with and without TLS, in new and in warm JVMs. */
+  TLS,
 
   /** JMH microbenchmarks of the innermost loops. */
   KERNELS;
@@ -118,6 +121,7 @@ enum Workload {
       case ERASURE -> Optional.of(new ErasureScenario());
       case METRICS -> Optional.of(new MetricsScenario());
       case COMPRESSION -> Optional.of(new CompressionScenario());
+      case TLS -> Optional.of(new TlsScenario());
       case KERNELS -> Optional.of(new KernelScenario());
     };
   }

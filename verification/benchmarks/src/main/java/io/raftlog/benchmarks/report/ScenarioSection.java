@@ -42,6 +42,7 @@ final class ScenarioSection {
     titles.put("consume", "Consumers");
     titles.put("jdbc", "Outbox and transactional consumer");
     titles.put("clients", "Clients");
+    titles.put("tls", "TLS, cold and warm");
     titles.put("mixed", "Appends with concurrent readers");
     titles.put("sustained", "Load for minutes");
     titles.put("metrics", "The cost of metrics");

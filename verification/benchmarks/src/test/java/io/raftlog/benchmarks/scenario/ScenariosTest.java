@@ -58,6 +58,14 @@ class ScenariosTest {
   }
 
   @Test
+  void shouldMeasureColdAndWarmBurstsWithAndWithoutTls() throws Exception {
+    assertThat(new TlsScenario().run(setting("tls")))
+        .allMatch(o -> o.figures().get("MB/s") > 0)
+        .extracting(Observation::what)
+        .containsExactly("plain, cold", "plain, warm", "TLS, cold", "TLS, warm");
+  }
+
+  @Test
   void shouldMeasureEveryKindOfRecovery() throws Exception {
     List<Observation> observations = new RecoveryScenario().run(setting("recovery"));
 
