@@ -79,7 +79,8 @@ class NothingGrowsTest {
       Set.of("instance", "replicated", "replicatedTyped", "serveClients");
 
   /** All classes except those of the embedded database, which caches the values it has seen. */
-  private static final Predicate<String> ALL_CLASSES = name -> !name.contains("org.h2.");
+  private static final Predicate<String> ALL_CLASSES =
+      Pattern.compile("org\\.h2\\.").asPredicate().negate();
 
   /**
    * The classes that steps with writes must not add to. This leaves out the stored records and the
