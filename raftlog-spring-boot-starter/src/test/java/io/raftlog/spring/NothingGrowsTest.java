@@ -49,7 +49,6 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -333,18 +332,10 @@ class NothingGrowsTest {
         });
   }
 
-  /** Warms up with N steps, and fails if a further 3N leave an object for every second step. */
+  /** Warms up, and fails if a further 3N steps leave an object for every second step. */
   private void assertNothingGrows(Predicate<String> classes, int n, Steps steps) throws Exception {
-    steps.run(n);
-    try {
-      awaitNoGrowth(classes, n, steps);
-    } catch (ConditionTimeoutException mayBeClassLoading) {
-      // A young JVM also grows once, as it loads classes. A leak grows in the next 3N steps too.
-      awaitNoGrowth(classes, n, steps);
-    }
-  }
-
-  private void awaitNoGrowth(Predicate<String> classes, int n, Steps steps) throws Exception {
+    // A count of all classes includes the JDK's, which grow while a young JVM loads classes.
+    steps.run(classes.equals(ALL_CLASSES) ? 4 * n : n);
     Census before = Census.take(meters());
     steps.run(3 * n);
     // Some resources are released in the background, such as idle threads and expired leases.
