@@ -4,6 +4,9 @@ package io.raftlog.spring;
  * The status of a {@link RaftLogListener} in this process. The counts begin when the process
  * starts.
  *
+ * <p>An {@code ACTIVE} listener can report a problem too: a warning, a wait for a record's delay or
+ * for a change of the concurrency, or a search for a record that crashed the process.
+ *
  * @param name the listener's name, as {@code bean.method}, or {@code bean.first+second} if it has
  *     several methods
  * @param log the id of the log

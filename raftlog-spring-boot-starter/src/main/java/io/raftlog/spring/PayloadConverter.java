@@ -8,6 +8,11 @@ import org.jspecify.annotations.Nullable;
  * Converts between objects and payloads. The default uses the application's Jackson; a bean of this
  * type replaces it. A {@code String} (as UTF-8), a {@code byte[]} and a {@code ByteBuffer} bypass
  * the converter. Implementations must be thread-safe.
+ *
+ * <p>The default uses the application's mapper bean, and prefers Jackson 3 to Jackson 2. With
+ * Jackson 2, it parses each payload twice, to detect changed fields. If there are several Jackson 2
+ * mappers and none is primary, it uses the mapper that writes JSON, and startup fails unless
+ * exactly one of them does.
  */
 public interface PayloadConverter {
   /** {@return the payload for an object} */

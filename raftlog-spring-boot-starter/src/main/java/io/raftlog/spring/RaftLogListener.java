@@ -29,6 +29,36 @@ import java.lang.annotation.Target;
  * form one listener; their other attributes must then be equal.
  *
  * <p>String attributes may contain <code>${placeholders}</code> and <code>#{expressions}</code>.
+ *
+ * <p>These rules apply to special cases:
+ *
+ * <ul>
+ *   <li>Without {@link #batch}, a parameter {@code List<Order>} means a single record whose payload
+ *       is a JSON array.
+ *   <li>A payload that is the JSON value {@code null} arrives as null. In a batch, it counts as a
+ *       failed conversion.
+ *   <li>Placeholders are resolved from Spring's {@code Environment}, so a custom placeholder
+ *       configurer has no effect. A duration without a unit is in milliseconds.
+ *   <li>Spring's {@code @Header}, {@code @Headers} and {@code @SendTo} have no effect, and
+ *       {@code @Valid} works only with {@code @Validated} on the class. A warning at startup names
+ *       each ignored annotation with its replacement.
+ *   <li>{@link io.raftlog.RetryLaterException} also works as the cause of another exception, as the
+ *       failure of a {@code CompletionStage}, and in a listener without a subscription. It
+ *       overrides {@link #retryOn} and {@link #noRetryOn}.
+ *   <li>A listener never runs if you wrap its bean in an interface-based proxy yourself, because
+ *       that proxy hides the bean's class. Use {@code ProxyFactory.setProxyTargetClass(true)}. The
+ *       starter logs a warning if the proxy or the bean definition reveals the hidden class.
+ *   <li>A lazy bean with a listener is created at startup. If its {@code @Bean} method returns an
+ *       interface, the starter searches for the implementing class in the packages of that method
+ *       and of the interface. If the method is in one of the application's own packages, the
+ *       starter searches all those packages too. If it finds no class, the listener starts only
+ *       when the bean is first used.
+ * </ul>
+ *
+ * <p>Listeners with a subscription share threads with each other, and with the node's other
+ * handlers. After each record or batch, the starter clears the MDC and Spring Security's {@code
+ * SecurityContext}, unless that context is in {@code MODE_GLOBAL}. Clear any other thread-local
+ * value in a {@code finally} block.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -149,16 +179,112 @@ public @interface RaftLogListener {
    * What a listener does with a record of an unknown type. A type is unknown if the record's
    * {@value RaftLogType#HEADER} header names a class that none of the application's listeners on
    * that log accepts. Records without the header are not affected.
+   *
+   * <p>The kind of the payload parameter, the record's type header and this setting together decide
+   * what happens to a record, with or without {@link RaftLogListener#batch}. The terms are defined
+   * below the table.
+   *
+   * <table class="striped">
+   * <caption>What a listener does with a record</caption>
+   * <tr><th>Parameter<th>Header<th>FAIL<th>SKIP<th>CONVERT<th>Not set
+   * <tr><td>untyped<td>none, other, unknown<td>deliver<td>deliver<td>deliver<td>deliver
+   * <tr><td>plain<td>none, own, subclass<td>deliver<td>deliver<td>deliver<td>deliver
+   * <tr><td>plain<td>other<td>ignore<td>ignore<td>deliver or ignore<td>deliver or ignore
+   * <tr><td>plain<td>unknown<td>fail<td>skip<td>deliver<td>guess
+   * <tr><td>named<td>none, own<td>deliver<td>deliver<td>deliver<td>deliver
+   * <tr><td>named<td>subclass, other<td>ignore<td>ignore<td>ignore<td>ignore
+   * <tr><td>named<td>unknown<td>fail<td>skip<td>ignore<td>ignore
+   * <tr><td>sealed<td>none<td>fail<td>fail<td>fail<td>fail
+   * <tr><td>named sealed<td>none<td>deliver<td>deliver<td>deliver<td>deliver
+   * <tr><td>sealed, named sealed<td>own, subclass<td>deliver<td>deliver<td>deliver<td>deliver
+   * <tr><td>sealed, named sealed<td>other<td>ignore<td>ignore<td>ignore<td>ignore
+   * <tr><td>sealed, named sealed<td>unknown<td>fail<td>skip<td>fail<td>fail
+   * <tr><td>polymorphic<td>none, own, subclass<td>deliver<td>deliver<td>deliver<td>deliver
+   * <tr><td>polymorphic<td>other, unknown<td>deliver<td>deliver or skip<td>deliver<td>deliver
+   * </table>
+   *
+   * <p>The <b>parameter</b> is of the first kind that matches:
+   *
+   * <ul>
+   *   <li><i>untyped:</i> a {@code LogRecord}, array, collection, map or JDK class, such as {@code
+   *       String} or {@code Optional}.
+   *   <li><i>sealed:</i> a sealed type that Jackson cannot create, because it has no
+   *       {@code @JsonTypeInfo}. The header chooses the subclass.
+   *   <li><i>named sealed:</i> any other sealed type with {@code @RaftLogType} on a subclass. The
+   *       header chooses the subclass. If the header is missing, the converter chooses.
+   *   <li><i>named:</i> a class or interface with {@code @RaftLogType}.
+   *   <li><i>polymorphic:</i> any other interface or abstract class. Jackson or your {@code
+   *       PayloadConverter} chooses the subclass from the payload. Unless the type is sealed, its
+   *       subclasses remain unknown to other listeners.
+   *   <li><i>plain:</i> any other class.
+   * </ul>
+   *
+   * <p>The <b>header</b> is one of:
+   *
+   * <ul>
+   *   <li><i>none:</i> the record has no type header.
+   *   <li><i>own:</i> the parameter's class, an alias, or a subclass that the class permits or
+   *       lists in {@code @JsonSubTypes}.
+   *   <li><i>subclass:</i> any other subclass that one of the application's listeners on the log
+   *       accepts. For an abstract named parameter with {@code @JsonTypeInfo}, such a subclass
+   *       counts as <i>own</i>.
+   *   <li><i>other:</i> an unrelated class that one of those listeners accepts.
+   *   <li><i>unknown:</i> any other name.
+   * </ul>
+   *
+   * <p>Two more rules apply to an interface or abstract class with {@code @JsonTypeInfo}:
+   *
+   * <ul>
+   *   <li>If the parameter is <i>named</i> or <i>named sealed</i>, a header also counts as
+   *       <i>own</i> if Jackson reads the payload as a subclass with that name. This covers
+   *       subclasses that are registered only in the mapper.
+   *   <li>If the parameter is <i>named</i>, its own name does not identify a subclass, because
+   *       subclasses inherit the name. The last row applies to such records.
+   * </ul>
+   *
+   * <p>The <b>result</b> is one of:
+   *
+   * <ul>
+   *   <li><i>deliver:</i> the listener receives the record. If the payload cannot be converted, the
+   *       record fails.
+   *   <li><i>fail:</i> the record goes to the dead-letter log. Without such a log, the listener
+   *       blocks.
+   *   <li><i>skip:</i> the listener continues with the next record, and counts the record in {@link
+   *       RaftLogListeners#skipped}.
+   *   <li><i>ignore:</i> like <i>skip</i>, but the record is not counted.
+   *   <li><i>deliver or skip:</i> the record is skipped if Jackson does not know the payload's type
+   *       id, and is otherwise delivered. A missing type id fails, as does an unknown type id in a
+   *       nested value. With your own {@code PayloadConverter}, a {@code defaultImpl} or {@code
+   *       Id.DEDUCTION}, no record is skipped, and a new subclass can be read as an existing one.
+   *       To let the header choose instead, make the parameter <i>named sealed</i>.
+   *   <li><i>deliver or ignore:</i> the record is delivered if its type has all the fields of the
+   *       parameter's class. For example, a listener for {@code Cancelled(id)} receives {@code
+   *       Placed(id, item)}, unless both classes implement the same sealed interface.
+   *   <li><i>guess:</i> the rules of {@link #DEFAULT} apply.
+   * </ul>
+   *
+   * <p>A listener with {@linkplain RaftLogHandler a method for each type} first chooses a method by
+   * the header, and then applies the rows of that method's parameter. If the header is <i>own</i>
+   * for several methods, the most specific parameter is chosen. If no method matches and there is
+   * no default method, the rows for <i>sealed</i> apply.
+   *
+   * <p>{@link RaftLogTemplate#value} and the template's deciders use the column of {@link #SKIP},
+   * but throw {@link IllegalArgumentException} for every record that is not delivered.
    */
   enum UnknownTypes {
     /**
-     * Uses {@code raftlog.listener.unknown-types}. If that is not set, the result depends on the
-     * listener's payload parameter. If its class has {@link RaftLogType}, the record is ignored. If
-     * it is a sealed type, or the listener has a method for each type, the record is handled as
-     * with {@link #FAIL}. With any other class, the listener receives the record if the JSON has
-     * more than half of the class's fields, unless the record is another subclass of the same
-     * sealed type. Otherwise the record goes to the dead-letter log, or is skipped with a warning
-     * if there is no such log.
+     * Uses {@code raftlog.listener.unknown-types}. If that is not set, the last column of the table
+     * applies. Where that column says <i>guess</i>, the first matching rule decides:
+     *
+     * <ol>
+     *   <li>If the listener also takes the {@code LogRecord}, the record is converted, with a
+     *       warning.
+     *   <li>If the JSON has more than half of the class's fields, or you use a custom converter,
+     *       the record is converted. This rule excludes other subclasses of the same sealed type.
+     *   <li>If the listener has a dead-letter log, the record goes there.
+     *   <li>The record is skipped, which shows in {@link RaftLogListeners#skipped}, the listener's
+     *       status and a recurring warning.
+     * </ol>
      */
     DEFAULT,
     /**
@@ -169,9 +295,9 @@ public @interface RaftLogListener {
     /** Skips the record, and counts it in {@link RaftLogListeners#skipped}. */
     SKIP,
     /**
-     * Converts the payload to the parameter's class, even if fields are missing. As with {@link
-     * #DEFAULT}, the record is still ignored if that class has {@link RaftLogType}, and still fails
-     * for a sealed type or a listener with a method for each type.
+     * Converts the payload to the parameter's class, if the mapper accepts any missing fields. As
+     * with {@link #DEFAULT}, the record is still ignored if that class has {@link RaftLogType}, and
+     * still fails for a sealed type or a listener with a method for each type.
      */
     CONVERT
   }

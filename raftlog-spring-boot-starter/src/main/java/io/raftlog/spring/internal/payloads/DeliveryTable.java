@@ -13,7 +13,7 @@ import io.raftlog.spring.RaftLogListener.UnknownTypes;
 
 /**
  * Decides what a listener does with a record. {@link AcceptedTypes} selects the row, and {@link
- * PayloadReader} performs the action. The same table is in docs/reference/spring-details.md.
+ * PayloadReader} performs the action. The Javadoc of {@link UnknownTypes} shows the same table.
  */
 public final class DeliveryTable {
   /** The kind of a payload parameter. */

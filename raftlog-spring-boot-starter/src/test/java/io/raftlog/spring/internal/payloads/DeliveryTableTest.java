@@ -32,7 +32,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Checks every cell of the reference page's table against what a reader does with records. */
+/**
+ * Checks every cell of the table in the Javadoc of {@link UnknownTypes} against what a reader does
+ * with records.
+ */
 @ParameterizedClass
 @ValueSource(ints = {2, 3})
 class DeliveryTableTest {
@@ -166,17 +169,16 @@ class DeliveryTableTest {
   }
 
   @Test
-  void shouldDoWhatEveryCellOfTheReferenceSays() throws IOException {
+  void shouldDoWhatEveryCellOfTheJavadocSays() throws IOException {
     List<String> rows =
-        Files.readAllLines(Path.of("../docs/reference/spring-details.md")).stream()
-            .dropWhile(
-                line -> !line.startsWith("| Parameter | Header | `fail` | `skip` | `convert` |"))
-            .skip(2)
-            .takeWhile(line -> line.startsWith("|"))
+        Files.readAllLines(Path.of("src/main/java/io/raftlog/spring/RaftLogListener.java")).stream()
+            .dropWhile(line -> !line.endsWith("<th>Header<th>FAIL<th>SKIP<th>CONVERT<th>Not set"))
+            .skip(1)
+            .takeWhile(line -> line.contains("<tr>"))
             .toList();
     List<String> checked = new ArrayList<>();
     for (String row : rows) {
-      List<String> cells = List.of(row.split(" ?\\| ?", -1));
+      List<String> cells = List.of(row.split("<td>", -1));
       for (String kind : cells.get(1).split(", ", -1)) {
         for (String header : cells.get(2).split(", ", -1)) {
           checkRow(kind, header, cells.subList(3, 7));
