@@ -172,6 +172,38 @@ public @interface RaftLogListener {
    *
    * <p>Requires a {@link #subscription}, a {@code void} method, and a {@code DataSource} for
    * PostgreSQL or H2 with its transaction manager.
+   *
+   * <p>The isolation level is {@code READ COMMITTED}. With H2, make that the default of the {@code
+   * DataSource} if Hibernate releases its connection after each transaction, because Spring cannot
+   * set a level then. A {@code @Transactional} annotation on the method cannot choose a separate
+   * transaction, a stricter isolation level or another transaction manager, but its {@code timeout}
+   * applies. If a listener has several methods, the longest timeout applies. If any of them has no
+   * timeout, the transaction manager's default applies, which is normally unlimited.
+   *
+   * <p>If an {@code afterCommit} callback throws, the error is logged, and the record counts as
+   * handled. If the connection is lost or times out during the commit, the starter logs a warning,
+   * and the record is applied once. If that commit has succeeded, its {@code afterCommit} callbacks
+   * do not run.
+   *
+   * <p>After a failure of the database, the listener <i>waits</i>: it retries the record without
+   * using an attempt, regardless of {@link #retryOn} and {@link #noRetryOn}. If an exception or one
+   * of its causes has an SQL state, that state decides, as for {@code Database.consume}. Spring's
+   * own exceptions are treated as follows, even as causes:
+   *
+   * <ul>
+   *   <li>After {@code CannotCreateTransactionException} or {@code
+   *       CannotGetJdbcConnectionException}, the listener waits, whatever the SQL state. If the
+   *       failure persists, its slices move to an instance that has a connection.
+   *   <li>After {@code DataAccessResourceFailureException}, {@code
+   *       TransientDataAccessResourceException}, {@code RecoverableDataAccessException} or {@code
+   *       PessimisticLockingFailureException} without an SQL state, the listener waits.
+   *   <li>After a failed commit or rollback whose {@code SQLException} has no SQL state, the
+   *       listener waits once for each record. A repetition uses an attempt, because the record may
+   *       cause a timeout.
+   *   <li>Any other exception without an SQL state uses an attempt. That includes {@code
+   *       TransactionTimedOutException}, and optimistic locking failures, because a record with a
+   *       stale version would fail forever.
+   * </ul>
    */
   boolean transactional() default false;
 

@@ -29,6 +29,20 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The message is inserted into a table, from which one instance relays it to the log. Adding
  * therefore works while the cluster is unavailable.
+ *
+ * <p>The transaction must be on the primary {@code DataSource}; JTA is not supported. The relay
+ * reads the database to which that {@code DataSource} connects by default, so {@code add} throws if
+ * a routing {@code DataSource} sends the transaction to another database. JPA's entity callbacks,
+ * such as {@code @PostUpdate}, may call {@code add}, and an entity listener can inject the outbox.
+ *
+ * <p>A commit wakes a relay on the same instance. A relay on another instance finds the row at its
+ * next poll ({@code raftlog.outbox.poll-interval}).
+ *
+ * <p>At startup, the starter checks the database's metadata for an outbox table in the background,
+ * even if the application does not use the outbox. If that table exists, the starter queries it
+ * every five seconds, and relays any rows of this application, including rows that a stopped
+ * instance has left. If rows with another outbox name are 30 seconds overdue, it logs a warning and
+ * names their outbox in the health detail {@code outboxProblem}.
  */
 public final class RaftLogOutbox {
   private final DeferredOutbox deferred;
