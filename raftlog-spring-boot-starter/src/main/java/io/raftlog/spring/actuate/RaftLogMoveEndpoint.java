@@ -18,6 +18,9 @@ import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
  * Serves {@code POST /actuator/raftlogmove}, which calls {@link Database#moveTo}. A move can skip
  * or repeat records, so the endpoint exists only if {@code management.endpoint.raftlogmove.access}
  * is {@code unrestricted}.
+ *
+ * <p>{@code management.endpoints.access.default} does not enable the endpoint. A move uses the
+ * {@link Database} bean, so the application needs a single or primary {@code DataSource}.
  */
 @WebEndpoint(id = "raftlogmove", defaultAccess = Access.NONE)
 public final class RaftLogMoveEndpoint {
