@@ -26,6 +26,9 @@ public interface Outbox extends AutoCloseable {
    * the log) reads, whatever the connection's current schema is. If PostgreSQL's {@code
    * synchronous_commit} is off, it is set to {@code local} for this transaction.
    *
+   * <p>After the database server has restarted, the check for another database briefly reads {@code
+   * raftlog_mark}, so the call may then fail for a role that cannot read this table.
+   *
    * @param connection a connection to this outbox's database, with auto-commit off
    * @param message the message; an {@link #ID_HEADER} in it is replaced
    * @return the message's id
@@ -40,6 +43,8 @@ public interface Outbox extends AutoCloseable {
   /**
    * Adds a delayed message; otherwise like {@link #add(Connection, Message)}. Delayed messages are
    * relayed in the order of their due times, and do not hold up other messages.
+   *
+   * <p>A message that has become due is relayed after any waiting messages without a due time.
    *
    * @param connection a connection to this outbox's database, with auto-commit off
    * @param message the message

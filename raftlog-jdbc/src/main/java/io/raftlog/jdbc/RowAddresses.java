@@ -21,6 +21,9 @@ import org.slf4j.LoggerFactory;
  * <p>An address is only a hint: each statement also tests the key, and is repeated without the
  * address if it finds no row. Addresses are not used at all if the table is a view, if the role may
  * not read {@code ctid} or {@code pg_index}, or if the database has no {@code ctid}.
+ *
+ * <p>The old versions are still visited by periodic checks, after a change of owner, and when the
+ * row moves to a new page.
  */
 final class RowAddresses {
   private static final Logger LOG = LoggerFactory.getLogger(RowAddresses.class);
