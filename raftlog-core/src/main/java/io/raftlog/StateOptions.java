@@ -126,6 +126,10 @@ public record StateOptions(
   /**
    * Sets how often the nodes compare checksums of their states to detect non-deterministic code.
    *
+   * <p>Each comparison pauses every state machine for one call of {@link StateMachine#save}. A
+   * member that disagrees with a majority stops its state machine. If no majority agrees, all
+   * members continue and report a {@link StateStatus#difference}.
+   *
    * @param value the interval; zero, the default, disables the comparison
    * @return a copy with this setting
    */

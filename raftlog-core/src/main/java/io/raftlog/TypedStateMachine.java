@@ -11,6 +11,15 @@ import java.util.Objects;
  * <p>The log stores only the bytes that the codecs produce. You can therefore convert an existing
  * state machine to a typed one in a rolling update, if the codecs keep its format.
  *
+ * <p>The rejection is an {@link IllegalArgumentException}. On a client, a rejected record closes
+ * the {@link Producer} or {@link Subscription} that sent it.
+ *
+ * <p>Until a member has started the state machine, it cannot check records. It accepts its own
+ * plain appends unchecked. It also accepts the records of clients, until the state machine has
+ * started for the first time on any member. From then on, a client's append waits. After about 10
+ * seconds, the client fails over to a member that runs the state machine. If the append times out
+ * first, it fails with {@link BackpressureException}.
+ *
  * @param <C> the type of the commands
  * @param <A> the type of the responses
  */
