@@ -41,6 +41,15 @@ import org.jspecify.annotations.Nullable;
  * second after its timeout: a write with {@link AppendOutcomeUnknownException}, and a read or query
  * with {@link NoLeaderException}. A read waits longer while the connection is transferring records.
  * A {@link Producer}'s append and a commit with results keep waiting.
+ *
+ * <p>Across a failover, each log's plain appends and commands keep their order, and a fenced
+ * producer stays fenced. Other calls, such as reads and conditional appends, may overtake them. The
+ * client also fails over if its member's replica has stopped. If no other member is available, the
+ * call times out, and {@link #problem} gives the cause.
+ *
+ * <p>If a {@link Producer} loses its permission, all its later appends fail too; open a new
+ * producer once the permission is restored. A {@link Subscription} closes if its commit with
+ * results is denied; claim it again.
  */
 public final class RaftLogClient implements RaftLogs {
   /** The default of {@link Builder#closeTimeout}: 10 seconds, which is enough for a failover. */
@@ -73,6 +82,11 @@ public final class RaftLogClient implements RaftLogs {
    * subscriptions are copies of the member's, up to two seconds old. The status reports the role
    * {@code FOLLOWER}, and no peers or disk. {@link RaftLog#consumers} lists only this client's
    * consumers.
+   *
+   * <p>Before the first connection, the log's subscriptions are empty, and its retention is {@link
+   * Retention#FOREVER}. The client does not know the payload limit then either, so an oversized
+   * record fails the returned future instead of causing an immediate exception. The role in the
+   * status becomes {@code FAILED} if the log is deleted or restored.
    *
    * @param logId the log's name
    * @return the log. Its futures fail with {@link IllegalArgumentException} while the cluster has
@@ -165,6 +179,10 @@ public final class RaftLogClient implements RaftLogs {
    *
    * <p>A stopped or stalled state machine makes the client unready only if the client has sent it a
    * command or query, and uses no other log that is working.
+   *
+   * <p>If a consumer has ended because its log was restored or created again, the client is unready
+   * until you call {@code consume} again or close that consumer's feed. A client stays ready while
+   * it moves to another member to balance the load.
    *
    * @return whether it is ready
    */

@@ -99,6 +99,8 @@ public record ReadOptions(
    * costs no thread. If the read also uses {@link #withAtLeast}, this time includes the wait for
    * the minimum end offset.
    *
+   * <p>In the log of a state machine, an internal record can end the wait with an empty result.
+   *
    * @param newWaitFor how long to wait, measured from the call; zero to return immediately
    * @return the changed options
    */
