@@ -18,6 +18,28 @@ import org.springframework.util.unit.DataSize;
  * The properties under {@code raftlog}. An unknown property fails the startup, so that a typo
  * cannot turn TLS off. An unknown environment variable or system property only causes a warning.
  *
+ * <p>An optional property with an empty value is unset. These empty values fail the startup
+ * instead, because they could expose or delete data:
+ *
+ * <ul>
+ *   <li>The name of an SSL bundle.
+ *   <li>The only token or ACL of an endpoint or client.
+ *   <li>An environment variable that sets a retention, such as {@code
+ *       RAFTLOG_DEFAULTS_RETENTION_AGE}.
+ *   <li>A {@code retention} or {@code retention.age} without which {@code min-bytes} or the default
+ *       retention would trim the log.
+ *   <li>A value that would cancel another source's retention, {@code admin.read-only} or {@code
+ *       serve.scoped-request-ids}.
+ * </ul>
+ *
+ * <p>The starter binds these properties itself, so the application's
+ * {@code @ConfigurationPropertiesBinding} converters and bind handlers do not apply to them.
+ * Actuator's {@code configprops} endpoint lists the properties, but only {@code env} shows where a
+ * value comes from.
+ *
+ * <p>A retention size without a unit causes a warning if it is below 1 MiB. A {@code max-bytes}
+ * without a unit fails the startup if it is below 1,000.
+ *
  * @param enabled Whether to configure raftlog.
  * @param id Id of the member that this process is.
  * @param cluster Name of the cluster. Cannot be changed later. Defaults to spring.application.name.

@@ -45,6 +45,11 @@ import org.junit.jupiter.api.TestInstance;
  * <p>Override the other methods to declare what your storage does not support (the suite then
  * reports the corresponding tests as skipped), or to simulate faults that a test cannot cause by
  * itself. The entries' bytes are random: a storage has no reason to decode them.
+ *
+ * <p>The tests of a disk failure are skipped unless you implement {@code failingStorageAt}. The
+ * tests of {@code KeyIndex} run if {@code openKeyIndex} returns an index. They do not corrupt the
+ * index or kill its process, so test those cases yourself. The contract has no tests of {@code
+ * space}, {@code repair} or {@code remainingErasureBytes}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_METHOD)
 public abstract class StorageContract extends StorageKeyIndexes {
