@@ -23,6 +23,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Validates keys by running TLS handshakes in memory, with the same keys on both sides. This
  * applies the same rules as the JDK does on a real connection. Immutable.
+ *
+ * <p>A renewal is tested here first, so that a wrong key, host name or certificate authority (CA)
+ * is detected before any connection uses it. Open connections are kept, so a renewal that the peers
+ * reject causes no outage. Accepted keys get a new TLS context, because the old context would
+ * resume sessions from a CA that is no longer trusted.
+ *
+ * <p>The files are polled by content, which also detects a symbolic link that Kubernetes replaces.
+ * Spring's watcher for SSL bundles is no substitute: it is off by default, and misses a replaced
+ * directory.
  */
 final class Inspection {
   private static final List<String> KEY_TYPES = List.of("EC", "RSA", "RSASSA-PSS", "EdDSA", "DSA");

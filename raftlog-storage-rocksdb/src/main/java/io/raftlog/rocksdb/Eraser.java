@@ -48,6 +48,18 @@ import org.slf4j.LoggerFactory;
  * one of its entries is removed. Smaller moves share a file with new appends. Appends between two
  * large moves also get a file of their own, with about 256 KiB of preallocated space. The counts of
  * each file's entries are kept in memory, so a later pass need not read the file again.
+ *
+ * <p>The first erasure can rewrite nearly the whole directory. It therefore runs only on request,
+ * and a node that never erases does no extra work. These alternatives were rejected:
+ *
+ * <ul>
+ *   <li>Overwriting removed entries with zeros writes far less, but one stale location would
+ *       destroy live entries, and every member runs the same code.
+ *   <li>Storing which files are erased would save reads after a restart, but a repair can write an
+ *       entry into a file after it was recorded as erased.
+ *   <li>Retained entries cannot be redacted, because repair, catch-up and backups rely on an index
+ *       and a term identifying an entry's bytes.
+ * </ul>
  */
 final class Eraser {
   /** How long a pass waits for a repair or a RocksDB flush before it fails. */

@@ -7,6 +7,11 @@ import io.raftlog.internal.core.state.CoreConfig;
  * advance without it (thesis §10.2.1). A small lag is normal: a commit waits only for the fastest
  * majority. A large lag means that the disk hangs, and that another node would lead better. Owned
  * by the loop thread.
+ *
+ * <p>The leader transfers its leadership when the entries that it has not stored reach four times
+ * {@code maxInFlightBytes}, or when a committed entry is still not durable after four election
+ * timeouts. A slow disk that keeps up causes no transfer. Leadership does not bounce back, because
+ * a node can only become leader after writing its vote, which is queued behind all its entries.
  */
 final class StorageLag {
   /**

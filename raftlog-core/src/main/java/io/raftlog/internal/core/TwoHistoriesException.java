@@ -3,6 +3,22 @@ package io.raftlog.internal.core;
 /**
  * Thrown when a follower finds that its committed entries differ from its leader's. The replica
  * stops, and leaves its storage unmarked, because this storage may be the intact one.
+ *
+ * <p>A restored member can let a term be used twice, so that equal terms no longer imply equal
+ * entries. A follower therefore makes three comparisons:
+ *
+ * <ul>
+ *   <li>After a rejection, the leader resends the last matching entry. Its timestamp must equal the
+ *       follower's.
+ *   <li>A leader's checkpoint must not go back in term, or in time without a recorded clock
+ *       correction ({@code TimeSteps}).
+ *   <li>The chained checksums of the committed terms ({@code Lineage}) must be equal. Voters also
+ *       ignore a candidate with another checksum.
+ * </ul>
+ *
+ * <p>Comparing the leader's name would not work, because the restored member can lead both times,
+ * and a term's first entry may have been trimmed. Random terms would exceed the limit on how far a
+ * term may jump.
  */
 public final class TwoHistoriesException extends IllegalStateException {
   private static final long serialVersionUID = 1;

@@ -35,6 +35,17 @@ import java.util.function.LongSupplier;
  *
  * <p>The usual call ends at step 3, and so needs one read and one append. The member hides another
  * scoped principal's append from the lookup of an id.
+ *
+ * <p>States are not cached between calls, because a decision may modify its state, and a read that
+ * outlives its timeout would apply events twice. No timeout, exception or late callback can
+ * therefore corrupt the state of another call. Snapshots bound the cost of a long history.
+ *
+ * <p>Events are read linearizably, and only snapshots are read locally. A decision therefore sees
+ * every event that was acknowledged before the call, and a refusal on a single key needs no second
+ * attempt ({@code DeciderOnFollowerTest}). Reading locally and validating afterwards would save one
+ * round trip, but decisions would see states from before the call, and refusals would starve on a
+ * hot key. A call that fails in its read, with nothing stored, would instead end with an unknown
+ * outcome.
  */
 record DecisionLoop<S>(
     EventLog log,

@@ -3,7 +3,13 @@ package io.raftlog.internal.events;
 import io.raftlog.Retention;
 import io.raftlog.internal.shared.SuggestedCommand;
 
-/** Decides whether a retention endangers a decider's events, and words the warning. Stateless. */
+/**
+ * Decides whether a retention endangers a decider's events, and words the warning. Stateless.
+ *
+ * <p>Each member recognizes a decider's events while it indexes them, so the warning covers
+ * clients' deciders and needs no stored flag. The retention still applies, because applications
+ * rely on it to delete personal data, for example after an auction has closed.
+ */
 final class RetentionWarning {
   private RetentionWarning() {}
 

@@ -23,6 +23,8 @@ import java.util.concurrent.CompletableFuture;
  * nonce certifies that no record between the external offset and the committed offset needs
  * exporting. A seek, a skip or a claim by another owner replaces the nonce, which withdraws that
  * guarantee.
+ *
+ * <p>This class is internal, because a public API for it would be permanent and have one user.
  */
 public final class ExportSubscription {
   /**

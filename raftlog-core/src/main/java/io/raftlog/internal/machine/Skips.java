@@ -30,6 +30,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>As a result, no snapshot between a command and its skip is ever committed, and every state
  * machine that applies the command also reads the skip.
+ *
+ * <p>A missing response does not count as consent, because an unreachable member may already have
+ * returned a result for the command. Only an operator can accept the loss of that result, by naming
+ * the member.
  */
 final class Skips {
   /**

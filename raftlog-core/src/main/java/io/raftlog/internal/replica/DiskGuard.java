@@ -33,6 +33,12 @@ import org.jspecify.annotations.Nullable;
  * {@code appendTimeout}, and later offset commits from the same node wait behind them.
  *
  * <p>Sets of members are bit masks, as in {@link DiskReport}.
+ *
+ * <p>An append that never left its node has used no sequence number, as {@code
+ * BackpressureException} promises, so the {@code Producer} remains usable. The leader could not
+ * reject the append, because an earlier copy of it may be in the log. Rejecting appends as soon as
+ * one disk is full would let a minority stop the log. Retrying a write that ran out of space is
+ * unsafe, because a file's contents are unknown after a failed sync.
  */
 final class DiskGuard {
   /**

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A call that started as the oldest also counts if its caller gives up while it runs. No other
  * call counts. Each turn out of order therefore follows the departure of a call that was ahead of
  * all waiting calls, so a caller with a long timeout cannot starve.
+ *
+ * <p>Rejecting calls by their expected wait would fail bursts that can succeed, and serving the
+ * newest call after any timeout would starve callers with long timeouts.
  */
 public final class TurnQueue<T> {
   private enum State {

@@ -26,6 +26,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The last block is written again when something is appended to it. Owned by one thread, which
  * reuses this writer for one file after the other.
+ *
+ * <p>{@code O_DSYNC}, filling whole files in advance, and larger writes do not gain enough. Using
+ * the page cache for large records is faster while memory is free, but costs more CPU time.
  */
 public final class BlockWriter implements AutoCloseable {
   /** The size of the written blocks, in bytes; no smaller than a disk's own blocks. */

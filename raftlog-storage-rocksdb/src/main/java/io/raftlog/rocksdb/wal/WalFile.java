@@ -29,6 +29,9 @@ import java.util.zip.CRC32C;
  * Nor is space preallocated after a small record among large ones, because the next large record
  * would use it up immediately. Records are written by a {@link BlockWriter}; all other I/O here
  * uses the page cache.
+ *
+ * <p>The file is not memory-mapped, because a mapping reports a disk error as a signal. It is not
+ * synced through {@code RandomAccessFile}, whose sync also commits the file system's journal.
  */
 public final class WalFile implements AutoCloseable {
   /** Where the first record begins. */

@@ -36,6 +36,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>A candidate that is the stored owner but runs no task clears the owner, so that the others
  *       need not wait.
  * </ol>
+ *
+ * <p>The table stores an election's owner and lease, but no expiry time, so a new candidate waits a
+ * whole lease even if the owner died long ago. With an expiry by the log's timestamps, a leader
+ * whose wall clock is ahead would end a term that its owner still considers valid.
  */
 public final class Candidacy {
   private enum Action {

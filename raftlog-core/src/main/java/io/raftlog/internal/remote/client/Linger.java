@@ -7,6 +7,9 @@ import java.util.concurrent.TimeUnit;
  * Decides whether a producer's unsent appends wait for further appends to share their request. They
  * wait only while many more appends of that producer are in flight, so requests grow with the load,
  * and several stay in flight. Guarded by the lock of the {@link MemberLink}.
+ *
+ * <p>A fixed wait like Kafka's {@code linger.ms} would also delay an append that has nothing to
+ * share with.
  */
 final class Linger {
   /** With fewer appends in flight, sharing saves too little to justify a wait. */

@@ -18,6 +18,9 @@ import java.nio.ByteBuffer;
  * <p>A compressed entry keeps an uncompressed outline of its runs and checksums, which is enough to
  * update the tables and to restart. A node therefore decompresses an entry only if it has a reader.
  * After an entry that did not shrink, up to {@link #MAX_SKIPPED} entries are not tried.
+ *
+ * <p>A custom compressor is faster than lz4-java only if its output is much larger. A second
+ * thread, larger batches and a reused buffer gain too little.
  */
 public final class EntryCompressor {
   /** An entry stays uncompressed unless compression saves at least 1/8 of its size. */

@@ -21,6 +21,12 @@ import org.jspecify.annotations.Nullable;
  * forwarding node resends 6, which is rejected because 5 is missing; (3) the caller learns that 6
  * is definitely not in the log, and sends 5 and a different 6; (4) 5 arrives, followed by the
  * delayed request, and the original 6 is appended.
+ *
+ * <p>Each start of a node has a session number, made from the time in milliseconds and 20 random
+ * bits. The leader ignores requests from a lower session than the highest that it has seen. A node
+ * whose clock was set back is told the highest number, and continues above it ({@code
+ * Status.SUPERSEDED}). With random session numbers, one delayed request would lock out the current
+ * process until the term changes.
  */
 public final class ForwardedAppends {
   /**

@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An append may be refused needlessly, after which its sender checks again. It is never accepted
  * wrongly.
+ *
+ * <p>The leader thus needs no disk for its check. It remembers each key separately: in a fixed
+ * array of hash buckets, a quiet key that shares a bucket with a busy key would be refused again
+ * and again.
  */
 final class RecentKeys {
   private final int maxKeys;

@@ -10,6 +10,10 @@ import io.raftlog.LogOptions;
  * <p>Time is measured in <i>turns</i>. A turn ends when the node's logs have added enough bytes to
  * replace the cache's whole contents. After the first two turns, the cache keeps only its newest
  * entries, until a reader has a cache miss. Owned by the loop thread, except {@link #missed}.
+ *
+ * <p>A shrunken cache still keeps the entries that a follower needs, and a {@code cacheBytes} above
+ * the default is always used in full. Buffers cannot be pooled instead: the application's records
+ * are views of the entries, so raftlog cannot know when a buffer is free.
  */
 public final class CacheDemand {
   /**

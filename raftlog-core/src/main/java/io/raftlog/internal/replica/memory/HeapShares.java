@@ -11,6 +11,9 @@ import java.util.Collection;
  * <p>A quarter of the append budget is divided among the logs, and the rest is lent out in pieces
  * of 1 MiB. One busy log can thus use most of the budget, but cannot prevent another log from
  * appending. Caches evict the oldest entries across all logs.
+ *
+ * <p>With per-log limits alone, many logs would exhaust the heap, and equal shares would starve a
+ * single busy log.
  */
 public final class HeapShares {
   /**

@@ -36,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * pool has capacity, subscribers wait in arrival order.
  *
  * <p>The reserve is 3/16 of the budget, and the pool for small results is another 1/16.
+ *
+ * <p>No reader is guaranteed a record, because many blocked consumers of large records would then
+ * exhaust the heap.
  */
 public final class ReadBudget {
   /** The approximate heap size of the objects of one record or one header, without its data. */

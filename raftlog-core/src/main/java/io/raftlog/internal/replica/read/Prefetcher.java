@@ -21,6 +21,13 @@ import org.jspecify.annotations.Nullable;
  * the second slow entry in a row, each slow entry adds a thread that fetches later entries. Both
  * times are measured, so reads from the page cache rarely add a thread. A read never waits for a
  * prefetch: it reads a missing entry itself.
+ *
+ * <p>Direct writes bypass the page cache, so the first read of each event waits for the disk. More
+ * reader threads would overlap these waits too, but they would also serve sequential readers, which
+ * would then take more heap and more of the disk's queue.
+ *
+ * <p>A log whose {@code maxBatchBytes} exceeds the default is not prefetched, because each thread
+ * holds a whole entry in the heap.
  */
 final class Prefetcher {
   private final Executor threads;
