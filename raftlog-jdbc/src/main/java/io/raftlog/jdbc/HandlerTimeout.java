@@ -19,6 +19,9 @@ import java.util.concurrent.RejectedExecutionException;
  * failed delivery attempt. A long wait for a connection, a lock or a commit would therefore send
  * good records to the dead-letter log. The transaction runs on another thread, because JDBC calls
  * cannot be interrupted.
+ *
+ * <p>A slow handler is rolled back up to 250 ms before the limit. {@link LockDeadline} limits its
+ * waits for locks.
  */
 final class HandlerTimeout {
   private static final int MAX_WAITING_CALLS = 16;

@@ -19,6 +19,10 @@ import org.slf4j.LoggerFactory;
  * no instance is relaying to the log. It runs on its own thread on every instance, because the
  * counts matter most when the relay is paused, is stuck or reads another database. Any thread may
  * call {@link #problem}.
+ *
+ * <p>Each instance counts every five seconds. After a slow count, it waits for up to a minute. If
+ * two databases use one outbox name, the instances whose rows are not relayed report a problem
+ * after about 15 seconds with the default options.
  */
 final class OutboxMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(OutboxMonitor.class);

@@ -60,6 +60,13 @@ import org.slf4j.LoggerFactory;
  *   <li>Retained entries cannot be redacted, because repair, catch-up and backups rely on an index
  *       and a term identifying an entry's bytes.
  * </ul>
+ *
+ * <p>Besides trimmed and truncated entries, a file is marked for deleted logs, old copies of moved
+ * entries, and a torn write.
+ *
+ * <p>A failed pass affects no log. Besides the obstacles in docs/operate/erasure.md#obstacles, a
+ * pass fails if emptying the next file would use the disk's reserve, or if a repair or a RocksDB
+ * flush takes over a minute. It retries a failed deletion for three seconds.
  */
 final class Eraser {
   /** How long a pass waits for a repair or a RocksDB flush before it fails. */

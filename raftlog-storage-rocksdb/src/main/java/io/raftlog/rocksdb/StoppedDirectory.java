@@ -40,6 +40,8 @@ import org.rocksdb.RocksDBException;
  *
  * <p>RocksDB has to write in order to recover. So the index, {@code rocksdb/}, is copied to {@code
  * java.io.tmpdir}. The entries are read in place.
+ *
+ * <p>Opening performs the same checks as the start of a node, without writing to the directory.
  */
 public final class StoppedDirectory implements Closeable {
   private final Deque<Closeable> opened;

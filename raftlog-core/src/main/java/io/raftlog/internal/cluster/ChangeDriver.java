@@ -23,6 +23,21 @@ import org.slf4j.LoggerFactory;
  * Roster}), this node's incarnation (the random id of its storage), and the steps of a membership
  * change. Every member submits such commands, and the catalog accepts the first copy of each. Used
  * only by the cluster thread.
+ *
+ * <p>A membership change has these phases:
+ *
+ * <ul>
+ *   <li>Catching up: the plan has the old voters, with the new nodes as learners. The phase ends
+ *       when each new node has caught up on all logs, and all nodes have the same statically
+ *       configured logs.
+ *   <li>Switching: the plan has the new voters, with the leaving nodes as learners. The phase ends
+ *       when every log has committed a membership with only the new voters.
+ *   <li>Reverting, after {@code cancel}: the plan has the old voters, under a new version. The
+ *       phase ends when every log has committed a membership with only the old voters. Another
+ *       change may replace this phase, because an old voter may be lost.
+ * </ul>
+ *
+ * <p>A statically configured log that has not bootstrapped delays a change by at most 3 seconds.
  */
 final class ChangeDriver {
   private static final Logger LOG = LoggerFactory.getLogger(ChangeDriver.class);

@@ -19,6 +19,10 @@ import org.jspecify.annotations.Nullable;
  * thread that calls the decider, which runs all application code. A page that arrives after a
  * timeout therefore cannot change a state.
  *
+ * <p>A read starts with the snapshot's last event and compares its hash, because a restore may have
+ * given the offset to another event. It also reads the log's start linearizably, so that a snapshot
+ * cannot hide a trim.
+ *
  * @param trial checks new events on a second state; null unless it was requested
  */
 record KeyHistory<S>(String key, S state, long version, @Nullable TrialState<S> trial) {

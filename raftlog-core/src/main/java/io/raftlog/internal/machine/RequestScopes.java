@@ -14,6 +14,10 @@ import org.jspecify.annotations.Nullable;
  * command twice and diverge silently. The announcement makes that version stop instead. The
  * announcement also becomes part of the replicated state, so after a restart scoped ids work
  * without a new check of the members' versions, even while a member is down.
+ *
+ * <p>A scoped command has a second header, {@code raftlog.scope}, with the principal's name. The
+ * scope is stored in the record, so nodes agree even while their access rules differ. The
+ * announcement waits until all members have feature level 9.
  */
 final class RequestScopes {
   private final MachineLog log;

@@ -22,6 +22,10 @@ import java.util.Set;
  * timeouts apart. The backoff grows to 96 election timeouts. A writer gives up if {@code save}
  * writes nothing for 20 election timeouts; if that {@code save} continues later, the node doubles
  * this timeout.
+ *
+ * <p>A snapshot is due after {@code snapshotBytes} of commands, or after the size of the last
+ * snapshot if that is larger. If a disk is full and the log has a retention limit, 64 KiB are
+ * enough, provided that the last snapshot would fit twice into this node's free space.
  */
 final class SnapshotSchedule {
   /**

@@ -18,6 +18,8 @@ import java.util.concurrent.locks.ReentrantLock;
  *
  * <p>A virtual thread also loses its carrier if it parks while it holds the lock. Code under a lock
  * that the event loop needs should therefore not wait for a second lock.
+ *
+ * <p>The task queues of the thread pools use the JDK's ordinary locks.
  */
 public final class BargingLock extends ReentrantLock {
   private static final long serialVersionUID = 1;

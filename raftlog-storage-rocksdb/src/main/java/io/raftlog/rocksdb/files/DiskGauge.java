@@ -12,6 +12,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Measures the free space of the storage's disk, and logs when it is low. The writer and the
  * reclaimer thread measure, under the lock; any thread may read the last measurement.
+ *
+ * <p>The space is measured after each written MiB, and once a second. The disk leaves a level when
+ * its free space is an eighth above that level's threshold.
  */
 public final class DiskGauge {
   private static final long REPORT_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);

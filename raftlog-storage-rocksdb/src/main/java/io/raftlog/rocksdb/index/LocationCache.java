@@ -20,6 +20,8 @@ import org.rocksdb.RocksIterator;
  * <p><b>Every task that changes or deletes a location must call {@link #invalidate},</b> after
  * RocksDB has the change and before the task is reported as durable. Appends need not, because only
  * complete pages are cached.
+ *
+ * <p>Only reads of up to 16 KiB use this cache.
  */
 public final class LocationCache {
   static final int PAGE_ENTRIES = 128;

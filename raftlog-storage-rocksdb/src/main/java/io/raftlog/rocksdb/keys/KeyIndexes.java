@@ -37,6 +37,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>All indexes share a second block cache of {@code blockCacheBytes}. When their write buffers
  * together exceed 262,144 rows, the largest buffer is flushed.
+ *
+ * <p>An index is deleted with its log, when the log starts without {@code indexKeys}, and when the
+ * directory is formatted.
  */
 public final class KeyIndexes implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(KeyIndexes.class);

@@ -14,6 +14,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Creates a consumer's subscription unless it exists, without waiting for an assignment or for the
  * dead-letter log. Attempts must not overlap, but may run on any thread.
+ *
+ * <p>{@code consume} starts the creation immediately. Until the subscription is committed, the
+ * log's {@code AppendGate} holds the instance's appends and commands. If the slices cannot be
+ * created at the first try, a plain subscription keeps the records, and its first owner divides it.
  */
 final class GroupCreation {
   private static final Logger LOG = LoggerFactory.getLogger(GroupCreation.class);

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * because the client counts it from when it sent that heartbeat. The leader may so far have seen
  * only an older heartbeat of this member. In that case this member moves the lease's start back
  * accordingly when it forwards the assignment.
+ *
+ * <p>After a failover, two members briefly report the same consumer. The leader trusts the newer
+ * connection, so the consumer keeps its slices.
  */
 final class RemoteConsumers {
   /**

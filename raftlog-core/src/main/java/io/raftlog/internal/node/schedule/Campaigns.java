@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * Limits how many logs of a node run an election concurrently. With a thousand concurrent
  * elections, the responses would arrive after the election timeout, and all elections would
  * restart. Used only by the event loop.
+ *
+ * <p>At most 64 logs request votes at a time, after a start or a failed election. A log with a
+ * waiting call skips this queue.
  */
 final class Campaigns {
   private static final int MAX_IN_PROGRESS = 64;

@@ -14,6 +14,9 @@ import java.util.function.BiConsumer;
  * Exchanges node-level heartbeats with the other nodes. They replace the Raft heartbeats of idle
  * logs, whose replicas can then <i>sleep</i>; see {@link ScheduledLog}. Used only by the event
  * loop, except {@link #receive}.
+ *
+ * <p>The shared heartbeat uses the shortest {@code heartbeatInterval} and {@code electionTimeout}
+ * among the node's logs.
  */
 final class PeerLinks {
   private record Arrival(NodeHeartbeat heartbeat, long nanos) {}

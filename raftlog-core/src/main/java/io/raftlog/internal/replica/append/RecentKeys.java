@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The leader thus needs no disk for its check. It remembers each key separately: in a fixed
  * array of hash buckets, a quiet key that shares a bucket with a busy key would be refused again
  * and again.
+ *
+ * <p>The memory holds the hashes of at least the last 65,536 keys. An append whose offset is older
+ * than the memory is refused.
  */
 final class RecentKeys {
   private final int maxKeys;

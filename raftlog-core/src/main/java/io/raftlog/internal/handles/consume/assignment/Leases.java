@@ -37,6 +37,10 @@ import org.jspecify.annotations.Nullable;
  *       the slice's last owner. The last heartbeat of a member that closed just before the election
  *       counts too, so an orderly handover does not wait.
  * </ol>
+ *
+ * <p>For a sleeping log, the heartbeats between nodes confirm the leader without waking the log.
+ * Each leader balances only the groups of its own logs, so two leaders never undo each other's
+ * decisions.
  */
 public final class Leases {
   /** A live consumer, and the node that reports it. */

@@ -43,6 +43,27 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The id is appended only after the check, so a store that lacks confirmed records cannot become
  * the group's store.
+ *
+ * <p>The check repeats every 5 s, and the first store id that reaches the log wins. A slice's
+ * <i>confirmed offset</i> is the end of the last batch for which the handler returned. A commit
+ * carries it only if it has moved, and such a commit is not packed. Confirmed offsets and the store
+ * id change as follows:
+ *
+ * <ul>
+ *   <li>A consumer with a store creates the group: the confirmed offset is 0, in the claim that
+ *       creates the group. The first owner then divides the group into slices. The id is stored
+ *       after the first check.
+ *   <li>An existing group opts in: each slice gets its confirmed offset with its first batch, and
+ *       the checks for groups without confirmed offsets cover the time before. The id is stored
+ *       after the first check.
+ *   <li>A dead letter, a skip, an idle slice, or a consumer without a store changes neither.
+ *   <li>A seek, including a seek through {@code Database.moveTo}, lowers the confirmed offsets to
+ *       at most its target. It removes the id, so that the group can move to another database.
+ *   <li>After a change of the slice count, new slices start at 0, and the id stays. {@code
+ *       GroupMarks} keeps the old slices' confirmed offsets, until a later change finds that a
+ *       newer slice has passed them.
+ *   <li>A backup keeps the id, and the confirmed offsets that belong to its committed offsets.
+ * </ul>
  */
 public final class StoreChecks {
   private static final Logger LOG = LoggerFactory.getLogger(StoreChecks.class);
