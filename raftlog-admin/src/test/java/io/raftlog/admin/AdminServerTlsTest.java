@@ -2,6 +2,7 @@ package io.raftlog.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
@@ -13,12 +14,17 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetAddress;
+import java.net.Proxy;
+import java.net.ProxySelector;
 import java.net.Socket;
+import java.net.SocketAddress;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
@@ -102,6 +108,52 @@ class AdminServerTlsTest {
             builder(node).tls(read(folder)).headerTimeout(Duration.ofMillis(100)).start();
         Socket socket = tcp(server.address().getPort())) {
       assertThat(socket.getInputStream().read()).isEqualTo(-1);
+    }
+  }
+
+  @Test
+  void shouldWarnOfAFailedHandshakeButNotOfTcpHealthChecks() throws Exception {
+    try (AdminServer server = builder(node).tls(read(folder)).start()) {
+      int port = server.address().getPort();
+      try (Socket reset = tcp(port)) {
+        reset.setSoLinger(true, 0);
+      }
+      try (Socket closed = tcp(port)) {
+        closed.shutdownOutput();
+        closed.getInputStream().readAllBytes();
+      }
+      try (Socket plain = tcp(port)) {
+        plain.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes(UTF_8));
+
+        await().until(() -> log.toString(UTF_8).contains("admin TLS connection failed"));
+        assertThat(log.toString(UTF_8))
+            .containsOnlyOnce("admin TLS connection failed")
+            .contains("failed from=/127.0.0.1:" + plain.getLocalPort());
+      }
+    }
+  }
+
+  @Test
+  void shouldNotRelayThroughTheProxyOfTheJvm() throws Exception {
+    List<URI> selected = new CopyOnWriteArrayList<>();
+    ProxySelector before = ProxySelector.getDefault();
+    ProxySelector.setDefault(
+        new ProxySelector() {
+          @Override
+          public List<Proxy> select(URI uri) {
+            selected.add(uri);
+            return List.of(Proxy.NO_PROXY);
+          }
+
+          @Override
+          public void connectFailed(URI uri, SocketAddress address, IOException failure) {}
+        });
+    try (AdminServer server = builder(node).tls(read(folder)).start();
+        Socket socket = connect(server.address().getPort(), own)) {
+      assertThat(call(socket, "GET /v1/status", "")).startsWith("HTTP/1.1 200");
+      assertThat(selected).extracting(URI::getPort).containsOnly(server.address().getPort());
+    } finally {
+      ProxySelector.setDefault(before);
     }
   }
 

@@ -151,6 +151,19 @@ class NettyClientsTest {
   }
 
   @Test
+  void shouldNotWarnOfTcpHealthChecks() throws Exception {
+    TestAuthority authority = TestAuthority.named("ours");
+    String address = serve(loopback().tls(authority.forAccepting(authority.serverCertificate())));
+
+    try (CapturedLog lines = new CapturedLog()) {
+      RawPeer.checkHealth(Address.parse(address).port());
+      node.close();
+
+      assertThat(lines.linesWith("WARN")).isEmpty();
+    }
+  }
+
+  @Test
   void shouldCloseAConnectionOnInvalidBytesAndLogOneLine() throws Exception {
     String address = serve(loopback());
     RaftLog log = client(NettyClients.dial(address)).log("orders");

@@ -115,6 +115,14 @@ final class NettyTransportTlsRefusalTest {
 
   /** Untrusted input must stay out of the log, even as a hex dump (474554 is "GET"). */
   @Test
+  void shouldNotWarnOfTcpHealthChecks() throws IOException {
+    RawPeer.checkHealth(cluster.portOf("n1"));
+    cluster.close();
+
+    assertThat(log.linesWith("handshake failed")).isEmpty();
+  }
+
+  @Test
   void shouldNotEchoOrLogBytesFromAnUnknownPeer() throws IOException {
     try (RawPeer stranger = RawPeer.dial(cluster.portOf("n1"))) {
       stranger.write("GET / HTTP/1.1\r\nHost: n1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));

@@ -186,4 +186,16 @@ final class RawPeer implements AutoCloseable {
     // while the other side is not reading.
     tcp.close();
   }
+
+  /** Resets one connection and closes another, each without a byte, as load balancers do. */
+  static void checkHealth(int port) throws IOException {
+    try (Socket reset = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      reset.setSoLinger(true, 0);
+    }
+    try (Socket closed = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      closed.setSoTimeout(30_000);
+      closed.shutdownOutput();
+      closed.getInputStream().readAllBytes();
+    }
+  }
 }
