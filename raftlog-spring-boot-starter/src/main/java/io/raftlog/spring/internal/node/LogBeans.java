@@ -3,6 +3,7 @@ package io.raftlog.spring.internal.node;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogs;
 import io.raftlog.spring.internal.properties.ImageBuild;
+import io.raftlog.spring.internal.properties.UnknownProperties;
 import java.util.Set;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.aot.BeanRegistrationAotProcessor;
@@ -56,8 +57,8 @@ public final class LogBeans implements ImportBeanDefinitionRegistrar {
   private static void register(Environment environment, BeanDefinitionRegistry registry) {
     String tableLog = Binder.get(environment).bind("raftlog.table.log", String.class).orElse("");
     for (String id :
-        Binder.get(environment)
-            .bind("raftlog.logs", Bindable.setOf(String.class))
+        UnknownProperties.withoutValues(
+                () -> Binder.get(environment).bind("raftlog.logs", Bindable.setOf(String.class)))
             .orElse(Set.of())) {
       if (id.equals(tableLog.strip())) {
         continue;

@@ -122,7 +122,9 @@ public final class Conditions {
 
   private static boolean isClient(Binder properties) {
     List<String> servers =
-        properties.bind("raftlog.servers", Bindable.listOf(String.class)).orElse(List.of());
+        UnknownProperties.withoutValues(
+                () -> properties.bind("raftlog.servers", Bindable.listOf(String.class)))
+            .orElse(List.of());
     // A training run keeps the role, because the application's beans may depend on it.
     return !inMemory(properties).orElse(false) && !String.join("", servers).isBlank();
   }
