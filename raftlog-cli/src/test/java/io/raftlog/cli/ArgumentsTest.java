@@ -33,6 +33,20 @@ class ArgumentsTest {
   }
 
   @Test
+  void shouldNotPrintTheValueOfAnUnknownOption() {
+    for (String words :
+        List.of(
+            "status --token=s3cr3t",
+            "status --token s3cr3t",
+            "status --token:s3cr3t",
+            "--token s3cr3t status",
+            "logs --token s3cr3t",
+            "logs create a --token s3cr3t")) {
+      assertThat(shell.fails(Exit.USAGE, words)).contains("'--token'").doesNotContain("s3cr3t");
+    }
+  }
+
+  @Test
   void shouldParseHumanReadableSizes() {
     for (String size : List.of("10GB", "10GiB", "10 gb", "10G", "10Gi", "10737418240")) {
       assertThat(Values.bytes(size)).as(size).isEqualTo(10L << 30);
