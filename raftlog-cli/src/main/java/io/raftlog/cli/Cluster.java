@@ -55,6 +55,21 @@ final class Cluster {
     }
   }
 
+  /**
+   * Sends a change that is not safe to retry to the first available node. If there are several
+   * endpoints, checks each one first: a proxy accepts the connection even if its node is down, and
+   * its error does not tell whether the node has received the change.
+   */
+  <T> T once(Function<Endpoint, T> change) {
+    return any(
+        node -> {
+          if (endpoints.size() > 1) {
+            node.checkReachable();
+          }
+          return change.apply(node);
+        });
+  }
+
   /** Returns the cluster's name, or nothing if the node is too old or unable to report it. */
   Optional<String> name() {
     try {

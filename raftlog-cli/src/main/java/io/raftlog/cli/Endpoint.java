@@ -71,6 +71,18 @@ final class Endpoint {
     return call(Query.of(Route.STATUS).with("log", log));
   }
 
+  /** Fails unless a node responds, whatever its response is. Changes nothing. */
+  void checkReachable() {
+    HttpURLConnection http = connect(Query.of(Route.CLIENTS));
+    try {
+      statusFromNode(http);
+    } catch (IOException e) {
+      throw unreachable(e);
+    } finally {
+      http.disconnect();
+    }
+  }
+
   /** Sends a request that needs no body, and returns its JSON response. */
   <T> T call(Query<T> query) {
     if (query.route().isPost()) {
@@ -106,7 +118,8 @@ final class Endpoint {
     } catch (IOException e) {
       throw new Failure(
           Exit.OUTCOME_UNKNOWN,
-          "%s did not confirm the change: %s".formatted(this, Failure.describe(e)));
+          "%s did not confirm the change, so its outcome is unknown: %s"
+              .formatted(this, Failure.describe(e)));
     }
   }
 
@@ -135,13 +148,27 @@ final class Endpoint {
     }
   }
 
-  private InputStream responseBody(HttpURLConnection http) throws IOException {
+  /** Returns the HTTP status of the response, or fails if the response is not from a node. */
+  private static int statusFromNode(HttpURLConnection http) throws IOException {
     int status = http.getResponseCode();
     if (http.getHeaderField(Protocol.VERSION_HEADER) == null) {
       http.disconnect();
-      throw new IOException("not an admin endpoint of raftlog (HTTP status %s)".formatted(status));
+      boolean isOfProxy =
+          status >= HttpURLConnection.HTTP_BAD_GATEWAY
+              && status <= HttpURLConnection.HTTP_GATEWAY_TIMEOUT;
+      throw new IOException(
+          "%s (HTTP status %s)"
+              .formatted(
+                  isOfProxy
+                      ? "a proxy got no response from the node"
+                      : "not an admin endpoint of raftlog",
+                  status));
     }
-    if (status != HttpURLConnection.HTTP_OK) {
+    return status;
+  }
+
+  private InputStream responseBody(HttpURLConnection http) throws IOException {
+    if (statusFromNode(http) != HttpURLConnection.HTTP_OK) {
       Problem problem = parse(http.getErrorStream(), Problem.class);
       throw problem.isUnknownOperation()
           ? new Failure(

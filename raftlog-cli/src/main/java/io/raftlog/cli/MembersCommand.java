@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -69,7 +68,7 @@ final class MembersCommand {
               .toList());
       MembersView.Change change = view.change();
       if (change != null) {
-        terminal.text("Change in progress: %s".formatted(describe(change)));
+        terminal.text("Change in progress: %s".formatted(MemberChangeWait.describe(change)));
       }
       return Exit.OK;
     }
@@ -90,12 +89,22 @@ final class MembersCommand {
     Endpoint.Query<MembersView.Progress> request(Cluster cluster, Terminal terminal) {
       return CHANGE.with("id", id).with("address", address);
     }
+
+    @Override
+    boolean isReflectedIn(List<MembersView.Member> members) {
+      return members.stream().anyMatch(m -> m.node().equals(id) && m.voting());
+    }
   }
 
   @Command(
       name = "add-learner",
       description = "Add a member that does not vote, or demote a voter.")
-  static final class AddLearner extends Add {}
+  static final class AddLearner extends Add {
+    @Override
+    boolean isReflectedIn(List<MembersView.Member> members) {
+      return members.stream().anyMatch(m -> m.node().equals(id) && !m.voting());
+    }
+  }
 
   @Command(name = "remove", description = "Remove a member. Requires --yes.")
   static final class Remove extends Change {
@@ -108,6 +117,11 @@ final class MembersCommand {
           "this removes %s, which can rejoin only with an empty directory".formatted(id);
       announce(yes, cluster, yes ? effect : effect + majorityWarning(cluster), terminal);
       return CHANGE.with("id", id);
+    }
+
+    @Override
+    boolean isReflectedIn(List<MembersView.Member> members) {
+      return members.stream().noneMatch(m -> m.node().equals(id));
     }
 
     /** Returns a warning if the removal would wait for a majority. Fails if it leaves no voter. */
@@ -159,6 +173,12 @@ final class MembersCommand {
       return CHANGE.with("old", oldId).with("id", newId).with("address", address);
     }
 
+    @Override
+    boolean isReflectedIn(List<MembersView.Member> members) {
+      return members.stream().anyMatch(m -> m.node().equals(newId) && m.address().equals(address))
+          && (oldId.equals(newId) || members.stream().noneMatch(m -> m.node().equals(oldId)));
+    }
+
     private void checkAddress(MembersView.Member other) {
       if (other.node().equals(newId) != other.address().equals(address)) {
         throw new Failure(
@@ -175,6 +195,11 @@ final class MembersCommand {
     Endpoint.Query<MembersView.Progress> request(Cluster cluster, Terminal terminal) {
       return CHANGE;
     }
+
+    @Override
+    boolean isReflectedIn(List<MembersView.Member> members) {
+      return true;
+    }
   }
 
   /** A subcommand that starts a membership change and waits for it. */
@@ -187,12 +212,19 @@ final class MembersCommand {
 
     abstract Endpoint.Query<MembersView.Progress> request(Cluster cluster, Terminal terminal);
 
+    /** Whether these members, with no change in progress, are what this subcommand asks for. */
+    abstract boolean isReflectedIn(List<MembersView.Member> members);
+
     @Override
     Exit run(Terminal terminal) throws IOException {
       Cluster cluster = connection.open(terminal);
       Endpoint.Query<MembersView.Progress> change =
           request(cluster, terminal).with("action", commandName());
-      MembersView.Progress done = cluster.any(node -> follow(node, node.call(change), terminal));
+      MembersView.Progress done =
+          cluster.once(
+              node ->
+                  new MemberChangeWait(node, terminal, connection.timeout, this::isReflectedIn)
+                      .await(node.call(change), maxWait));
       terminal.data(done);
       String operands =
           Objects.requireNonNull(spec).positionalParameters().stream()
@@ -200,25 +232,6 @@ final class MembersCommand {
               .collect(Collectors.joining());
       terminal.text("Done: " + commandName() + operands);
       return Exit.OK;
-    }
-
-    private MembersView.Progress follow(
-        Endpoint node, MembersView.Progress first, Terminal terminal) {
-      long startNanos = System.nanoTime();
-      MembersView.Progress progress = first;
-      while (!progress.done()) {
-        if (maxWait != null && System.nanoTime() - startNanos >= maxWait.toNanos()) {
-          throw unfinished(state(node));
-        }
-        terminal.progress(state(node));
-        try {
-          progress =
-              node.call(Endpoint.Query.of(Route.POLL_MEMBER_CHANGE).with("ticket", first.ticket()));
-        } catch (Failure e) {
-          throw e.exit == Exit.FAILED ? e : unfinished(Failure.describe(e));
-        }
-      }
-      return progress;
     }
   }
 
@@ -275,31 +288,8 @@ final class MembersCommand {
       throw new Failure(
           Exit.FAILED,
           "another membership change is in progress; wait for it, or cancel it: "
-              + describe(change));
+              + MemberChangeWait.describe(change));
     }
     return view.members().stream().filter(member -> !member.node().equals(id)).toList();
-  }
-
-  private static Failure unfinished(String reason) {
-    return new Failure(
-        Exit.OUTCOME_UNKNOWN, reason + ". The change may still complete; see `raftlog members`");
-  }
-
-  private static String state(Endpoint node) {
-    try {
-      MembersView.Change change = node.call(Endpoint.Query.of(Route.MEMBERS)).change();
-      return change == null ? "waiting for the members to confirm" : describe(change);
-    } catch (Failure e) {
-      // Show the failure as the current state, and keep waiting. A node that is removing itself may
-      // fail this query, but still reports the outcome of the change.
-      return Failure.describe(e);
-    }
-  }
-
-  private static String describe(MembersView.Change change) {
-    return change.phase().name().toLowerCase(Locale.ROOT).replace('_', ' ')
-        + (change.joining().isEmpty() ? "" : ", joining " + change.joining())
-        + (change.leaving().isEmpty() ? "" : ", leaving " + change.leaving())
-        + (change.waitingFor() == null ? "" : ": " + change.waitingFor());
   }
 }

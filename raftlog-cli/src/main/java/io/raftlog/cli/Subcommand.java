@@ -24,7 +24,7 @@ abstract class Subcommand extends Action {
   /** Sends a change to the first available node, and prints the result for {@code --json}. */
   static NodeView.Done post(
       Cluster cluster, Endpoint.Query<NodeView.Done> query, Terminal terminal) {
-    NodeView.Done done = cluster.any(node -> node.call(query));
+    NodeView.Done done = cluster.once(node -> node.call(query));
     terminal.data(done);
     return done;
   }

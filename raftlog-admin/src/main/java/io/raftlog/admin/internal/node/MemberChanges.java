@@ -6,6 +6,7 @@ import io.raftlog.RaftLogException;
 import io.raftlog.admin.internal.protocol.MembersView;
 import io.raftlog.admin.internal.protocol.Problem;
 import io.raftlog.admin.internal.protocol.ProblemException;
+import io.raftlog.admin.internal.protocol.Protocol;
 import java.io.IOException;
 import java.util.Queue;
 import java.util.UUID;
@@ -67,7 +68,7 @@ public final class MemberChanges {
                 () ->
                     new ProblemException(
                         Problem.Kind.OUTCOME_UNKNOWN,
-                        "this node no longer tracks the membership change"));
+                        Protocol.UNKNOWN_TICKET + "tracks the membership change"));
     try {
       ModuleWaits.get(ticket.outcome(), WAIT_MILLIS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {

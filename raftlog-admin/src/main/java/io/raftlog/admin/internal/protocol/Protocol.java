@@ -31,6 +31,12 @@ public final class Protocol {
   /** The beginning of the error message for an unknown route. It is the same in every version. */
   public static final String NO_SUCH_OPERATION = "no such operation: ";
 
+  /**
+   * The beginning of the error message for a membership change's ticket that the node does not
+   * know. It is the same in every version.
+   */
+  public static final String UNKNOWN_TICKET = "this node no longer ";
+
   public static final long MAX_TIMEOUT_MILLIS = 60_000;
   public static final Gson JSON = new GsonBuilder().disableHtmlEscaping().create();
 
