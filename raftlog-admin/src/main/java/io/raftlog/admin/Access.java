@@ -11,10 +11,17 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides what the token of a request permits. Immutable. */
 final class Access {
-  enum Permission {
-    NONE,
-    READ,
-    CHANGE
+  /** The token that a request has presented. */
+  enum Principal {
+    UNKNOWN("unknown"),
+    READ_ONLY("read-only-token"),
+    ADMIN("admin-token");
+
+    final String auditName;
+
+    Principal(String auditName) {
+      this.auditName = auditName;
+    }
   }
 
   /** The authentication scheme is case-insensitive; see RFC 9110, section 11.1. */
@@ -33,15 +40,19 @@ final class Access {
     this.isEndpointReadOnly = isEndpointReadOnly;
   }
 
-  Permission permissionOf(@Nullable String authorizationHeader) {
+  Principal principalOf(@Nullable String authorizationHeader) {
     Matcher bearer = BEARER.matcher(Objects.requireNonNullElse(authorizationHeader, ""));
     if (!bearer.matches()) {
-      return Permission.NONE;
+      return Principal.UNKNOWN;
     }
     if (matches(bearer.group(1), token)) {
-      return isEndpointReadOnly ? Permission.READ : Permission.CHANGE;
+      return Principal.ADMIN;
     }
-    return matches(bearer.group(1), readOnlyToken) ? Permission.READ : Permission.NONE;
+    return matches(bearer.group(1), readOnlyToken) ? Principal.READ_ONLY : Principal.UNKNOWN;
+  }
+
+  boolean mayChange(Principal principal) {
+    return principal == Principal.ADMIN && !isEndpointReadOnly;
   }
 
   private static boolean matches(String presented, @Nullable String secret) {
@@ -51,7 +62,7 @@ final class Access {
         && MessageDigest.isEqual(presented.getBytes(UTF_8), secret.getBytes(UTF_8));
   }
 
-  /** Explains why a request with the permission {@code READ} cannot change anything. */
+  /** Explains why an authenticated request cannot change anything. */
   String whyReadOnly(NodeId node) {
     return isEndpointReadOnly
         ? "the admin endpoint of node %s is read-only".formatted(node)

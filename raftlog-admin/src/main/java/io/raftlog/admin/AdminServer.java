@@ -2,8 +2,10 @@ package io.raftlog.admin;
 
 import com.sun.net.httpserver.HttpServer;
 import io.raftlog.ModuleWaits;
+import io.raftlog.NodeId;
 import io.raftlog.RaftLogNode;
 import io.raftlog.admin.internal.protocol.Protocol;
+import io.raftlog.internal.shared.AuditLog;
 import io.raftlog.internal.shared.NodeInternals;
 import io.raftlog.tls.Certificates;
 import io.raftlog.tls.CredentialFiles;
@@ -41,18 +43,21 @@ public final class AdminServer implements AutoCloseable {
 
   private final HttpServer http;
   private final Workers workers;
+  private final AuditLog audit;
   private final @Nullable TlsRelay relay;
   private final Certificates.@Nullable Use renewals;
   private final AtomicBoolean closed = new AtomicBoolean();
   private volatile Runnable stopReportingCertificates = () -> {};
 
   private AdminServer(
+      NodeId node,
       HttpServer http,
       Workers workers,
       @Nullable TlsRelay relay,
       Certificates.@Nullable Use renewals) {
     this.http = http;
     this.workers = workers;
+    this.audit = new AuditLog(node, System::nanoTime);
     this.relay = relay;
     this.renewals = renewals;
   }
@@ -74,8 +79,11 @@ public final class AdminServer implements AutoCloseable {
       stopReportingCertificates = NodeInternals.of(node).reportCertificates(own::status);
     }
     http.setExecutor(workers);
+    workers.repeat(Duration.ofSeconds(1), audit::sweep);
     http.createContext(
-        "/", new RequestHandler(node, access, hasConsole, workers, new Operations(node), callers));
+        "/",
+        new RequestHandler(
+            node, access, hasConsole, workers, new Operations(node), audit, callers));
     // Start the server from a worker thread. The server's own thread inherits the daemon flag from
     // the thread that starts it.
     ModuleWaits.join(CompletableFuture.runAsync(http::start, workers));
@@ -108,6 +116,7 @@ public final class AdminServer implements AutoCloseable {
       if (relay != null) {
         relay.close();
       }
+      audit.close();
     }
   }
 
@@ -310,7 +319,7 @@ public final class AdminServer implements AutoCloseable {
 
     private AdminServer plain(InetSocketAddress resolved) throws IOException {
       HttpServer http = HttpServer.create(resolved, 0);
-      return new AdminServer(http, new Workers(node.id(), headerTimeout), null, null);
+      return new AdminServer(node.id(), http, new Workers(node.id(), headerTimeout), null, null);
     }
 
     private AdminServer encrypted(InetSocketAddress resolved, SSLContext first) throws IOException {
@@ -326,6 +335,7 @@ public final class AdminServer implements AutoCloseable {
       Workers workers = new Workers(node.id(), headerTimeout);
       TlsRelay relay = new TlsRelay(node.id(), listener, first, workers);
       return new AdminServer(
+          node.id(),
           http,
           workers,
           relay,

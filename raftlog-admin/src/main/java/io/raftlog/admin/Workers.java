@@ -62,6 +62,12 @@ final class Workers implements Executor {
     return timer.schedule(task, time.toNanos(), TimeUnit.NANOSECONDS);
   }
 
+  /** Runs a short task periodically until these workers are closed. */
+  void repeat(Duration interval, Runnable task) {
+    long nanos = interval.toNanos();
+    var unused = timer.scheduleWithFixedDelay(task, nanos, nanos, TimeUnit.NANOSECONDS);
+  }
+
   @Override
   public void execute(Runnable request) {
     pool.execute(

@@ -267,8 +267,7 @@ class AdminServerTest {
     return call(server, TOKEN, "POST /v1/records?log=orders", body.replace('\'', '"'));
   }
 
-  private static String call(AdminServer to, String token, String route, String body)
-      throws IOException {
+  static String call(AdminServer to, String token, String route, String body) throws IOException {
     try (Socket socket = connect(to)) {
       String head = route + " HTTP/1.0\r\nAuthorization: Bearer " + token + "\r\nContent-Length: ";
       socket.getOutputStream().write((head + body.length() + "\r\n\r\n" + body).getBytes(UTF_8));

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The parameters and the deadline of an operator's request, without anything of HTTP. Owned by the
@@ -26,6 +27,7 @@ public class AdminCall {
   private final Map<String, String> parameters;
   private final Duration timeout;
   private final long startNanos = System.nanoTime();
+  private @Nullable CompletableFuture<?> continuation;
 
   public AdminCall(Map<String, String> parameters) {
     this.parameters = Map.copyOf(parameters);
@@ -89,6 +91,16 @@ public class AdminCall {
   public long offset(String name) {
     var unused = required(name);
     return number(name, 0, Long.MAX_VALUE).orElseThrow();
+  }
+
+  /** Tells the audit log that the requested change may continue after the response. */
+  public void continueAs(CompletableFuture<?> change) {
+    continuation = change;
+  }
+
+  /** The change that was passed to {@link #continueAs}, or null. */
+  public @Nullable CompletableFuture<?> continuation() {
+    return continuation;
   }
 
   /** The time until the deadline; always positive. */

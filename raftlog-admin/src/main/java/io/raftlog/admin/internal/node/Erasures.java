@@ -36,6 +36,7 @@ public final class Erasures {
 
   /** Issues a ticket for an erasure that has just been started. */
   public ErasureView track(CompletableFuture<Void> outcome, AdminCall request) throws IOException {
+    request.continueAs(outcome);
     Ticket ticket = new Ticket(UUID.randomUUID().toString(), outcome);
     tickets.add(ticket);
     if (tickets.size() > MAX_TICKETS) {

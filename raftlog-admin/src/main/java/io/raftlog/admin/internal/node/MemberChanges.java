@@ -51,6 +51,7 @@ public final class MemberChanges {
               throw new IllegalArgumentException(
                   "action must be add, add-learner, remove, replace or cancel");
         };
+    request.continueAs(outcome);
     Ticket ticket = new Ticket(UUID.randomUUID().toString(), outcome);
     tickets.add(ticket);
     if (tickets.size() > MAX_TICKETS) {

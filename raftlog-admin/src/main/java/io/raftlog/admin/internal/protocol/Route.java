@@ -166,8 +166,8 @@ public final class Route<T> {
     return responseType;
   }
 
-  /** Whether the node logs each request, as it does for changes and downloads. */
-  public boolean isLogged() {
+  /** Whether the audit log records each request, as it does for changes and downloads. */
+  public boolean isAudited() {
     return isPost || responseType == InputStream.class;
   }
 

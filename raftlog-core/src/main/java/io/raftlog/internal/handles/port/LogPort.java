@@ -55,6 +55,14 @@ public interface LogPort {
   /** The durable subscriptions. The caller must not change them. */
   PositionTable positions();
 
+  /**
+   * Fails with {@code AccessRefusedException} if {@link #positions} is empty only because this
+   * instance lacks the permission to read.
+   */
+  default CompletableFuture<?> checkMayRead() {
+    return CompletableFuture.completedFuture(null);
+  }
+
   long startOffset();
 
   /** The end of the committed records, exclusive. */
@@ -102,6 +110,11 @@ public interface LogPort {
    * a conflicting operation enters the log first.
    */
   CompletableFuture<ControlOutcome> append(ControlRun run);
+
+  /** Appends a commit that skips trimmed records, which a member audits if a client sends it. */
+  default CompletableFuture<ControlOutcome> skipTrimmed(ControlRun.Position commit) {
+    return append(commit);
+  }
 
   long appendTimeoutNanos();
 
