@@ -73,7 +73,7 @@ abstract class Scenario {
         .dontCatchUncaughtExceptions()
         .pollInSameThread()
         .pollInterval(Duration.ofMillis(250))
-        .until(cluster::scrape, state.and(Scenario::isSettled));
+        .until(cluster::scrape, state.and(Scenario::isSettled).and(Scenario::hasNoStarvedLeader));
   }
 
   /** A passing lag must not be recorded, because stretching would turn it into a stuck group. */
@@ -84,6 +84,12 @@ abstract class Scenario {
             id ->
                 scrape.sum("subscription_lag", "shipping", id) == 0
                     && scrape.sum("subscription_blocked", "shipping", id) == 0);
+  }
+
+  /** A busy moment of the test's machine would likewise become a lasting lack of CPU time. */
+  private static boolean hasNoStarvedLeader(Scrape scrape) {
+    return Cluster.MEMBERS.stream()
+        .allMatch(id -> scrape.sum("leader", id) == 0 || scrape.sum("node_loop_starved", id) < 0.2);
   }
 
   /** Waits for a state, and records it as lasting for some minutes without any calls. */
