@@ -82,7 +82,7 @@ final class ComparisonSection {
     section("A handler that waits", "waiting-handler", Row::hasWaitingHandler);
     section("Event store", "event-store", row -> row.setup() == Setup.EVENTS);
     section("What groups and idle logs cost", "costs", Row::isCost);
-    warmUps();
+    refusals();
     return lines;
   }
 
@@ -198,35 +198,45 @@ final class ComparisonSection {
             new Bars.Panel("%s, %s (%s is better)".formatted(row.title(), figure, better), bars));
   }
 
-  private void warmUps() {
+  /** Explains the warm-up rule, and lists the series that have no figure. */
+  private void refusals() {
     lines.addAll(Method.heading("## Warm-up", "warm-up"));
-    Table table = new Table("`--rows`", "warm-up, and the compilers' share afterwards");
     List<String> refusals = new ArrayList<>();
     for (Row row : Row.values()) {
-      List<String> warm = new ArrayList<>();
       for (Series one : of(row).toList()) {
-        Optional<String> refusal = one.refusal();
-        if (refusal.isPresent()) {
-          String cause = refusal.get().lines().findFirst().orElseThrow();
-          refusals.add("- %s, %s: %s".formatted(title(one), row.title(), cause));
-        } else {
-          warm.add(
-              String.format(
-                  Locale.ROOT,
-                  "%s: %.0f s, %.1f%%",
-                  one.contender(),
-                  one.warmUpSeconds(),
-                  100 * Period.compilerShare(one.measured())));
-        }
+        one.refusal()
+            .map(refusal -> refusal.lines().findFirst().orElseThrow())
+            .ifPresent(
+                cause -> refusals.add("- %s, %s: %s".formatted(title(one), row.title(), cause)));
       }
+    }
+    if (refusals.isEmpty()) {
+      lines.remove(lines.size() - 1); // the empty line after the text
+    } else {
+      lines.addAll(List.of("These measurements were refused:", ""));
+      lines.addAll(refusals);
+    }
+  }
+
+  /** Returns a table with the warm-up of each series that has a figure. */
+  List<String> warmUps() {
+    Table table = new Table("`--rows`", "warm-up, and the compilers' share afterwards");
+    for (Row row : Row.values()) {
+      List<String> warm =
+          of(row).filter(one -> one.refusal().isEmpty()).map(ComparisonSection::warmUp).toList();
       if (!warm.isEmpty()) {
         table.row(List.of("`" + row.label() + "`", String.join("; ", warm)));
       }
     }
-    lines.addAll(table.lines());
-    if (!refusals.isEmpty()) {
-      lines.addAll(List.of("", "These measurements were refused:", ""));
-      lines.addAll(refusals);
-    }
+    return table.lines();
+  }
+
+  private static String warmUp(Series one) {
+    return String.format(
+        Locale.ROOT,
+        "%s: %.0f s, %.1f%%",
+        one.contender(),
+        one.warmUpSeconds(),
+        100 * Period.compilerShare(one.measured()));
   }
 }
