@@ -37,7 +37,8 @@ import org.slf4j.LoggerFactory;
  *       change may replace this phase, because an old voter may be lost.
  * </ul>
  *
- * <p>A statically configured log that has not bootstrapped delays a change by at most 3 seconds.
+ * <p>A statically configured log that has not bootstrapped delays a change by at most six election
+ * timeouts.
  */
 final class ChangeDriver {
   private static final Logger LOG = LoggerFactory.getLogger(ChangeDriver.class);

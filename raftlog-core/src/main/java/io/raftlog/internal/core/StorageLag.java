@@ -12,6 +12,10 @@ import io.raftlog.internal.core.state.CoreConfig;
  * {@code maxInFlightBytes}, or when a committed entry is still not durable after four election
  * timeouts. A slow disk that keeps up causes no transfer. Leadership does not bounce back, because
  * a node can only become leader after writing its vote, which is queued behind all its entries.
+ *
+ * <p>Until the transfer (thesis §3.10), appends on this leader wait for up to one heartbeat
+ * interval. If it is the only node that can reach both other nodes, no node can win an election
+ * until its disk or the network recovers.
  */
 final class StorageLag {
   /**

@@ -21,6 +21,10 @@ import java.util.zip.CRC32C;
  *
  * <p>The request id's header, {@code raftlog-append-id}, is indexed only for the producer {@code
  * raftlog-events}, because dead letters and forwarding consumers copy headers.
+ *
+ * <p>Indexing the request ids lets any instance recognize a retry, at any version. The cost is a
+ * second row for each key of an append. A pool of producers would instead use up producer ids and
+ * quotas, and a retry on another instance would still need an id.
  */
 final class Labels {
   private static final long FORMAT = 1;

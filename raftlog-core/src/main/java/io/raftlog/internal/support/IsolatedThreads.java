@@ -7,6 +7,10 @@ import org.jspecify.annotations.Nullable;
  * thread must inherit nothing from its parent: neither thread-local values, nor the priority, nor
  * the context class loader. It is a daemon, and gets the context class loader that was current when
  * this factory was created. Immutable.
+ *
+ * <p>An inherited thread-local value would give a handler another request's identity or trace.
+ * raftlog also avoids the common pool, which the application can saturate, and monitors, which pin
+ * virtual threads before Java 24.
  */
 public final class IsolatedThreads {
   private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();

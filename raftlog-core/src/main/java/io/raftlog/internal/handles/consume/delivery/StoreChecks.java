@@ -64,6 +64,10 @@ import org.slf4j.LoggerFactory;
  *       newer slice has passed them.
  *   <li>A backup keeps the id, and the confirmed offsets that belong to its committed offsets.
  * </ul>
+ *
+ * <p>Copies of a database have the same id, so they count as one store. Lost records are not
+ * applied again automatically, because emptied tables look the same as lost commits, and a replayed
+ * dead letter would be applied twice.
  */
 public final class StoreChecks {
   private static final Logger LOG = LoggerFactory.getLogger(StoreChecks.class);
