@@ -115,10 +115,10 @@ final class RunningTransport {
   private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(4);
 
   /**
-   * The maximum number of concurrent DNS lookups: one for each of 128 members, and one for each
+   * The maximum number of concurrent DNS lookups: two for each of 128 members, and one for each
    * gossip message in flight.
    */
-  private static final int MAX_LOOKUPS = 128 + NoteSender.MAX_IN_FLIGHT;
+  private static final int MAX_LOOKUPS = 2 * 128 + NoteSender.MAX_IN_FLIGHT;
 
   private final TransportSettings settings;
   private final LocalNode node;

@@ -61,7 +61,7 @@ public final class UncachedLookup implements HostLookup {
    * The single instance for the whole process. It is shared because the JDK's cache, which it works
    * around, is shared too.
    */
-  private static final HostLookup SHARED =
+  private static final UncachedLookup SHARED =
       new UncachedLookup(
           JDK,
           Optional.ofNullable(System.getProperty("jdk.net.hosts.file")).map(Path::of).orElse(null),
@@ -96,20 +96,36 @@ public final class UncachedLookup implements HostLookup {
     return SHARED;
   }
 
+  /** Like {@link #ofJdk}, but fails instead of falling back to a result that may be cached. */
+  static HostLookup ofJdkWithoutFallback() {
+    return SHARED::withoutFallback;
+  }
+
   @Override
   public InetAddress[] addressesOf(String host) throws UnknownHostException {
     if (NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host)) {
       return cached.addressesOf(host);
     }
     try {
-      if (hostsFile != null) {
-        List<InetAddress> listed = read(hostsFile, host);
-        return listed.isEmpty() ? cached.addressesOf(host) : listed.toArray(InetAddress[]::new);
-      }
-      return cached.addressesOf(isLocal(host) ? host : respell(host));
-    } catch (IOException e) {
+      return withoutFallback(host);
+    } catch (UnknownHostException e) {
       return cached.addressesOf(host);
     }
+  }
+
+  private InetAddress[] withoutFallback(String name) throws UnknownHostException {
+    try {
+      if (hostsFile == null) {
+        return cached.addressesOf(isLocal(name) ? name : respell(name));
+      }
+      List<InetAddress> listed = read(hostsFile, name);
+      if (!listed.isEmpty()) {
+        return listed.toArray(InetAddress[]::new);
+      }
+    } catch (IOException e) {
+      throw (UnknownHostException) new UnknownHostException(name).initCause(e);
+    }
+    throw new UnknownHostException(name);
   }
 
   private boolean isLocal(String host) throws IOException {
