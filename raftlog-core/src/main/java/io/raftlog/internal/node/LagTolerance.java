@@ -19,6 +19,16 @@ import java.util.function.Supplier;
  * <p>The polls begin with the first readiness check that sees the lag, so the only slow member can
  * pass one more probe. Counting every advancing state machine as ready would let a release that is
  * too slow reach all members, and rejecting commands during a backlog would fail imports.
+ *
+ * <p>The rule has these limits:
+ *
+ * <ul>
+ *   <li>A state machine does not count as advancing if a save or a command takes 2 seconds.
+ *       Directly after a run of fast commands, up to eight commands are timed together.
+ *   <li>A ready member that runs no state machine counts as keeping up, so the lagging members
+ *       become unready. If that member then starts its state machine, no member is ready until the
+ *       lagging members poll it again, which they do four times a second.
+ * </ul>
  */
 final class LagTolerance {
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);

@@ -13,6 +13,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * of that total just after the entry was added, so a lower age means an older entry. An entry is
  * <i>stale</i>, or due for eviction, once {@code capacityBytes} or more have been added after it.
  * Each cache evicts its own stale entries.
+ *
+ * <p>The budget also counts the objects of each entry. A cache can exceed its share by one entry,
+ * or by one read of up to 2 MiB from disk. Each entry counts at least 1 KiB towards the {@code
+ * cacheBytes} of its log.
  */
 public final class CacheBudget {
   private volatile long capacityBytes;

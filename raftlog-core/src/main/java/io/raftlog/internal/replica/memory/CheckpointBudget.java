@@ -7,6 +7,9 @@ import java.util.Set;
  * Makes the logs of a node take turns with their checkpoints, which would not all fit in the heap
  * at once. A log may begin a checkpoint while the others hold less than the limit, so the total
  * exceeds the limit by at most one checkpoint. Owned by the loop thread.
+ *
+ * <p>Catching up a member after a trim needs the same amount of heap again on each leader, and that
+ * member holds the sum. A log that only other members declare keeps its last checkpoint.
  */
 public final class CheckpointBudget {
   /** The leases that wait for their turn, in order of arrival. */
