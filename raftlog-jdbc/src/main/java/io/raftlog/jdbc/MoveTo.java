@@ -16,6 +16,8 @@ import java.util.Map;
  * <pre>{@code
  * java -cp "$CLASSPATH" io.raftlog.jdbc.MoveTo orders billing 1200 --yes
  * }</pre>
+ *
+ * <p>White space around the content of a token or password file is ignored.
  */
 public final class MoveTo {
   private static final int DONE = 0;
