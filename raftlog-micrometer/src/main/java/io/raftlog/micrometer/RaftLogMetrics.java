@@ -28,6 +28,11 @@ import java.util.concurrent.locks.ReentrantLock;
  *
  * <p>A client has no meters for replicas, disks or state machines. While it is not connected to a
  * member, its term and offsets are NaN, and its subscriptions have no meters.
+ *
+ * <p>{@code raftlog.append.failures} counts neither a cancelled {@code appendRequest}, nor a retry
+ * that the Spring template's {@code appendOnce} recognizes. If a client's plain append, producer or
+ * command fails in a member's replica, both the client and that member count the attempt, except
+ * that the member does not count a reused explicit sequence number.
  */
 public final class RaftLogMetrics implements MeterBinder, AutoCloseable {
   private final RaftLogs node;

@@ -15,6 +15,8 @@ import java.util.regex.Pattern;
  * that tracing does not change what the application sees. A decider recognizes a retry by its id
  * and request text, so the retry may run in another trace. Owned by the thread that calls the
  * decider.
+ *
+ * <p>A call is one span, even if its decision runs several times.
  */
 final class DecisionTrace {
   /**
