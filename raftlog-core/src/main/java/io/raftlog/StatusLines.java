@@ -6,6 +6,8 @@ import java.util.List;
 /**
  * Lets a {@link StateMachine} describe its state in {@code raftlog status} and the web console.
  * Implement this interface in the state machine's class.
+ *
+ * <p>A state machine that does not respond within two seconds causes a warning.
  */
 public interface StatusLines {
   /** The maximum number of lines that are shown for one state machine. */

@@ -10,6 +10,9 @@ import java.util.Optional;
 /**
  * Lets a member search a log backwards for a filter's key, or else for its first text. The caller
  * applies the whole filter to the resulting candidates. Owned by the main thread.
+ *
+ * <p>The caller downloads every record instead if the only filter is a header, if the text exceeds
+ * 256 characters or the limit of a URI, if the member cannot search, and while it follows the log.
  */
 final class MemberSearch {
   private final Cluster cluster;
