@@ -34,6 +34,10 @@ import org.slf4j.LoggerFactory;
  * <pre>{@code
  * AdminServer admin = AdminServer.builder(node).tokenFile(Path.of("/etc/orders/token")).start();
  * }</pre>
+ *
+ * <p>The endpoint accepts a token only in the {@code Authorization} header, sets no cookies and
+ * sends no CORS headers, so another site cannot call it through an operator's browser. The console
+ * displays all data as text, and forbids framing, inline scripts and connections to other hosts.
  */
 public final class AdminServer implements AutoCloseable {
   /** The default address. Only processes of the same host or pod reach it. */
