@@ -95,6 +95,38 @@ final class NettyTransportSidecarTest {
   }
 
   @Test
+  void shouldReconnectWhileUncachedLookupsReturnAWrongAddress() throws IOException {
+    // given: a case-sensitive resolver returns its default address for another spelling
+    nameServer = host -> InetAddress.getAllByName(NEW);
+    startSidecar(FIRST);
+    NettyTransport first = start(N1, FIRST, TestCluster.CALM);
+    awaitMoreLookups();
+
+    // when
+    start(N2, OLD, TestCluster.CALM);
+
+    // then
+    awaitConnected(first, N2);
+  }
+
+  @Test
+  void shouldAbandonTheOldAddressAgainWhenTheMemberDials() throws IOException {
+    // given: the new address has refused a connection, so n1 hangs at the old address again
+    nameServer = host -> InetAddress.getAllByName(NEW);
+    startSidecar(FIRST);
+    NettyTransport first = start(N1, FIRST, TestCluster.CALM);
+    awaitMoreLookups();
+    ServerSocket silent = listen(OLD);
+    assertThat(keep(silent.accept()).getInputStream().read()).isNotNegative();
+
+    // when
+    start(N2, NEW, TestCluster.CALM);
+
+    // then
+    awaitConnected(first, N2);
+  }
+
+  @Test
   void shouldNotDialItselfWhenAMemberHasStopped() throws IOException {
     try (CapturedLog log = new CapturedLog()) {
       // given

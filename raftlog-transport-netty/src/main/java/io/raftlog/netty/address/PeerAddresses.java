@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,13 +14,19 @@ import org.jspecify.annotations.Nullable;
  * <p>The JDK caches a name's addresses for 30 s, so the dialer needs two more ways to find a member
  * that has moved: lookups that bypass the cache, and the source address of the member's own
  * connection. A source address works before DNS is updated, but a proxy hides it.
+ *
+ * <p>An uncached result never replaces the cached addresses. That lookup changes the name's
+ * capitalization, so a case-sensitive resolver may answer it with a default address.
  */
 public final class PeerAddresses {
-  /** The latest result from the JDK's cache. */
-  private Set<InetAddress> cached = Set.of();
+  /** The latest result from the JDK's cache. It outlasts a failure of DNS. */
+  private List<InetAddress> cached = List.of();
 
-  /** The newest known addresses of the member's name. They outlast a failure of DNS. */
-  private List<InetAddress> named = List.of();
+  /** The latest uncached result, or empty if the cached result has changed since. */
+  private List<InetAddress> uncached = List.of();
+
+  /** The number of attempts since the last one that began with the first candidate. */
+  private int turn;
 
   private @Nullable InetAddress source;
   private @Nullable InetAddress reached;
@@ -43,23 +50,37 @@ public final class PeerAddresses {
             || (source.isLoopbackAddress() && listening.isAnyLocalAddress()));
   }
 
-  /** Records a result from the JDK's cache. Only a changed result replaces an uncached result. */
+  /** Records a result from the JDK's cache. */
   public void onCachedLookup(List<InetAddress> found) {
-    Set<InetAddress> result = Set.copyOf(found);
-    if (!result.equals(cached)) {
-      cached = result;
-      named = found;
+    if (!Set.copyOf(found).equals(Set.copyOf(cached))) {
+      cached = found;
+      uncached = List.of();
     }
   }
 
   /** Records the result of an uncached lookup, and returns whether it has a new address. */
   public boolean onUncachedLookup(List<InetAddress> found) {
-    if (Set.copyOf(found).equals(Set.copyOf(named))) {
-      return false; // keeps the order, which a name server may shuffle
+    boolean hasNewAddress = !named().containsAll(found);
+    // Keep the order of an unchanged result, which a name server may shuffle.
+    if (!Set.copyOf(found).equals(Set.copyOf(uncached))) {
+      uncached = found;
     }
-    boolean hasNewAddress = !named.containsAll(found);
-    named = found;
+    if (hasNewAddress) {
+      turn = 0;
+    }
     return hasNewAddress;
+  }
+
+  /** Whether an address is in the JDK's cache, but no longer in the uncached result. */
+  public boolean isOutdated(InetAddress address) {
+    return !uncached.isEmpty() && !uncached.contains(address) && cached.contains(address);
+  }
+
+  /** Records that the member is running, so the next attempt should not use an outdated address. */
+  public void onDialedIn() {
+    if (cached.stream().anyMatch(this::isOutdated)) {
+      turn = 0;
+    }
   }
 
   /** The IP address from which the member last dialed this node, or null if it is unknown. */
@@ -78,6 +99,17 @@ public final class PeerAddresses {
 
   public void setReached(InetAddress reached) {
     this.reached = reached;
+    turn = 0;
+  }
+
+  /** Returns the address for the next attempt, or null if none is known. */
+  public @Nullable InetAddress next(boolean hasInboundConnection) {
+    List<InetAddress> candidates = candidates(hasInboundConnection);
+    return candidates.isEmpty() ? null : candidates.get(Math.floorMod(turn++, candidates.size()));
+  }
+
+  private List<InetAddress> named() {
+    return Stream.concat(uncached.stream(), cached.stream()).distinct().toList();
   }
 
   /**
@@ -85,9 +117,9 @@ public final class PeerAddresses {
    * reached there. Otherwise it may be only a gateway, so it comes last, and only while the
    * member's connection is open.
    */
-  public List<InetAddress> candidates(boolean hasInboundConnection) {
-    List<InetAddress> candidates = new ArrayList<>(named);
-    if (source != null && !named.contains(source)) {
+  List<InetAddress> candidates(boolean hasInboundConnection) {
+    List<InetAddress> candidates = new ArrayList<>(named());
+    if (source != null && !candidates.contains(source)) {
       if (source.equals(reached)) {
         candidates.add(0, source);
       } else if (hasInboundConnection) {

@@ -48,7 +48,7 @@ final class PeerAddressesTest {
     assertThat(addresses.onUncachedLookup(List.of(B, C))).isTrue();
 
     addresses.onCachedLookup(List.of(B, A));
-    assertThat(addresses.candidates(false)).containsExactly(B, C);
+    assertThat(addresses.candidates(false)).containsExactly(B, C, A);
 
     addresses.onCachedLookup(List.of(C));
     assertThat(addresses.candidates(false)).containsExactly(C);
