@@ -1,6 +1,7 @@
 package io.raftlog.admin;
 
 import io.raftlog.Failure;
+import io.raftlog.RaftLogException;
 import io.raftlog.admin.internal.protocol.Appends;
 import io.raftlog.admin.internal.protocol.Problem;
 import io.raftlog.internal.shared.AuditEvent;
@@ -8,43 +9,53 @@ import io.raftlog.internal.shared.AuditEvent.Outcome;
 import io.raftlog.internal.shared.AuditLog;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** Records how one admin request ends in the {@link AuditLog}. Thread-safe. */
-record AdminAudit(AuditLog audit, AuditEvent event) {
+/**
+ * Records how one admin request ends in the {@link AuditLog}. Used by the request's thread, and
+ * then by the thread that completes a continuing change.
+ */
+record AdminAudit(AuditLog audit, AuditEvent event, AdminRequest request) {
   /** Serves a request. */
   interface Work {
     void run() throws IOException;
   }
 
-  void runAndRecord(AdminRequest request, Work work) throws IOException {
-    if (!request.isChange()) {
-      // A download can take hours, and hands out records from its first byte.
-      audit.record(event, Outcome.STARTED, null);
+  void runAndRecord(Work work) throws IOException {
+    if (request.isChange()) {
+      runChange(work);
+      return;
     }
+    // A download can take hours, and hands out records from its first byte.
+    log(Outcome.STARTED, null);
     try {
       work.run();
     } catch (IOException | RuntimeException | Error e) {
-      if (request.result() == null) {
-        recordFailure(request, e);
-      }
+      log(Outcome.FAILED, e.getMessage());
       throw e;
-    } finally {
-      // The change has been made even if its response could not be sent.
-      if (request.result() != null) {
-        recordResult(request.result(), request.call().continuation());
-      }
     }
-    if (!request.isChange()) {
-      audit.record(event, Outcome.DONE, null);
-    }
+    log(Outcome.DONE, null);
   }
 
-  private void recordFailure(AdminRequest request, Throwable thrown) {
-    if (thrown instanceof RuntimeException rejected) {
-      recordProblem(Problem.of(rejected));
-    } else {
-      audit.record(event, request.isChange() ? Outcome.UNKNOWN : Outcome.FAILED, thrown.toString());
+  /** Records the outcome before the response is sent, which may fail after the change was made. */
+  private void runChange(Work work) throws IOException {
+    AtomicBoolean isRecorded = new AtomicBoolean();
+    request.onResult(
+        result -> {
+          isRecorded.set(true);
+          recordResult(result, request.call().continuation());
+        });
+    try {
+      work.run();
+    } catch (IOException | RuntimeException | Error e) {
+      if (!isRecorded.get()) {
+        recordProblem(
+            e instanceof RuntimeException rejected
+                ? Problem.of(rejected)
+                : new Problem(Problem.Kind.OUTCOME_UNKNOWN, e.toString()));
+      }
+      throw e;
     }
   }
 
@@ -52,19 +63,22 @@ record AdminAudit(AuditLog audit, AuditEvent event) {
     if (result instanceof Appends.Outcome appends && appends.problem() != null) {
       recordProblem(appends.problem());
     } else if (continuation == null) {
-      audit.record(event, Outcome.DONE, null);
+      log(Outcome.DONE, null);
     } else {
       if (!continuation.isDone()) {
-        audit.record(event, Outcome.STARTED, null);
+        log(Outcome.STARTED, null);
       }
       var unused =
           continuation.whenComplete(
               (done, thrown) -> {
-                if (thrown == null) {
-                  audit.record(event, Outcome.DONE, null);
+                Throwable cause = thrown == null ? null : Failure.of(thrown).cause();
+                if (cause == null) {
+                  log(Outcome.DONE, null);
                 } else {
-                  // A part of the change may have been made, or another member may complete it.
-                  audit.record(event, Outcome.UNKNOWN, Failure.of(thrown).cause().getMessage());
+                  // The change may still happen after any RaftLogException; see Members.
+                  log(
+                      cause instanceof RaftLogException ? Outcome.UNKNOWN : Outcome.FAILED,
+                      cause.getMessage());
                 }
               });
     }
@@ -76,6 +90,10 @@ record AdminAudit(AuditLog audit, AuditEvent event) {
           case OUTCOME_UNKNOWN, INTERNAL -> Outcome.UNKNOWN;
           default -> Outcome.FAILED;
         };
-    audit.record(event, outcome, problem.message());
+    log(outcome, problem.message());
+  }
+
+  private void log(Outcome outcome, @Nullable String reason) {
+    audit.record(event.withQuery(request.call().usedQuery()), outcome, reason);
   }
 }

@@ -67,7 +67,7 @@ class AdminAuditTest {
   @Test
   void shouldRecordChangesAndDownloadsWithTheirOutcomes() throws IOException {
     call(server, ADMIN, "GET /v1/status", "");
-    call(server, ADMIN, "POST /v1/trim?log=orders&before=0", "");
+    call(server, ADMIN, "POST /v1/trim?log=orders&before=0&token=" + ADMIN, "");
     call(server, ADMIN, "POST /v1/groups?log=orders&name=absent&action=pause", "");
     call(server, VIEWER, "GET /v1/export?log=orders", "");
 
@@ -76,7 +76,9 @@ class AdminAuditTest {
         "principal=admin-token action=/v1/groups outcome=failed log=orders",
         "principal=read-only-token action=/v1/export outcome=started log=orders",
         "principal=read-only-token action=/v1/export outcome=done log=orders");
-    assertThat(output.toString(UTF_8)).contains("query=\"log=orders&before=0\"");
+    assertThat(output.toString(UTF_8))
+        .contains("query=\"before=0&log=orders\"")
+        .doesNotContain(ADMIN);
   }
 
   @Test
@@ -88,7 +90,7 @@ class AdminAuditTest {
 
     awaitLines(
         "principal=admin-token action=/v1/members outcome=started",
-        "principal=admin-token action=/v1/members outcome=unknown");
+        "principal=admin-token action=/v1/members outcome=failed");
   }
 
   @Test

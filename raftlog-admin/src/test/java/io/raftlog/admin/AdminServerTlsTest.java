@@ -95,7 +95,7 @@ class AdminServerTlsTest {
         Socket writer = connect(server.address().getPort(), own)) {
       String body = "{\"payloads\":[{\"text\":\"" + text + "\"}]}";
       assertThat(call(writer, "POST /v1/records?log=orders", body)).contains("\"offset\":0");
-      assertThat(log.toString(UTF_8)).contains("from=/127.0.0.1:" + writer.getLocalPort());
+      assertThat(log.toString(UTF_8)).contains("address=127.0.0.1:" + writer.getLocalPort());
       try (Socket reader = connect(server.address().getPort(), own)) {
         assertThat(call(reader, "GET /v1/records?log=orders", "")).contains(text);
       }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param offset the target of a seek or skip
  * @param before the bound of a call that affects all earlier records, as a trim does
- * @param query the parameters of an admin request, as they were sent
+ * @param query the parameters that an admin request has used, URL-encoded
  */
 public record AuditEvent(
     Caller caller,

@@ -1,5 +1,7 @@
 package io.raftlog.admin.internal.node;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.raftlog.Consistency;
 import io.raftlog.ModuleWaits;
 import io.raftlog.RaftLog;
@@ -7,14 +9,17 @@ import io.raftlog.admin.internal.protocol.Problem;
 import io.raftlog.admin.internal.protocol.ProblemException;
 import io.raftlog.admin.internal.protocol.Protocol;
 import java.io.InterruptedIOException;
+import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +30,7 @@ public class AdminCall {
   private static final long DEFAULT_TIMEOUT_MILLIS = 10_000;
 
   private final Map<String, String> parameters;
+  private final Map<String, String> used = new ConcurrentSkipListMap<>();
   private final Duration timeout;
   private final long startNanos = System.nanoTime();
   private @Nullable CompletableFuture<?> continuation;
@@ -37,7 +43,23 @@ public class AdminCall {
   }
 
   public final Optional<String> optional(String name) {
-    return Optional.ofNullable(parameters.get(name));
+    String value = parameters.get(name);
+    if (value != null) {
+      used.put(name, value);
+    }
+    return Optional.ofNullable(value);
+  }
+
+  /**
+   * Returns the parameters that have been read, as a query string, or null if there are none. Any
+   * other parameter may be a token that a script or proxy has added.
+   */
+  public final @Nullable String usedQuery() {
+    return used.isEmpty()
+        ? null
+        : used.entrySet().stream()
+            .map(each -> each.getKey() + "=" + URLEncoder.encode(each.getValue(), UTF_8))
+            .collect(Collectors.joining("&"));
   }
 
   public final String required(String name) {
