@@ -19,12 +19,14 @@ import io.raftlog.ConsumeOptions;
 import io.raftlog.ConsumerFeed;
 import io.raftlog.DeadLetter;
 import io.raftlog.Header;
+import io.raftlog.LogOptions;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
+import io.raftlog.Retention;
 import io.raftlog.StaleReadException;
 import io.raftlog.StartAt;
 import io.raftlog.Subscription;
@@ -175,7 +177,8 @@ class ConsumingPageTest {
     ConsumeOptions delayed = ConsumeOptions.DEFAULT.withDelay(Duration.ofMillis(100));
 
     // snippet retryLog
-    RaftLog retries = node.createLog("archive-retries").join();
+    LogOptions aWeek = LogOptions.builder().retention(Retention.ofAge(Duration.ofDays(7))).build();
+    RaftLog retries = node.createLog("archive-retries", aWeek).join();
     log.consume(
         "archive", ConsumeOptions.DEFAULT.withDeadLetters(retries.id()), record -> store(record));
     retries.consume("archive", delayed.withDeadLetters("failed"), record -> store(record));

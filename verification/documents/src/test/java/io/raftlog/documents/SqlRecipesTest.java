@@ -5,10 +5,12 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftlog.ConsumeOptions;
+import io.raftlog.LogOptions;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
+import io.raftlog.Retention;
 import io.raftlog.harness.Manual;
 import io.raftlog.harness.database.PostgresServer;
 import io.raftlog.jdbc.SqlRetries;
@@ -55,7 +57,7 @@ class SqlRecipesTest {
       server.crash();
 
       // snippet outage
-      node.createLog("failed").join();
+      node.createLog("failed", LogOptions.builder().retention(Retention.NEEDED).build()).join();
       ConsumeOptions oneByOne = ConsumeOptions.DEFAULT.withMaxBatch(1).withDeadLetters("failed");
       log.consumeBatches("billing", oneByOne, SqlRetries.around(records -> store(records.get(0))));
       // end
