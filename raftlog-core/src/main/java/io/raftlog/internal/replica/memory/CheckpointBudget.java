@@ -8,8 +8,10 @@ import java.util.Set;
  * at once. A log may begin a checkpoint while the others hold less than the limit, so the total
  * exceeds the limit by at most one checkpoint. Owned by the loop thread.
  *
- * <p>Catching up a member after a trim needs the same amount of heap again on each leader, and that
- * member holds the sum. A log that only other members declare keeps its last checkpoint.
+ * <p>A leader has a further budget of the same size for each member that it catches up after a
+ * trim. That member has no budget for receiving, so it can hold the sum of all leaders' budgets. A
+ * log that only other members declare also keeps its last checkpoint in the heap, outside any
+ * budget.
  */
 public final class CheckpointBudget {
   /** The leases that wait for their turn, in order of arrival. */
