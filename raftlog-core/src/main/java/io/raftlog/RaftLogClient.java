@@ -85,8 +85,8 @@ public final class RaftLogClient implements RaftLogs {
    *
    * <p>Before the first connection, the log's subscriptions are empty, and its retention is {@link
    * Retention#FOREVER}. The client does not know the payload limit then either, so an oversized
-   * record fails the returned future instead of causing an immediate exception. The role in the
-   * status becomes {@code FAILED} if the log is deleted or restored.
+   * record of up to 16 MiB fails the returned future instead of causing an immediate exception. The
+   * role in the status becomes {@code FAILED} if the log is deleted or restored.
    *
    * @param logId the log's name
    * @return the log. Its futures fail with {@link IllegalArgumentException} while the cluster has

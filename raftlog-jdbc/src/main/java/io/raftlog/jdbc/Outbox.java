@@ -26,8 +26,9 @@ public interface Outbox extends AutoCloseable {
    * the log) reads, whatever the connection's current schema is. If PostgreSQL's {@code
    * synchronous_commit} is off, it is set to {@code local} for this transaction.
    *
-   * <p>After the database server has restarted, the check for another database briefly reads {@code
-   * raftlog_mark}, so the call may then fail for a role that cannot read this table.
+   * <p>The call checks that the connection belongs to this outbox's database. After the database
+   * server has restarted, that check briefly reads {@code raftlog_mark}, so the call may then fail
+   * for a role that cannot read this table.
    *
    * @param connection a connection to this outbox's database, with auto-commit off
    * @param message the message; an {@link #ID_HEADER} in it is replaced

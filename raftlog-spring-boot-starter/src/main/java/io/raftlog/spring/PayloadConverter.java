@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  * the converter. Implementations must be thread-safe.
  *
  * <p>The default uses the application's mapper bean, and prefers Jackson 3 to Jackson 2. With
- * Jackson 2, it parses each payload twice, to detect changed fields. If there are several Jackson 2
- * mappers and none is primary, it uses the mapper that writes JSON, and startup fails unless
- * exactly one of them does.
+ * Jackson 2, it parses each payload twice, to detect changed fields. If the application has several
+ * Jackson 2 mappers, none of them primary, and no Jackson 3 mapper, it uses the mapper that writes
+ * JSON, and startup fails unless exactly one of them does.
  */
 public interface PayloadConverter {
   /** {@return the payload for an object} */
