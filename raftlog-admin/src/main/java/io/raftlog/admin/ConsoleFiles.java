@@ -11,6 +11,13 @@ import java.util.Set;
 /**
  * Serves the console's static files, which contain no data and need no token. A request's path is
  * only looked up in a fixed list, so it cannot select any other resource. Thread-safe.
+ *
+ * <p>Each member serves the console from its admin endpoint, so the console needs no further
+ * process, and shares its findings and previews with the command line. It consists of plain ES
+ * modules, so building raftlog needs no Node.js, and applications gain no dependency.
+ *
+ * <p>The console does not keep its token in a cookie, although that would save a sign-in for each
+ * tab. A browser attaches cookies by itself, so another site could send requests as the operator.
  */
 final class ConsoleFiles {
   /** Permits the inline script of index.html, and must change with that script. */

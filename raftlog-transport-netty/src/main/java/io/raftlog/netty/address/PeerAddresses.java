@@ -17,6 +17,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An uncached result never replaces the cached addresses. That lookup changes the name's
  * capitalization, so a case-sensitive resolver may answer it with a default address.
+ *
+ * <p>The uncached lookups run in the background ({@code NameWatcher}), and not in every attempt,
+ * because a silent name server would then delay reconnects. A custom resolver would miss some of
+ * the host's name sources, and a shorter DNS cache would affect the whole process.
  */
 public final class PeerAddresses {
   /** The latest result from the JDK's cache. It outlasts a failure of DNS. */

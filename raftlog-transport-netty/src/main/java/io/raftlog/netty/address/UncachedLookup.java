@@ -36,6 +36,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>With six or more letters, a result is at most 500 ms old. Each missing letter doubles that
  * time, up to 16 seconds for {@code n1}.
+ *
+ * <p>Members never connect to a client, so a client can learn new addresses only from DNS.
+ * Addresses that members announce would be wrong behind a load balancer, and missing when all
+ * members are replaced together.
  */
 public final class UncachedLookup implements HostLookup {
   /**

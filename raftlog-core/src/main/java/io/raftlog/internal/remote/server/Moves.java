@@ -12,6 +12,9 @@ import io.raftlog.internal.remote.wire.Messages;
  *
  * <p>A member has clearly fewer clients if the difference is at least 3, and at least an eighth of
  * the current member's clients.
+ *
+ * <p>Members do not exchange their client counts. Instead, each ping returns the member's count,
+ * and the client's {@code MemberSearch} offers it to the other members in {@code Hello.move}.
  */
 record Moves(Endpoint endpoint) {
   /**
