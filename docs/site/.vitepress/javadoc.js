@@ -2,7 +2,7 @@ import { readdirSync } from "node:fs";
 import path from "node:path";
 
 /**
- * A markdown-it plugin that links a page's first mention of each public type to its Javadoc.
+ * A markdown-it plugin that links a page's first mention of each public type, and each link to a public type's source, to its Javadoc.
  *
  * @param {import("vitepress").MarkdownRenderer} md
  * @param {string} folder the built Javadoc
@@ -17,12 +17,13 @@ export function linkToJavadoc(md, folder, url) {
   md.core.ruler.push("link-to-javadoc", ({ tokens, env }) => {
     // The design pages name internal classes, some of which share a name with a public type.
     if (env.relativePath?.startsWith("design/")) return;
+    for (const { children } of tokens) redirectSourceLinks(children ?? [], [...pages.values()]);
     const unlinked = new Map(pages);
     for (const [position, parent] of tokens.entries()) {
       if (tokens[position - 1]?.type === "heading_open") continue;
       let isInLink = false;
       for (const token of parent.children ?? []) {
-        if (token.type.startsWith("link_")) isInLink = token.type === "link_open";
+        if (token.tag === "a") isInLink = token.nesting > 0;
         const name = /^@?([A-Z]\w+)/.exec(token.content)?.[1] ?? "";
         if (token.type === "code_inline" && !isInLink && unlinked.delete(name)) {
           token.type = "html_inline";
@@ -31,4 +32,22 @@ export function linkToJavadoc(md, folder, url) {
       }
     }
   });
+}
+
+/**
+ * Points the links to Java files at their Javadoc, if there is any.
+ *
+ * @param {ReturnType<import("vitepress").MarkdownRenderer["parse"]>} tokens the inline tokens of one block
+ * @param {string[]} pages the addresses of the Javadoc's pages
+ */
+function redirectSourceLinks(tokens, pages) {
+  for (const [position, token] of tokens.entries()) {
+    const type = /\/src\/main\/java(\/.*)\.java$/.exec(token.attrGet("href") ?? "")?.[1];
+    const page = type && pages.find((each) => each.endsWith(`${type}.html`));
+    if (!page) continue;
+    // As plain HTML, the link bypasses the site's router, which knows only the manual's pages.
+    const close = tokens.slice(position).find((each) => each.type === "link_close");
+    Object.assign(token, { type: "html_inline", content: `<a href="${page}" target="_self">` });
+    Object.assign(close ?? {}, { type: "html_inline", content: "</a>" });
+  }
 }
