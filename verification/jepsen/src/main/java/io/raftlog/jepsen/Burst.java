@@ -19,7 +19,10 @@ final class Burst {
   private static final int RECORDS = 400;
   private static final int RECORD_BYTES = 100_000;
 
-  /** One election is allowed, because other work on the machine can pause a member. */
+  /**
+   * One election is allowed, because the CPU limit can stretch a garbage collection on the leader
+   * to about an election timeout. The leader has then heard from no follower, and steps down.
+   */
   private static final int MAX_ELECTIONS = 1;
 
   /** The largest share of the burst's duration for which one small append may wait. */

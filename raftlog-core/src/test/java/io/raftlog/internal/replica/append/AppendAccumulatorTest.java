@@ -2,7 +2,9 @@ package io.raftlog.internal.replica.append;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import com.sun.management.ThreadMXBean;
 import io.raftlog.AppendResult;
 import io.raftlog.BackpressureException;
 import io.raftlog.NodeClosedException;
@@ -13,6 +15,8 @@ import io.raftlog.internal.format.entry.RunCursor;
 import io.raftlog.internal.replica.Configs;
 import io.raftlog.internal.replica.memory.MemoryBudget;
 import io.raftlog.internal.support.StalledWaiter;
+import java.lang.management.ManagementFactory;
+import java.lang.ref.WeakReference;
 import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -130,6 +134,43 @@ class AppendAccumulatorTest {
     assertThat(kept).isEmpty();
     assertThat(usual.encoded().remaining()).isEqualTo(EntryLayout.HEADER_BYTES);
     assertThat(kept).containsExactly(longestKept);
+  }
+
+  @Test
+  void shouldReleaseTheBufferOfAnEncodedBatch() {
+    // given
+    List<WeakReference<byte[]>> buffers = new ArrayList<>();
+    AppendBatch batch =
+        new AppendBatch(new byte[1 << 20], buffer -> buffers.add(new WeakReference<>(buffer)));
+    // when
+    ByteBuffer encoded = batch.encoded();
+    // then
+    await()
+        .until(
+            () -> {
+              System.gc();
+              return buffers.get(0).refersTo(null);
+            });
+    assertThat(batch.encoded()).isSameAs(encoded);
+  }
+
+  @Test
+  void shouldNotGrowTheBufferOfEachBatchInABurst() {
+    // given
+    var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    int recordBytes = Configs.MAX_BATCH_BYTES / 6;
+    int records = 80;
+    RecordBodies record = RecordBodies.of(List.of(new byte[recordBytes]));
+    append(0, recordBytes, 'a');
+    // when
+    long before = threads.getCurrentThreadAllocatedBytes();
+    for (int sequence = 1; sequence <= records; sequence++) {
+      var unused = accumulator.append(P, 0, sequence, record);
+    }
+    long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+    // then
+    assertThat(accumulator.inFlightAppends()).isEqualTo(records + 1);
+    assertThat(allocated).isLessThan(2L * records * recordBytes);
   }
 
   @Test
