@@ -15,7 +15,7 @@ public final class CapacityWaitersRaces {
   private CapacityWaitersRaces() {}
 
   /** Freed capacity wakes the waiting callers before their periodic retry, which takes 50 ms. */
-  @Schedules(300)
+  @Schedules(3000)
   public static void freedCapacityWakesCallers() throws Exception {
     CapacityWaiters waiters = new CapacityWaiters();
     CapacityWaiters siblings = waiters.newSiblingQueue();
