@@ -17,7 +17,7 @@ export function linkToJavadoc(md, folder, url) {
     pages.has(name) && readFileSync(path.join(folder, pages.get(name).slice(url.length)), "utf8").includes('<h1 title="Annotation');
   md.core.ruler.push("link-to-javadoc", ({ tokens, env }) => {
     // The pages about the code name internal classes, some of which share a name with a public type.
-    if (/^(design|repository\/(?!UPGRADING))/.test(env.relativePath)) return;
+    if (/^(design|repository\/(?!CHANGELOG))/.test(env.relativePath)) return;
     for (const { children } of tokens) redirectSourceLinks(children ?? [], addresses);
     const unlinked = new Map(pages);
     for (const [position, parent] of tokens.entries()) {
