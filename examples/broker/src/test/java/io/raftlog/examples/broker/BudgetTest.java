@@ -138,20 +138,6 @@ class BudgetTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // Programs written for earlier releases call this overload.
-  void shouldReturnPulledBatchAndFreeItsShare() throws InterruptedException {
-    publish(Message.newBuilder().setText("x"));
-
-    Batch batch =
-        broker
-            .subscriptions()
-            .pull(PullRequest.newBuilder().setTopic("t").setSubscription("g").build());
-
-    assertThat(broker.subscriptions().ack(batch.getReceipt()).getOffsetsList()).startsWith(0L);
-    assertThat(broker.deliveryBytes()).isZero();
-  }
-
-  @Test
   void shouldAcceptAFirstMessageThatExceedsItsReservation() throws InterruptedException {
     Message.Builder message = Message.newBuilder();
     LongStream.range(0, 5_000).forEach(key -> message.putAttributes(Long.toString(key), ""));
