@@ -1,6 +1,5 @@
 package io.raftlog;
 
-import io.raftlog.internal.replica.log.StoredLevels;
 import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.StorageException;
 import io.raftlog.spi.StorageListener;
@@ -164,11 +163,6 @@ public final class ChaosLog {
 
   synchronized ByteBuffer durableHardState() {
     return hardState;
-  }
-
-  /** Rewrites the hard state as an older build would. */
-  synchronized void dropStoredLevel() {
-    hardState = hardState == null ? null : StoredLevels.without(hardState);
   }
 
   synchronized int hardStateBits() {

@@ -30,12 +30,18 @@ class CreatedLogsTest {
         cluster
             .node("a")
             .createLog(
-                "t", TestCluster.fast().retention(new Retention(Duration.ofDays(1), 1, 2)).build());
+                "t",
+                TestCluster.fast()
+                    .retention(new Retention(Duration.ofDays(1), 1, 2, Long.MAX_VALUE))
+                    .build());
     var second =
         cluster
             .node("b")
             .createLog(
-                "t", TestCluster.fast().retention(new Retention(Duration.ofDays(2), 3, 4)).build());
+                "t",
+                TestCluster.fast()
+                    .retention(new Retention(Duration.ofDays(2), 3, 4, Long.MAX_VALUE))
+                    .build());
 
     assertThat(get(get(first).append("p", 0, bytes("x"))).offset()).isZero();
     assertThat(get(get(second).append("p", 1, bytes("y"))).offset()).isEqualTo(1);

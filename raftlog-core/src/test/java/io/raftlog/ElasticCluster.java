@@ -3,7 +3,6 @@ package io.raftlog;
 import static io.raftlog.TestCluster.get;
 import static org.awaitility.Awaitility.await;
 
-import io.raftlog.internal.replica.log.StoredLevels;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
 import io.raftlog.spi.Transport;
@@ -83,17 +82,6 @@ final class ElasticCluster implements AutoCloseable {
   RaftLogNode startOn(MemoryStorage prepared, String id, String... members) {
     storages.put(id, prepared.reopened());
     configured.put(id, Set.of(members));
-    return start(id);
-  }
-
-  /** Starts a stopped node without its stored feature levels, as after an older build. */
-  RaftLogNode startWithoutLevels(String id) {
-    MemoryStorage storage = storages.get(id);
-    try (storage) {
-      storage.open("test", new NodeId(id));
-      storage.logIds().orElseThrow().forEach(logId -> StoredLevels.drop(storage, logId));
-    }
-    storages.put(id, storage.reopened());
     return start(id);
   }
 

@@ -113,7 +113,7 @@ class ObserverContractTest {
     }
 
     @Override
-    public void appendFailed(RaftLogException cause) {
+    public void appendFailed(Throwable cause) {
       events.add(cause.getClass().getSimpleName());
     }
 

@@ -219,8 +219,8 @@ class OneClusterTest {
   void shouldReplaceALostNodeWhoseVersionTheOthersHaveForgotten() {
     cluster.bootstrap("a", "b", "c");
     List.of("a", "b", "c").forEach(cluster::stop);
-    cluster.startWithoutLevels("a");
-    cluster.startWithoutLevels("b");
+    cluster.start("a");
+    cluster.start("b");
     cluster.startEmpty("d", "a", "b");
     soon(cluster.node("a")::isReady);
     String follower = cluster.log("a").status().role() == LogStatus.Role.LEADER ? "b" : "a";
@@ -234,7 +234,7 @@ class OneClusterTest {
   void shouldRemoveTwoLostNodesWhoseVersionsTheOthersHaveForgotten() {
     cluster.bootstrap("a", "b", "c", "d", "e");
     List.of("a", "b", "c", "d", "e").forEach(cluster::stop);
-    List.of("a", "b", "c").forEach(cluster::startWithoutLevels);
+    List.of("a", "b", "c").forEach(cluster::start);
 
     get(cluster.members("a").remove("d"));
     get(cluster.members("a").remove("e"));

@@ -83,11 +83,8 @@ class StateRebuildTest {
       cluster.bootstrap("a", "b", "c");
       get(cluster.node("a").replicated(TestCluster.LOG, () -> new Ledger(event -> {})).snapshot());
       List.of("a", "b", "c").forEach(cluster::stop);
-      cluster.startWithoutLevels("b");
-      var machine =
-          cluster
-              .startWithoutLevels("a")
-              .replicated(TestCluster.LOG, () -> new Ledger(event -> {}));
+      cluster.start("b");
+      var machine = cluster.start("a").replicated(TestCluster.LOG, () -> new Ledger(event -> {}));
 
       assertThat(get(machine.rebuildFrom(0))).isEqualTo(machine.status().snapshotOffset());
     }

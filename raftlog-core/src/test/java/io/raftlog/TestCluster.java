@@ -140,12 +140,6 @@ final class TestCluster implements AutoCloseable {
     return put(id, builder(id).log(LOG, options).start());
   }
 
-  /** Starts a stopped node without its stored feature level, as after an older build. */
-  void startWithoutLevels(String id) {
-    stored(id).dropStoredLevel();
-    start(id);
-  }
-
   RaftLogNode put(String id, RaftLogNode node) {
     nodes.put(id, node);
     if (OnClients.isOn()) {

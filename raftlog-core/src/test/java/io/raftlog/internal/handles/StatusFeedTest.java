@@ -3,6 +3,7 @@ package io.raftlog.internal.handles;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.LogStatus;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +31,19 @@ class StatusFeedTest {
 
   private LogStatus status() {
     return new LogStatus(
-        LogStatus.Role.FOLLOWER, term, true, Optional.empty(), true, 0, 0, Optional.empty());
+        LogStatus.Role.FOLLOWER,
+        term,
+        true,
+        Optional.empty(),
+        true,
+        0,
+        0,
+        Optional.empty(),
+        true,
+        Duration.ZERO,
+        List.of(),
+        Optional.empty(),
+        List.of(),
+        Optional.empty());
   }
 }

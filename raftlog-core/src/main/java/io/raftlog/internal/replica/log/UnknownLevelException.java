@@ -2,6 +2,7 @@ package io.raftlog.internal.replica.log;
 
 import io.raftlog.internal.format.entry.MalformedEntryException;
 import io.raftlog.internal.replica.port.FeatureLevels;
+import java.nio.ByteBuffer;
 
 /** Stored data is intact, but a newer version of raftlog wrote it. */
 public final class UnknownLevelException extends MalformedEntryException {
@@ -13,8 +14,9 @@ public final class UnknownLevelException extends MalformedEntryException {
             .formatted(level, FeatureLevels.OWN));
   }
 
-  /** Returns the level that a log has used, or throws if this version does not support it. */
-  static int check(int level) {
+  /** Reads the level that a log has used, and throws if this version does not support it. */
+  static int read(ByteBuffer from) {
+    int level = Math.max(FeatureLevels.STORED, from.get() & 0xff);
     if (level > FeatureLevels.OWN) {
       throw new UnknownLevelException(level);
     }

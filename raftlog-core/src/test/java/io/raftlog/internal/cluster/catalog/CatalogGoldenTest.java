@@ -17,7 +17,6 @@ import io.raftlog.LogOptions;
 import io.raftlog.NodeId;
 import io.raftlog.Retention;
 import io.raftlog.internal.cluster.catalog.CatalogCommands.Kind;
-import io.raftlog.internal.core.state.HardState;
 import io.raftlog.internal.format.entry.Fields;
 import io.raftlog.internal.format.entry.GoldenBytes;
 import io.raftlog.internal.format.entry.Member;
@@ -181,10 +180,6 @@ class CatalogGoldenTest {
 
     assertThat(created.options().compression()).isEqualTo(Compression.ON);
     assertThat(older).isEqualTo(LogTemplate.of(OPTIONS, older.founders()));
-    assertThat(
-            new HardState(1, null, new CreatedLog("orders", 2, older).formation(ORIGIN))
-                .mayCompress())
-        .isFalse();
   }
 
   static Stream<Arguments> templates() {

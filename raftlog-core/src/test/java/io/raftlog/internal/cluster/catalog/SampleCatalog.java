@@ -45,7 +45,7 @@ public final class SampleCatalog {
         .maxInFlightAppends(707)
         .maxWaitingReads(808)
         .cacheBytes(90_009)
-        .retention(new Retention(Duration.ofHours(10), 11_000_011, 12_000_012))
+        .retention(new Retention(Duration.ofHours(10), 11_000_011, 12_000_012, Long.MAX_VALUE))
         .maxProducers(1_313)
         .producerExpiry(Duration.ofHours(14));
   }

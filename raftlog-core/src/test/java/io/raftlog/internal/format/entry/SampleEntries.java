@@ -147,7 +147,8 @@ final class SampleEntries {
   }
 
   private static ByteBuffer trim() {
-    TrimState state = new TrimState(500, 3, new Retention(Duration.ofNanos(4), 5, 6));
+    TrimState state =
+        new TrimState(500, 3, new Retention(Duration.ofNanos(4), 5, 6, Long.MAX_VALUE));
     ByteBuffer entry =
         ByteBuffer.allocate(EntryLayout.HEADER_BYTES + TrimState.NONE.encodedBytes());
     return control(

@@ -149,7 +149,9 @@ class WireGoldenTest {
           bootstrapped(new AppendResponse(7, 300, true, 1010, 1005, 1004, 5, 990, true, false));
       case TRIM_REQUEST ->
           ofLevelTwo(
-              new TrimRequest(7, new TrimState(500, 3, new Retention(Duration.ofNanos(4), 5, 6))));
+              new TrimRequest(
+                  7,
+                  new TrimState(500, 3, new Retention(Duration.ofNanos(4), 5, 6, Long.MAX_VALUE))));
       case SNAPSHOT_REQUEST -> ofLevelTwo(new SnapshotRequest(7, 12, 9, 100, 64));
       case SNAPSHOT_RESPONSE -> ofLevelTwo(new SnapshotResponse(7, 12, 100));
       case REPAIR_REQUEST -> ofLevelTwo(new RepairRequest(7, 12));

@@ -119,9 +119,9 @@ class ConsumeGoldenTest {
   }
 
   @Test
-  void shouldAppendTheExtensionAfterAllFieldsThatEarlierVersionsRead() {
+  void shouldAppendTheExtensionAfterAllOtherFields() {
     ConsumerHeartbeat plain = decode(extended(""));
-    ConsumerDetails details = new ConsumerDetails(new ConsumerDetails.Outbox(300, 2, 7), true);
+    ConsumerDetails details = new ConsumerDetails(new ConsumerDetails.Outbox(300, 2, 7), List.of());
     ConsumerHeartbeat heartbeat =
         new ConsumerHeartbeat(
             1,
@@ -147,13 +147,13 @@ class ConsumeGoldenTest {
             .toList();
     long max = Long.MAX_VALUE;
     ConsumerDetails details =
-        new ConsumerDetails(new ConsumerDetails.Outbox(max, max, max), true, failing);
+        new ConsumerDetails(new ConsumerDetails.Outbox(max, max, max), failing);
     ConsumerHeartbeat heartbeat =
         new ConsumerHeartbeat(
             1, 2, plain.echo(), List.of(plain.consumers().get(0).with(details)), List.of());
 
     assertThat(decode(heartbeat.encode()).consumers().get(0).details())
-        .isEqualTo(new ConsumerDetails(details.outbox(), true, failing.subList(0, 28)));
+        .isEqualTo(new ConsumerDetails(details.outbox(), failing.subList(0, 28)));
   }
 
   @Test

@@ -11,7 +11,6 @@ import io.raftlog.internal.format.entry.EntryLayout;
 import io.raftlog.internal.format.entry.GoldenBytes;
 import io.raftlog.internal.format.message.Lineage;
 import io.raftlog.internal.replica.port.FeatureLevels;
-import io.raftlog.internal.replica.port.ReachedLevel;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -87,13 +86,7 @@ final class LineageCheckTest {
     leader.onApply(entry(5, 7, 200));
     var stored =
         new HardStateCodec.Stored(
-            HardState.EMPTY.inTerm(7),
-            6,
-            TimeSteps.NONE,
-            ReachedLevel.NONE,
-            FeatureLevels.BASIC,
-            4,
-            leader.own());
+            HardState.EMPTY.inTerm(7), 6, TimeSteps.NONE, FeatureLevels.STORED, 4, leader.own());
 
     ByteBuffer encoded = HardStateCodec.encode(stored);
 
