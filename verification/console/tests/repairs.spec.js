@@ -83,13 +83,9 @@ test("pauses and resumes a group with the keyboard alone", async ({ ui, page, cl
     await expect(ui.button(label)).toBeFocused();
     await page.keyboard.press("Enter");
     await expect(ui.button("Cancel", ui.dialog)).toBeFocused();
+    if (label === "Pause") await expect(ui.dialog).toContainText("until you resume it");
     await page.keyboard.press("Tab");
     await page.keyboard.press("Enter");
     await expect(ui.figure("State")).toHaveText(state);
   }
-
-  // The log has now used the feature level of a pause.
-  await ui.button("Pause").click();
-  await expect(ui.dialog).toContainText("until you resume it");
-  await expect(ui.dialog).not.toContainText("feature level");
 });

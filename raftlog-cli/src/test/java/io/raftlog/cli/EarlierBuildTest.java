@@ -5,25 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs this command line against the endpoint of an earlier build, and the reverse. Both must print
+ * Runs this command line against the endpoint of the last release, and the reverse. Both must print
  * what the earlier command line prints with its own endpoint.
  */
 @Tag("slow")
 @EnabledIfSystemProperty(
     named = "earlier",
     matches = ".+",
-    disabledReason = "-Dearlier names no jars of an earlier build; .ci/earlier makes them")
+    disabledReason =
+        "-Dearlier does not name the jars of the last release; .ci/earlier builds them")
 class EarlierBuildTest {
   private static final List<String> MODULES =
       List.of("raftlog-core", "raftlog-storage-rocksdb", "raftlog-admin", "raftlog-cli");
@@ -67,22 +65,9 @@ class EarlierBuildTest {
     void close();
   }
 
-  static List<Path> buildsWithACommandLine() {
-    List<Path> builds =
-        Stream.of(System.getProperty("earlier").split(",", -1))
-            .map(Path::of)
-            .filter(directory -> Files.exists(directory.resolve("raftlog-cli.jar")))
-            .toList();
-    assertThat(builds)
-        .as("the builds in -Dearlier that have raftlog-cli.jar; list all that .ci/earlier builds")
-        .isNotEmpty();
-    return builds;
-  }
-
-  @ParameterizedTest
-  @MethodSource("buildsWithACommandLine")
-  void shouldPrintTheSameResultsInBothDirections(Path directory) throws Exception {
-    try (URLClassLoader loader = classLoader(directory)) {
+  @Test
+  void shouldPrintTheSameResultsInBothDirections() throws Exception {
+    try (URLClassLoader loader = classLoader(Path.of(System.getProperty("earlier")))) {
       Class<?> type = loader.loadClass(LoadedBuild.class.getName());
       Build earlier = (Build) type.getConstructor().newInstance();
       Build current = new LoadedBuild();
@@ -94,15 +79,10 @@ class EarlierBuildTest {
       assertThat(transcript(earlier, current))
           .as("with the earlier command line")
           .isEqualTo(expected);
-      if (loader.findResource("io/raftlog/cli/EraseCommand.class") != null) {
-        assertErases(current, earlier);
-        assertErases(earlier, current);
-      }
-      // Only builds with this class describe what a deletion destroys.
-      if (loader.findResource("io/raftlog/cli/Deletion.class") != null) {
-        assertDeletes(current, earlier);
-        assertDeletes(earlier, current);
-      }
+      assertErases(current, earlier);
+      assertErases(earlier, current);
+      assertDeletes(current, earlier);
+      assertDeletes(earlier, current);
     }
   }
 

@@ -22,7 +22,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * The command line and the endpoint of the build whose class loader has loaded this class. It may
- * therefore use only what all builds with a command line have.
+ * therefore use only what the last release has too.
  */
 public final class LoadedBuild implements EarlierBuildTest.Build {
   private static final String TOKEN = "0123456789abcdef";

@@ -102,7 +102,7 @@ public final class TestSummary {
         .forEach(each -> System.out.printf("%6.0f s  %s%n", each.getValue(), each.getKey()));
   }
 
-  /** Finds the test reports written since the given time, which excludes earlier builds. */
+  /** Finds the test reports written since the given time, which excludes previous runs. */
   private static List<Path> reports(Path project, Instant since) throws IOException {
     try (Stream<Path> found =
         Files.find(

@@ -7,15 +7,13 @@ import io.raftlog.trials.update.EarlierBuild;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Kills leaders in a cluster that mixes the current build with an earlier build, as during a
+ * Kills leaders in a cluster that mixes the current build with the last release, as during a
  * rolling upgrade.
  */
 @EnabledIfSystemProperty(
@@ -25,21 +23,18 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("long")
 class MixedBuildsIT {
   /**
-   * Pairs each earlier build with the nodes that run it. These are a majority; {@code
-   * -Deffort=full} adds a case with a minority.
+   * The nodes that run the last release. They are a majority; {@code -Deffort=full} adds a case
+   * with a minority.
    */
-  static Stream<Arguments> earlierNodes() {
-    List<String> choices =
-        "full".equals(System.getProperty("effort")) ? List.of("n1", "n1,n2") : List.of("n1,n2");
-    return EarlierBuild.given(build -> true)
-        .flatMap(build -> choices.stream().map(nodes -> Arguments.of(build, nodes)));
+  static List<String> earlierNodes() {
+    return "full".equals(System.getProperty("effort")) ? List.of("n1", "n1,n2") : List.of("n1,n2");
   }
 
   @ParameterizedTest
   @MethodSource("earlierNodes")
-  void shouldLoseNothingWhenSomeNodesRunAnEarlierBuild(EarlierBuild build, String nodes) {
+  void shouldLoseNothingWhenSomeNodesRunTheLastRelease(String nodes) {
     Map<String, String> classPaths = new LinkedHashMap<>();
-    List.of(nodes.split(",")).forEach(node -> classPaths.put(node, build.classPath()));
+    List.of(nodes.split(",")).forEach(node -> classPaths.put(node, EarlierBuild.classPath()));
 
     CapturedConsole captured = new CapturedConsole();
     int exitCode = KillNine.run(captured.console(), 4, classPaths);

@@ -13,8 +13,8 @@ import javax.sql.DataSource;
 
 /**
  * A member with a transactional consumer that writes an invoice for each order. Supplies the port
- * of its admin endpoint. This class is also loaded with earlier builds, so it may use only the API
- * of commit 63901e3.
+ * of its admin endpoint. This class is also loaded with the last release, so it may use only that
+ * release's API.
  */
 public final class BillingMember implements AutoCloseable, IntSupplier {
   static final String TOKEN = "token-of-the-shared-database";

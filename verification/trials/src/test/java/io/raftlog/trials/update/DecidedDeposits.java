@@ -11,8 +11,8 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Implements {@link Deposits} with a {@link Decider}. This class is also loaded with earlier
- * builds, so it may use only the API of commit 1c5b321.
+ * Implements {@link Deposits} with a {@link Decider}. This class is also loaded with the last
+ * release, so it may use only that release's API.
  */
 public final class DecidedDeposits implements Deposits {
   static final String LOG = "deposits";

@@ -9,10 +9,12 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Implements {@link Account} with {@link Events}. This class is also loaded with earlier builds, so
- * it may use only the API of commit b7bfc56.
+ * Implements {@link Account} with {@link Events}. This class is also loaded with the last release,
+ * so it may use only that release's API.
  */
 public final class EventAccount implements Account {
+  static final String KEY = "account";
+
   private final Events events;
 
   public EventAccount(LoadedNode host) {
@@ -22,18 +24,14 @@ public final class EventAccount implements Account {
   @Override
   public List<String> history() {
     List<String> payloads = new ArrayList<>();
-    events
-        .read(KeyedRecords.KEY, 0, event -> payloads.add(UTF_8.decode(event.payload()).toString()))
-        .join();
+    events.read(KEY, 0, event -> payloads.add(UTF_8.decode(event.payload()).toString())).join();
     return payloads;
   }
 
   @Override
   public OptionalLong append(String requestId, long version) {
     List<Message> event = List.of(Message.ofText(requestId));
-    Events.Result result = events.append(requestId, KeyedRecords.KEY, version, event).join();
-    return result.isAppended()
-        ? OptionalLong.of(result.version(KeyedRecords.KEY))
-        : OptionalLong.empty();
+    Events.Result result = events.append(requestId, KEY, version, event).join();
+    return result.isAppended() ? OptionalLong.of(result.version(KEY)) : OptionalLong.empty();
   }
 }

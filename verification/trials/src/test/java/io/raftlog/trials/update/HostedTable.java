@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
 /**
- * Hosts a table on one node, and swaps the value of one key. This class is also loaded with earlier
- * builds, so it may use only the API of commit 8e8dfa6.
+ * Hosts a table on one node, and swaps the value of one key. This class is also loaded with the
+ * last release, so it may use only that release's API.
  */
 public final class HostedTable implements UnaryOperator<String> {
   private static final String LOG = "table";

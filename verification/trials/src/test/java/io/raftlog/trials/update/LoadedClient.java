@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
 
 /**
  * A client that appends and consumes until it is closed. Supplies the number of acknowledged
- * appends. It is also loaded with earlier builds, so it may use only the API of commit f9e1728.
+ * appends. This class is also loaded with the last release, so it may use only that release's API.
  */
 public final class LoadedClient implements AutoCloseable, LongSupplier {
   static final String TOKEN = "token-of-the-rolling-update";
@@ -31,7 +31,7 @@ public final class LoadedClient implements AutoCloseable, LongSupplier {
     load = CompletableFuture.runAsync(() -> append(id), task -> new Thread(task).start());
   }
 
-  static RaftLogClient connect(String id, String servers) {
+  private static RaftLogClient connect(String id, String servers) {
     return RaftLogClient.builder()
         .id(id)
         .cluster("update")

@@ -15,7 +15,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * A node with a producer that appends until it is closed. An earlier build's class loader may load
+ * A node with a producer that appends until it is closed. The last release's class loader may load
  * this class, so the test calls it through JDK interfaces. {@link BooleanSupplier} tells whether
  * the node is the leader, and {@link LongSupplier} how many appends were acknowledged.
  */
@@ -42,10 +42,6 @@ public final class LoadedNode implements AutoCloseable, BooleanSupplier, LongSup
     load = CompletableFuture.runAsync(() -> append(id, sequence), task -> new Thread(task).start());
   }
 
-  static RaftLogNode start(String id, Map<String, String> addresses, Path directory) {
-    return builder(id, addresses, directory).start();
-  }
-
   static RaftLogNode.Builder builder(String id, Map<String, String> addresses, Path directory) {
     RaftLogNode.Builder builder = RaftLogNode.builder(id).cluster("update");
     addresses.forEach(builder::member);
@@ -57,8 +53,7 @@ public final class LoadedNode implements AutoCloseable, BooleanSupplier, LongSup
 
   private void append(String producer, long first) {
     for (long sequence = first; !stopped; sequence++) {
-      // Every eighth record is large enough to be compressed. A log that predates compression must
-      // leave it uncompressed, or no node could be downgraded.
+      // Every eighth record is large enough to be compressed.
       log().append(producer, sequence, new byte[sequence % 8 == 0 ? 5_000 : 100]).join();
       acknowledged = sequence + 1;
     }
@@ -90,11 +85,6 @@ public final class LoadedNode implements AutoCloseable, BooleanSupplier, LongSup
   /** Appends a record to an added log, and returns its offset. */
   public long appendTo(String logId, long sequence) {
     return node.log(logId).append("added", sequence, new byte[1]).join().offset();
-  }
-
-  /** Must be called on the leader. */
-  public void transferLeadership(String next) {
-    log().transferLeadership(next).join();
   }
 
   public void stopLoad() {

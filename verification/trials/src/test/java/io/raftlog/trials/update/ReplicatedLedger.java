@@ -24,8 +24,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Implements {@link Ledger} on one node. This class is also loaded with earlier builds, so it may
- * use only the API of commit 47b19e3.
+ * Implements {@link Ledger} on one node. This class is also loaded with the last release, so it may
+ * use only that release's API.
  */
 public final class ReplicatedLedger implements Ledger {
   static final String LOG = "ledger";

@@ -7,7 +7,7 @@ import java.util.function.LongConsumer;
 
 /**
  * Makes a node serve clients and join their consumer group, until the node closes. May use only the
- * API of commit f9e1728.
+ * API of the last release.
  */
 public final class ServingMember {
   private ServingMember() {}

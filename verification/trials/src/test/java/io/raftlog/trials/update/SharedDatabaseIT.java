@@ -24,17 +24,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntConsumer;
 import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs transactional consumers of this build and of an earlier build in one group, on one database.
+ * Runs transactional consumers of this build and of the last release in one group, on one database.
  * Both builds write dead letters, replay them and apply the copies.
  */
 @EnabledIfSystemProperty(
@@ -59,10 +57,6 @@ class SharedDatabaseIT {
   private volatile boolean hasBug;
   private int orders;
 
-  static Stream<EarlierBuild> withJdbc() {
-    return EarlierBuild.given(EarlierBuild::hasJdbc);
-  }
-
   @AfterEach
   void stop() throws Exception {
     for (AutoCloseable member : members.values()) {
@@ -74,16 +68,15 @@ class SharedDatabaseIT {
     }
   }
 
-  @ParameterizedTest
-  @MethodSource("withJdbc")
-  void shouldBillEachOrderOnceWhicheverBuildFailsOrReplaysIt(EarlierBuild jars) throws Exception {
-    earlier = jars.classLoader();
+  @Test
+  void shouldBillEachOrderOnceWhicheverBuildFailsOrReplaysIt() throws Exception {
+    earlier = EarlierBuild.classLoader();
     pool.setMaxConnections(30);
     try (Connection connection = pool.getConnection();
         var statement = connection.createStatement()) {
       statement.execute("CREATE TABLE invoices (id INT)");
     }
-    // The earlier build creates its tables first, and this build then adds its own.
+    // The last release creates the tables.
     start("n2", earlier);
     start("n3", earlier);
     start("n1", current);
