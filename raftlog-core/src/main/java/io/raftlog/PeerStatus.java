@@ -11,8 +11,8 @@ import java.util.OptionalLong;
  * @param connected whether this node can send to the member; a member that has just died may seem
  *     connected for some seconds. Always true if the transport does not report its connections
  * @param problem why the last attempt to connect failed, for instance because of a wrong address.
- *     The leader also reports why a connected member cannot catch up: the member's version is too
- *     old, or an entry is corrupted. Every node reports a member's full disk, once the leader knows
+ *     The leader also reports why a connected member cannot catch up: its release cannot read the
+ *     log, or an entry is corrupted. Every node reports a member's full disk, once the leader knows
  *     of it. A node without a leader reports a member that was bootstrapped separately or runs on
  *     an older copy of its data, and the absent voters that such a copy must wait for. Empty if
  *     there is no problem

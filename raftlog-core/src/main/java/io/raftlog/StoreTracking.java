@@ -3,8 +3,7 @@ package io.raftlog;
 /**
  * Selects the consumer groups for which the log records the offsets that were committed to an
  * {@link ExternalStore}. This is called tracking, and lets a consumer detect that its database has
- * lost commits. Tracking begins only when all members support feature level 13, and the log cannot
- * be downgraded below that level afterwards. A tracked group stays tracked until it is removed.
+ * lost commits. A tracked group stays tracked until it is removed.
  */
 public enum StoreTracking {
   /**
@@ -17,6 +16,6 @@ public enum StoreTracking {
    * so that slices can move between old and new instances.
    */
   ON,
-  /** Does not start to track any group, so that a downgrade remains possible. */
+  /** Does not start to track any group. */
   OFF
 }

@@ -5,7 +5,6 @@ import static io.raftlog.ServedCluster.thrownBy;
 import static io.raftlog.TestCluster.bytes;
 import static io.raftlog.TestCluster.failure;
 import static io.raftlog.TestCluster.get;
-import static io.raftlog.TrimmedCluster.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -81,11 +80,6 @@ class ClientEventsAccessTest {
         .events(LOG);
   }
 
-  private boolean hasHeardFromAll(String member) {
-    return cluster.node(member).log(LOG).status().peers().stream()
-        .allMatch(peer -> peer.behind().isPresent());
-  }
-
   @Test
   void shouldRefuseTheIdOfAnotherScopedPrincipal() {
     Events music = scoped("music");
@@ -93,8 +87,6 @@ class ClientEventsAccessTest {
     Events member = cluster.node("n2").events(LOG);
     List<Message> unkeyed = List.of(Message.ofText("event"));
     get(member.append("shared", "b", 0, unkeyed));
-    // The leader learns each member's feature level from its first response.
-    until(() -> ServedCluster.MEMBERS.stream().anyMatch(this::hasHeardFromAll));
     get(music.append("invoice-1", "a", 0, EVENT));
 
     assertThat(thrownBy(video.append("invoice-1", "a", 2, EVENT)))

@@ -46,25 +46,24 @@ class ClientHandoverTest {
   }
 
   @Test
-  void shouldFinishOpenCommandsOfNewAndOlderClientsBeforeClosing() {
+  void shouldFinishOpenCommandsBeforeClosing() {
     start(LOG, this::block, () -> {});
     Request.Builder submit = Request.newBuilder().setSubmit(Submit.getDefaultInstance());
-    try (RawClient older = new RawClient(cluster, ServedCluster.TOKEN)) {
+    try (RawClient other = new RawClient(cluster, ServedCluster.TOKEN)) {
       CompletableFuture<Answer> open = client.commands(LOG).submit(COMMAND);
-      long openOfOlder = older.send(submit);
+      long openOfOther = other.send(submit);
       await().atMost(SOON).until(() -> cluster.payloads("n2").size() == 2);
       dialer.allowFailover(client);
 
       CompletableFuture<Void> closed =
           CompletableFuture.runAsync(
               () -> cluster.stopServing("n1"), task -> new Thread(task).start());
-      await().atMost(SOON).until(() -> older.awaitReply(0).getClosing());
+      await().atMost(SOON).until(() -> other.awaitReply(0).getClosing());
       CompletableFuture<Answer> next = client.commands(LOG).submit(COMMAND);
-      assertThat(older.call(submit).hasLater()).isTrue();
       released.complete(null);
 
       assertThat(get(open).offset()).isLessThan(get(next).offset());
-      assertThat(older.awaitReply(openOfOlder).hasAnswered()).isTrue();
+      assertThat(other.awaitReply(openOfOther).hasAnswered()).isTrue();
       get(closed);
       assertThat(cluster.payloads("n2")).hasSize(3);
     }

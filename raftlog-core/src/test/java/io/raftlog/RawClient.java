@@ -24,18 +24,16 @@ final class RawClient implements ClientChannel.Receiver, AutoCloseable {
 
   /** Connects to n1, performs the handshake, and attaches to the log. */
   RawClient(ServedCluster cluster, String token) {
+    this(cluster, Hello.newBuilder().setToken(token).setAcceptsEarlierReuse(true));
+  }
+
+  RawClient(ServedCluster cluster, Hello.Builder hello) {
     dialer = cluster.network.dial("n1");
     dialer.start(new NodeId("raw"));
     channel = dialer.dial(this);
     send(
         Request.newBuilder()
-            .setHello(
-                Hello.newBuilder()
-                    .setProtocol(1)
-                    .setCluster("test")
-                    .setToken(token)
-                    .setClient("raw")
-                    .setAttachment(1))
+            .setHello(hello.setProtocol(1).setCluster("test").setClient("raw").setAttachment(1))
             .build()
             .toByteArray());
     awaitReply(0);

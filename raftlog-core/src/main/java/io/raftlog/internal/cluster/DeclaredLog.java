@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 
 /**
  * A log in a member's builder, and its state on that member. If two members' builders differ, the
- * response to a poll lists these logs in its frame body, which older builds ignore.
+ * response to a poll lists these logs in its frame body.
  *
  * @param isUnusedImport whether the log cannot bootstrap until every member has imported its file
  */

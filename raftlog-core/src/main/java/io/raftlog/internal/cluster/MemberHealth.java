@@ -2,7 +2,7 @@ package io.raftlog.internal.cluster;
 
 /** What a member says about itself in response to a status poll. */
 public enum MemberHealth {
-  /** The member is ready, or runs an earlier release that does not report its health. */
+  /** The member is ready. */
   READY(0),
   /** See {@link io.raftlog.RaftLogNode#isReady}. */
   NOT_READY(1),
@@ -14,10 +14,7 @@ public enum MemberHealth {
   WAITING_UNREADY(4),
   /** The member is closing, and may stop at any moment. */
   LEAVING(5),
-  /**
-   * The member's only problem is a state machine that advances, but lags behind its log. Earlier
-   * releases read this as {@link #NOT_READY}.
-   */
+  /** The member's only problem is a state machine that advances, but lags behind its log. */
   LAGGING(6);
 
   /** The byte that is sent on the wire, so it must not change. */

@@ -281,7 +281,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
             || waitingBytes == 0
             || waitingBytes + records.encodedBytes() <= log.writes.maxWaitingBytes();
     if (waitingCalls < MAX_CALLS && fits) {
-      return records == null ? null : log.rejectionOfResults();
+      return records == null ? null : log.rejectionOfRecords();
     }
     return new BackpressureException(
         "subscription \"%s\": %s commits are already waiting, so this commit was rejected; retry when some have completed"

@@ -14,8 +14,7 @@ import java.util.concurrent.CompletableFuture;
  * Used only by the apply thread, except for {@link #write}.
  *
  * <p>The mark is stored as the committed offset of the internal subscription {@link
- * SubscriptionId#APPLIED}. It therefore occupies no record, and earlier raftlog versions preserve
- * it without understanding it.
+ * SubscriptionId#APPLIED}. It therefore occupies no record.
  */
 final class AppliedMark {
   /**

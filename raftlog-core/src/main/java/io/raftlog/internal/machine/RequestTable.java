@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * and any thread may call {@link #knows} and {@link #usage}.
  *
  * <p>Initially, requests expire in insertion order, so a request with a long expiry delays the
- * expiry of later requests. Earlier raftlog versions know only that rule, and all nodes must make
+ * expiry of later requests. Stored commands were applied under that rule, and a replay must make
  * the same decisions. The table therefore switches to individual expiry only at a {@link Signal} in
  * the log.
  *

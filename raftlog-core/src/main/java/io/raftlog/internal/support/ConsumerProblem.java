@@ -71,8 +71,7 @@ public record ConsumerProblem(String text, OptionalLong offset, boolean isBlocki
   }
 
   /**
-   * Returns the kind of the problem in a consumer's status, which may come from this or an earlier
-   * version.
+   * Returns the kind of the problem in a consumer's status, which may come from release be8fe89e.
    */
   public static ProblemKind kindOf(String text, OptionalLong offset) {
     if (text.isEmpty()) {

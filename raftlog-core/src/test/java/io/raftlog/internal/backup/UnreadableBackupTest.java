@@ -101,15 +101,8 @@ class UnreadableBackupTest {
 
   @Test
   void shouldAskForANewerVersionIfAnExportHasANewerFeatureLevel() throws IOException {
-    ByteBuffer plain = Checkpoint.empty().encode().position(Integer.BYTES);
-    // Checkpoint format 4: a checksum, the version, the level, and a checkpoint of format 3.
-    ByteBuffer newer =
-        ByteBuffer.allocate(plain.limit() + 2)
-            .putInt(0)
-            .put((byte) 4)
-            .put((byte) (FeatureLevels.OWN + 1))
-            .put(plain)
-            .flip();
+    // The level follows the checksum and the version.
+    ByteBuffer newer = Checkpoint.empty().encode().put(5, (byte) (FeatureLevels.OWN + 1));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     BackupWriter writer = new BackupWriter(out);
     writer.writeHeader(new BackupHeader("orders", 0, 0, newer.putInt(0, Checkpoint.crc(newer))));

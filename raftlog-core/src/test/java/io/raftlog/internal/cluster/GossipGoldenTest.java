@@ -42,14 +42,12 @@ class GossipGoldenTest {
   }
 
   @Test
-  void shouldPutLeavingMembersBehindTheFieldsThatEarlierVersionsRead() {
-    GossipMessage message =
-        sample(GossipMessage.Kind.WANTS_CATALOG, List.of(new NodeId("n3")), MemberHealth.READY);
+  void shouldSkipTheLeavingMembersThatTheLastReleaseSends() {
+    GossipMessage message = sample(GossipMessage.Kind.WANTS_CATALOG);
     String golden = HexFormat.of().formatHex(GoldenBytes.read(file(message.kind())));
+    byte[] withLeaving = HexFormat.of().parseHex(golden + "00000001" + "00026e33");
 
-    assertThat(HexFormat.of().formatHex(message.encode().array()))
-        .isEqualTo(golden + "00000001" + "00026e33");
-    assertThat(GossipMessage.decode(message.encode())).isEqualTo(message);
+    assertThat(GossipMessage.decode(ByteBuffer.wrap(withLeaving))).isEqualTo(message);
   }
 
   @ParameterizedTest
@@ -61,8 +59,8 @@ class GossipGoldenTest {
     "WAITING_UNREADY, 040000000100026e32",
     "LEAVING, 050000000100026e32"
   })
-  void shouldPutTheHealthBehindTheFieldsThatEarlierVersionsRead(MemberHealth health, String code) {
-    GossipMessage message = sample(GossipMessage.Kind.ANSWER, List.of(), health);
+  void shouldPutTheHealthBehindTheRequiredFields(MemberHealth health, String code) {
+    GossipMessage message = sample(GossipMessage.Kind.ANSWER, health);
     String golden = HexFormat.of().formatHex(GoldenBytes.read(file(message.kind())));
 
     assertThat(HexFormat.of().formatHex(message.encode().array()))
@@ -112,23 +110,19 @@ class GossipGoldenTest {
   }
 
   private static GossipMessage answerWith(List<ReplicaNotice> notices) {
-    return sample(GossipMessage.Kind.ANSWER, List.of(), MemberHealth.READY, notices);
+    return sample(GossipMessage.Kind.ANSWER, MemberHealth.READY, notices);
   }
 
   private static GossipMessage sample(GossipMessage.Kind kind) {
-    return sample(kind, List.of(), MemberHealth.READY);
+    return sample(kind, MemberHealth.READY);
+  }
+
+  private static GossipMessage sample(GossipMessage.Kind kind, MemberHealth health) {
+    return sample(kind, health, List.of());
   }
 
   private static GossipMessage sample(
-      GossipMessage.Kind kind, List<NodeId> leaving, MemberHealth health) {
-    return sample(kind, leaving, health, List.of());
-  }
-
-  private static GossipMessage sample(
-      GossipMessage.Kind kind,
-      List<NodeId> leaving,
-      MemberHealth health,
-      List<ReplicaNotice> notices) {
+      GossipMessage.Kind kind, MemberHealth health, List<ReplicaNotice> notices) {
     LogsReport report =
         new LogsReport(
             true,
@@ -144,8 +138,7 @@ class GossipGoldenTest {
         0x31323334,
         SampleCatalog.roster(Roster.Phase.CATCHING_UP),
         0x4142434445464748L,
-        kind == GossipMessage.Kind.ANSWER ? report : LogsReport.EMPTY,
-        leaving);
+        kind == GossipMessage.Kind.ANSWER ? report : LogsReport.EMPTY);
   }
 
   private static String file(GossipMessage.Kind kind) {

@@ -10,8 +10,8 @@ import java.util.UUID;
 /** Encodes the commands that {@link Catalog} applies. All are idempotent. */
 public final class CatalogCommands {
   /**
-   * The kinds of command. Their names are stored in the log, so they must not change. Older nodes
-   * cannot read a new kind, so adding one requires a new feature level.
+   * The kinds of command. Their names are stored in the log, so they must not change. The last
+   * release cannot read a new kind, so adding one requires a new feature level.
    */
   enum Kind {
     FOUND,
@@ -22,10 +22,7 @@ public final class CatalogCommands {
     CANCEL,
     MOVE,
     IDENTIFY,
-    /**
-     * Adds the logs from a backup. This command needs feature level 7, but no check is necessary: a
-     * member that could read its restored storage supports that level.
-     */
+    /** Adds the logs from a backup. */
     RESTORE
   }
 

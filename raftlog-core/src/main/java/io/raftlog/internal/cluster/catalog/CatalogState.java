@@ -27,8 +27,7 @@ public record CatalogState(
 
   /**
    * The format version that marks a restored cluster; the layout is the same as in {@link
-   * #VERSION}. Nodes below feature level 7 reject this version, which keeps them from
-   * reinitializing the restored logs.
+   * #VERSION}.
    */
   private static final int RESTORED_VERSION = 2;
 

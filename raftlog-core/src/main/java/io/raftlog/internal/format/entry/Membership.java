@@ -27,7 +27,7 @@ public record Membership(
 
   /**
    * A flag in the encoded number of outgoing voters, which means that a plan version follows those
-   * voters. Older versions reject a membership with this flag.
+   * voters.
    */
   private static final int HAS_PLAN = 0x4000;
 

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the offset commits of a consumer group's slices compactly, in a single run (one item in an
- * entry's body). Needs feature level 12. The leader packs an entry after validating its commits,
- * and {@link RunCursor} presents each commit as a run of its own, so no other class depends on this
- * format. Any thread may call this class.
+ * entry's body). The leader packs an entry after validating its commits, and {@link RunCursor}
+ * presents each commit as a run of its own, so no other class depends on this format. Any thread
+ * may call this class.
  *
  * <p>The run's header holds the group's name and slice count. Its body is a list of ranges of
  * neighboring slices with the same generation and offset:

@@ -7,9 +7,8 @@ import java.util.stream.LongStream;
 
 /**
  * Encodes a retention as it is stored and sent: the age in nanoseconds, {@code minBytes} and {@code
- * heldBytes}. From feature level 6 on, if {@code maxBytes} is set, its bitwise complement precedes
- * these numbers. The complement is negative, so an older version rejects it as an invalid age
- * instead of silently ignoring the limit.
+ * heldBytes}. If {@code maxBytes} is set, its bitwise complement precedes these numbers. The
+ * complement is negative, which distinguishes it from an age.
  */
 public final class RetentionCodec {
   private RetentionCodec() {}

@@ -51,10 +51,7 @@ public record AppendRequest(
         attached);
   }
 
-  /**
-   * Returns this request as a commit notice, which needs no response. Older followers respond
-   * anyway, with the highest request id that they have seen.
-   */
+  /** Returns this request as a commit notice, which needs no response. */
   public AppendRequest asCommitNotice() {
     return new AppendRequest(
         term, 0, prevIndex, prevTerm, commitIndex, false, acknowledgedIndex, isPlanned, List.of());

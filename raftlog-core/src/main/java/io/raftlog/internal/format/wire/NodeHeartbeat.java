@@ -20,8 +20,8 @@ import java.util.Set;
  * @param takesLeaders whether leader balancing may move leaderships to the sender
  * @param isDeaf whether the sender has received no recent heartbeat from the receiver
  * @param reach the number of peers that the sender exchanges heartbeats with in both directions; 0
- *     if the sender should not lead, or runs an older version
- * @param stampNanos the sender's monotonic clock; empty if the sender runs an older version
+ *     if the sender should not lead
+ * @param stampNanos the sender's monotonic clock
  * @param echoNanos the last {@code stampNanos} that the sender has received from the receiver, if
  *     any
  * @param tokens the sender's tokens; empty if the receiver is known to have them already
@@ -33,7 +33,7 @@ public record NodeHeartbeat(
     boolean takesLeaders,
     boolean isDeaf,
     int reach,
-    OptionalLong stampNanos,
+    long stampNanos,
     OptionalLong echoNanos,
     Set<Long> tokens) {
   /** The maximum number of tokens in one heartbeat. This many tokens occupy 2 MiB. */
@@ -55,8 +55,8 @@ public record NodeHeartbeat(
             .setWantsAnswer(wantsAnswer)
             .setTakesLeaders(takesLeaders)
             .setDeaf(isDeaf)
-            .setReach(reach);
-    stampNanos.ifPresent(fields::setStampNanos);
+            .setReach(reach)
+            .setStampNanos(stampNanos);
     echoNanos.ifPresent(fields::setEchoNanos);
     byte[] beat = fields.build().toByteArray();
     ByteBuffer header = ByteBuffer.allocate(1 + beat.length).put(MARK).put(beat).flip();
@@ -86,7 +86,7 @@ public record NodeHeartbeat(
         beat.getTakesLeaders(),
         beat.getDeaf(),
         beat.getReach(),
-        beat.hasStampNanos() ? OptionalLong.of(beat.getStampNanos()) : OptionalLong.empty(),
+        beat.getStampNanos(),
         beat.hasEchoNanos() ? OptionalLong.of(beat.getEchoNanos()) : OptionalLong.empty(),
         tokens(frame));
   }

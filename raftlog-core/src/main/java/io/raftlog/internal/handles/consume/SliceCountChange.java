@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Claim all old slices. This fences their owners, and finishes their moves to the dead-letter
  *       log.
  *   <li>Release them, and append the seek that replaces them.
- *   <li>If that fails, for example because a member runs an older version, handle the old slices'
- *       records for a while, and start again.
+ *   <li>If that fails, for example because another seek came first, handle the old slices' records
+ *       for a while, and start again.
  * </ol>
  */
 final class SliceCountChange {

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>An append, a read or a message arrives: The replica runs immediately, without an extra
  *       round trip.
  *   <li>A replica stops or changes its term: Its token disappears, which wakes its peers.
- *   <li>The members' common feature level changes: The leader sends its own heartbeats until each
+ *   <li>The members' lowest feature level changes: The leader sends its own heartbeats until each
  *       running follower has responded.
  *   <li>A node stops responding: The replicas wake. Their election timeouts count from the last
  *       heartbeat that confirmed their token.

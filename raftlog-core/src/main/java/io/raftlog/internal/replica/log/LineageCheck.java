@@ -13,7 +13,7 @@ import io.raftlog.internal.format.message.Lineage;
  * entries. Because the checksum is chained, neither later elections nor trims hide a difference.
  *
  * <p>The lineage covers the index, term and timestamp of each term's first committed entry. It is
- * stored in the hard state, because earlier releases reject trailing bytes in a checkpoint.
+ * stored in the hard state, because release be8fe89e rejects trailing bytes in a checkpoint.
  */
 public final class LineageCheck {
   private Lineage own;

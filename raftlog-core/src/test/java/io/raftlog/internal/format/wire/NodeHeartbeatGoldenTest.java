@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Pins the byte format of the node heartbeat, which released nodes send and expect. */
 class NodeHeartbeatGoldenTest {
+  private static final String STAMP = "91 05 0000000000000000";
   private static final OptionalLong NONE = OptionalLong.empty();
   private static final long DIGEST = 0x0102030405060708L;
   private static final long KNOWN = 0xf1f2f3f4f5f6f7f8L;
@@ -33,20 +34,20 @@ class NodeHeartbeatGoldenTest {
     Set<Long> tokens = new TreeSet<>(List.of(-2L, 0x1112131415161718L));
     return Stream.of(
         Arguments.of(
-            new NodeHeartbeat(DIGEST, KNOWN, true, false, false, 0, NONE, NONE, tokens),
-            frame(DIGESTS + "18 01", "fffffffffffffffe 1112131415161718")),
+            new NodeHeartbeat(DIGEST, KNOWN, true, false, false, 0, 0, NONE, tokens),
+            frame(DIGESTS + "18 01" + STAMP, "fffffffffffffffe 1112131415161718")),
         Arguments.of(
-            new NodeHeartbeat(DIGEST, KNOWN, false, true, false, 0, NONE, NONE, Set.of()),
-            frame(DIGESTS + "20 01")),
+            new NodeHeartbeat(DIGEST, KNOWN, false, true, false, 0, 0, NONE, Set.of()),
+            frame(DIGESTS + "20 01" + STAMP)),
         Arguments.of(
-            new NodeHeartbeat(0, 0, false, false, true, 2, NONE, NONE, Set.of()),
-            frame("00 80 05 01 88 05 02")),
+            new NodeHeartbeat(0, 0, false, false, true, 2, 0, NONE, Set.of()),
+            frame("00 80 05 01 88 05 02" + STAMP)),
         Arguments.of(
-            new NodeHeartbeat(
-                0, 0, false, false, false, 0, OptionalLong.of(0), OptionalLong.of(-2), Set.of()),
+            new NodeHeartbeat(0, 0, false, false, false, 0, 0, OptionalLong.of(-2), Set.of()),
             frame("00 91 05 0000000000000000 99 05 feffffffffffffff")),
         Arguments.of(
-            new NodeHeartbeat(0, 0, false, false, false, 0, NONE, NONE, Set.of()), frame("00")));
+            new NodeHeartbeat(0, 0, false, false, false, 0, 0, NONE, Set.of()),
+            frame("00" + STAMP)));
   }
 
   private static Frame frame(String header, String... body) {

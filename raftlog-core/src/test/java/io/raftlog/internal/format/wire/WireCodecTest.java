@@ -76,7 +76,7 @@ class WireCodecTest {
 
   /** The acknowledged index is an optional field, so old and new nodes understand each other. */
   @Test
-  void shouldAddNothingToARequestButAFieldThatOlderNodesIgnore() throws Exception {
+  void shouldAddNothingToARequestButAnOptionalField() throws Exception {
     // given
     AppendRequest told = new AppendRequest(1, 2, 3, 1, 3, false, 3, false, List.of());
     AppendRequest untold = new AppendRequest(1, 2, 3, 1, 3, false, 0, false, List.of());

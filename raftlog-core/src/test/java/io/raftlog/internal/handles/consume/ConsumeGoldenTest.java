@@ -61,7 +61,7 @@ class ConsumeGoldenTest {
   }
 
   @Test
-  void shouldNameAClientAfterTheFieldsThatEarlierVersionsRead() {
+  void shouldNameAClientAfterTheRequiredFields() {
     NodeId from = new NodeId("n1");
     byte[] golden = GoldenBytes.read("note/consumers");
     ConsumerHeartbeat own = ConsumerHeartbeat.decode(from, ByteBuffer.wrap(golden));
@@ -89,7 +89,7 @@ class ConsumeGoldenTest {
   }
 
   @Test
-  void shouldReportUnfitnessAfterTheFieldsThatEarlierVersionsRead() {
+  void shouldReportUnfitnessAfterTheRequiredFields() {
     NodeId from = new NodeId("n1");
     byte[] golden = GoldenBytes.read("note/consumers");
     ConsumerHeartbeat fit = ConsumerHeartbeat.decode(from, ByteBuffer.wrap(golden));

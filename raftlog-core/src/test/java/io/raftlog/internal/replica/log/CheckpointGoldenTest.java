@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CheckpointGoldenTest {
   @ParameterizedTest
   @ValueSource(longs = {Long.MAX_VALUE, 60})
-  void shouldReadAndWriteVersion3(long maxBytes) {
+  void shouldReadVersion3AndWriteItInsideVersion4(long maxBytes) {
     ByteBuffer bytes = ByteBuffer.allocate(512).putInt(0).put((byte) 3);
     bytes.putLong(9).putLong(20).putLong(1_000).putLong(2_000).putLong(0); // no membership
     bytes.putLong(11).putLong(1).put((byte) 1); // trim
@@ -42,7 +42,9 @@ class CheckpointGoldenTest {
     assertThat(read.marks().base()).isEqualTo(new Mark(4, 10, 400, 500));
     assertThat(read.marks().baseTerm()).isEqualTo(2);
     assertThat(read.timeSteps().offsets()).containsExactly(15L);
-    assertThat(read.encode()).isEqualTo(bytes);
+    ByteBuffer wrapped = ByteBuffer.allocate(512).putInt(0).put((byte) 4).put((byte) 13);
+    wrapped.put(bytes.position(Integer.BYTES)).flip().putInt(0, Checkpoint.crc(wrapped));
+    assertThat(read.encode()).isEqualTo(wrapped);
   }
 
   @ParameterizedTest
@@ -59,6 +61,13 @@ class CheckpointGoldenTest {
         .isEqualTo(new Subscribed(7, 8, 18));
     assertThat(read.tables().trim()).isEqualTo(TrimState.NONE);
     assertThat(read.encode()).isEqualTo(version4(13, true));
+  }
+
+  @Test
+  void shouldKeepTheLevelThatTheLastReleaseRejects() {
+    ByteBuffer bytes = version4(16, true);
+
+    assertThat(Checkpoint.decode(bytes).encode()).isEqualTo(bytes);
   }
 
   @Test

@@ -6,10 +6,10 @@ package io.raftlog.internal.handles.consume.delivery;
  *
  * <p>A consumer becomes a slice's owner by appending a <i>claim</i>, which carries a random number,
  * the <i>nonce</i>. The owner stores a marker by claiming the slice again, with the marker encoded
- * in the nonce. The marker is therefore fenced like a claim, a seek erases it, and older raftlog
- * versions preserve it without understanding it. From the highest bit, the nonce has a zero, 24
- * bits of a hash of the offset, 2 bits for the kind, 7 for the attempts and 30 random bits. Any
- * commit changes the offset and so invalidates the marker, without another write.
+ * in the nonce. The marker is therefore fenced like a claim, and a seek erases it. From the highest
+ * bit, the nonce has a zero, 24 bits of a hash of the offset, 2 bits for the kind, 7 for the
+ * attempts and 30 random bits. Any commit changes the offset and so invalidates the marker, without
+ * another write.
  *
  * <p>For a marker that describes a wait, the last 30 bits are: 1 bit that marks {@link
  * Kind#POSTPONED}, 4 for the time unit, the lowest 15 bits of the due time in that unit, and 10
@@ -55,9 +55,9 @@ public record AttemptMarker(Kind kind, int attempts, long dueMillis) {
     WORKING(2),
     /** The owner was calling the handler with only this record. */
     CALLING(3),
-    /** The owner was in the backoff after a failed attempt. Ignored before feature level 13. */
+    /** The owner was in the backoff after a failed attempt. */
     BACKOFF(0),
-    /** The owner was waiting at its handler's request. Ignored before feature level 13. */
+    /** The owner was waiting at its handler's request. */
     POSTPONED(0);
 
     final long code;

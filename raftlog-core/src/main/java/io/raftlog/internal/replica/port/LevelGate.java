@@ -1,0 +1,71 @@
+package io.raftlog.internal.replica.port;
+
+import io.raftlog.NodeId;
+import io.raftlog.internal.format.message.AppendRequest;
+import io.raftlog.internal.format.message.Envelope;
+import java.util.List;
+import java.util.function.IntSupplier;
+import java.util.stream.Stream;
+
+/**
+ * Keeps the formats of {@link FeatureLevels#OWN} from a log until the log has used that level, or
+ * no member is below it. Changed by the loop thread; any thread may call {@link #waitsFor}.
+ *
+ * <p>Each message carries its sender's level. An append request instead carries the lowest level of
+ * all members, because followers do not hear from each other. The levels are kept only in memory,
+ * and a peer that has sent nothing counts as {@link FeatureLevels#LAST_RELEASE}.
+ */
+public final class LevelGate {
+  private final IntSupplier usedLevel;
+  private List<NodeId> peers = List.of();
+  private volatile List<NodeId> peersBelow = List.of();
+
+  /** Creates the gate of a log whose committed entries need {@code usedLevel}. */
+  public LevelGate(IntSupplier usedLevel) {
+    this.usedLevel = usedLevel;
+  }
+
+  /** Sets the other voters and the learners. */
+  public void setPeers(List<NodeId> newPeers) {
+    peersBelow = newPeers.stream().filter(peer -> isBelow(peer) || !peers.contains(peer)).toList();
+    peers = newPeers;
+  }
+
+  /** Records the level in a message from the current or a later term. */
+  public void received(Envelope envelope) {
+    boolean isBelow = envelope.featureLevel() < FeatureLevels.OWN;
+    NodeId from = envelope.from();
+    if (envelope.message() instanceof AppendRequest) {
+      peersBelow = isBelow ? peers : List.of();
+    } else if (isBelow != isBelow(from) && peers.contains(from)) {
+      Stream<NodeId> others = peersBelow.stream().filter(peer -> !peer.equals(from));
+      peersBelow = (isBelow ? Stream.concat(others, Stream.of(from)) : others).sorted().toList();
+    }
+  }
+
+  /** Whether a peer is not known to support {@link FeatureLevels#OWN}. */
+  public boolean isBelow(NodeId peer) {
+    return peersBelow.contains(peer);
+  }
+
+  /** The lowest level of all members. */
+  public int lowest() {
+    return peersBelow.isEmpty() ? FeatureLevels.OWN : FeatureLevels.LAST_RELEASE;
+  }
+
+  /** Adds the feature level to an outgoing message. */
+  public Envelope stamp(Envelope envelope) {
+    int level = envelope.message() instanceof AppendRequest ? lowest() : FeatureLevels.OWN;
+    return envelope.with(envelope.message(), level);
+  }
+
+  /**
+   * Returns the members that keep the log from using a level; empty if the gate is open. A follower
+   * cannot tell which members they are, and returns all its peers.
+   */
+  public List<NodeId> waitsFor(int level) {
+    return level <= Math.max(FeatureLevels.LAST_RELEASE, usedLevel.getAsInt())
+        ? List.of()
+        : peersBelow;
+  }
+}
