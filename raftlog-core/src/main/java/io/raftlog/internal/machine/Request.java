@@ -44,7 +44,10 @@ record Request(RequestId id, long expiryNanos, int maxRequests, long maxBytes) {
 
   /** Decodes a command's request headers. Returns null if the command has no request id. */
   static @Nullable Request of(LogRecord command) {
-    List<Header> headers = command.headers();
+    return of(command.headers());
+  }
+
+  static @Nullable Request of(List<Header> headers) {
     boolean isScoped =
         headers.size() == 2
             && headers.get(1).name().equals(SCOPE_HEADER)

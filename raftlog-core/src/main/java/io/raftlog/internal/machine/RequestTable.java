@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stores request ids and their results as part of the replicated state, so that a retried command
  * is applied only once. The apply thread changes the table, the snapshot thread saves and loads it,
- * and any thread may call {@link #knows} and {@link #usage}.
+ * and any thread may call {@link #knows}, {@link #storedOutcome} and {@link #usage}.
  *
  * <p>Initially, requests expire in insertion order, so a request with a long expiry delays the
  * expiry of later requests. Stored commands were applied under that rule, and a replay must make
@@ -234,13 +234,11 @@ final class RequestTable {
   /** Applies a command, unless its request id is already known or the table is full. */
   Outcome applyOnce(
       Request request, LogRecord command, long logTimeNanos, Supplier<@Nullable Answer> apply) {
-    sha256.update(command.payload());
-    long digest = ByteBuffer.wrap(sha256.digest()).getLong();
+    long digest = digest(sha256, command.payload());
     List<StoredRequest> matches = matches(request.id());
-    for (StoredRequest known : matches) {
-      if (known.digest() == digest) {
-        return Outcome.of(known.offset(), known.answer());
-      }
+    Outcome stored = outcomeAmong(matches, digest);
+    if (stored != null) {
+      return stored;
     }
     if (!matches.isEmpty()) {
       return Outcome.rejected(
@@ -259,6 +257,34 @@ final class RequestTable {
             answer,
             null));
     return Outcome.of(command.offset(), answer);
+  }
+
+  /**
+   * Returns the outcome of an applied command with this id and payload, or null if there is none.
+   */
+  @Nullable Outcome storedOutcome(RequestId id, ByteBuffer payload) {
+    List<StoredRequest> matches;
+    lock.lock();
+    try {
+      matches = matches(id);
+    } finally {
+      lock.unlock();
+    }
+    return matches.isEmpty() ? null : outcomeAmong(matches, digest(Sha256.newDigest(), payload));
+  }
+
+  private static @Nullable Outcome outcomeAmong(List<StoredRequest> matches, long digest) {
+    for (StoredRequest known : matches) {
+      if (known.digest() == digest) {
+        return Outcome.of(known.offset(), known.answer());
+      }
+    }
+    return null;
+  }
+
+  private static long digest(MessageDigest sha256, ByteBuffer payload) {
+    sha256.update(payload);
+    return ByteBuffer.wrap(sha256.digest()).getLong();
   }
 
   private static BackpressureException tableFull(Request request) {

@@ -14,19 +14,19 @@ public final class RecoveryMutants {
                   "")
               .andRecoversUnderLoad(),
           Mutant.of(
-                  "a client resends commands to each unready member in turn",
-                  "each failover gives the stalled disks more to write",
-                  "remote/client/Outbox.java",
-                  "|| awaitsReadyMember(next, sender)",
+                  "a member is unready although the majority's disks are just as slow",
+                  "each failover writes the client's commands again",
+                  "remote/server/ServedLog.java",
+                  "&& backend.replica().isDiskBehindMajority()",
                   "")
-              .and("remote/client/LogChannel.java", "if (isBehindResends &&", "if (false &&")
-              .andRecoversUnderLoad(),
+              .andRecoversUnderLoad()
+              .andIsSlow(),
           Mutant.of(
-                  "a client leaves a member that is working off its resent commands",
-                  "each failover writes the backlog again",
-                  "remote/client/LogChannel.java",
-                  "if (isBehindResends &&",
-                  "if (false &&")
+                  "a member writes the retries of commands that have timed out",
+                  "the copies keep slow disks behind, so the retries time out too",
+                  "machine/Submissions.java",
+                  "waiting.removeIf(this::tryCompleteRetry);",
+                  "")
               .andRecoversUnderLoad()
               .andIsSlow(),
           Mutant.of(

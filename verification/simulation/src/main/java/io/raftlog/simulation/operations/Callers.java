@@ -53,7 +53,7 @@ final class Callers {
     SUBSCRIPTION(ORDERS),
     CONSUMER_GROUP(ORDERS);
 
-    /** The only log that the caller uses. */
+    /** The log that receives the load. */
     final String log;
 
     Kind(String log) {
@@ -147,7 +147,7 @@ final class Callers {
   }
 
   /** Retries only the appends that are rejected for backpressure; the producer retries the rest. */
-  private IntFunction<CompletableFuture<?>> producerOn(RaftLog target) {
+  IntFunction<CompletableFuture<?>> producerOn(RaftLog target) {
     Producer producer = zones.await(target.producer("producer"));
     return retrying(request -> producer.append(payload(request)));
   }

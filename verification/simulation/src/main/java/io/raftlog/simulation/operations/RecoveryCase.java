@@ -15,6 +15,7 @@ import java.util.List;
  * @param diskHeadroom the capacity of each disk, as a multiple of the load
  * @param linkHeadroom the capacity of a client's link, as a multiple of the load
  * @param roundTripMillis the round-trip time between any two processes
+ * @param otherLogs the number of further logs, to each of which the caller appends once a second
  */
 record RecoveryCase(
     Kind caller,
@@ -23,7 +24,8 @@ record RecoveryCase(
     int faultSeconds,
     int diskHeadroom,
     int linkHeadroom,
-    int roundTripMillis) {
+    int roundTripMillis,
+    int otherLogs) {
   enum Place {
     CLIENT,
     FOLLOWER
@@ -55,23 +57,30 @@ record RecoveryCase(
     // With little spare capacity, a client's backlog takes longer to drain than its timeout.
     // The long round trip keeps a command that is sent at its deadline from completing in time.
     cases.add(
-        new RecoveryCase(Kind.PRODUCER, Place.CLIENT, Fault.CALLER_PARTITIONED, 70, 10, 3, 30));
+        new RecoveryCase(Kind.PRODUCER, Place.CLIENT, Fault.CALLER_PARTITIONED, 70, 10, 3, 30, 0));
     cases.add(
-        new RecoveryCase(Kind.COMMAND, Place.CLIENT, Fault.CALLER_PARTITIONED, 160, 10, 3, 200));
-    cases.add(new RecoveryCase(Kind.READ, Place.CLIENT, Fault.CALLER_PARTITIONED, 60, 10, 2, 30));
+        new RecoveryCase(Kind.COMMAND, Place.CLIENT, Fault.CALLER_PARTITIONED, 160, 10, 3, 200, 0));
+    cases.add(
+        new RecoveryCase(Kind.READ, Place.CLIENT, Fault.CALLER_PARTITIONED, 60, 10, 2, 30, 0));
     for (Kind caller : Kind.values()) {
       for (Place place : Place.values()) {
-        cases.add(new RecoveryCase(caller, place, Fault.CALLER_PARTITIONED, 40, 10, 10, 30));
-        cases.add(new RecoveryCase(caller, place, Fault.ALL_DISKS_STALL, 20, 10, 10, 30));
+        cases.add(new RecoveryCase(caller, place, Fault.CALLER_PARTITIONED, 40, 10, 10, 30, 0));
+        cases.add(new RecoveryCase(caller, place, Fault.ALL_DISKS_STALL, 20, 10, 10, 30, 1));
       }
     }
     // The backlog outlasts the timeout, which leaves a gap in the queued sequence numbers.
     cases.add(
         new RecoveryCase(
-            Kind.EXPLICIT_SEQUENCES, Place.CLIENT, Fault.CALLER_PARTITIONED, 160, 10, 2, 30));
+            Kind.EXPLICIT_SEQUENCES, Place.CLIENT, Fault.CALLER_PARTITIONED, 160, 10, 2, 30, 0));
     // The backlog keeps the disks so far behind that no member is ready.
     cases.add(
-        new RecoveryCase(Kind.COMMAND, Place.CLIENT, Fault.CALLER_PARTITIONED, 24, 2, 30, 30));
+        new RecoveryCase(Kind.COMMAND, Place.CLIENT, Fault.CALLER_PARTITIONED, 24, 2, 30, 30, 0));
+    // The commands keep the disks behind for the other log too.
+    cases.add(new RecoveryCase(Kind.COMMAND, Place.CLIENT, Fault.ALL_DISKS_STALL, 14, 2, 30, 2, 1));
+    // Commands time out waiting for the disks, and the application retries them.
+    for (Place place : Place.values()) {
+      cases.add(new RecoveryCase(Kind.COMMAND, place, Fault.ALL_DISKS_STALL, 70, 2, 30, 2, 1));
+    }
     return List.copyOf(cases);
   }
 
@@ -88,6 +97,7 @@ record RecoveryCase(
         (int) random.logUniform(2, 180),
         (int) random.logUniform(2, 30),
         (int) random.logUniform(2, 30),
-        (int) random.logUniform(1, 40));
+        (int) random.logUniform(1, 40),
+        random.pick(List.of(0, 1, 2)));
   }
 }
