@@ -1,7 +1,7 @@
 package io.raftlog;
 
 import io.raftlog.internal.shared.RateLimit;
-import io.raftlog.internal.support.TextFiles;
+import io.raftlog.internal.shared.TextInput;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -74,7 +74,7 @@ final class AccessFile implements ClientAccess {
 
   private AccessRules read() {
     try {
-      return new AccessRules(file.toString(), TextFiles.read(file, MAX_FILE_BYTES), environment);
+      return new AccessRules(file.toString(), TextInput.read(file, MAX_FILE_BYTES), environment);
     } catch (IOException e) {
       throw new IllegalArgumentException("cannot read the access rules: " + e, e);
     }

@@ -72,7 +72,7 @@ public interface ClientAccess {
    * }</pre>
    *
    * <ul>
-   *   <li>The file may be in UTF-8 or UTF-16, with any line endings. A {@code #} at the start of a
+   *   <li>The file must be UTF-8, and may have any line endings. A {@code #} at the start of a
    *       line or after a space begins a comment.
    *   <li><code>${NAME}</code> is replaced with that environment variable. The file is rejected if
    *       the variable is unset or empty.

@@ -1,5 +1,6 @@
 package io.raftlog;
 
+import io.raftlog.internal.shared.TextInput;
 import io.raftlog.internal.support.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -30,7 +31,7 @@ final class Tokens {
 
   /** Validates a newly configured token, and returns its digest. */
   static String digestOfNew(String token) {
-    String stripped = token.strip();
+    String stripped = TextInput.stripToken(token);
     checkNoPlaceholder(stripped);
     if (stripped.length() < MIN_CHARS) {
       throw new IllegalArgumentException(

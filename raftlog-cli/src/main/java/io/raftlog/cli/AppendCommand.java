@@ -58,7 +58,7 @@ final class AppendCommand extends Action {
   @Option(
       names = "--raw",
       description =
-          "Preserve all bytes of standard input except line feeds. By default the input is stored as UTF-8 text, without a byte order mark or trailing carriage returns.")
+          "Preserve all bytes of standard input except line feeds. By default the input must be UTF-8 text, and is stored without byte order marks or trailing carriage returns.")
   boolean raw;
 
   @Option(names = "--key", paramLabel = "TEXT", description = "The key of every record.")

@@ -1,6 +1,6 @@
 package io.raftlog.tls;
 
-import io.raftlog.internal.support.TextFiles;
+import io.raftlog.internal.shared.TextInput;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,8 +18,7 @@ import java.util.stream.Collectors;
 /** The contents of a PEM file, without the lines that are commented out with {@code #}. */
 record PemText(Path file, String text) {
   /**
-   * The maximum size of a PEM file: 4 MiB, which is eight times the size of a Linux distribution's
-   * public CA certificates in UTF-16.
+   * The maximum size of a PEM file: 4 MiB, which is many times the size of a Linux distribution's public CA certificates.
    */
   private static final int MAX_FILE_BYTES = 4 << 20;
 
@@ -40,9 +39,14 @@ record PemText(Path file, String text) {
   }
 
   static PemText read(Path file) throws IOException {
-    return new PemText(
-        file,
-        TextFiles.read(file, MAX_FILE_BYTES)
+    String text;
+    try {
+      text = TextInput.read(file, MAX_FILE_BYTES);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          e.getMessage() + ". If the file is binary, convert it to PEM, for example with `openssl x509 -inform der`", e);
+    }
+    return new PemText(file, text
             .lines()
             .filter(line -> !line.stripLeading().startsWith("#"))
             .collect(Collectors.joining("\n")));
@@ -87,7 +91,7 @@ record PemText(Path file, String text) {
     }
     if (certificates.isEmpty()) {
       throw new IllegalArgumentException(
-          "%s has no line -----BEGIN CERTIFICATE-----; convert a binary certificate with `openssl x509 -inform der`"
+          "%s has no line -----BEGIN CERTIFICATE-----; check that it is the right file"
               .formatted(file));
     }
     return List.copyOf(certificates);
