@@ -72,8 +72,8 @@ public interface ClientAccess {
    * }</pre>
    *
    * <ul>
-   *   <li>The file must be UTF-8, and may have any line endings. A {@code #} at the start of a
-   *       line or after a space begins a comment.
+   *   <li>The file must be UTF-8, and may have any line endings. A {@code #} at the start of a line
+   *       or after a space begins a comment.
    *   <li><code>${NAME}</code> is replaced with that environment variable. The file is rejected if
    *       the variable is unset or empty.
    *   <li>The file is rejected if a token is another placeholder, such as {@code $NAME} or <code>

@@ -70,7 +70,7 @@ final class Cluster {
         });
   }
 
-  /** Returns the cluster's name, or nothing if the node is too old or unable to report it. */
+  /** Returns the cluster's name, or nothing if the node is unable to report it. */
   Optional<String> name() {
     try {
       return Optional.ofNullable(any(node -> node.status(null)).cluster());

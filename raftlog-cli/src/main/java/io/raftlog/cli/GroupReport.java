@@ -33,7 +33,7 @@ final class GroupReport {
   }
 
   /**
-   * Prints why the groups could not be fetched, for example because the nodes run an older version.
+   * Prints why the groups could not be fetched, for example because the nodes are unreachable.
    * Prints nothing if they were fetched.
    */
   void printGaps(Terminal terminal) {

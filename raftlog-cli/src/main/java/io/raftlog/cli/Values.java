@@ -137,10 +137,7 @@ final class Values {
     }
   }
 
-  /**
-   * Parses an ISO time with a zone offset, or a local time as the console of earlier builds shows
-   * it.
-   */
+  /** Parses an ISO time with a zone offset, or a local time such as 2026-01-31 12:00. */
   private static Instant dateTime(String text) {
     String iso = text.strip().replaceFirst(" ", "T").replace(" ", "");
     return text.strip().matches("[0-9-]+ [0-9:.]+")
@@ -170,7 +167,7 @@ final class Values {
   }
 
   /** Whether a size is a small number without a unit, such as a 50 that was meant as 50 GiB. */
-  static boolean lacksUnit(String size) {
+  private static boolean lacksUnit(String size) {
     return size.strip().matches("[0-9]+") && bytes(size) > 0 && bytes(size) < 1 << 20;
   }
 

@@ -44,9 +44,11 @@ class ConnectionTest {
             "/n1/v1/members",
             "{'members':[{'node':'n3','address':'c','connected':true,'behind':5}]}",
             "/n1/v1/status",
-            "{'node':'n1','ready':true,'logs':[{'log':'orders','role':'LEADER','formed':true,"
+            "{'node':'n1','ready':true,'unconfigured':[],'certificates':[],'machineLines':[],"
+                + "'notices':[],'logs':[{'log':'orders','role':'LEADER','formed':true,"
+                + "'consumers':[],'retention':{},"
                 + "'leader':'n1','ready':true,'fullDisks':[],'subscriptions':[],"
-                + "'peers':[{'node':'n3','connected':true,'problem':'is too old','behind':5}]}]}");
+                + "'peers':[{'node':'n3','connected':true,'problem':'has a full disk','behind':5}]}]}");
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     answers.forEach(
@@ -64,9 +66,9 @@ class ConnectionTest {
       Shell shell = new Shell();
       shell.environment.put("RAFTLOG_NODES", "127.0.0.1:" + server.getAddress().getPort() + "/n1");
 
-      assertThat(shell.ok("members")).contains("is too old [orders]");
+      assertThat(shell.ok("members")).contains("has a full disk [orders]");
       assertThat(shell.fails(Exit.PROBLEM_FOUND, "status"))
-          .contains("PROBLEM: n3 is too old [orders]")
+          .contains("PROBLEM: n3 has a full disk [orders]")
           .doesNotContain("Healthy");
     } finally {
       server.stop(0);

@@ -297,6 +297,7 @@ class RepairCommandsTest {
     for (String command :
         List.of(
             "logs create a --max-size",
+            "logs create a --min-size",
             "retention orders --yes --max-size",
             "retention orders --yes --min-size")) {
       assertThat(shell.fails(Exit.USAGE, command, 50)).contains("has no unit");
@@ -593,7 +594,7 @@ class RepairCommandsTest {
     String status =
         """
         {"node": "n1", "logs": [{"log": "orders", "subscriptions": [], "consumers": [
-          {"name": "mails", "node": "n1", "state": "BLOCKED",
+          {"name": "mails", "node": "n1", "state": "BLOCKED", "failing": [],
            "problem": "batch of offsets 0 to 49: the handler has not returned"}]}]}
         """;
 
@@ -738,7 +739,7 @@ class RepairCommandsTest {
   }
 
   @Test
-  void shouldReportANodeThatIsTooOldAndTryTheNextNode() throws IOException {
+  void shouldReportANodeThatLacksARouteAndTryTheNextNode() throws IOException {
     HttpServer older =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     older.createContext(
@@ -749,7 +750,7 @@ class RepairCommandsTest {
           exchange
               .getResponseBody()
               .write(
-                  "{\"error\":\"NOT_FOUND\",\"message\":\"no such operation: GET /v1/retention\"}"
+                  "{\"error\":\"NOT_FOUND\",\"message\":\"no such operation: GET /v1/retention\",\"unknownOperation\":\"GET /v1/retention\"}"
                       .getBytes(UTF_8));
           exchange.close();
         });

@@ -64,11 +64,10 @@ class TailSearchTest extends OrdersNodeTest {
   }
 
   @Test
-  void shouldNotTrustTheSearchOfAnOlderOrLaggingMember() {
-    for (String fields : List.of("\"toOffset\":104", "\"toOffset\":0,\"jsonAware\":true")) {
-      searchResponse = "{\"records\":[],\"fromOffset\":0," + fields + "}";
-      assertThat(tail("--contains O'Brien")).containsExactly(ORDER);
-    }
+  void shouldNotTrustTheSearchOfALaggingMember() {
+    searchResponse = "{\"records\":[],\"fromOffset\":0,\"toOffset\":0,\"jsonAware\":true}";
+
+    assertThat(tail("--contains O'Brien")).containsExactly(ORDER);
   }
 
   private List<String> tail(String options) {

@@ -18,7 +18,8 @@ import java.util.stream.Collectors;
 /** The contents of a PEM file, without the lines that are commented out with {@code #}. */
 record PemText(Path file, String text) {
   /**
-   * The maximum size of a PEM file: 4 MiB, which is many times the size of a Linux distribution's public CA certificates.
+   * The maximum size of a PEM file: 4 MiB, which is many times the size of a Linux distribution's
+   * public CA certificates.
    */
   private static final int MAX_FILE_BYTES = 4 << 20;
 
@@ -44,10 +45,13 @@ record PemText(Path file, String text) {
       text = TextInput.read(file, MAX_FILE_BYTES);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
-          e.getMessage() + ". If the file is binary, convert it to PEM, for example with `openssl x509 -inform der`", e);
+          e.getMessage()
+              + ". If the file is binary, convert it to PEM, for example with `openssl x509 -inform der`",
+          e);
     }
-    return new PemText(file, text
-            .lines()
+    return new PemText(
+        file,
+        text.lines()
             .filter(line -> !line.stripLeading().startsWith("#"))
             .collect(Collectors.joining("\n")));
   }

@@ -115,8 +115,7 @@ final class OutboxMonitor {
   /**
    * Returns a problem if rows are overdue and no relay has advanced the mark, which suggests that
    * the active relay reads another database. Comparing the instances' database ids would not be
-   * enough: it would miss a copied database, which has the same id, and a relay that runs an
-   * earlier version.
+   * enough: it would miss a copied database, which has the same id.
    */
   private @Nullable RetryLaterException findStall(OutboxTable.Summary summary) {
     long now = System.nanoTime();

@@ -76,10 +76,7 @@ record HandshakeMessage(
     WRONG_TARGET(4),
     UNSUPPORTED_VERSION(5),
     NODE_ID_IN_USE(6),
-    /**
-     * Sent instead of {@link #HELLO} on a connection that carries only one gossip message. Older
-     * releases do not know this kind, and close the connection.
-     */
+    /** Sent instead of {@link #HELLO} on a connection that carries only one gossip message. */
     NOTE(7);
 
     private final int code;

@@ -6,8 +6,9 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits the memory for frames of which only a part has arrived. Current clients split their
- * requests into small frames, so this matters for older clients. Owned by the event loop.
+ * Limits the memory for frames of which only a part has arrived. raftlog's clients split their
+ * requests into small frames, but any program that connects can send large frames. Owned by the
+ * event loop.
  *
  * <p>A connection that is waiting for memory stops reading. While any connection is waiting, a
  * connection that holds memory is closed if it receives less than 16 KiB in two seconds.

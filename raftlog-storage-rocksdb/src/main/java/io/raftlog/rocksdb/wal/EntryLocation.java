@@ -11,7 +11,6 @@ import java.util.zip.CRC32C;
  * <p>An entry's own checksums prove that it is intact, whereas the checksum in its location proves
  * that it is the entry that was written there. Entries are opaque to the storage, so without this
  * checksum the storage could not identify a corrupt file, and a move would copy the corruption.
- * Earlier builds also verify it on every read.
  *
  * @param file the file's number
  * @param position the position of the first byte in the file

@@ -115,7 +115,7 @@ final class GroupWarnings {
   }
 
   private static boolean isDelayed(GroupsView.Group group, NodeView.Log log) {
-    return Blockages.consumers(log).stream()
+    return log.consumers().stream()
         .anyMatch(
             each ->
                 each.name().equals(group.name()) && each.problemKind().equals(ProblemKind.DELAYED));
@@ -239,7 +239,7 @@ final class GroupWarnings {
     }
     boolean hasConsumer =
         replicas.stream()
-            .flatMap(log -> Blockages.consumers(log).stream())
+            .flatMap(log -> log.consumers().stream())
             .anyMatch(
                 each ->
                     each.name().equals(group.name())

@@ -31,9 +31,9 @@ final class MissingStateMachines {
       for (NodeView.Log log : node.logs()) {
         if (!node.removed()
             && log.failure() == null
-            && Boolean.TRUE.equals(log.hasStateMachine())
+            && log.hasStateMachine()
             && !log.runsStateMachine()
-            && Boolean.TRUE.equals(log.blocksClients()) == blocksClients) {
+            && log.blocksClients() == blocksClients) {
           membersByLog.computeIfAbsent(log.log(), first -> new ArrayList<>()).add(node.node());
         }
       }

@@ -131,9 +131,6 @@ final class Trims {
    */
   private static long sizeLimit(@Nullable Long lagMillis, NodeView.Log log) {
     NodeView.Limits limits = log.retention();
-    if (limits == null) {
-      return Long.MAX_VALUE;
-    }
     Long maxBytes = limits.maxBytes();
     Long heldBytes = limits.heldBytes();
     Long keepMillis = limits.keepMillis();

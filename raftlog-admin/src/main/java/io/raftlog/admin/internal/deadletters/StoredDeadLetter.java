@@ -65,7 +65,7 @@ public record StoredDeadLetter(LogRecord content, LogRecord description, DeadLet
 
   /**
    * Returns the root-cause header. Falls back to the exception header if the root cause is missing,
-   * because the dead letter was too large or was written by an older version.
+   * because the dead letter was too large or was stored by an earlier build.
    */
   String rootCause() {
     return DeadLetter.header(description, DeadLetter.ROOT_CAUSE).orElseGet(this::exception);

@@ -39,7 +39,7 @@ public record DeadLetterView(
    * One page, which may be empty. More pages follow while {@code nextOffset} is less than {@code
    * endOffset}.
    *
-   * @param causes null unless they were requested, and from an older node
+   * @param causes null unless they were requested
    */
   public record Page(
       List<DeadLetterView> letters, long nextOffset, long endOffset, @Nullable Causes causes) {}

@@ -4,7 +4,6 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
@@ -39,8 +38,7 @@ public record MachineLine(String log, String text, boolean warning) {
             Comparator.comparing(Report::isReady).thenComparingLong(Report::warnings));
     Map<String, Report> byLog = new TreeMap<>();
     for (NodeView node : nodes) {
-      List<MachineLine> all = Objects.requireNonNullElse(node.machineLines(), List.of());
-      all.stream()
+      node.machineLines().stream()
           .collect(Collectors.groupingBy(MachineLine::log))
           .forEach((log, lines) -> byLog.merge(log, new Report(node.ready(), lines), better));
     }

@@ -23,8 +23,8 @@ public record RecordView(
    *
    * @param records the matches, in offset order
    * @param more whether older records remain to be searched
-   * @param jsonAware whether the member used {@link PayloadMatcher}. Older members omit this field,
-   *     and find only literal occurrences
+   * @param jsonAware always true, because the member uses {@link PayloadMatcher}. The last
+   *     release's command line ignores a result without this field
    */
   public record Matches(
       List<RecordView> records,

@@ -62,9 +62,6 @@ public final class Route<T> {
   public static final Route<NodeView.Done> CHANGE_SUBSCRIPTION =
       post("subscriptions", NodeView.Done.class, Load.CONTROL);
 
-  // Pause and resume have their own route instead of being actions of /v1/subscriptions. An older
-  // node then responds with "no such operation", which the command line reports as a version
-  // problem, instead of with a bad request.
   public static final Route<NodeView.Done> PAUSE_OR_RESUME =
       post("groups", NodeView.Done.class, Load.CONTROL);
 
@@ -83,8 +80,6 @@ public final class Route<T> {
   public static final Route<NodeView.Replayed> SKIP_FOR_ALL =
       post("replay/skip", NodeView.Replayed.class, Load.DATA);
 
-  // Replays to one group have their own routes instead of a parameter, because an older node would
-  // ignore the parameter and replay to all groups.
   public static final Route<ReplayPlan> PLAN_REPLAY_TO_GROUP =
       get("replay/group", ReplayPlan.class, Load.DATA);
   public static final Route<NodeView.Replayed> REPLAY_TO_GROUP =

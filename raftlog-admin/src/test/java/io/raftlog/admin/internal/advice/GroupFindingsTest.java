@@ -15,7 +15,8 @@ class GroupFindingsTest {
   private static final String ACTIVE = consumer("n1", "ACTIVE", "'problem': ''");
 
   private static String consumer(String node, String state, String fields) {
-    return "{'name': 'mails', 'node': '%s', 'state': '%s', %s}".formatted(node, state, fields);
+    return "{'name': 'mails', 'node': '%s', 'state': '%s', 'failing': [], %s}"
+        .formatted(node, state, fields);
   }
 
   private static List<NodeView> nodes(
@@ -45,13 +46,13 @@ class GroupFindingsTest {
 
   @Test
   void shouldReportALossOnlyForAGroupThatProcessesRecords() {
-    assertThat(Finding.texts(Blockages.of(nodes("mails", 70, "null", ""))))
+    assertThat(Finding.texts(Blockages.of(nodes("mails", 70, "{}", ""))))
         .singleElement()
         .asString()
         .contains("up to 30 records were trimmed");
-    assertThat(Blockages.of(nodes("mails", 100, "null", ""))).isEmpty();
-    assertThat(Blockages.of(nodes("replay/source/mails", 70, "null", ""))).isEmpty();
-    assertThat(Blockages.of(nodes("outbox/shop", 70, "null", ""))).isEmpty();
+    assertThat(Blockages.of(nodes("mails", 100, "{}", ""))).isEmpty();
+    assertThat(Blockages.of(nodes("replay/source/mails", 70, "{}", ""))).isEmpty();
+    assertThat(Blockages.of(nodes("outbox/shop", 70, "{}", ""))).isEmpty();
   }
 
   @Test
@@ -61,7 +62,7 @@ class GroupFindingsTest {
             + ", "
             + consumer("n2", "BLOCKED", "'blockedOffset': 150, 'problem': 'poison'");
 
-    assertThat(Finding.texts(Blockages.of(nodes("mails", 70, "null", consumers))))
+    assertThat(Finding.texts(Blockages.of(nodes("mails", 70, "{}", consumers))))
         .satisfiesExactly(
             loss -> assertThat(loss).contains("were trimmed"),
             blockage -> assertThat(blockage).contains("poison"));
@@ -73,7 +74,7 @@ class GroupFindingsTest {
     String consumers =
         consumer("n2", "BLOCKED", problem) + ", " + consumer("n1", "BLOCKED", problem);
 
-    assertThat(Finding.texts(Blockages.of(nodes("mails", 150, "null", consumers))))
+    assertThat(Finding.texts(Blockages.of(nodes("mails", 150, "{}", consumers))))
         .containsExactly("group mails of log orders is blocked on n1, n2: no database");
   }
 
@@ -85,7 +86,7 @@ class GroupFindingsTest {
         .contains("may soon lose records");
     assertThat(warnings(120, 1, "{'maxBytes': 1000}", ACTIVE)).isEmpty();
     assertThat(warnings(119, 1, "{'maxBytes': 1001}", ACTIVE)).isEmpty();
-    assertThat(warnings(119, 1, "null", ACTIVE)).isEmpty();
+    assertThat(warnings(119, 1, "{}", ACTIVE)).isEmpty();
   }
 
   @Test
@@ -122,12 +123,12 @@ class GroupFindingsTest {
 
   @Test
   void shouldWarnOfASlowGroupUnlessAnotherFindingExplainsItsLag() {
-    assertThat(warnings(150, 100, "null", ACTIVE))
+    assertThat(warnings(150, 100, "{}", ACTIVE))
         .singleElement()
         .asString()
         .contains("100 minutes behind", "catching up");
-    assertThat(warnings(150, 5, "null", ACTIVE)).isEmpty();
-    assertThat(warnings(150, 100, "null", "")).singleElement().asString().contains("no consumer");
-    assertThat(warnings(150, 100, "null", consumer("n1", "BLOCKED", "'problem': 'x'"))).isEmpty();
+    assertThat(warnings(150, 5, "{}", ACTIVE)).isEmpty();
+    assertThat(warnings(150, 100, "{}", "")).singleElement().asString().contains("no consumer");
+    assertThat(warnings(150, 100, "{}", consumer("n1", "BLOCKED", "'problem': 'x'"))).isEmpty();
   }
 }

@@ -1,4 +1,4 @@
-/** Runs scheduled methods on one instance, and publishes the metrics of elections. Not API. */
+/** Publishes the metrics of elections. Not API. */
 @NullMarked
 package io.raftlog.spring.internal.elections;
 
