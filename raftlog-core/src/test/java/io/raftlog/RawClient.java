@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.raftlog.internal.remote.proto.Hello;
 import io.raftlog.internal.remote.proto.Reply;
 import io.raftlog.internal.remote.proto.Request;
+import io.raftlog.internal.remote.wire.BulkReceiver;
 import io.raftlog.internal.remote.wire.Messages;
 import io.raftlog.spi.ClientChannel;
 import io.raftlog.spi.ClientDialer;
@@ -17,6 +18,7 @@ final class RawClient implements ClientChannel.Receiver, AutoCloseable {
   static final int LOG = 1;
 
   final Map<Long, Reply> replies = new ConcurrentHashMap<>();
+  private final BulkReceiver bulk = new BulkReceiver();
   private final ClientDialer dialer;
   private final ClientChannel channel;
   private volatile boolean isClosed;
@@ -72,7 +74,15 @@ final class RawClient implements ClientChannel.Receiver, AutoCloseable {
   @Override
   public void onFrame(byte[] frame) {
     Reply reply = Messages.parse(frame, Reply.parser());
-    replies.put(reply.getId(), reply);
+    if (reply.getBulk().hasPart()) {
+      byte[] whole =
+          bulk.add(reply.getBulk().getPart(), ClientChannel.MAX_FRAME_BYTES, first -> true);
+      if (whole != null) {
+        onFrame(whole);
+      }
+    } else if (!reply.hasBulk()) {
+      replies.put(reply.getId(), reply);
+    }
   }
 
   @Override

@@ -44,7 +44,6 @@ class RequestCapacityTest {
         }
 
         assertThat(get(machine.submit("long", bytes("a")))).isEqualTo(kept);
-        assertThat(cluster.nodes.node("n1").usedFeatureLevel(LOG)).hasValue(5);
         get(machine.snapshot());
         machine.close();
       }

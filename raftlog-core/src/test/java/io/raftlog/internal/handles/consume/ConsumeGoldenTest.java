@@ -27,6 +27,9 @@ import org.junit.jupiter.api.Test;
  * Pins the formats of consumer heartbeats and attempt markers, and the mapping of keys to slices.
  */
 class ConsumeGoldenTest {
+  /** The byte that is 1 in the last heartbeat, and consumer 5's extension with knows_tracking. */
+  private static final String END = "00" + "0a0b" + "090500000000000000" + "1801";
+
   @Test
   void shouldWriteAndReadTheGoldenBytesOfAHeartbeat() {
     NodeId from = new NodeId("n1");
@@ -52,10 +55,7 @@ class ConsumeGoldenTest {
                     0)),
             List.of(new ConsumerHeartbeat.SliceAssignment(11, 12, held)));
 
-    GoldenBytes.assertGolden(
-        "note/consumers",
-        heartbeat.encode(),
-        "A new field goes into the protobuf extension, where released nodes ignore it.");
+    assertThat(heartbeat.encode()).isEqualTo(goldenWith("00026e31" + "0000000000000000" + "01"));
     assertThat(ConsumerHeartbeat.decode(from, ByteBuffer.wrap(GoldenBytes.read("note/consumers"))))
         .isEqualTo(heartbeat);
   }
@@ -69,10 +69,7 @@ class ConsumeGoldenTest {
         List.of(own.consumers().get(0).of(new NodeId("c7"), 3));
     ConsumerHeartbeat heartbeat =
         new ConsumerHeartbeat(1, 2, own.echo(), remoteConsumers, own.assignments());
-    byte[] behind = {0, 2, 'c', '7', 0, 0, 0, 0, 0, 0, 0, 3};
-
-    ByteBuffer expected =
-        ByteBuffer.allocate(golden.length + behind.length).put(golden).put(behind).flip();
+    ByteBuffer expected = goldenWith("00026337" + "0000000000000003" + "01");
 
     assertThat(heartbeat.encode()).isEqualTo(expected);
     assertThat(ConsumerHeartbeat.decode(from, expected)).isEqualTo(heartbeat);
@@ -102,10 +99,14 @@ class ConsumeGoldenTest {
             List.of(new ConsumerHeartbeat.Entry(entry.member().unfit(), entry.status(), 0)),
             fit.assignments());
 
-    assertThat(unfit.encode().array())
-        .startsWith(golden)
-        .endsWith(0, 2, 'n', '1', 0, 0, 0, 0, 0, 0, 0, 0, 0);
+    assertThat(unfit.encode()).isEqualTo(goldenWith("00026e31" + "0000000000000000" + "00"));
     assertThat(ConsumerHeartbeat.decode(from, unfit.encode())).isEqualTo(unfit);
+  }
+
+  /** The required fields, followed by the consumer's node, its connection epoch and its fitness. */
+  private static ByteBuffer goldenWith(String consumer) {
+    String required = HexFormat.of().formatHex(GoldenBytes.read("note/consumers"));
+    return ByteBuffer.wrap(HexFormat.of().parseHex(required + consumer + END));
   }
 
   @Test

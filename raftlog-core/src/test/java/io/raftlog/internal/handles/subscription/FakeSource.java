@@ -1,6 +1,5 @@
 package io.raftlog.internal.handles.subscription;
 
-import io.raftlog.Consistency;
 import io.raftlog.LogRecord;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.ReadOptions;
@@ -78,10 +77,6 @@ final class FakeSource implements RecordSource {
   void grow(long newEnd) {
     end = newEnd;
     waiting.complete(result(waitsAt, 1));
-  }
-
-  boolean lastReadWasLinearizable() {
-    return reads.get(reads.size() - 1).consistency() == Consistency.LINEARIZABLE;
   }
 
   private ReadResult result(long offset, int most) {

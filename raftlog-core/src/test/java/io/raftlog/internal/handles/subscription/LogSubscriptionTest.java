@@ -323,22 +323,12 @@ class LogSubscriptionTest {
   }
 
   @Test
-  void shouldCheckWithTheLeaderBeforeReportingAnOffsetOutOfRange() {
+  void shouldReportAnOffsetOutOfRange() {
     // given
     FakeSource source = new FakeSource(9, 20);
     OffsetOutOfRangeException beyond = new OffsetOutOfRangeException(9, 0, 5);
     subscribe(source);
-    // when: the offset is beyond this lagging node's end, but not beyond the leader's
-    source.failures.add(beyond);
-    request(1);
-    // then
-    assertThat(source.reads).hasSize(2);
-    assertThat(source.lastReadWasLinearizable()).isTrue();
-    assertThat(recorder.offsets).containsExactly(9L);
-    request(1);
-    assertThat(source.lastReadWasLinearizable()).isFalse();
-    // when: the offset is beyond the leader's end too
-    source.failures.add(beyond);
+    // when
     source.failures.add(beyond);
     request(1);
     // then

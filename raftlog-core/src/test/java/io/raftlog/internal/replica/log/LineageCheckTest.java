@@ -93,9 +93,11 @@ final class LineageCheckTest {
     byte[] bytes = new byte[encoded.remaining()];
     encoded.get(bytes);
     GoldenBytes.assertGolden(
-        "stored/hard_state_lineage",
+        "stored/hard_state_level_13",
         bytes,
         "Intact members of two releases would stop each other.");
     assertThat(HardStateCodec.decode(ByteBuffer.wrap(bytes))).isEqualTo(stored);
+    ByteBuffer ofLevelOne = ByteBuffer.wrap(GoldenBytes.read("stored/hard_state_lineage"));
+    assertThat(HardStateCodec.decode(ofLevelOne)).isEqualTo(stored);
   }
 }
