@@ -23,14 +23,19 @@ public final class DamagedFiles {
     return directory.resolve(COMPLETE);
   }
 
+  /** Returns the folder that holds the files while they are being moved. */
+  public static Path unfinishedFolder(Path directory) {
+    return directory.resolve(BEGUN);
+  }
+
   /** Creates {@code damaged.new}, so that the next startup moves the corrupt files into it. */
   public static void begin(Path directory) throws IOException {
-    DurableFiles.createDirectories(directory.resolve(BEGUN));
+    DurableFiles.createDirectories(unfinishedFolder(directory));
   }
 
   /** Moves the files if {@link #begin} was called. The caller holds the directory's lock. */
   public static void finish(Path directory) throws IOException {
-    Path begun = directory.resolve(BEGUN);
+    Path begun = unfinishedFolder(directory);
     if (!DurableFiles.exists(begun)) {
       return;
     }

@@ -2,6 +2,7 @@ package io.raftlog.rocksdb.keys;
 
 import io.raftlog.NodeStartException;
 import io.raftlog.rocksdb.files.DurableFiles;
+import io.raftlog.rocksdb.files.FolderPermissions;
 import io.raftlog.rocksdb.files.HeldDirectory;
 import io.raftlog.rocksdb.files.StorageSettings;
 import io.raftlog.rocksdb.index.ManifestCheck;
@@ -73,12 +74,17 @@ public final class KeyIndexes implements AutoCloseable {
     this.folder = held.resolve(FOLDER);
   }
 
+  /** Returns the folder that holds all key indexes of a data directory. */
+  public static Path folder(Path dataDirectory) {
+    return dataDirectory.resolve(FOLDER);
+  }
+
   /**
    * Deletes all indexes of a directory that is being formatted. A failure is only logged, because
    * an index that remains is checked against its log before it is used.
    */
   public static void deleteAll(String node, Path dataDirectory) {
-    Path folder = dataDirectory.resolve(FOLDER);
+    Path folder = folder(dataDirectory);
     if (!Files.isDirectory(folder)) {
       return;
     }
@@ -119,6 +125,7 @@ public final class KeyIndexes implements AutoCloseable {
       }
       if (!Files.isDirectory(folder)) {
         Files.createDirectory(folder);
+        FolderPermissions.closeToOthers(folder);
       }
       return openDatabase(logId, formation, path);
     } catch (NodeStartException e) {
