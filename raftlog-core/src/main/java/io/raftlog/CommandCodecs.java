@@ -12,7 +12,9 @@ record CommandCodecs<C, A>(Codec<C> commands, Codec<A> answers) {
         command,
         cause ->
             new IllegalArgumentException(
-                "the command cannot be encoded, and nothing was appended: " + cause, cause));
+                "the command cannot be encoded, and nothing was appended: "
+                    + cause.getClass().getName(),
+                cause));
   }
 
   /**

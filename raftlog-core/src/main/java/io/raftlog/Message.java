@@ -94,7 +94,8 @@ public final class Message {
     try {
       nameBytes = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(name)).remaining();
     } catch (CharacterCodingException e) {
-      throw new IllegalArgumentException("header name contains an unpaired surrogate: " + name, e);
+      throw new IllegalArgumentException(
+          "header name contains an unpaired surrogate: " + Printable.of(name), e);
     }
     if (nameBytes == 0 || nameBytes > MAX_NAME_BYTES) {
       throw new IllegalArgumentException(

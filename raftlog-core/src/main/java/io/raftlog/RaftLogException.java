@@ -1,5 +1,6 @@
 package io.raftlog;
 
+import io.raftlog.internal.shared.Printable;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +42,8 @@ public abstract sealed class RaftLogException extends RuntimeException
   }
 
   RaftLogException(String message, @Nullable Throwable cause) {
-    super(message, cause);
+    // Messages quote request ids and names, which must not split a log line.
+    super(Printable.of(message), cause);
   }
 
   /** Copies an exception for the thread that rethrows it. */

@@ -1,5 +1,6 @@
 package io.raftlog;
 
+import io.raftlog.internal.shared.RedactedException;
 import io.raftlog.internal.support.CodecCalls;
 import java.util.Objects;
 
@@ -59,14 +60,17 @@ public abstract class TypedStateMachine<C, A> implements StateMachine {
     return CodecCalls.encode(
         answerCodec,
         apply(command, record),
-        cause -> new IllegalStateException("the answer cannot be encoded: " + cause, cause));
+        cause ->
+            new IllegalStateException(
+                "the answer cannot be encoded: " + cause.getClass().getName(),
+                RedactedException.of(cause)));
   }
 
   private static RuntimeException unknown(Throwable cause) {
     return new IllegalStateException(
         "this node cannot decode the command: %s. If another release has submitted it, run a release that knows it on this node; skip it only if no node can decode it"
-            .formatted(cause),
-        cause);
+            .formatted(cause.getClass().getName()),
+        RedactedException.of(cause));
   }
 
   /**

@@ -20,7 +20,7 @@ public final class UnreadableAnswerException extends IllegalStateException {
   public UnreadableAnswerException(long offset, Throwable cause) {
     super(
         "the command at offset %s was applied, but its answer cannot be decoded: %s"
-            .formatted(offset, cause),
+            .formatted(offset, cause.getClass().getName()),
         cause);
     this.offset = offset;
   }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlog.internal.handles.NodeLog;
 import java.util.ArrayList;
@@ -195,6 +196,17 @@ class EventsContractTest {
   }
 
   @Test
+  void shouldQuoteNoKeyAndEscapeTheIdInFailures() {
+    String key = "card-4111";
+    get(events("n1").appendRequest("a\nb", Message.ofText("1").withTextKey(key)));
+
+    assertThat(thrownBy(events("n2").appendRequest("a\nb", Message.ofText("2").withTextKey(key))))
+        .hasMessageContaining("\"a\\nb\"");
+    assertThat(thrownBy(events("n2").append(key, 99, texts("2")))).hasMessageNotContaining(key);
+    assertThatThrownBy(() -> events("n2").append(key, -1, texts("2"))).hasMessageNotContaining(key);
+  }
+
+  @Test
   void shouldRejectANumberThatWasNeverTheVersion() {
     get(events("n1").append("other", 0, texts("x", "y")));
     get(events("n1").append("a", 0, texts("1")));
@@ -239,6 +251,7 @@ class EventsContractTest {
     assertThat(get(events("n2").append("a", 0, texts("new"))).isAppended()).isFalse();
     assertThat(get(events("n2").append("own", "a", 1, List.of(copied))).isAppended()).isTrue();
     assertThat(get(events("n2").last("a")).orElseThrow().headers())
+        .filteredOn(header -> !header.name().equals("raftlog-append-scope")) // set for a client
         .extracting(Header::text)
         .containsExactly("own");
     assertThat(get(cluster.node("n2").findKey(TestCluster.LOG, bytes("a"), Long.MAX_VALUE, 2)))
@@ -368,6 +381,7 @@ class EventsContractTest {
     get(events("n1").appendRequest("own", copied));
 
     assertThat(get(events("n2").last("a")).orElseThrow().headers())
+        .filteredOn(header -> !header.name().equals("raftlog-append-scope")) // set for a client
         .extracting(Header::text)
         .containsExactly("own");
   }

@@ -15,6 +15,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.assertj.core.util.Throwables;
 import org.junit.jupiter.api.Test;
 
 class TypedMachineTest {
@@ -127,7 +128,9 @@ class TypedMachineTest {
       assertThat(old.machine().status().nextOffset()).isEqualTo(offset);
       assertThat(thrown(old.submit(1L)))
           .isInstanceOf(StateMachineStoppedException.class)
-          .hasMessageContainingAll("cannot decode", "minus sign", "run a release that knows it");
+          .hasMessageContainingAll("cannot decode", "run a release that knows it")
+          .satisfies(
+              stop -> assertThat(Throwables.getStackTrace(stop)).doesNotContain("minus sign"));
       old.close();
       assertThat(get(start(cluster, "n2", NUMBERS, NUMBERS).submit(3L)).value()).isEqualTo(2);
     }
@@ -142,7 +145,8 @@ class TypedMachineTest {
 
       assertThat(failure.cause())
           .isInstanceOf(UnreadableAnswerException.class)
-          .hasMessageContaining("minus sign");
+          .hasMessageNotContaining("minus sign")
+          .hasStackTraceContaining("minus sign");
       assertThat(failure.effect()).isEqualTo(Failure.Effect.CERTAIN);
       assertThat(get(sum.submit(3L)).value()).isEqualTo(2);
     }
@@ -185,7 +189,9 @@ class TypedMachineTest {
   private static void assertRefused(ThrowingCallable call, String... parts) {
     assertThatIllegalArgumentException()
         .isThrownBy(call)
-        .withMessageContainingAll(parts)
+        .withMessageContaining(parts[0])
+        .satisfies(refusal -> assertThat(Throwables.getStackTrace(refusal)).contains(parts))
+        .withMessageNotContaining("two")
         .matches(refusal -> Failure.of(refusal).effect() == Failure.Effect.NONE);
   }
 }

@@ -67,6 +67,13 @@ final class PemFiles implements Supplier<TlsKeys> {
               .formatted(chainFile, keyFile));
     }
     List<X509Certificate> chain = chainText.certificates();
+    if (chain.size() > 1
+        && isIssuerOf(chain.get(0), chain.get(1))
+        && !isIssuerOf(chain.get(1), chain.get(0))) {
+      throw new IllegalArgumentException(
+          "the certificates in %s are in reverse order; put the member's own certificate first, and each issuer after the certificate that it has signed"
+              .formatted(chainFile));
+    }
     List<X509Certificate> authorities = authoritiesText.certificates();
     PrivateKey key = key(keyText, chain.get(0).getPublicKey());
     try {
@@ -80,6 +87,10 @@ final class PemFiles implements Supplier<TlsKeys> {
       throw new IllegalArgumentException(
           "cannot use %s: %s".formatted(chainFile, e.getMessage()), e);
     }
+  }
+
+  private static boolean isIssuerOf(X509Certificate issuer, X509Certificate issued) {
+    return issuer.getSubjectX500Principal().equals(issued.getIssuerX500Principal());
   }
 
   static TrustManagerFactory trusting(List<? extends Certificate> authorities)

@@ -82,6 +82,23 @@ class DeadLettersTest {
   }
 
   @Test
+  void shouldQuoteAnUnconvertiblePayloadOnlyInItsDeadLetter(TestCluster cluster) {
+    try (var lines = new LogLines("io.raftlog")) {
+      consume(cluster, "card-4111", 4);
+
+      cluster.await(() -> !lines.stackTraces().isEmpty());
+      assertThat(lines.stackTraces())
+          .asString()
+          .contains("NumberFormatException")
+          .doesNotContain("card-4111");
+    }
+    LogRecord letter = cluster.records("dead").get(0);
+    assertThat(DeadLetter.header(letter, DeadLetter.EXCEPTION).orElseThrow()).contains("card-4111");
+    assertThat(DeadLetter.header(letter, DeadLetter.ROOT_CAUSE).orElseThrow())
+        .contains("card-4111");
+  }
+
+  @Test
   void shouldKeepARecordThatIsTooLargeForAdditionalHeaders(TestCluster cluster) {
     Message full = Message.of("-1".getBytes(UTF_8));
     for (int i = 0; i < Message.MAX_HEADERS; i++) {

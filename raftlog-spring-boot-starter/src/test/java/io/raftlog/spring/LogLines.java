@@ -3,6 +3,7 @@ package io.raftlog.spring;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.read.ListAppender;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -28,6 +29,14 @@ public final class LogLines implements AutoCloseable {
     return appender.list.stream()
         .filter(line -> line.getLevel().isGreaterOrEqual(Level.WARN))
         .map(ILoggingEvent::getFormattedMessage)
+        .toList();
+  }
+
+  /** Returns the stack traces of the logged exceptions, with their messages and causes. */
+  public List<String> stackTraces() {
+    return appender.list.stream()
+        .filter(line -> line.getThrowableProxy() != null)
+        .map(line -> ThrowableProxyUtil.asString(line.getThrowableProxy()))
         .toList();
   }
 

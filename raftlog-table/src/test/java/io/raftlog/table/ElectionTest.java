@@ -64,6 +64,18 @@ class ElectionTest {
   }
 
   @Test
+  void shouldEscapeTheNameInTheThreadNameThatLogLinesShow() {
+    CompletableFuture<String> thread = new CompletableFuture<>();
+    Table table = Table.of(cluster.leader(), "shared");
+
+    try (Election election =
+        table.elect("a\nb", LEASE, term -> thread.complete(Thread.currentThread().getName()))) {
+      assertThat(cluster.await(thread)).endsWith("a\\nb");
+      assertThat(election.toString()).doesNotContain("\n");
+    }
+  }
+
+  @Test
   void shouldLeadAfterATaskThreadCouldNotStart() {
     AtomicInteger created = new AtomicInteger();
     ThreadFactory threads =

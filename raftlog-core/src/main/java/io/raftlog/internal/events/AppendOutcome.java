@@ -40,20 +40,18 @@ public record AppendOutcome(Optional<String> changedKey, Map<String, Long> versi
   public long version(String key) {
     if (changedKey.isPresent()) {
       throw new IllegalStateException(
-          "nothing was appended, because key \"%s\" has changed; read it again to get its version"
-              .formatted(changedKey.get()));
+          "nothing was appended, because a key has changed; read changedKey() again to get its version");
     }
     Long version = versions.get(key);
     if (version == null) {
       throw new IllegalArgumentException(
-          "the append has no event with key \"%s\"; its keys are %s"
-              .formatted(key, versions.keySet()));
+          "the append has no event with this key; pass the key of one of its events");
     }
     return version;
   }
 
   @Override
   public String toString() {
-    return changedKey.map(key -> "conflict on key " + key).orElse("appended " + versions);
+    return changedKey.isPresent() ? "conflict" : "appended with the versions " + versions.values();
   }
 }

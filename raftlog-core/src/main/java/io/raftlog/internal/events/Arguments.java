@@ -25,11 +25,11 @@ public final class Arguments {
     return bytes;
   }
 
-  public static void checkVersion(String key, long version) {
+  public static void checkVersion(long version) {
     if (version < 0) {
       throw new IllegalArgumentException(
-          "the version of key \"%s\" must not be negative, but was %s; a new key has version 0"
-              .formatted(key, version));
+          "the version of a key must not be negative, but was %s; a new key has version 0"
+              .formatted(version));
     }
   }
 
@@ -38,7 +38,7 @@ public final class Arguments {
     byte[] bytes =
         Objects.requireNonNull(text, what + " must not be null").getBytes(StandardCharsets.UTF_8);
     if (!new String(bytes, StandardCharsets.UTF_8).equals(text)) {
-      throw new IllegalArgumentException(what + " contains an unpaired surrogate: " + text);
+      throw new IllegalArgumentException(what + " contains an unpaired surrogate");
     }
     return bytes;
   }

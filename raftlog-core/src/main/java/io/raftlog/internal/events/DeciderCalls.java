@@ -57,7 +57,7 @@ record DeciderCalls<S>(
     List<String> keys = checked(List.of(key));
     EventLog log = shared.log(logId);
     try {
-      return KeyHistory.readAll(log, rules, keys, false, begin(keys)).get(0).state();
+      return KeyHistory.readAll(log, rules, keys, false, begin()).get(0).state();
     } finally {
       shared.warnIfTrimmable(log);
     }
@@ -117,7 +117,7 @@ record DeciderCalls<S>(
     var unused = Arguments.id(id);
     List<String> ownKeys = checked(keys);
     DecisionRequest checkedRequest = DecisionRequest.of(id, ownKeys, request);
-    CallDeadline deadline = begin(ownKeys);
+    CallDeadline deadline = begin();
     Runnable unlock = shared.locks.lock(logId, ownKeys, deadline);
     try {
       EventLog log = shared.log(logId);
@@ -140,14 +140,15 @@ record DeciderCalls<S>(
     }
     if (copy.isEmpty() || Set.copyOf(copy).size() < copy.size()) {
       throw new IllegalArgumentException(
-          "a decision needs one or more distinct keys, but they were " + copy);
+          "a decision needs one or more distinct keys, but got %s keys, of which %s are distinct"
+              .formatted(copy.size(), Set.copyOf(copy).size()));
     }
     return copy;
   }
 
-  private CallDeadline begin(List<String> keys) {
+  private CallDeadline begin() {
     NonBlockingThread.checkMayWait("Call the decider from another thread, or use Events");
-    return new CallDeadline(shared.timer, timeout, logId, keys, () -> shared.hasLeader(logId));
+    return new CallDeadline(shared.timer, timeout, logId, () -> shared.hasLeader(logId));
   }
 
   @Override

@@ -153,7 +153,8 @@ public final class LocalLog {
           cause ->
               new IllegalArgumentException(
                   "log %s: the command cannot be decoded by the state machine on member %s, and nothing was appended: %s"
-                      .formatted(api.id(), replica.config().core().self(), cause),
+                      .formatted(
+                          api.id(), replica.config().core().self(), cause.getClass().getName()),
                   cause));
     }
   }

@@ -22,8 +22,11 @@ public final class Causes {
     return causes.stream();
   }
 
-  /** Returns the innermost cause of an exception, or the exception itself if it has no cause. */
+  /**
+   * Returns the innermost cause of an exception, or the exception itself if it has no cause. The
+   * result is not {@linkplain RedactedException redacted}, so do not log its message.
+   */
   public static Throwable rootOf(Throwable thrown) {
-    return of(thrown).reduce((outer, inner) -> inner).orElse(thrown);
+    return RedactedException.unwrap(of(thrown).reduce((outer, inner) -> inner).orElse(thrown));
   }
 }

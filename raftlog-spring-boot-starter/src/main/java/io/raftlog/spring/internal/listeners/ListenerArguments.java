@@ -125,7 +125,7 @@ final class ListenerArguments {
             .formatted(what, type.getTypeName()));
     return record -> {
       ByteBuffer bytes = part.of(record);
-      Object value = bytes == null ? null : convert(bytes, target);
+      Object value = bytes == null ? null : convert(what, bytes, target);
       if (value == null && target.isPrimitive()) {
         throw new Payloads.MismatchException("the record has no " + what, null);
       }
@@ -133,13 +133,20 @@ final class ListenerArguments {
     };
   }
 
-  private static @Nullable Object convert(ByteBuffer bytes, Class<?> target) throws IOException {
+  private static @Nullable Object convert(String what, ByteBuffer bytes, Class<?> target)
+      throws IOException {
     if (target == ByteBuffer.class) {
       return bytes;
     }
-    return target == byte[].class
-        ? Payloads.copy(bytes)
-        : TEXT.convert(UTF_8.newDecoder().decode(bytes).toString(), target);
+    if (target == byte[].class) {
+      return Payloads.copy(bytes);
+    }
+    try {
+      return TEXT.convert(UTF_8.newDecoder().decode(bytes).toString(), target);
+    } catch (IOException | RuntimeException e) {
+      throw new Payloads.MismatchException(
+          "cannot convert the %s to %s".formatted(what, target.getName()), e);
+    }
   }
 
   private static Type elementOf(Type list) {

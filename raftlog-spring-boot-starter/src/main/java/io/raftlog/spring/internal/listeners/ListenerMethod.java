@@ -7,6 +7,7 @@ import io.raftlog.ModuleWaits;
 import io.raftlog.RetryLaterException;
 import io.raftlog.StartAt;
 import io.raftlog.internal.shared.Causes;
+import io.raftlog.internal.shared.RedactedException;
 import io.raftlog.spring.PayloadConverter;
 import io.raftlog.spring.RaftLogHandler;
 import io.raftlog.spring.RaftLogListener;
@@ -256,7 +257,10 @@ public record ListenerMethod(
 
   private static boolean matches(Throwable failure, Class<?>[] classes) {
     return Causes.of(failure)
-        .anyMatch(cause -> Stream.of(classes).anyMatch(type -> type.isInstance(cause)));
+        .anyMatch(
+            cause ->
+                Stream.of(classes)
+                    .anyMatch(type -> type.isInstance(RedactedException.unwrap(cause))));
   }
 
   public static Optional<RetryLaterException> findRetryLater(Throwable failure) {

@@ -45,7 +45,7 @@ public final class KeyLocksRaces {
 
   private void decide(List<String> keys, Duration timeout) throws InterruptedException {
     Runnable unlock =
-        locks.lock("log", keys, new CallDeadline(new Clock(), timeout, "log", keys, () -> true));
+        locks.lock("log", keys, new CallDeadline(new Clock(), timeout, "log", () -> true));
     keys.forEach(key -> check(keysInUse.add(key), "two decisions hold the key %s", key));
     Race.delay(64);
     keys.forEach(keysInUse::remove);
