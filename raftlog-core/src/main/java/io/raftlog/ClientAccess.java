@@ -60,13 +60,11 @@ public interface ClientAccess {
    * # A principal may have several tokens.
    * principal billing
    *   token ${BILLING_TOKEN}
-   *   request-ids scoped
    *   allow read orders
    *   allow append,subscribe orders billing-*
    *   max-subscriptions 100
    * principal shop
    *   token ${SHOP_TOKEN}
-   *   request-ids scoped
    *   allow read,submit *
    *   allow append,subscribe * shop-*
    * }</pre>

@@ -28,8 +28,8 @@ public interface Commands {
   /**
    * Submits a command with a request id, which deduplicates retries; see {@link
    * Replicated#submit(String, byte[])}. A client that loses its connection retries on another
-   * member, and the command is applied exactly once. All callers share the request ids, unless they
-   * are {@linkplain ClientRights#withScopedRequestIds scoped by principal}.
+   * member, and the command is applied exactly once. By default, each principal {@linkplain
+   * ClientRights#withScopedRequestIds has its own request ids}.
    *
    * @param requestId 1 to 255 bytes of UTF-8
    * @param command the encoded command; copied

@@ -18,6 +18,8 @@ public final class NodeStartException extends RaftLogException {
     BAD_ADDRESS,
     /** The node's own address is in use, or does not belong to this host. */
     ADDRESS_IN_USE,
+    /** The node would listen beyond loopback without TLS, and plain TCP was not allowed. */
+    TLS_REQUIRED,
     /** Another process, or another node in this one, has the data directory open. */
     DIRECTORY_LOCKED,
     /** The data directory belongs to another node id. */

@@ -39,9 +39,9 @@ public record StateOptions(
 
   /**
    * Writes a snapshot after 64 MiB of commands, keeps request ids for 10 minutes, and does not
-   * compare states. It allows 500,000 request ids and 64 MiB of ids and responses, both scaled down
-   * if necessary to fit into an eighth of the heap. If several state machines use these limits, the
-   * node lowers them further to fit all into a quarter of the heap.
+   * compare states. It allows 500,000 request ids and 128 MiB of ids and responses, both scaled
+   * down if necessary to fit into a sixth of the heap. If several state machines use these limits,
+   * the node lowers them further to fit all into a third of the heap.
    */
   public static final StateOptions DEFAULT = forHeap(Runtime.getRuntime().maxMemory());
 
@@ -57,8 +57,9 @@ public record StateOptions(
 
   static StateOptions forHeap(long heapBytes) {
     long requests = 500_000;
-    long bytes = 64L << 20;
-    double share = Math.min(1, heapBytes / 8.0 / (requests * REQUEST_HEAP_BYTES + bytes));
+    long bytes =
+        128L << 20; // a scoped id counts 128 bytes, which leaves half for ids and responses
+    double share = Math.min(1, heapBytes / 6.0 / (requests * REQUEST_HEAP_BYTES + bytes));
     return new StateOptions(
         64L << 20,
         Duration.ofMinutes(10),

@@ -148,11 +148,11 @@ class AccessFileTest {
   }
 
   @Test
-  void shouldScopeRequestIdsOnlyWhenAsked() throws IOException {
-    assertThat(rightsWith("request-ids scoped"))
-        .isEqualTo(BILLING.withScopedRequestIds(true))
+  void shouldShareRequestIdsOnlyWhenAsked() throws IOException {
+    assertThat(rightsWith("request-ids shared"))
+        .isEqualTo(BILLING.withScopedRequestIds(false))
         .isNotEqualTo(BILLING);
-    assertThat(rightsWith("request-ids shared")).isEqualTo(BILLING);
+    assertThat(rightsWith("request-ids scoped")).isEqualTo(BILLING);
   }
 
   private ClientRights rightsWith(String line) throws IOException {

@@ -76,8 +76,7 @@ class ClientEventsAccessTest {
   }
 
   private Events scoped(String principal) {
-    return clientWith(ClientRights.of(principal).allowAll("*").withScopedRequestIds(true))
-        .events(LOG);
+    return clientWith(ClientRights.of(principal).allowAll("*")).events(LOG);
   }
 
   @Test

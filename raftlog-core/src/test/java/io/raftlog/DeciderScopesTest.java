@@ -30,8 +30,7 @@ class DeciderScopesTest {
         principal,
         ClientRights.of(principal)
             .allow(Action.READ, LOG)
-            .allow(Action.APPEND, LOG, "raftlog-events")
-            .withScopedRequestIds(true));
+            .allow(Action.APPEND, LOG, "raftlog-events"));
     return cluster
         .client(principal + "-" + member, principal, member)
         .decider(LOG, () -> 0L, Bank::apply);

@@ -16,15 +16,15 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class RequestCapacityTest {
   @Test
-  void shouldFitTheDefaultLimitsIntoAnEighthOfTheHeap() {
+  void shouldFitTheDefaultLimitsIntoASixthOfTheHeap() {
     StateOptions small = StateOptions.forHeap(128L << 20);
     StateOptions large = StateOptions.forHeap(2L << 30);
 
     assertThat(
             (long) small.maxRequests() * StateOptions.REQUEST_HEAP_BYTES + small.maxRequestBytes())
-        .isBetween(15L << 20, 16L << 20);
+        .isBetween(21L << 20, (128L << 20) / 6);
     assertThat(large.maxRequests()).isEqualTo(500_000);
-    assertThat(large.maxRequestBytes()).isEqualTo(64L << 20);
+    assertThat(large.maxRequestBytes()).isEqualTo(128L << 20);
   }
 
   @Test

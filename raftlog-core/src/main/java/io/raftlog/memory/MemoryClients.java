@@ -106,10 +106,7 @@ final class MemoryClients {
     private volatile @Nullable Function<ClientChannel, ClientChannel.Receiver> receivers;
 
     @Override
-    public String start(
-        NodeId member,
-        boolean membersAreOpen,
-        Function<ClientChannel, ClientChannel.Receiver> made) {
+    public String start(NodeId member, Function<ClientChannel, ClientChannel.Receiver> made) {
       begin(member);
       receivers = made;
       if (acceptors.putIfAbsent(member, this) != null) {

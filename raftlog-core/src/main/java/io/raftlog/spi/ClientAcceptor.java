@@ -17,17 +17,12 @@ public interface ClientAcceptor extends Executor, AutoCloseable {
    * Begins to listen. Called once; blocks.
    *
    * @param member the node that serves the clients
-   * @param membersAreOpen whether any host that can connect to the port for traffic between members
-   *     can act as a member; see {@link Transport#admitsAnyHost}
    * @param receivers creates the receiver of each new connection
    * @return the address that it listens on
    * @throws io.raftlog.NodeStartException when it cannot listen; nothing is left open
    * @throws IllegalArgumentException when its settings are unsafe
    */
-  String start(
-      NodeId member,
-      boolean membersAreOpen,
-      Function<ClientChannel, ClientChannel.Receiver> receivers);
+  String start(NodeId member, Function<ClientChannel, ClientChannel.Receiver> receivers);
 
   /** Runs the queued tasks, then closes all connections and stops listening. Blocks briefly. */
   @Override

@@ -167,17 +167,6 @@ public interface Transport extends AutoCloseable {
   }
 
   /**
-   * Returns whether any host that can connect to this transport can act as a member, without
-   * authentication. Access rules for clients then protect nothing, unless a firewall protects the
-   * members' port. Called after {@link #start}.
-   *
-   * @return false if peers must authenticate, or only this host can connect
-   */
-  default boolean admitsAnyHost() {
-    return !isInProcess();
-  }
-
-  /**
    * Stops listening, closes every connection and releases every thread that the transport created.
    * May drop queued frames. Blocks until that is done, a few seconds at most. After this method has
    * returned, the listener is not called, and the address can be bound again. Raftlog does not call

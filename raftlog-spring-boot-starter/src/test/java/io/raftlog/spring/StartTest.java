@@ -149,6 +149,17 @@ class StartTest {
   }
 
   @Test
+  @Tag("slow")
+  void shouldNameThePropertiesWhenAMemberWouldListenBeyondLoopbackWithoutTls(@TempDir Path data) {
+    FailureAnalysis analysis =
+        analyze(
+            () -> Contexts.start("id=a", "cluster=c", "data=" + data, "members.a=0.0.0.0:7400"));
+
+    assertThat(analysis.getAction())
+        .contains("raftlog.tls.bundle", "raftlog.transport.without-tls");
+  }
+
+  @Test
   @Tag("long")
   void shouldExplainAStartupFailureWhenThePortIsInUse(@TempDir Path data) throws Exception {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {

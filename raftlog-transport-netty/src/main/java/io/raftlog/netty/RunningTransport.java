@@ -147,7 +147,6 @@ final class RunningTransport {
    */
   private volatile boolean loopbackOnly;
 
-  private volatile boolean isOnLoopback;
   private volatile Certificates.@Nullable Use renewals;
 
   private RunningTransport(TransportSettings settings, TransportContext context, LocalNode node) {
@@ -296,7 +295,7 @@ final class RunningTransport {
               + "; set a bindAddress",
           e.getCause());
     }
-    isOnLoopback = chosen.socket().getAddress().isLoopbackAddress();
+    checkProtected(wanted, chosen);
     Address bound = Address.of(bind(wanted, chosen.socket()));
     node.log()
         .info(
@@ -315,8 +314,23 @@ final class RunningTransport {
     }
   }
 
-  boolean isOnLoopback() {
-    return isOnLoopback;
+  /** Rejects an address at which other hosts could act as members, unless the user allows it. */
+  private void checkProtected(Address wanted, ListenAddress chosen) {
+    if (settings.tls() != null
+        || settings.allowsPlainTcp()
+        || chosen.socket().getAddress().isLoopbackAddress()) {
+      return;
+    }
+    String where =
+        chosen.warning() == null
+            ? wanted.toString()
+            : "all addresses (%s resolves to loopback, but other members' names do not)"
+                .formatted(wanted.host());
+    throw new NodeStartException(
+        Reason.TLS_REQUIRED,
+        "node %s would listen on %s without TLS, so any host that reaches the port could act as a member; set tls(...) on the transport, or withoutTls() if only the members can reach the port"
+            .formatted(node.identity().node(), where),
+        null);
   }
 
   /** Binds the listening socket, and returns the address that it really has. */

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param backend the mechanism that waits for sockets, or null for the best one here
  * @param lookup how host names are resolved
  * @param tls how connections are encrypted, or null for plain TCP
+ * @param allowsPlainTcp whether plain TCP is allowed on addresses other than loopback
  */
 record TransportSettings(
     @Nullable Address bindAddress,
@@ -25,4 +26,5 @@ record TransportSettings(
     Timing timing,
     @Nullable IoBackend backend,
     HostLookup lookup,
-    @Nullable Tls tls) {}
+    @Nullable Tls tls,
+    boolean allowsPlainTcp) {}

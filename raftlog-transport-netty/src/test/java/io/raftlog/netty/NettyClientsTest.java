@@ -137,17 +137,6 @@ class NettyClientsTest {
         .hasMessageContaining("plain text");
     assertThatThrownBy(() -> NettyClients.dial("orders.invalid:7600").start(new NodeId("c1")))
         .hasMessageContaining("plain text");
-    assertThatThrownBy(
-            () ->
-                NettyClients.listen("0.0.0.0:0")
-                    .withoutTls()
-                    .start(
-                        node.id(),
-                        true,
-                        channel -> {
-                          throw new AssertionError();
-                        }))
-        .hasMessageContaining("could act as a member");
   }
 
   @Test

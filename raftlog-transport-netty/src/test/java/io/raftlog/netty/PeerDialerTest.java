@@ -70,7 +70,8 @@ final class PeerDialerTest {
             TestCluster.FAST,
             IoBackend.NIO,
             HostLookup.JDK,
-            null);
+            null,
+            false);
     Map<NodeId, String> addresses = Map.of(SELF, "127.0.0.1:7400", PEER, ADDRESS);
     PeerIdentity identity =
         PeerIdentity.of(new TransportContext(TestCluster.ID, SELF, UUID.randomUUID(), addresses));

@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * use at most twice the budget.
  */
 public final class RequestHeap {
-  /** The budget is an eighth of the heap. */
-  private static final int HEAP_DIVISOR = 8;
+  /** The budget is a sixth of the heap. */
+  private static final int HEAP_DIVISOR = 6;
 
   private static final StateOptions DEFAULTS = StateOptions.DEFAULT;
   private static final double DEFAULT_HEAP_BYTES =

@@ -11,7 +11,7 @@ class RequestHeapTest {
 
   @ParameterizedTest
   @CsvSource({"1, 10", "20, 10", "20, 20000", "300, 10"})
-  void shouldGiveEachStateMachineCapacityWithinAQuarterOfTheHeap(int machines, int answerBytes) {
+  void shouldGiveEachStateMachineCapacityWithinAThirdOfTheHeap(int machines, int answerBytes) {
     RequestHeap heap = new RequestHeap(HEAP_BYTES);
     heap.add(machines, 0);
     long each = RequestHeap.heapBytes(1, answerBytes);
@@ -24,10 +24,10 @@ class RequestHeapTest {
         heap.add(0, each);
       }
       total += requests * each;
-      assertThat(requests * each).isGreaterThan(HEAP_BYTES / 8 / (machine == 0 ? 1 : machines) / 3);
+      assertThat(requests * each).isGreaterThan(HEAP_BYTES / 6 / (machine == 0 ? 1 : machines) / 3);
     }
 
-    assertThat(total).isLessThanOrEqualTo(HEAP_BYTES / 4);
+    assertThat(total).isLessThanOrEqualTo(HEAP_BYTES / 3);
   }
 
   private static boolean hasRoom(RequestHeap heap, int requests, long bytes) {

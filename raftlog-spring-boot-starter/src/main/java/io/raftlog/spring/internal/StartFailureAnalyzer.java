@@ -50,6 +50,8 @@ public final class StartFailureAnalyzer implements FailureAnalyzer {
       case BAD_ADDRESS, MEMBERS_DIFFER -> "Check raftlog.members.";
       case ADDRESS_IN_USE ->
           "Check raftlog.id, raftlog.members and raftlog.transport.bind-address, or stop the process that is using the address. In a test, set raftlog.in-memory=true.";
+      case TLS_REQUIRED ->
+          "Set raftlog.tls.bundle to enable TLS. If only the members can reach the port, you can set raftlog.transport.without-tls=true instead.";
       case DIRECTORY_LOCKED ->
           "Stop the other process, or check raftlog.id and raftlog.data. Run a one-off job as a client: set raftlog.servers in place of raftlog.id, with spring.main.keep-alive=false and raftlog.listener.auto-startup=false. In a test, set raftlog.in-memory=true.";
       case WRONG_NODE -> "Check raftlog.id and raftlog.data.";

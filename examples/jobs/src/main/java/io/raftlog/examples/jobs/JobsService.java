@@ -61,7 +61,7 @@ public record JobsService(RaftLogNode node, Replicated<?> machine, WebServer web
 
   /** Starts a node whose log is trimmed up to the newest snapshot. */
   public static JobsService start(Settings settings, String id) throws IOException {
-    return start(settings, id, NettyTransport.builder().build());
+    return start(settings, id, NettyTransport.builder().withoutTls().build());
   }
 
   static JobsService start(Settings settings, String id, Transport transport) throws IOException {

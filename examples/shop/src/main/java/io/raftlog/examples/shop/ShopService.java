@@ -50,7 +50,7 @@ public final class ShopService implements AutoCloseable {
     return RaftLogNode.builder(id)
         .cluster("shop")
         .members(members)
-        .transport(NettyTransport.builder().build())
+        .transport(NettyTransport.builder().withoutTls().build())
         .storage(RocksDbStorage.at(data))
         .log(LOG, LogOptions.builder().retention(Retention.NEEDED).build())
         .start();

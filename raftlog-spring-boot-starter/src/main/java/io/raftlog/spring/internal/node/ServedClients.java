@@ -38,7 +38,7 @@ public final class ServedClients implements ClientEndpoint, SmartLifecycle {
     } catch (IllegalArgumentException e) {
       throw new StartFailure(
           String.valueOf(e.getMessage()),
-          "Set raftlog.tls.bundle to enable TLS. For other setups, see tls-bundle, without-tls and members-are-shielded under raftlog.serve.",
+          "Set raftlog.tls.bundle to enable TLS. For other setups, see tls-bundle and without-tls under raftlog.serve.",
           e);
     }
   }

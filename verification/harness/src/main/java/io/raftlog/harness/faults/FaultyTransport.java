@@ -51,11 +51,6 @@ public final class FaultyTransport implements Transport {
   }
 
   @Override
-  public boolean admitsAnyHost() {
-    return transport.admitsAnyHost();
-  }
-
-  @Override
   public boolean isInProcess() {
     return transport.isInProcess();
   }

@@ -108,6 +108,8 @@ public final class NodeMain {
     if (tls != null) {
       Path certificate = Path.of(tls, CERTIFICATE_FILE);
       transport.tls(Certificates.ofPem(certificate, Path.of(tls, KEY_FILE), certificate));
+    } else {
+      transport.withoutTls();
     }
     RaftLogNode.Builder builder =
         RaftLogNode.builder(id)
@@ -131,7 +133,7 @@ public final class NodeMain {
     Replicated<Registers> machine = node.replicated(MACHINE_LOG_ID, Registers::new, STATE_OPTIONS);
     // TLS is not needed, because only this run's containers are on the network.
     node.serveClients(
-        NettyClients.listen(host + ":" + CLIENT_PORT).withoutTls().membersAreShielded(),
+        NettyClients.listen(host + ":" + CLIENT_PORT).withoutTls(),
         ClientAccess.ofToken(TOKEN, ClientRights.of("jepsen").allowAll("*")));
     Runtime.getRuntime().addShutdownHook(new Thread(node::close, "close"));
     new ControlServer(newSession(id), new MemberCommands(node, machine, addresses, links))

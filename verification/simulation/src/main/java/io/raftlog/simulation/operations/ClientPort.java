@@ -26,10 +26,7 @@ final class ClientPort implements ClientAcceptor {
   }
 
   @Override
-  public String start(
-      NodeId member,
-      boolean membersAreOpen,
-      Function<ClientChannel, ClientChannel.Receiver> newReceivers) {
+  public String start(NodeId member, Function<ClientChannel, ClientChannel.Receiver> newReceivers) {
     receivers = newReceivers;
     return member.value();
   }

@@ -96,7 +96,7 @@ public final class BrokerService implements AutoCloseable {
         RaftLogNode.builder(id)
             .cluster("broker")
             .members(settings.text("BROKER_MEMBERS"))
-            .transport(NettyTransport.builder().build())
+            .transport(NettyTransport.builder().withoutTls().build())
             .storage(RocksDbStorage.at(Path.of(settings.text("BROKER_DATA"), id))));
   }
 
