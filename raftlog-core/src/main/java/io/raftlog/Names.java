@@ -1,5 +1,6 @@
 package io.raftlog;
 
+import io.raftlog.internal.shared.InputSizes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +24,9 @@ final class Names {
   }
 
   private static String badLogId(String logId) {
-    return "log id must be 1 to 64 letters, digits, '.', '_' or '-', but is \"" + logId + "\"";
+    return "log id must be 1 to 64 letters, digits, '.', '_' or '-', but is \""
+        + InputSizes.abbreviate(logId)
+        + "\"";
   }
 
   /** Validates names that are passed to a storage without going through the node's builder. */
@@ -50,7 +53,7 @@ final class Names {
         || !StandardCharsets.UTF_8.newEncoder().canEncode(cluster)) {
       found.add(
           "cluster(...) must name the cluster with 1 to 64 Unicode characters, but was \""
-              + cluster
+              + InputSizes.abbreviate(cluster)
               + "\"");
     }
   }

@@ -1,5 +1,6 @@
 package io.raftlog;
 
+import io.raftlog.internal.shared.InputSizes;
 import java.util.regex.Pattern;
 
 /**
@@ -23,7 +24,9 @@ public record NodeId(String value) implements Comparable<NodeId> {
   public NodeId {
     if (!VALID.matcher(value).matches()) {
       throw new IllegalArgumentException(
-          "node id must be 1 to 64 letters, digits, '.', '_' or '-', but is \"" + value + "\"");
+          "node id must be 1 to 64 letters, digits, '.', '_' or '-', but is \""
+              + InputSizes.abbreviate(value)
+              + "\"");
     }
   }
 

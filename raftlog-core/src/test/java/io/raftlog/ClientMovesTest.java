@@ -293,8 +293,11 @@ class ClientMovesTest {
     assertThat(thrownBy(client.log("ordres").append("p", 0, bytes("lost"))))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("has no log \"ordres\"")
-        .satisfies(
-            thrown -> assertThat(Failure.of(thrown).effect()).isEqualTo(Failure.Effect.NONE));
+        .extracting(Failure::of)
+        .returns(Failure.Effect.NONE, Failure::effect)
+        .returns(Failure.Retry.LATER, Failure::retry);
+    Feed feed = client.log("ordres").subscribe(StartAt.earliest(), record -> {});
+    assertThat(thrownBy(feed.ended())).hasMessageContaining("has no log");
     await().atMost(SOON).until(client::isReady);
     assertThat(client.logs()).containsExactly(LOG);
   }

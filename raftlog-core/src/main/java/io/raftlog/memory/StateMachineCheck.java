@@ -117,7 +117,7 @@ public final class StateMachineCheck {
    * @return this check
    */
   public StateMachineCheck command(byte[] command) {
-    return command(Message.of(command.clone()));
+    return command(Message.of(command));
   }
 
   /**

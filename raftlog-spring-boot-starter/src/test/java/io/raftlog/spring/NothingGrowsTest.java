@@ -45,10 +45,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import javax.management.JMException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -343,7 +345,7 @@ class NothingGrowsTest {
   private void assertNothingGrows(Predicate<String> classes, int n, Steps steps) throws Exception {
     // A count of all classes includes the JDK's, which grow while a young JVM loads classes.
     steps.run(classes.equals(ALL_CLASSES) ? 4 * n : n);
-    Census before = Census.take(meters());
+    Census before = settledCensus(classes, n / 2);
     steps.run(3 * n);
     // Some resources are released in the background, such as idle threads and expired leases.
     await()
@@ -352,6 +354,22 @@ class NothingGrowsTest {
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofSeconds(1))
         .until(() -> Census.take(meters()).growthSince(before, classes, 3L * n / 2), Map::isEmpty);
+  }
+
+  /** Takes a census when the background work that the warm-up has started adds no more objects. */
+  private Census settledCensus(Predicate<String> classes, int minObjects) throws JMException {
+    AtomicReference<Census> last = new AtomicReference<>(Census.take(meters()));
+    await()
+        .atMost(TIMEOUT)
+        .pollInSameThread()
+        .pollInterval(Duration.ofSeconds(1))
+        .until(
+            () -> {
+              Census current = Census.take(meters());
+              return current.growthSince(last.getAndSet(current), classes, minObjects);
+            },
+            Map::isEmpty);
+    return last.get();
   }
 
   private int meters() {

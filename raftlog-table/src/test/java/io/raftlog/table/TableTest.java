@@ -3,8 +3,10 @@ package io.raftlog.table;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
 import io.raftlog.BackpressureException;
 import io.raftlog.junit.TestCluster;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -88,6 +90,20 @@ class TableTest {
         .hasMessageContaining("unknown type 9");
 
     assertThat(client.usedBytes().join()).isZero();
+  }
+
+  @Test
+  void shouldRejectOversizedInputWithoutCopyingIt() {
+    byte[] bytes = new byte[8 << 20];
+    String text = "x".repeat(bytes.length);
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+
+    assertThatThrownBy(() -> member.put("k", bytes).join()).hasMessageContaining("at most");
+    assertThatThrownBy(() -> member.put("k", text).join()).hasMessageContaining("at most");
+    assertThatThrownBy(() -> member.get(text).join()).hasMessageContaining("at most");
+
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(bytes.length);
   }
 
   @Test

@@ -83,6 +83,7 @@ record DecisionLoop<S>(
     try {
       events = eventsOf(decision.apply(states));
       if (!events.isEmpty()) {
+        log.checkSizes(events);
         ConditionalAppend checked =
             new ConditionalAppend(request.id(), versions, request.withHeader(events));
         tryEvents(checked, histories);

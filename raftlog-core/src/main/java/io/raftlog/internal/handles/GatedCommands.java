@@ -3,10 +3,12 @@ package io.raftlog.internal.handles;
 import io.raftlog.Answer;
 import io.raftlog.Commands;
 import io.raftlog.ReadOptions;
+import io.raftlog.internal.format.entry.RequestIds;
 import io.raftlog.internal.support.AppendGate;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends a client's state machine commands through the log's {@link AppendGate}, which holds back
@@ -18,18 +20,25 @@ public record GatedCommands(
     implements Commands {
   @Override
   public CompletableFuture<Answer> submit(byte[] command) {
-    return unflushed.track(1, () -> pass(command, machine::submit));
+    return unflushed.track(1, () -> pass(null, command, machine::submit));
   }
 
   @Override
   public CompletableFuture<Answer> submit(String requestId, byte[] command) {
     Objects.requireNonNull(requestId, "request id must not be null");
-    return unflushed.track(1, () -> pass(command, bytes -> machine.submit(requestId, bytes)));
+    return unflushed.track(
+        1, () -> pass(requestId, command, bytes -> machine.submit(requestId, bytes)));
   }
 
   private CompletableFuture<Answer> pass(
-      byte[] command, Function<byte[], CompletableFuture<Answer>> submit) {
+      @Nullable String requestId,
+      byte[] command,
+      Function<byte[], CompletableFuture<Answer>> submit) {
     try {
+      if (requestId != null) {
+        RequestIds.check(requestId);
+      }
+      log.sizes().checkCommand(command);
       if (gate.isOpen()) {
         return submit.apply(command);
       }
@@ -43,6 +52,9 @@ public record GatedCommands(
 
   @Override
   public CompletableFuture<byte[]> ask(String name, byte[] arguments, ReadOptions options) {
-    return machine.ask(name, arguments, options);
+    Throwable tooLarge = log.sizes().rejectionOfQuery(name, arguments);
+    return tooLarge == null
+        ? machine.ask(name, arguments, options)
+        : CompletableFuture.failedFuture(tooLarge);
   }
 }

@@ -134,8 +134,8 @@ final class LogWrites implements ProducerLog {
   }
 
   @Override
-  public void checkLimits(ProducerId producer, long firstSequence, RecordBodies records) {
-    log.sizes().check(producer, firstSequence, records);
+  public LogBackend.Sizes sizes() {
+    return log.sizes();
   }
 
   @Override
@@ -145,7 +145,7 @@ final class LogWrites implements ProducerLog {
 
   CompletableFuture<AppendResult> appendUnregistered(
       ProducerId producer, long firstSequence, RecordBodies records) {
-    checkLimits(producer, firstSequence, records);
+    sizes().check(producer, firstSequence, records);
     UnflushedRecords unflushed = unflushed();
     return unflushed == null
         ? appends.append(producer, firstSequence, records)

@@ -29,8 +29,8 @@ interface ProducerLog {
       RecordBodies records,
       AppendCaller caller);
 
-  /** Throws if records exceed a limit, so that they can never be appended. */
-  void checkLimits(ProducerId producer, long firstSequence, RecordBodies records);
+  /** The limits that the log puts on appends. */
+  LogBackend.Sizes sizes();
 
   /** Reports to the log's observers that the producer itself has rejected an append. */
   default void rejected(RuntimeException cause) {}

@@ -260,8 +260,9 @@ final class SubscriptionHandle implements Subscription, RecordSource {
       // Record the offset as rejected in case the code below throws. Queuing the commit removes the
       // offset again.
       rejectedOffsets.add(nextOffset);
+      log.writes.sizes().checkMessages(id.name(), results);
       records = RecordBodies.ofMessages(results);
-      log.writes.checkLimits(id.name(), 0, records);
+      log.writes.sizes().check(id.name(), 0, records);
     }
     if (nextOffset <= position) {
       return CompletableFuture.completedFuture(null);

@@ -5,6 +5,7 @@ import io.raftlog.LogRecord;
 import io.raftlog.Message;
 import io.raftlog.StateOptions;
 import io.raftlog.internal.format.entry.RecordBodies;
+import io.raftlog.internal.format.entry.RequestIds;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -20,18 +21,12 @@ record Request(RequestId id, long expiryNanos, int maxRequests, long maxBytes) {
   private static final String HEADER = RecordBodies.REQUEST_HEADER;
   private static final String SCOPE_HEADER = "raftlog.scope";
   private static final int FIXED_BYTES = 8 + 4 + 8;
-  private static final int MAX_ID_BYTES = 255;
+  private static final int MAX_ID_BYTES = RequestIds.MAX_BYTES;
 
   /** Validates a request id, and encodes the command as a record with the id in its headers. */
   static RecordBodies encode(RequestId id, byte[] command, StateOptions options) {
+    RequestIds.check(id.text());
     byte[] utf8 = id.text().getBytes(StandardCharsets.UTF_8);
-    if (utf8.length == 0
-        || utf8.length > MAX_ID_BYTES
-        || !id.text().equals(new String(utf8, StandardCharsets.UTF_8))) {
-      throw new IllegalArgumentException(
-          "a request id must be valid Unicode text of 1 to 255 bytes of UTF-8, but had %s bytes"
-              .formatted(utf8.length));
-    }
     ByteBuffer to = ByteBuffer.allocate(FIXED_BYTES + utf8.length);
     to.putLong(options.requestExpiry().toNanos()).putInt(options.maxRequests());
     to.putLong(options.maxRequestBytes()).put(utf8);

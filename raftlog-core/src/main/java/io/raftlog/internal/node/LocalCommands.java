@@ -49,6 +49,10 @@ record LocalCommands(LocalLog log, LagTolerance lag) implements Commands, Host.M
   public CompletableFuture<byte[]> ask(
       String name, byte[] arguments, ReadOptions options, Function<Supplier<byte[]>, byte[]> gate) {
     Objects.requireNonNull(name, "name must not be null");
+    Throwable tooLarge = log.backend.sizes().rejectionOfQuery(name, arguments);
+    if (tooLarge != null) {
+      return CompletableFuture.failedFuture(tooLarge);
+    }
     byte[] own = arguments.clone();
     return call(
         machine -> machine.query(options, state -> gate.apply(() -> answer(state, name, own))));

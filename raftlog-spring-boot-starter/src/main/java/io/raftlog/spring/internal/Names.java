@@ -1,6 +1,6 @@
 package io.raftlog.spring.internal;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import io.raftlog.internal.shared.InputSizes;
 
 /** Checks the names of logs, producers and subscriptions at startup, before their first use. */
 public final class Names {
@@ -9,11 +9,11 @@ public final class Names {
   private Names() {}
 
   public static void check(String what, String name) {
-    int bytes = name.getBytes(UTF_8).length;
+    long bytes = InputSizes.utf8Length(name);
     if (bytes == 0 || bytes > MAX_BYTES) {
       throw new IllegalArgumentException(
           "%s \"%s\" must be 1 to %s bytes of UTF-8, but was %s"
-              .formatted(what, name, MAX_BYTES, bytes));
+              .formatted(what, InputSizes.abbreviate(name), MAX_BYTES, bytes));
     }
   }
 

@@ -258,7 +258,7 @@ public final class Candidacy {
     if (call.action == Action.CLAIM) {
       claimFailure = failure.cause();
     }
-    if (failure.retry() != Failure.Retry.LATER) {
+    if (!TableCalls.isTemporary(failure)) {
       // The next handle may lead to a restored or recreated log, with unrelated versions.
       endTerm();
       handle = null;

@@ -74,6 +74,7 @@ public sealed interface Command {
 
   static Change put(String key, long expectedVersion, byte[] value) {
     Objects.requireNonNull(value, "the value must not be null");
+    Fields.checkLength("the value", value.length, Fields.MAX_VALUE_BYTES);
     return new Change(Kind.PUT, key, expectedVersion, value.clone());
   }
 

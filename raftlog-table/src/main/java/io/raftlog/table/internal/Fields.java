@@ -75,6 +75,13 @@ public final class Fields {
   /** Encodes text, or throws {@link IllegalArgumentException} if it is too long or malformed. */
   public static byte[] utf8(String what, String text, int maxBytes) {
     Objects.requireNonNull(text, () -> what + " must not be null");
+    // Each character needs at least one byte, so this check avoids encoding a text that is far too
+    // long.
+    if (text.length() > maxBytes) {
+      throw new IllegalArgumentException(
+          "%s must have at most %s bytes, but has %s characters"
+              .formatted(what, maxBytes, text.length()));
+    }
     try {
       byte[] bytes = Codec.TEXT.encode(text);
       checkLength(what, bytes.length, maxBytes);

@@ -41,6 +41,12 @@ public final class TableCalls {
     this.afterBackoff = afterBackoff;
   }
 
+  /** Whether the table retries after a failure. It leaves an unknown log to the caller. */
+  static boolean isTemporary(Failure failure) {
+    return failure.retry() == Failure.Retry.LATER
+        && !(failure.cause() instanceof IllegalArgumentException);
+  }
+
   public CompletableFuture<Row> get(String key, ReadOptions options) {
     Fields.checkKey("the key", key);
     return query(TableMachine.GET, out -> Fields.writeText(key, out), options, Row::read);
@@ -155,7 +161,7 @@ public final class TableCalls {
       // The caller must not be told that nothing happened if an earlier attempt may have succeeded.
       Throwable reported = Objects.requireNonNullElse(unknownOutcome, failure.cause());
       // Retrying after backpressure would queue calls without a bound.
-      if (failure.retry() != Failure.Retry.LATER || reported instanceof BackpressureException) {
+      if (!isTemporary(failure) || reported instanceof BackpressureException) {
         result.completeExceptionally(reported);
         return;
       }

@@ -2,6 +2,7 @@ package io.raftlog.internal.format.entry;
 
 import io.raftlog.Header;
 import io.raftlog.Message;
+import io.raftlog.internal.shared.InputSizes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -18,24 +19,28 @@ import org.jspecify.annotations.Nullable;
 public record StructuredBody(@Nullable ByteBuffer key, List<Header> headers, ByteBuffer payload) {
   private static final int NO_KEY = -1;
 
+  /** Returns the length of a message's record body, without encoding the message. */
+  public static long lengthOf(Message message) {
+    boolean isPlain = message.key() == null && message.headers().isEmpty();
+    return isPlain ? message.payload().remaining() : structuredLengthOf(message);
+  }
+
+  private static long structuredLengthOf(Message message) {
+    return 4 + 1 + (1L + 4) * message.headers().size() + InputSizes.of(message);
+  }
+
   static byte[] encode(Message message) {
     ByteBuffer key = message.key();
-    int length = 4 + (key == null ? 0 : key.remaining()) + 1 + message.payload().remaining();
-    List<byte[]> names = new ArrayList<>();
-    for (Header header : message.headers()) {
-      byte[] name = header.name().getBytes(StandardCharsets.UTF_8);
-      names.add(name);
-      length = Math.addExact(length, 1 + name.length + 4 + header.value().remaining());
-    }
-    ByteBuffer to = ByteBuffer.allocate(length);
+    ByteBuffer to = ByteBuffer.allocate(Math.toIntExact(structuredLengthOf(message)));
     to.putInt(key == null ? NO_KEY : key.remaining());
     if (key != null) {
       to.put(key);
     }
-    to.put((byte) names.size());
-    for (int i = 0; i < names.size(); i++) {
-      ByteBuffer value = message.headers().get(i).value();
-      to.put((byte) names.get(i).length).put(names.get(i));
+    to.put((byte) message.headers().size());
+    for (Header header : message.headers()) {
+      byte[] name = header.name().getBytes(StandardCharsets.UTF_8);
+      ByteBuffer value = header.value();
+      to.put((byte) name.length).put(name);
       to.putInt(value.remaining()).put(value);
     }
     to.put(message.payload());

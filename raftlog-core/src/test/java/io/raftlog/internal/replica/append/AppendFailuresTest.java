@@ -24,6 +24,7 @@ class AppendFailuresTest {
           new ControlRun.Registration(ProducerId.of("p"), 7, 8), "producer \"p\"",
           new ControlRun.Claim(S, 7, 8, 9), "subscription \"s\"",
           new ControlRun.Position(S, 7, 9), "subscription \"s\"",
+          new ControlRun.Position(S.slice(3, 16), 7, 9), "subscription \"s\" (slice 3): ",
           new ControlRun.Removal(S, 7), "subscription \"s\"");
 
   private final AppendFailures failures = new AppendFailures("orders", MEMBERS, () -> false);
