@@ -47,7 +47,8 @@ public interface Commands {
    * @param arguments the query's arguments; copied
    * @param options the query's {@code consistency}, {@code atLeast}, {@code maxStaleness} and
    *     {@code timeout}
-   * @return the query's result
+   * @return the query's result; fails with {@link IllegalArgumentException} if the name and the
+   *     arguments together exceed the log's {@code maxBatchBytes}
    */
   CompletableFuture<byte[]> ask(String name, byte[] arguments, ReadOptions options);
 

@@ -1,5 +1,6 @@
 package io.raftlog;
 
+import io.raftlog.internal.shared.InputSizes;
 import io.raftlog.internal.shared.Printable;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -18,6 +19,10 @@ import org.jspecify.annotations.Nullable;
  * <pre>{@code
  * Message.ofText("3 teas").withTextKey("customer 7").withTextHeader("type", "order")
  * }</pre>
+ *
+ * <p>No log accepts more than 16 MiB, so each method that would create a larger message throws
+ * {@link IllegalArgumentException} before it copies anything. The append checks the log's own
+ * limit.
  */
 public final class Message {
   /** The maximum number of headers in a message. */
@@ -43,6 +48,7 @@ public final class Message {
    */
   public static Message of(byte[] payload) {
     Objects.requireNonNull(payload, "payload must not be null");
+    InputSizes.check("the payload", payload.length);
     return new Message(payload.clone(), null, List.of());
   }
 
@@ -55,7 +61,7 @@ public final class Message {
    * @throws IllegalArgumentException when the text is not valid Unicode
    */
   public static Message ofText(String text) {
-    return new Message(utf8(text, "payload"), null, List.of());
+    return new Message(utf8(text, "payload", 0), null, List.of());
   }
 
   /**
@@ -66,6 +72,7 @@ public final class Message {
    */
   public Message withKey(byte[] newKey) {
     Objects.requireNonNull(newKey, "key must not be null");
+    InputSizes.check("the message", bytesWithoutKey() + newKey.length);
     return new Message(payload, newKey.clone(), headers);
   }
 
@@ -77,7 +84,11 @@ public final class Message {
    * @throws IllegalArgumentException when the key is not valid Unicode
    */
   public Message withTextKey(String newKey) {
-    return new Message(payload, utf8(newKey, "key"), headers);
+    return new Message(payload, utf8(newKey, "key", bytesWithoutKey()), headers);
+  }
+
+  private long bytesWithoutKey() {
+    return InputSizes.of(this) - (key == null ? 0 : key.length);
   }
 
   /**
@@ -90,20 +101,19 @@ public final class Message {
    *     message already has {@link #MAX_HEADERS} headers
    */
   public Message withHeader(String name, byte[] value) {
-    int nameBytes;
-    try {
-      nameBytes = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(name)).remaining();
-    } catch (CharacterCodingException e) {
-      throw new IllegalArgumentException(
-          "header name contains an unpaired surrogate: " + Printable.of(name), e);
-    }
+    long nameBytes = InputSizes.utf8Length(name);
     if (nameBytes == 0 || nameBytes > MAX_NAME_BYTES) {
       throw new IllegalArgumentException(
           "a header name must be 1 to 255 bytes of UTF-8, but was " + nameBytes);
     }
+    if (!InputSizes.isUnicode(name)) {
+      throw new IllegalArgumentException(
+          "header name contains an unpaired surrogate: " + Printable.of(name));
+    }
     if (headers.size() == MAX_HEADERS) {
       throw new IllegalArgumentException("a message has at most " + MAX_HEADERS + " headers");
     }
+    InputSizes.check("the message", InputSizes.of(this) + nameBytes + value.length);
     List<Header> more = new ArrayList<>(headers);
     more.add(new Header(name, ByteBuffer.wrap(value.clone()).asReadOnlyBuffer()));
     return new Message(payload, key, List.copyOf(more));
@@ -120,12 +130,13 @@ public final class Message {
    *     #withHeader}
    */
   public Message withTextHeader(String name, String value) {
-    return withHeader(name, utf8(value, "header value"));
+    return withHeader(name, utf8(value, "header value", InputSizes.of(this)));
   }
 
   /** Encodes text. {@link String#getBytes} would silently store "?" for an unpaired surrogate. */
-  private static byte[] utf8(String text, String part) {
+  private static byte[] utf8(String text, String part, long otherBytes) {
     CharBuffer chars = CharBuffer.wrap(Objects.requireNonNull(text, part + " must not be null"));
+    InputSizes.check("the message", otherBytes + InputSizes.utf8Length(text));
     try {
       ByteBuffer encoded = StandardCharsets.UTF_8.newEncoder().encode(chars);
       byte[] bytes = new byte[encoded.remaining()];

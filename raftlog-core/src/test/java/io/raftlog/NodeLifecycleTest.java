@@ -156,7 +156,10 @@ class NodeLifecycleTest {
     cluster.start("n1");
     assertThatThrownBy(() -> cluster.node("n1").log("other"))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("log \"other\" is not configured on node n1");
+        .hasMessageStartingWith("node n1 has no log \"other\"")
+        .extracting(Failure::of)
+        .returns(Failure.Effect.NONE, Failure::effect)
+        .returns(Failure.Retry.LATER, Failure::retry);
   }
 
   @Test

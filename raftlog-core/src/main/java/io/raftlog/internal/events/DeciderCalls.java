@@ -72,9 +72,7 @@ record DeciderCalls<S>(
         List.of(key),
         request,
         states ->
-            DecisionLoop.eventsOf(decision.apply(states.get(key))).stream()
-                .map(event -> event.key() == null ? event.withTextKey(key) : event)
-                .toList());
+            Arguments.withDefaultKey(key, DecisionLoop.eventsOf(decision.apply(states.get(key)))));
   }
 
   @Override
@@ -134,6 +132,7 @@ record DeciderCalls<S>(
   }
 
   private static List<String> checked(List<String> keys) {
+    Arguments.checkKeySizes(keys);
     List<String> copy = List.copyOf(keys);
     for (String key : copy) {
       var unused = Arguments.key(key);
