@@ -51,6 +51,7 @@ class DocumentLinksTest {
           "raftlog-table",
           "raftlog-kafka-connect",
           "raftlog-spring-boot-starter",
+          "verification/samples",
           "verification/simulation");
 
   /** Pages that explain the code with the names of its classes. */
