@@ -19,9 +19,7 @@ interface ProducerLog {
    */
   CompletableFuture<ControlOutcome> append(ControlRun run);
 
-  /**
-   * Appends records that have passed {@link #checkLimits}; see {@link AppendAccumulator#tryAppend}.
-   */
+  /** Appends records that are within {@link #sizes}; see {@link AppendAccumulator#tryAppend}. */
   @Nullable RaftLogException tryAppend(
       ProducerId producer,
       long registration,
