@@ -92,7 +92,7 @@ record CompileError(String page, String name, String message) {
             && positions.getEndPosition(unit, tree) >= error.getEndPosition()) {
           enclosing.add(new TreePath(getCurrentPath(), tree));
         }
-        return super.scan(tree, unused);
+        return super.scan(tree, null);
       }
     }.scan(unit, null);
     return enclosing.get(enclosing.size() - 1);
