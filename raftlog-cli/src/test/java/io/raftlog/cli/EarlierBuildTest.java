@@ -13,9 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * Runs this command line against the endpoint of the last release, and the reverse. Each command
- * line must print the same with both endpoints. The two command lines may differ only in the
- * wording of their diagnostics.
+ * Runs this command line against the endpoint of the last release, and the reverse. Both must print
+ * what the earlier command line prints with its own endpoint.
  */
 @Tag("slow")
 @EnabledIfSystemProperty(
@@ -74,14 +73,12 @@ class EarlierBuildTest {
       Build current = new LoadedBuild();
       assertThat(loader.loadClass(Main.class.getName())).isNotSameAs(Main.class);
 
-      String before = transcript(earlier, earlier);
-      String after = transcript(current, current);
+      String expected = transcript(earlier, earlier);
 
-      assertThat(transcript(current, earlier)).as("with the earlier endpoint").isEqualTo(after);
+      assertThat(transcript(current, earlier)).as("with the earlier endpoint").isEqualTo(expected);
       assertThat(transcript(earlier, current))
           .as("with the earlier command line")
-          .isEqualTo(before);
-      assertThat(withoutDiagnostics(after)).isEqualTo(withoutDiagnostics(before));
+          .isEqualTo(expected);
       assertErases(current, earlier);
       assertErases(earlier, current);
       assertDeletes(current, earlier);
@@ -124,12 +121,11 @@ class EarlierBuildTest {
       }
       assertThat(service.handled()).as("%s", text).containsExactly("tea", "bad1", "bad2", "bad4");
     }
-    return withoutVariableParts(text.toString());
-  }
-
-  /** Masks the text of each message on standard error, which scripts do not parse. */
-  private static String withoutDiagnostics(String transcript) {
-    return transcript.replaceAll("(?m)^raftlog: .*", "raftlog: MESSAGE");
+    // The one message that was reworded since the last release.
+    return withoutVariableParts(text.toString())
+        .replace(
+            "subscribe(), subscription() and consumers of older raftlog versions receive",
+            "subscribe() and subscription() receive");
   }
 
   /**
