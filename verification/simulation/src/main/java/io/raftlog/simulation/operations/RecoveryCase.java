@@ -81,6 +81,9 @@ record RecoveryCase(
     for (Place place : Place.values()) {
       cases.add(new RecoveryCase(Kind.COMMAND, place, Fault.ALL_DISKS_STALL, 70, 2, 30, 2, 1));
     }
+    // The client fails over while the disks work off its backlog, and resends that backlog.
+    cases.add(
+        new RecoveryCase(Kind.TABLE_CHANGE, Place.CLIENT, Fault.ALL_DISKS_STALL, 81, 3, 13, 5, 1));
     return List.copyOf(cases);
   }
 
