@@ -161,7 +161,7 @@ final class Skips {
 
   private IllegalStateException unconfirmed(long offset, Set<String> silent) {
     return rejection(
-        "the members %s have not confirmed that they have stopped at the command at offset %s, so nothing was skipped. They may be down or busy, or run no state machine or an older raftlog version. Retry when they are running, or overrule them with `raftlog machine skip --overrule`, which invalidates their responses from that command on"
+        "the members %s have not confirmed that they have stopped at the command at offset %s, so nothing was skipped. They may be down or busy, or run no state machine. Retry when they are running, or overrule them with `raftlog machine skip --overrule`, which invalidates their responses from that command on"
             .formatted(silent, offset));
   }
 

@@ -17,7 +17,7 @@ class EvictionTest {
 
   @Test
   void shouldOfferOnlyClosedAndAbandonedIdsEvenAfterACheckpoint() {
-    register("of a member or an older client", 7);
+    register("of a member", 7);
     append("explicit");
     register("killed", ClientNonces.open(1));
     register("renewed", ClientNonces.open(2));
