@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Each call rejects oversized input without copying it, on members and on clients. */
 @Tag("slow")
+@SuppressWarnings("FutureReturnValueIgnored") // await joins the futures that the calls return.
 class OversizedInputTest {
   private static final String MACHINE = "machine";
   private static final long MAX_ALLOCATED_BYTES = 4 << 20;

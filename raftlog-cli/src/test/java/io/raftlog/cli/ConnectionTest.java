@@ -49,6 +49,34 @@ class ConnectionTest {
                 + "'consumers':[],'retention':{},"
                 + "'leader':'n1','ready':true,'fullDisks':[],'subscriptions':[],"
                 + "'peers':[{'node':'n3','connected':true,'problem':'has a full disk','behind':5}]}]}");
+    HttpServer server = serve(answers);
+    try {
+      Shell shell = new Shell();
+      shell.environment.put("RAFTLOG_NODES", "127.0.0.1:" + server.getAddress().getPort() + "/n1");
+
+      assertThat(shell.ok("members")).contains("has a full disk [orders]");
+      assertThat(shell.fails(Exit.PROBLEM_FOUND, "status"))
+          .contains("PROBLEM: n3 has a full disk [orders]")
+          .doesNotContain("Healthy");
+    } finally {
+      server.stop(0);
+    }
+  }
+
+  @Test
+  void shouldNameTheRemedyForAMemberBeforeTheLastRelease() throws IOException {
+    HttpServer server = serve(Map.of("/v1/status", "{'node':'n1','ready':true,'logs':[]}"));
+    try {
+      Shell shell = new Shell();
+      shell.environment.put("RAFTLOG_NODES", "127.0.0.1:" + server.getAddress().getPort());
+
+      assertThat(shell.fails(Exit.UNAVAILABLE, "status")).contains("that build's command line");
+    } finally {
+      server.stop(0);
+    }
+  }
+
+  private static HttpServer serve(Map<String, String> answers) throws IOException {
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     answers.forEach(
@@ -62,17 +90,7 @@ class ConnectionTest {
                   exchange.close();
                 }));
     server.start();
-    try {
-      Shell shell = new Shell();
-      shell.environment.put("RAFTLOG_NODES", "127.0.0.1:" + server.getAddress().getPort() + "/n1");
-
-      assertThat(shell.ok("members")).contains("has a full disk [orders]");
-      assertThat(shell.fails(Exit.PROBLEM_FOUND, "status"))
-          .contains("PROBLEM: n3 has a full disk [orders]")
-          .doesNotContain("Healthy");
-    } finally {
-      server.stop(0);
-    }
+    return server;
   }
 
   @Test

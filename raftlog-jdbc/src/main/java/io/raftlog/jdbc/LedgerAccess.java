@@ -51,7 +51,7 @@ final class LedgerAccess {
       isGranted = false;
       if (!hasWarned.getAndSet(true)) {
         LOG.warn(
-            "{} cannot use the tables raftlog_failure and raftlog_gap, so replaying dead letters after a seek, a restore or a rebuild can lose or duplicate records. Apply the migration schema-postgresql-2.sql or schema-h2-2.sql of raftlog-jdbc in the schema that contains raftlog_mark, and grant SELECT, INSERT, UPDATE and DELETE on both tables; see UPGRADING.md: {}",
+            "{} cannot use the tables raftlog_failure and raftlog_gap, so replaying dead letters after a seek, a restore or a rebuild can lose or duplicate records. Apply the migration schema-postgresql-2.sql or schema-h2-2.sql of raftlog-jdbc in the schema that contains raftlog_mark, and grant SELECT, INSERT, UPDATE and DELETE on both tables: {}",
             group,
             Problems.firstLine(e));
       }
