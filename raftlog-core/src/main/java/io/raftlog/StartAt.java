@@ -41,13 +41,13 @@ public final class StartAt {
   }
 
   /**
-   * Starts at the end of what the node knows to be committed when the subscriber subscribes: only
-   * later records are delivered. Records whose appends were acknowledged on the same node before
-   * that are not delivered, unless the node has crashed since and has not heard from a leader yet.
+   * Starts with the records that are appended after the call of {@code subscribe} or {@code
+   * consume}. A member first catches up, however long that takes.
    *
-   * <p>On a member that is catching up, a subscriber also receives the old records that the member
-   * still lacks, and the member logs a warning. To avoid this, start at the {@link #offset(long)
-   * offset} that {@link RaftLog#endOffset} returns for {@link Consistency#LINEARIZABLE}.
+   * <p>Records that this instance knew at the call are never delivered, and its own later appends
+   * always are. For other records, the timestamp decides, so the start is exact to a millisecond
+   * plus the skew between this instance's clock and the leader's. A seek or a durable subscription
+   * starts at an end that the log had before the call's future completed.
    *
    * @return the start
    */
@@ -70,11 +70,10 @@ public final class StartAt {
   }
 
   /**
-   * Starts at the first record at or after a time, as {@link RaftLog#offsetAt} finds it when the
-   * subscriber subscribes. On a node that lags far behind, or after a leader's clock was wrong,
-   * this may be an older record.
+   * Starts at the first record at or after a time, as {@link RaftLog#offsetAt} finds it. A member
+   * that has no such record first catches up.
    *
-   * @param time the time; timestamps are in milliseconds
+   * @param time the time, which is rounded down to a millisecond
    * @return the start
    */
   public static StartAt time(Instant time) {

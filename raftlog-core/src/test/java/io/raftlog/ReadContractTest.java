@@ -398,8 +398,8 @@ class ReadContractTest {
       long after = get(log("n2").offsetAt(time.plusNanos(1)));
       // then
       assertThat(at).isEqualTo(firstOffset(records, record.timestamp()));
-      assertThat(before).isEqualTo(at);
-      assertThat(after).isEqualTo(firstOffset(records, record.timestamp() + 1));
+      assertThat(before).isEqualTo(firstOffset(records, record.timestamp() - 1));
+      assertThat(after).as("a record of that millisecond may be later").isEqualTo(at);
     }
     for (Instant early : List.of(Instant.MIN, Instant.EPOCH)) {
       assertThat(get(log("n3").offsetAt(early))).isZero();

@@ -7,15 +7,12 @@ import static org.awaitility.Awaitility.await;
 import io.raftlog.ClientAccess;
 import io.raftlog.ClientRights;
 import io.raftlog.Consistency;
-import io.raftlog.Feed;
 import io.raftlog.LogOptions;
-import io.raftlog.Message;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogClient;
 import io.raftlog.RaftLogNode;
 import io.raftlog.ReadOptions;
 import io.raftlog.Retention;
-import io.raftlog.StartAt;
 import io.raftlog.junit.RaftLogCluster;
 import io.raftlog.junit.TestCluster;
 import io.raftlog.memory.MemoryNetwork;
@@ -27,7 +24,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,8 +33,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests the recipes for new records in docs/use/reading.md and for watching a key in
- * docs/use/table.md. {@link DocumentedCodeTest} checks that the snippets match the pages.
+ * Tests the recipe for watching a key in docs/use/table.md. {@link DocumentedCodeTest} checks that
+ * the snippet matches the page.
  */
 @Tag("slow")
 class FollowingRecipesTest {
@@ -62,56 +58,6 @@ class FollowingRecipesTest {
 
   private List<String> linesWith(String text) {
     return printed.toString(UTF_8).lines().filter(line -> line.contains(text)).toList();
-  }
-
-  @Test
-  @RaftLogCluster(nodes = 3, logs = "orders")
-  void shouldWarnOnceOnALaggingMemberWhereOnlyTheRecipeSkipsOldRecords(TestCluster cluster) {
-    RaftLogNode lagging = cluster.followers().get(0);
-    RaftLog log = lagging.log("orders");
-    cluster.partition(lagging);
-    cluster.await(cluster.log().append("shop", 0, Message.ofText("old tea")));
-    cluster.await(() -> !log.status().caughtUp());
-    log.subscribe(StartAt.earliest(), record -> {});
-    assertThat(linesWith("latest()")).isEmpty();
-
-    log.subscribe(StartAt.latest(), record -> seen.add(record.text()));
-    log.subscribe(StartAt.latest(), record -> {});
-    FutureTask<Feed> recipe = new FutureTask<>(() -> subscribeToNewRecords(log));
-    Thread subscriber = new Thread(recipe);
-    subscriber.start();
-    cluster.await(() -> subscriber.getState() != Thread.State.RUNNABLE);
-    cluster.heal();
-    cluster.await(recipe::isDone);
-    assertThat(recipe).succeedsWithin(Duration.ZERO);
-    cluster.await(cluster.log().append("shop", 1, Message.ofText("new tea")));
-
-    cluster.awaitAsserted(() -> assertThat(seen).containsExactly("old tea", "new tea"));
-    cluster.awaitAsserted(() -> assertThat(linesWith(" tea")).containsExactly("new tea"));
-    assertThat(linesWith("latest()"))
-        .singleElement()
-        .asString()
-        .contains("WARN", "log=orders", "LINEARIZABLE");
-  }
-
-  private static Feed subscribeToNewRecords(RaftLog log) {
-    // snippet newRecords
-    long end = log.endOffset(Consistency.LINEARIZABLE).join();
-    Feed news = log.subscribe(StartAt.offset(end), record -> System.out.println(record.text()));
-    // end
-    return news;
-  }
-
-  @Test
-  @RaftLogCluster(nodes = 1, logs = "orders")
-  void shouldNotWarnOnAMemberThatHasCaughtUpOrOnAClient(TestCluster cluster) {
-    cluster.await();
-
-    for (RaftLog log : List.of(cluster.log(), cluster.addClient().log("orders"))) {
-      cluster.await(log.subscribe(StartAt.latest(), record -> {}).caughtUp());
-    }
-
-    assertThat(linesWith("latest()")).isEmpty();
   }
 
   @Test
