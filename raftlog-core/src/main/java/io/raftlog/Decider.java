@@ -87,9 +87,9 @@ public interface Decider<S> {
    *     event log and format use each other's snapshots, so each kind of state needs its own
    *     format. Change it whenever the state's class, its initial value or the function that
    *     applies events changes
-   * @param codec converts a state to bytes and back, without losing anything. If the state
-   *     implements {@code equals}, a snapshot that decodes to a different state is not saved, and a
-   *     warning is logged
+   * @param codec converts a state to bytes and back. A snapshot is saved only if it decodes to an
+   *     equal state, so the state needs {@code equals}. A stored snapshot is ignored if its state
+   *     encodes to another length, as it does after a field was added
    * @return the new decider
    * @throws IllegalArgumentException if {@code logId} is invalid, or is the log with the events
    */

@@ -134,24 +134,58 @@ class DeciderSnapshotContractTest {
     assertThat(lossy.state("a")).isEqualTo(EVENTS);
   }
 
-  @Test
-  void shouldSaveAStateWhoseClassHasNoEquals() throws Exception {
-    deposit(bank(LOG), "a", EVENTS, 1);
-    Decider<AtomicInteger> counts =
-        instance()
-            .<AtomicInteger>decider(
-                LOG, AtomicInteger::new, (count, event) -> new AtomicInteger(count.get() + 1))
-            .withSnapshots(
-                SNAPSHOTS,
-                "count",
-                CENTS.map(n -> new AtomicInteger(n.intValue()), AtomicInteger::longValue));
+  /** A decider whose state has no {@code equals}, and whose codec loses the count. */
+  private Decider<AtomicInteger> forgetfulCounts(String format) {
+    return instance()
+        .<AtomicInteger>decider(
+            LOG, AtomicInteger::new, (count, event) -> new AtomicInteger(count.get() + 1))
+        .withSnapshots(SNAPSHOTS, format, Codec.TEXT.map(text -> new AtomicInteger(), n -> "any"));
+  }
 
+  @Test
+  void shouldNotSaveAStateWhoseClassHasNoEquals() throws Exception {
+    deposit(bank(LOG), "a", EVENTS, 1);
+
+    assertThat(forgetfulCounts("count").state("a")).hasValue(EVENTS);
+    awaitSnapshot(bank(LOG), EVENTS); // This snapshot is appended later.
+
+    assertThat(get(instance().events(SNAPSHOTS).last(LOG + "/count/a"))).isEmpty();
+  }
+
+  @Test
+  void shouldNotUseAStoredSnapshotOfAStateWithoutEquals() throws Exception {
+    deposit(bank(LOG), "a", EVENTS, 1);
+    awaitSnapshot(bank(LOG), EVENTS);
+
+    assertThat(forgetfulCounts("v1").state("a")).hasValue(EVENTS);
+  }
+
+  @Test
+  void shouldReplaceASnapshotThatLacksAField() throws Exception {
+    record Account(long cents, long deposits) {}
+    Codec<Account> tolerant =
+        Codec.TEXT.map(
+            text -> {
+              String[] fields = (text + " 0").split(" ", -1);
+              return new Account(Long.parseLong(fields[0]), Long.parseLong(fields[1]));
+            },
+            account -> account.cents() + " " + account.deposits());
+    Decider<Account> accounts =
+        instance()
+            .decider(
+                LOG,
+                () -> new Account(0, 0),
+                (old, event) -> new Account(Bank.apply(old.cents(), event), old.deposits() + 1))
+            .withSnapshots(SNAPSHOTS, "v1", tolerant);
+    deposit(bank(LOG), "a", EVENTS, 1);
+    awaitSnapshot(bank(LOG), EVENTS);
+
+    assertThat(accounts.state("a")).isEqualTo(new Account(EVENTS, EVENTS));
+
+    Events snapshots = instance().events(SNAPSHOTS);
     await()
         .atMost(SOON)
-        .until(
-            () ->
-                counts.state("a").get() == EVENTS
-                    && get(instance().events(SNAPSHOTS).last(LOG + "/count/a")).isPresent());
+        .until(() -> get(snapshots.last(LOG + "/v1/a")).orElseThrow().text().equals("600 600"));
   }
 
   @Test

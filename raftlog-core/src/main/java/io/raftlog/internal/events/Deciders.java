@@ -29,7 +29,9 @@ public final class Deciders {
   final LongSupplier wallClock;
   final KeyLocks locks = new KeyLocks();
   final RateLimit snapshotWarnings = RateLimit.forWarnings();
-  final RateLimit codecWarnings = RateLimit.forWarnings();
+
+  /** The snapshot formats, as {@code LOG/FORMAT}, whose unequal states have caused a warning. */
+  final Set<String> unsavedFormats = ConcurrentHashMap.newKeySet();
 
   /** For each unavailable snapshot log, whether the log responds to its latest lookup. */
   final Map<String, CompletableFuture<Boolean>> snapshotProbes = new ConcurrentHashMap<>();
