@@ -12,8 +12,7 @@ record CommandCodecs<C, A>(Codec<C> commands, Codec<A> answers) {
         command,
         cause ->
             new IllegalArgumentException(
-                "the command cannot be encoded, and nothing was appended: "
-                    + cause.getClass().getName(),
+                "the command cannot be encoded, and nothing was appended: " + cause.getMessage(),
                 cause));
   }
 

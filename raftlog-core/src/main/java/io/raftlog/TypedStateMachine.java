@@ -1,6 +1,5 @@
 package io.raftlog;
 
-import io.raftlog.internal.shared.RedactedException;
 import io.raftlog.internal.support.CodecCalls;
 import java.util.Objects;
 
@@ -62,15 +61,14 @@ public abstract class TypedStateMachine<C, A> implements StateMachine {
         apply(command, record),
         cause ->
             new IllegalStateException(
-                "the answer cannot be encoded: " + cause.getClass().getName(),
-                RedactedException.of(cause)));
+                "the answer cannot be encoded: " + cause.getMessage(), cause));
   }
 
   private static RuntimeException unknown(Throwable cause) {
     return new IllegalStateException(
         "this node cannot decode the command: %s. If another release has submitted it, run a release that knows it on this node; skip it only if no node can decode it"
-            .formatted(cause.getClass().getName()),
-        RedactedException.of(cause));
+            .formatted(cause.getMessage()),
+        cause);
   }
 
   /**

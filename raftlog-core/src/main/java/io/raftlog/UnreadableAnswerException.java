@@ -1,5 +1,7 @@
 package io.raftlog;
 
+import io.raftlog.internal.shared.RedactedException;
+
 /**
  * The command was applied, but this node cannot decode its response, for example because the
  * request is a retry and another release of the application encoded the stored response. The state
@@ -15,13 +17,14 @@ public final class UnreadableAnswerException extends IllegalStateException {
    * Creates the exception.
    *
    * @param offset the command's offset
-   * @param cause what the codec has thrown
+   * @param cause what the codec has thrown; only its class and stack trace are shown, because its
+   *     message can quote the response
    */
   public UnreadableAnswerException(long offset, Throwable cause) {
     super(
         "the command at offset %s was applied, but its answer cannot be decoded: %s"
             .formatted(offset, cause.getClass().getName()),
-        cause);
+        RedactedException.of(cause));
     this.offset = offset;
   }
 

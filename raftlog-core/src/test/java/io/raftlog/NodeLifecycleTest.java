@@ -163,6 +163,15 @@ class NodeLifecycleTest {
   }
 
   @Test
+  void shouldNotAdviseARetryForAnInvalidLogName() {
+    cluster.start("n1");
+    assertThatThrownBy(() -> cluster.node("n1").log("no log"))
+        .hasMessageStartingWith("log id must be")
+        .extracting(Failure::of)
+        .returns(Failure.Retry.NEVER, Failure::retry);
+  }
+
+  @Test
   void shouldHandLeadershipOverBeforeItCloses() {
     // given
     Duration electionTimeout = Duration.ofSeconds(5);

@@ -78,11 +78,12 @@ class TypedMachineTest {
       var sum = start(cluster, "n1", DIGITS, NUMBERS);
 
       assertRefused(() -> sum.submit(null), "cannot be encoded", "it is null");
-      assertRefused(() -> sum.submit(-1L), "cannot be decoded", "minus sign");
-      assertRefused(() -> sum.submit("r", -1L), "cannot be decoded", "minus sign");
-      assertRefused(() -> sum.submitUntilAnswered(-1L), "cannot be decoded", "minus sign");
+      assertRefused(() -> sum.submit(-1L), "cannot be decoded");
+      assertRefused(() -> sum.submit("r", -1L), "cannot be decoded");
+      assertRefused(() -> sum.submitUntilAnswered(-1L), "cannot be decoded");
       assertRefused(() -> sum.machine().submitUntilAnswered(bytes("two")), "cannot be decoded");
-      assertRefused(() -> sum.machine().submit(bytes("two")), "cannot be decoded", "two");
+      assertRefused(
+          () -> sum.machine().submit(bytes("two")), "cannot be decoded", "NumberFormatException");
       assertRefused(() -> sum.machine().submit("r", new byte[] {-1}), "MalformedInput");
       assertRefused(() -> sum.machine().submit("", bytes("1")), "id");
 
@@ -105,7 +106,7 @@ class TypedMachineTest {
               bytes -> bytes.length == 2 ? null : bottomless(0));
       var sum = start(cluster, "n1", broken, NUMBERS);
 
-      assertRefused(() -> sum.submit(0L), "cannot be encoded", "no zero");
+      assertRefused(() -> sum.submit(0L), "cannot be encoded", "IOException");
       assertRefused(() -> sum.submit(1L), "cannot be encoded", "returned null");
       assertRefused(() -> sum.submit(2L), "cannot be decoded", "returned null");
       assertRefused(() -> sum.submit(3L), "cannot be decoded", "StackOverflowError");
@@ -145,8 +146,8 @@ class TypedMachineTest {
 
       assertThat(failure.cause())
           .isInstanceOf(UnreadableAnswerException.class)
-          .hasMessageNotContaining("minus sign")
-          .hasStackTraceContaining("minus sign");
+          .hasMessageContaining("cannot be decoded");
+      assertThat(Throwables.getStackTrace(failure.cause())).doesNotContain("minus sign");
       assertThat(failure.effect()).isEqualTo(Failure.Effect.CERTAIN);
       assertThat(get(sum.submit(3L)).value()).isEqualTo(2);
     }
@@ -189,9 +190,11 @@ class TypedMachineTest {
   private static void assertRefused(ThrowingCallable call, String... parts) {
     assertThatIllegalArgumentException()
         .isThrownBy(call)
-        .withMessageContaining(parts[0])
-        .satisfies(refusal -> assertThat(Throwables.getStackTrace(refusal)).contains(parts))
-        .withMessageNotContaining("two")
+        .withMessageContainingAll(parts)
+        .satisfies(
+            refusal ->
+                assertThat(Throwables.getStackTrace(refusal))
+                    .doesNotContain("\"two\"", "minus sign", "no zero"))
         .matches(refusal -> Failure.of(refusal).effect() == Failure.Effect.NONE);
   }
 }

@@ -7,6 +7,7 @@ import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.replica.tables.PositionTable;
 import io.raftlog.internal.replica.tables.Subscribed;
+import io.raftlog.internal.shared.Printable;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -92,7 +93,7 @@ public final class ExportSubscription {
       return CompletableFuture.failedFuture(
           new IllegalStateException(
               "subscription \"%s\" belongs to a consumer group with several slices; remove it, or use another name"
-                  .formatted(id)));
+                  .formatted(Printable.of(id))));
     }
     return log.writes
         .append(new ControlRun.Claim(id, known == null ? 0 : known.generation(), nonce, toOffset))

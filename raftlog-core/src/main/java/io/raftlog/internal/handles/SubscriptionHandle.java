@@ -25,6 +25,7 @@ import io.raftlog.internal.replica.log.ControlOutcome;
 import io.raftlog.internal.replica.memory.ReadLease;
 import io.raftlog.internal.replica.tables.PositionTable;
 import io.raftlog.internal.replica.tables.Subscribed;
+import io.raftlog.internal.shared.Printable;
 import io.raftlog.internal.support.Futures;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -136,7 +137,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
       return CompletableFuture.failedFuture(
           new IllegalStateException(
               "subscription \"%s\" is shared in slices, so it cannot have one owner; use consume, seek or removeSubscription"
-                  .formatted(id)));
+                  .formatted(Printable.of(id))));
     }
     CompletableFuture<Long> first =
         replaces == 0
@@ -255,7 +256,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
         return CompletableFuture.failedFuture(
             new IllegalStateException(
                 "subscription \"%s\": results for offset %s come after a commit of %s; this call has appended nothing"
-                    .formatted(id, nextOffset, acceptedOffset)));
+                    .formatted(Printable.of(id), nextOffset, acceptedOffset)));
       }
       // Record the offset as rejected in case the code below throws. Queuing the commit removes the
       // offset again.

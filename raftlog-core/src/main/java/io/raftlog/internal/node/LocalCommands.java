@@ -11,6 +11,7 @@ import io.raftlog.StateMachine;
 import io.raftlog.internal.machine.MachineLog;
 import io.raftlog.internal.machine.ReplicatedMachine;
 import io.raftlog.internal.remote.server.Host;
+import io.raftlog.internal.shared.InputSizes;
 import io.raftlog.internal.support.Futures;
 import java.util.List;
 import java.util.Objects;
@@ -90,7 +91,7 @@ record LocalCommands(LocalLog log, LagTolerance lag) implements Commands, Host.M
     }
     throw new IllegalArgumentException(
         "there is no query \"%s\": the state machine does not implement NamedQueries"
-            .formatted(name));
+            .formatted(InputSizes.abbreviate(name)));
   }
 
   private <T> CompletableFuture<T> call(Function<ReplicatedMachine<?>, CompletableFuture<T>> call) {

@@ -153,8 +153,7 @@ public final class LocalLog {
           cause ->
               new IllegalArgumentException(
                   "log %s: the command cannot be decoded by the state machine on member %s, and nothing was appended: %s"
-                      .formatted(
-                          api.id(), replica.config().core().self(), cause.getClass().getName()),
+                      .formatted(api.id(), replica.config().core().self(), cause.getMessage()),
                   cause));
     }
   }

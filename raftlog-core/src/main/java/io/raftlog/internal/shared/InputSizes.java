@@ -58,8 +58,9 @@ public final class InputSizes {
     }
   }
 
-  /** Returns the beginning of a rejected text, for an error message. */
+  /** Returns the escaped beginning of a rejected text, for an error message. */
   public static String abbreviate(String text) {
-    return text.length() <= MAX_QUOTED_CHARS ? text : text.substring(0, MAX_QUOTED_CHARS) + "...";
+    return Printable.of(
+        text.length() <= MAX_QUOTED_CHARS ? text : text.substring(0, MAX_QUOTED_CHARS) + "...");
   }
 }

@@ -1,11 +1,12 @@
 package io.raftlog.internal.support;
 
 import io.raftlog.Codec;
-import java.util.Objects;
+import io.raftlog.internal.shared.RedactedException;
 import java.util.function.Function;
 
 /**
  * Calls an application's codec, and converts any failure to an exception that the caller supplies.
+ * The failure is {@linkplain RedactedException redacted}, so its message is safe to log.
  */
 public final class CodecCalls {
   private CodecCalls() {}
@@ -26,11 +27,18 @@ public final class CodecCalls {
    */
   private static <F, T> T call(
       Codec.Conversion<F, T> conversion, F from, Function<Throwable, RuntimeException> failure) {
-    try {
-      Objects.requireNonNull(from, "it is null");
-      return Objects.requireNonNull(conversion.apply(from), "the codec returned null");
-    } catch (Exception | StackOverflowError | AssertionError | LinkageError e) {
-      throw failure.apply(e);
+    if (from == null) {
+      throw failure.apply(new NullPointerException("it is null"));
     }
+    T converted;
+    try {
+      converted = conversion.apply(from);
+    } catch (Exception | StackOverflowError | AssertionError | LinkageError e) {
+      throw failure.apply(RedactedException.of(e));
+    }
+    if (converted == null) {
+      throw failure.apply(new NullPointerException("the codec returned null"));
+    }
+    return converted;
   }
 }

@@ -6,6 +6,7 @@ import io.raftlog.StateOptions;
 import io.raftlog.StatusLine;
 import io.raftlog.StatusLines;
 import io.raftlog.TypedStateMachine;
+import io.raftlog.internal.shared.InputSizes;
 import io.raftlog.table.internal.Command.Change;
 import io.raftlog.table.internal.Outcome.Status;
 import java.io.DataInputStream;
@@ -150,7 +151,9 @@ public final class TableMachine extends TypedStateMachine<Command, Outcome>
       case LIST -> Fields.decode(arguments, in -> list(Fields.readText(in), Fields.readText(in)));
       case USED_BYTES -> Fields.encode(out -> out.writeLong(usedBytes));
       case MAX_BYTES -> Fields.encode(out -> out.writeLong(maxBytes));
-      default -> throw new IllegalArgumentException("a table has no query \"%s\"".formatted(name));
+      default ->
+          throw new IllegalArgumentException(
+              "a table has no query \"%s\"".formatted(InputSizes.abbreviate(name)));
     };
   }
 
