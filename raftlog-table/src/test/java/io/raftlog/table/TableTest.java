@@ -87,7 +87,7 @@ class TableTest {
     assertThatThrownBy(() -> member.put("\uD800", "").join()).hasMessageContaining("surrogate");
     assertThatThrownBy(() -> member.putIf("k", -1, "").join()).hasMessageContaining("negative");
     assertThatThrownBy(() -> cluster.log().append("p", 0, new byte[] {1, 9}).join())
-        .hasMessageContaining("unknown type 9");
+        .hasMessageContaining("the command cannot be decoded");
 
     assertThat(client.usedBytes().join()).isZero();
   }
