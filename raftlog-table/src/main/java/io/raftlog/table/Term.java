@@ -14,8 +14,8 @@ public final class Term {
    * Returns the fencing token. A process can pause just after {@link #isValid}, so pass the token
    * to other systems, and let them reject a token that is lower than one they have seen.
    *
-   * @return a number that is higher than the tokens of all earlier terms of this election, unless
-   *     the log was restored or created again
+   * @return a number that is higher than the tokens of all earlier terms of this election, even of
+   *     terms that a restore has lost. A log that is deleted and created again starts over
    */
   public long token() {
     return lease.token();

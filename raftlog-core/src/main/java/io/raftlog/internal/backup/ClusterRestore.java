@@ -121,13 +121,19 @@ public final class ClusterRestore {
       }
       Manifest.Log log = logs.get(id);
       StoredState stored = open(id).stored();
-      if (log != null && ImportState.isUnused(stored, LogImport.origin(log.checksum()) ^ origin)) {
+      if (log != null && isRestored(stored, log)) {
         missing.remove(id);
       } else if (!ImportState.isVacant(stored) || (log == null && ImportState.isUnused(stored))) {
         throw inUse("log " + (log == null ? id : log.name()));
       }
     }
     return missing;
+  }
+
+  private boolean isRestored(StoredState stored, Manifest.Log log) {
+    long ofFile = LogImport.origin(log.checksum()) ^ origin;
+    return ImportState.isUnused(stored, ofFile)
+        || ImportState.isUnused(stored, LogImport.tableOrigin(ofFile));
   }
 
   private Opened open(String storageId) {

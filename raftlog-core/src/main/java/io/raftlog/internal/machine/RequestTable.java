@@ -341,6 +341,16 @@ final class RequestTable {
     }
   }
 
+  /** Skips what {@link #save} wrote, without the heap that the requests would need. */
+  static void skip(DataInputStream in, boolean hasScopes) throws IOException {
+    for (int left = in.readInt(); left > 0; left--) {
+      in.skipNBytes(in.readUnsignedShort());
+      in.skipNBytes(hasScopes ? in.readUnsignedShort() : 0);
+      in.skipNBytes(3 * Long.BYTES);
+      in.skipNBytes(in.readInt());
+    }
+  }
+
   void load(DataInputStream in) throws IOException {
     for (int left = in.readInt(); left > 0; left--) {
       RequestId id = new RequestId(in.readUTF(), hasScopes ? in.readUTF() : "");

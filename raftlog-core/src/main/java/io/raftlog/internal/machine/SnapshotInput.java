@@ -6,12 +6,19 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Streams a committed snapshot out of the log. Owned by the background thread. */
 final class SnapshotInput extends InputStream {
-  private final MachineLog log;
-  private final Progress progress;
+  /** Reads the bytes of a snapshot. */
+  interface Loader {
+    void load(InputStream from) throws IOException;
+  }
+
+  private final LongFunction<LogEntry> entries;
+  private final LongConsumer progress;
   private @Nullable LogEntry entry;
   private long nextOffset;
   private ByteBuffer part = ByteBuffer.allocate(0);
@@ -25,15 +32,35 @@ final class SnapshotInput extends InputStream {
   private @Nullable RuntimeException failure;
 
   SnapshotInput(MachineLog log, long beginOffset) {
-    this.log = log;
-    this.progress = new Progress(log, "is loading a snapshot: bytes=");
+    this(
+        offset -> awaitEntry(log, offset),
+        new Progress(log, "is loading a snapshot: bytes=")::report,
+        beginOffset);
+  }
+
+  /** Reads from {@code entries}, which returns the entry that holds an offset. */
+  SnapshotInput(LongFunction<LogEntry> entries, LongConsumer progress, long beginOffset) {
+    this.entries = entries;
+    this.progress = progress;
     this.nextOffset = beginOffset + 1;
   }
 
-  /** Loads the snapshot into a new, empty state, and returns the snapshot's length in bytes. */
-  long load(MachineState<?> state) throws IOException {
+  private static LogEntry awaitEntry(MachineLog log, long offset) {
+    if (offset >= log.endOffset()) {
+      // The replica publishes the snapshot's committed offset slightly before it makes the
+      // records that were applied with it readable, so wait for those records.
+      log.await(
+          log.replica
+              .reader()
+              .readEnd(ReadOptions.DEFAULT.withAtLeast(offset + 1), log.ports.nowNanos()));
+    }
+    return log.entry(offset);
+  }
+
+  /** Passes the snapshot to a loader, and returns the snapshot's length in bytes. */
+  long load(Loader loader) throws IOException {
     try {
-      state.load(this);
+      loader.load(this);
     } catch (IOException | RuntimeException e) {
       if (failure != null) {
         throw failure;
@@ -85,15 +112,7 @@ final class SnapshotInput extends InputStream {
 
   private void readRecord(long offset) {
     if (entry == null || !entry.holds(offset)) {
-      if (offset >= log.endOffset()) {
-        // The replica publishes the snapshot's committed offset slightly before it makes the
-        // records that were applied with it readable, so wait for those records.
-        log.await(
-            log.replica
-                .reader()
-                .readEnd(ReadOptions.DEFAULT.withAtLeast(offset + 1), log.ports.nowNanos()));
-      }
-      entry = log.entry(offset);
+      entry = entries.apply(offset);
     }
     if (!entry.isInternal(offset)) {
       return;
@@ -108,7 +127,7 @@ final class SnapshotInput extends InputStream {
       part = signal.body();
       length += part.remaining();
       hasEnded = signal.kind() == Signal.Kind.END;
-      progress.report(length);
+      progress.accept(length);
     }
   }
 }

@@ -61,7 +61,7 @@ public final class Candidacy {
   private final Runnable wakeUp;
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** Bound to one log. It fails if that log is deleted or restored, which reuses versions. */
+  /** Bound to one log. It fails if that log is deleted or restored, which loses writes. */
   private @Nullable Commands handle;
 
   private @Nullable Call inFlight;

@@ -7,6 +7,7 @@ import io.raftlog.StatusLine;
 import io.raftlog.StatusLines;
 import io.raftlog.TypedStateMachine;
 import io.raftlog.internal.shared.InputSizes;
+import io.raftlog.internal.shared.VersionedMachine;
 import io.raftlog.table.internal.Command.Change;
 import io.raftlog.table.internal.Outcome.Status;
 import java.io.DataInputStream;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongUnaryOperator;
 
 /**
  * The replicated state of a table. Keys and elections are in separate maps, so no call for a key
@@ -40,11 +42,12 @@ import java.util.TreeMap;
  *       the rows of the elections.
  * </ul>
  *
- * <p>This class uses only the public API, so the table gets its snapshots, request ids, clients and
- * backups from the log.
+ * <p>The table gets its snapshots, request ids, clients and backups from the log. A restore
+ * recognizes the commands and snapshots, so {@code TableLogs} in raftlog-core must know any new
+ * format.
  */
 public final class TableMachine extends TypedStateMachine<Command, Outcome>
-    implements NamedQueries, StatusLines {
+    implements NamedQueries, StatusLines, VersionedMachine {
   public static final StateOptions OPTIONS =
       StateOptions.DEFAULT.withSnapshotBytes(4 << 20).withRequestExpiry(Duration.ofMinutes(2));
 
@@ -69,14 +72,20 @@ public final class TableMachine extends TypedStateMachine<Command, Outcome>
   private final ElectionHistory history = new ElectionHistory();
   private long maxBytes = DEFAULT_MAX_BYTES;
   private long usedBytes;
+  private LongUnaryOperator versionAt = offset -> offset + 1;
 
   public TableMachine() {
     super(Command.CODEC, Outcome.CODEC);
   }
 
   @Override
+  public void useVersions(LongUnaryOperator newVersionAt) {
+    versionAt = newVersionAt;
+  }
+
+  @Override
   protected Outcome apply(Command command, LogRecord record) {
-    long version = record.offset() + 1;
+    long version = versionAt.applyAsLong(record.offset());
     return switch (command.kind()) {
       case PUT -> changeKey((Change) command, version);
       case REMOVE -> changeKey((Change) command, 0);

@@ -71,6 +71,27 @@ class CheckpointGoldenTest {
   }
 
   @Test
+  void shouldReadAndWriteTheVersionBasesOfARestoredTable() {
+    ByteBuffer bytes = ByteBuffer.allocate(512).putInt(0).put((byte) 4).put((byte) 16);
+    bytes.put((byte) 5).putLong(9).putLong(20).putLong(1_000).putLong(2_000).putLong(0);
+    bytes.put(new byte[41]); // no trim
+    bytes.putLong(0).put((byte) 0).putInt(2).put(new byte[32]); // marks, not measured yet
+    bytes.putLong(9).putLong(20).putLong(0).putLong(2_000);
+    bytes.put((byte) 0); // time steps
+    bytes.putInt(2).putLong(12).putLong(700_000).putLong(20).putLong(-1); // a base, a pending base
+    bytes.putInt(0); // positions, and so no stores
+    bytes.put((byte) 1).putInt(100).putLong(5_000).putLong(2_000).putInt(0); // producers
+    bytes.flip().putInt(0, Checkpoint.crc(bytes));
+
+    Checkpoint read = Checkpoint.decode(bytes);
+
+    assertThat(read.tables().usedLevel()).isEqualTo(16);
+    assertThat(read.tables().versionBases().versionAt(11)).isEqualTo(12);
+    assertThat(read.tables().versionBases().versionAt(12)).isEqualTo(700_013);
+    assertThat(read.encode()).isEqualTo(bytes);
+  }
+
+  @Test
   void shouldCountAllTablesInTheBoundOfTheSize() {
     ByteBuffer bytes = version4(13, true);
 
