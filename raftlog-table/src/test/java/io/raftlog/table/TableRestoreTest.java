@@ -227,6 +227,7 @@ class TableRestoreTest {
       Table remote = Table.of(client, LOG);
       long version = put(remote, "key");
 
+      assertThat(version).isGreaterThan(lostToken);
       assertThat(get(remote.putIf("key", lost, "stale")).isApplied()).isFalse();
       assertThat(get(remote.putIf("key", version, "current")).isApplied()).isTrue();
       assertThat(nextToken(remote, "job")).isGreaterThan(lostToken);
