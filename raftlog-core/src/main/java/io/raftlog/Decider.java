@@ -38,9 +38,7 @@ import java.util.function.Supplier;
  * trimmed, every call throws {@link OffsetTrimmedException}, because histories are incomplete and
  * request ids are forgotten.
  *
- * <p>If a retention can trim the log, {@code raftlog status}, the console, Spring's health details
- * and the gauge {@code raftlog.decider.trimmable} show a warning. Readiness and the exit code of
- * {@code status} do not change.
+ * <p>No {@link Retention} makes that first trim; only {@link RaftLog#trimBefore} does.
  *
  * @param <S> the state of one key
  */

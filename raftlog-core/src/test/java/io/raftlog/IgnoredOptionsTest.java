@@ -41,23 +41,23 @@ class IgnoredOptionsTest {
 
   @Test
   void shouldWarnOnceOfAStoredRetentionUntilItIsChanged() {
-    get(restart("n1", fast()).changeRetention(WEEK));
+    get(restart("n1", fast()).changeRetention(MONTH));
 
-    RaftLog log = restart("n1", fast().retention(MONTH));
+    RaftLog log = restart("n1", fast().retention(WEEK));
     assertThat(warnings())
         .singleElement()
         .asString()
         .contains(
-            "log=orders ignores retention=" + MONTH, "uses " + WEEK, "raftlog retention orders");
+            "log=orders ignores retention=" + WEEK, "uses " + MONTH, "raftlog retention orders");
 
-    get(log.changeRetention(MONTH));
-    restart("n1", fast().retention(MONTH));
+    get(log.changeRetention(WEEK));
+    restart("n1", fast().retention(WEEK));
     assertThat(warnings()).hasSize(1);
   }
 
   @Test
   void shouldTellAnExplicitForeverFromTheDefault() {
-    get(restart("n1", fast()).changeRetention(WEEK));
+    get(restart("n1", fast()).changeRetention(WEEK.withMaxBytes(1 << 20)));
 
     restart("n1", fast());
     assertThat(warnings()).isEmpty();
@@ -90,7 +90,7 @@ class IgnoredOptionsTest {
   @Test
   void shouldApplyNewProducerLimitsButKeepAStoredRetentionAfterARestore(@TempDir Path folder)
       throws IOException {
-    get(restart("n1", fast()).changeRetention(WEEK));
+    get(restart("n1", fast()).changeRetention(Retention.FOREVER));
     ClusterBackup.export(cluster.node("n1"), folder.resolve("backup"));
     cluster.stop("n1");
     cluster.wipe("n1");

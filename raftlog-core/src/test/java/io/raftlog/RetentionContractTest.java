@@ -78,8 +78,9 @@ class RetentionContractTest {
 
   @Test
   void shouldRetainUnprocessedRecordsUpToHeldBytes() {
-    try (TrimmedCluster cluster = new TrimmedCluster(1, Retention.NEEDED)) {
+    try (TrimmedCluster cluster = new TrimmedCluster(1, Retention.FOREVER)) {
       RaftLog log = cluster.leader();
+      get(log.changeRetention(Retention.NEEDED));
       Subscription billing = get(log.subscription("billing"));
       cluster.append(log, 50);
       get(billing.commit(20));

@@ -21,14 +21,11 @@ final class TrimmedCluster implements AutoCloseable {
   private long appended;
 
   TrimmedCluster(int size, Retention retention) {
-    nodes =
-        TestCluster.started(
-            size,
-            TestCluster.fast()
-                .compression(Compression.OFF)
-                .cacheBytes(0)
-                .retention(retention)
-                .build());
+    LogOptions.Builder options = TestCluster.fast().compression(Compression.OFF).cacheBytes(0);
+    if (!retention.equals(Retention.FOREVER)) {
+      options.retention(retention);
+    }
+    nodes = TestCluster.started(size, options.build());
   }
 
   static byte[] payload(long offset) {

@@ -224,6 +224,13 @@ class RepairCommandsTest {
   }
 
   @Test
+  void shouldNotLimitHeldBytesWhenALogBecomesAQueue() {
+    shell.ok("retention orders --yes --keep-for 0s");
+
+    assertThat(log.retention()).isEqualTo(Retention.NEEDED);
+  }
+
+  @Test
   void shouldLimitHeldBytesWhenALogFirstGetsARetentionAge() {
     shell.ok("retention orders --yes --keep-for 7d");
     assertThat(log.retention()).isEqualTo(Retention.ofAge(Duration.ofDays(7)));

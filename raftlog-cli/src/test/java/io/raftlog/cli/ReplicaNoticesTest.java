@@ -194,7 +194,7 @@ class ReplicaNoticesTest {
   }
 
   @Test
-  void shouldWarnOfARetentionOnADecidersLogUntilTheSuggestedCommandIsRun() throws Exception {
+  void shouldRejectARetentionForADecidersLog() throws Exception {
     Shell shell = members.get(0).shell;
     members
         .get(1)
@@ -202,17 +202,11 @@ class ReplicaNoticesTest {
         .decider("orders", () -> 0, (count, event) -> count + 1)
         .decide("id", "key", "open", count -> List.of(Message.ofText("opened")));
 
-    shell.ok("retention orders --keep-for 7d --min-size 1MiB --max-size 1GiB --yes");
-
-    until(() -> members.stream().allMatch(member -> member.has(ReplicaNotice.Kind.TRIMMABLE)));
-    String remedy = "retention orders --keep-for forever --max-size unlimited --yes";
-    assertThat(shell.ok("status --wait 30s"))
-        .containsOnlyOnce("WARNING: log orders stores a decider's events")
-        .contains("`raftlog " + remedy + "`");
-
-    shell.ok(remedy);
-
-    until(() -> !shell.ok("status --wait 30s").contains("decider"));
+    for (String options : List.of("--keep-for 7d", "--max-size 1GiB", "--keep-for 7d --yes")) {
+      assertThat(shell.fails(Exit.FAILED, "retention orders " + options))
+          .contains("stores a decider's events");
+    }
+    assertThat(shell.ok("retention orders")).contains("forever");
   }
 
   private void appendLargeEntries(int count) throws Exception {

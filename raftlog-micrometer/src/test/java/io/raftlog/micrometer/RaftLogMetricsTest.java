@@ -19,13 +19,11 @@ import io.raftlog.ConsumerFeed;
 import io.raftlog.LogOptions;
 import io.raftlog.LogRecord;
 import io.raftlog.LogStatus;
-import io.raftlog.Message;
 import io.raftlog.Producer;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogClient;
 import io.raftlog.RaftLogNode;
 import io.raftlog.ReadOptions;
-import io.raftlog.Retention;
 import io.raftlog.StateMachine;
 import io.raftlog.Subscription;
 import io.raftlog.memory.MemoryNetwork;
@@ -99,14 +97,6 @@ class RaftLogMetricsTest {
 
     assertThat(gauge("raftlog.key.index.ready", "log", "orders")).isEqualTo(1);
     assertThat(registry.find("raftlog.key.index.lag").tag("log", "plain").gauge()).isNull();
-
-    member.log("orders").changeRetention(Retention.ofAge(Duration.ofDays(7))).get();
-    member
-        .decider("orders", () -> 0, (count, event) -> count + 1)
-        .decide("id", "key", "open", count -> List.of(Message.ofText("opened")));
-    until(() -> gauge("raftlog.decider.trimmable", "log", "orders") == 1);
-    member.log("orders").changeRetention(Retention.FOREVER).get();
-    until(() -> gauge("raftlog.decider.trimmable", "log", "orders") == 0);
   }
 
   @Test

@@ -56,11 +56,7 @@ record DeciderCalls<S>(
   public S state(String key) throws InterruptedException {
     List<String> keys = checked(List.of(key));
     EventLog log = shared.log(logId);
-    try {
-      return KeyHistory.readAll(log, rules, keys, false, begin()).get(0).state();
-    } finally {
-      shared.warnIfTrimmable(log);
-    }
+    return KeyHistory.readAll(log, rules, keys, false, begin()).get(0).state();
   }
 
   @Override
@@ -119,13 +115,10 @@ record DeciderCalls<S>(
     Runnable unlock = shared.locks.lock(logId, ownKeys, deadline);
     try {
       EventLog log = shared.log(logId);
-      try {
-        return new Decided(
-            new DecisionLoop<>(log, rules, checkedRequest, decision, deadline, shared.wallClock)
-                .run());
-      } finally {
-        shared.warnIfTrimmable(log);
-      }
+      return new Decided(
+          new DecisionLoop<>(log, rules, checkedRequest, decision, deadline, shared.wallClock)
+              .run());
+
     } finally {
       unlock.run();
     }

@@ -4,7 +4,6 @@ import io.raftlog.Decider;
 import io.raftlog.LogOptions;
 import io.raftlog.LogRecord;
 import io.raftlog.NodeId;
-import io.raftlog.Retention;
 import io.raftlog.internal.shared.RateLimit;
 import io.raftlog.internal.support.TaskTimer;
 import java.util.Map;
@@ -17,13 +16,9 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Creates the deciders of one member or client, and holds what they share. Thread-safe. */
 public final class Deciders {
-  private static final Logger LOG = LoggerFactory.getLogger(Deciders.class);
-
   final NodeId instance;
   final TaskTimer timer;
   final LongSupplier wallClock;
@@ -37,9 +32,6 @@ public final class Deciders {
   final Map<String, CompletableFuture<Boolean>> snapshotProbes = new ConcurrentHashMap<>();
 
   private final Function<String, EventLog> logs;
-
-  /** The names of the logs whose retention has caused a warning. */
-  private final Set<String> trimmableLogs = ConcurrentHashMap.newKeySet();
 
   /** Creates the factory. {@code logs} finds a log by its name, and throws if it cannot. */
   public Deciders(
@@ -92,21 +84,6 @@ public final class Deciders {
       log(logId).records().reportFailedAppend(cause);
     } catch (RuntimeException noLog) {
       // A log that is missing or closed has no observers.
-    }
-  }
-
-  /**
-   * Warns once for each event log that its retention can trim. Call this after using the log,
-   * because a client or a restarted member may not know the retention before.
-   */
-  void warnIfTrimmable(EventLog log) {
-    Retention retention = log.records().retention();
-    if (RetentionWarning.appliesTo(retention) && trimmableLogs.add(log.records().logId())) {
-      LOG.warn(
-          "node={} log={} stores a decider's events, but can be trimmed by {}. After the first trim, every call of the decider fails; give the log Retention.FOREVER",
-          instance,
-          log.records().logId(),
-          retention);
     }
   }
 }

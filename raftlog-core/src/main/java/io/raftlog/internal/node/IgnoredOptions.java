@@ -6,6 +6,7 @@ import io.raftlog.Retention;
 import io.raftlog.internal.format.entry.LogSettings;
 import io.raftlog.internal.handles.ReplicaBackend;
 import io.raftlog.internal.replica.port.ReplicaConfig;
+import io.raftlog.internal.replica.trim.RetentionRules;
 import io.raftlog.internal.shared.LogOption;
 import java.time.Duration;
 import java.util.HashSet;
@@ -84,7 +85,7 @@ final class IgnoredOptions {
   private void compareUnchecked() {
     unchecked.forEach(
         (setting, wanted) -> {
-          Object used = usedValue(setting.option());
+          Object used = usedValue(setting, wanted);
           if (!hasSameEffect(wanted, used) && reported.add(setting)) {
             LOG.warn(
                 "node={} log={} ignores {}={}, which was {}, and uses {}. {}",
@@ -100,10 +101,15 @@ final class IgnoredOptions {
     unchecked.clear();
   }
 
-  private Object usedValue(LogOption option) {
+  private Object usedValue(Setting setting, Object wanted) {
+    LogOption option = setting.option();
     LogSettings limits = log.settings();
     return switch (option) {
-      case RETENTION -> log.retention();
+      case RETENTION ->
+          // createLog lengthens the retention of a log that was created at runtime.
+          config.logId().equals(config.storageId())
+              ? log.retention()
+              : RetentionRules.lengthened(log.retention(), (Retention) wanted);
       case MAX_PRODUCERS -> limits.maxProducers();
       case PRODUCER_EXPIRY -> Duration.ofNanos(limits.producerExpiryNanos());
       default -> option.valueIn(openedWith);
@@ -114,15 +120,12 @@ final class IgnoredOptions {
     if (wanted instanceof Retention one && used instanceof Retention other) {
       // `raftlog retention --keep-for forever` keeps the other sizes, which then have no effect.
       return one.equals(other)
-          || (isAgeless(one) && isAgeless(other) && one.maxBytes() == other.maxBytes());
+          || (RetentionRules.isAgeless(one)
+              && RetentionRules.isAgeless(other)
+              && one.maxBytes() == other.maxBytes());
     }
     // A log created at runtime stores AUTO as ON.
     return wanted.equals(used) || (wanted.equals(Compression.AUTO) && used.equals(Compression.ON));
-  }
-
-  private static boolean isAgeless(Retention retention) {
-    return retention.minBytes() == Long.MAX_VALUE
-        || retention.age().equals(Retention.FOREVER.age());
   }
 
   /** {@link Retention#FOREVER} would otherwise print an age of 876,000 hours. */
@@ -131,8 +134,11 @@ final class IgnoredOptions {
   }
 
   private String remedy(LogOption option) {
+    if (option == LogOption.RETENTION && log.startOffset() == 0 && log.positions().hasDecisions()) {
+      return "The log stores a decider's events, which no retention deletes. Remove the option";
+    }
     if (option == LogOption.RETENTION) {
-      return "Change the log's retention with `raftlog retention %s --keep-for AGE --yes` or RaftLog.changeRetention, or set the option to the value in use"
+      return "Another member or the stored retention sets the value in use. Change the stored retention with `raftlog retention %s --keep-for AGE --yes` or RaftLog.changeRetention, or set the option to the value in use"
           .formatted(config.logId());
     }
     if (!config.logId().equals(config.storageId())) {

@@ -82,7 +82,6 @@ class GossipGoldenTest {
     "UNREADABLE, 000a554e5245414441424c45",
     "COPYING, 0007434f5059494e47",
     "INDEXING, 0008494e444558494e47",
-    "TRIMMABLE, 00095452494d4d41424c45",
     "STARVED, 000753544152564544"
   })
   void shouldPutNoticesBehindTheHealthAndSkipUnknownKinds(ReplicaNotice.Kind kind, String name) {

@@ -9,7 +9,6 @@ import io.raftlog.RaftLogClient;
 import io.raftlog.RaftLogNode;
 import io.raftlog.RaftLogs;
 import io.raftlog.StateStatus;
-import io.raftlog.internal.shared.NodeInternals;
 import io.raftlog.spi.LogObserver;
 import io.raftlog.spring.RaftLogListeners;
 import io.raftlog.spring.internal.InstanceHealth;
@@ -104,13 +103,6 @@ final class NodeReport {
           .flatMap(certificate -> certificate.refusal().stream())
           .findFirst()
           .ifPresent(refusal -> report.put("certificateRefusal", refusal));
-      List<String> warnings =
-          logs.keySet().stream()
-              .flatMap(id -> NodeInternals.of(member).retentionWarning(id).stream())
-              .toList();
-      if (!warnings.isEmpty()) {
-        report.put("retentionWarnings", warnings);
-      }
     } else if (node instanceof RaftLogClient client) {
       client.member().ifPresent(member -> report.put("servedBy", member.value()));
     }

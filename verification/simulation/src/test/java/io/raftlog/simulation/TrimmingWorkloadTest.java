@@ -24,6 +24,8 @@ class TrimmingWorkloadTest {
         "log.trims.byRetention",
         "log.trims.byHand",
         "log.retentionChanges",
+        "log.retentionMix.OUTDATED",
+        "log.retentionMix.UNSET",
         "disk.deletedEntries",
         "client.deletions.done",
         "client.reads.trimmed",

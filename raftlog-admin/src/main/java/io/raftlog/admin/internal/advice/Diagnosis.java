@@ -27,8 +27,7 @@ public final class Diagnosis {
     problems.addAll(NodeProblems.toleratedDuringUpdate(nodes, hasAllLogs));
     problems.addAll(Notices.unreadable(nodes));
     problems.addAll(Notices.blocked(nodes).stream().filter(f -> !problems.contains(f)).toList());
-    List<Finding> warnings = new ArrayList<>(Notices.trimmable(nodes));
-    warnings.addAll(Notices.starved(nodes));
+    List<Finding> warnings = new ArrayList<>(Notices.starved(nodes));
     warnings.addAll(MissingStateMachines.warnings(nodes));
     warnings.addAll(MachineLine.warnings(nodes));
     warnings.addAll(GroupWarnings.of(groups, nodes));

@@ -29,6 +29,9 @@ public final class RetentionChanges {
     request.await(log.endOffset(Consistency.LINEARIZABLE));
     NodeView.Limits before = NodeView.Limits.of(log.retention());
     Retention after = changed(before, request);
+    if (!NodeView.Limits.of(after).equals(before)) {
+      NodeInternals.of(node).checkRetention(log.id(), after);
+    }
     Long startOffset =
         awaitOffset(NodeInternals.of(node).previewRetention(log.id(), after), request);
     return new NodeView.RetentionChange(before, NodeView.Limits.of(after), startOffset);
@@ -61,8 +64,8 @@ public final class RetentionChanges {
   /**
    * Applies the request's options to a retention; omitted options keep their values. There is one
    * exception. A log that keeps every record has no limit on the bytes retained for lagging
-   * subscriptions ({@code heldBytes}), so it gets the default limit when a retention age is first
-   * set.
+   * subscriptions ({@code heldBytes}), so it gets the default limit when a retention age or a
+   * minimum size first applies. A queue, which has neither, keeps no such limit.
    */
   private static Retention changed(NodeView.Limits old, AdminCall request) {
     long millis =
@@ -70,7 +73,8 @@ public final class RetentionChanges {
             .number("keepMillis", 0, UNLIMITED)
             .orElse(Objects.requireNonNullElse(old.keepMillis(), UNLIMITED));
     long minBytes = request.number("minBytes", 0, UNLIMITED).orElse(old.minBytes());
-    boolean isFirstAge = old.keepMillis() == null && millis != UNLIMITED;
+    boolean isFirstAge =
+        old.keepMillis() == null && millis != UNLIMITED && (millis > 0 || minBytes > 0);
     return new Retention(
         millis == UNLIMITED ? Retention.FOREVER.age() : Duration.ofMillis(millis),
         millis == UNLIMITED && minBytes == 0 ? UNLIMITED : minBytes,

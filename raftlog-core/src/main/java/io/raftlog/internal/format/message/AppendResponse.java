@@ -1,5 +1,8 @@
 package io.raftlog.internal.format.message;
 
+import io.raftlog.Retention;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Answers append requests.
  *
@@ -17,6 +20,7 @@ package io.raftlog.internal.format.message;
  * @param isDeferrable whether this responds to a deferrable request, and has no new information
  *     either
  * @param isReluctant on success, whether the sender should lead only when no other node can
+ * @param retention the retention that the sender's options set explicitly, or null
  */
 public record AppendResponse(
     long term,
@@ -29,10 +33,11 @@ public record AppendResponse(
     long conflictFirstIndex,
     boolean wantsCommit,
     boolean isDeferrable,
-    boolean isReluctant)
+    boolean isReluctant,
+    @Nullable Retention retention)
     implements RaftMessage {
 
-  /** Creates a response with {@code isReluctant} set to false. */
+  /** Creates a response with {@code isReluctant} set to false, and without a retention. */
   public AppendResponse(
       long term,
       long requestId,
@@ -55,7 +60,8 @@ public record AppendResponse(
         conflictFirstIndex,
         wantsCommit,
         isDeferrable,
-        false);
+        false,
+        null);
   }
 
   /**
@@ -70,7 +76,18 @@ public record AppendResponse(
       boolean isIdle,
       boolean isReluctant) {
     return new AppendResponse(
-        term, requestId, true, index, 0, 0, 0, 0, wantsCommit, isIdle && !wantsCommit, isReluctant);
+        term,
+        requestId,
+        true,
+        index,
+        0,
+        0,
+        0,
+        0,
+        wantsCommit,
+        isIdle && !wantsCommit,
+        isReluctant,
+        null);
   }
 
   /**
@@ -95,6 +112,23 @@ public record AppendResponse(
   /** Creates a rejection of a request from an earlier term. */
   public static AppendResponse newerTerm(long term, boolean wantsCommit) {
     return new AppendResponse(term, 0, false, 0, 0, 0, 0, 0, wantsCommit, false);
+  }
+
+  /** Returns a copy with the sender's retention. */
+  public AppendResponse with(Retention declared) {
+    return new AppendResponse(
+        term,
+        requestId,
+        success,
+        matchIndex,
+        rejectedIndex,
+        conflictIndex,
+        conflictTerm,
+        conflictFirstIndex,
+        wantsCommit,
+        isDeferrable,
+        isReluctant,
+        declared);
   }
 
   @Override

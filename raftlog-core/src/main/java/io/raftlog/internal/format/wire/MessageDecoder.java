@@ -2,6 +2,7 @@ package io.raftlog.internal.format.wire;
 
 import com.google.protobuf.ByteString;
 import io.raftlog.NodeId;
+import io.raftlog.Retention;
 import io.raftlog.internal.format.entry.EntryLayout;
 import io.raftlog.internal.format.entry.MalformedEntryException;
 import io.raftlog.internal.format.entry.Membership;
@@ -27,6 +28,7 @@ import io.raftlog.internal.format.message.VoteRequest;
 import io.raftlog.internal.format.message.VoteResponse;
 import io.raftlog.internal.format.wire.proto.Header;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -136,7 +138,24 @@ final class MessageDecoder {
         natural("conflict_first_index", wire.getConflictFirstIndex()),
         wire.getWantsCommit(),
         wire.getDeferrable(),
-        wire.getReluctant());
+        wire.getReluctant(),
+        wire.hasRetention() ? retention(wire.getRetention()) : null);
+  }
+
+  private static Retention retention(Header.Retention wire) {
+    try {
+      return new Retention(
+          Duration.ofNanos(wire.getAgeNanos()),
+          size(wire.getMinBytes()),
+          size(wire.getHeldBytes()),
+          size(wire.getMaxBytes()));
+    } catch (IllegalArgumentException e) {
+      throw new MalformedFrameException("retention is invalid: " + e.getMessage(), e);
+    }
+  }
+
+  private static long size(long wire) {
+    return wire == -1 ? Long.MAX_VALUE : wire;
   }
 
   private static ForwardRequest forwardRequest(Header.ForwardRequest wire) {

@@ -3,6 +3,7 @@ package io.raftlog.internal.format.wire;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.raftlog.NodeId;
+import io.raftlog.Retention;
 import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.internal.format.message.AppendRequest;
 import io.raftlog.internal.format.message.AppendResponse;
@@ -112,8 +113,17 @@ final class MessageEncoder {
   }
 
   private static Header.AppendResponse appendResponse(AppendResponse message) {
-    return Header.AppendResponse.newBuilder()
-        .setTerm(message.term())
+    Header.AppendResponse.Builder wire = Header.AppendResponse.newBuilder();
+    Retention retention = message.retention();
+    if (retention != null) {
+      wire.setRetention(
+          Header.Retention.newBuilder()
+              .setAgeNanos(retention.age().toNanos())
+              .setMinBytes(size(retention.minBytes()))
+              .setHeldBytes(size(retention.heldBytes()))
+              .setMaxBytes(size(retention.maxBytes())));
+    }
+    return wire.setTerm(message.term())
         .setRequestId(message.requestId())
         .setSuccess(message.success())
         .setMatchIndex(message.matchIndex())
@@ -202,6 +212,10 @@ final class MessageEncoder {
         .setReadId(message.readId())
         .setReadIndex(message.readIndex())
         .build();
+  }
+
+  private static long size(long bytes) {
+    return bytes == Long.MAX_VALUE ? -1 : bytes;
   }
 
   private static Header.TrimRequest trimRequest(TrimRequest message) {

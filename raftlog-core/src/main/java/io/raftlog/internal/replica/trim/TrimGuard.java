@@ -2,7 +2,6 @@ package io.raftlog.internal.replica.trim;
 
 import io.raftlog.ModuleWaits;
 import io.raftlog.NodeClosedException;
-import io.raftlog.Retention;
 import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.replica.log.ReplicaParts;
 import io.raftlog.internal.replica.log.ReplicatedTables;
@@ -39,11 +38,13 @@ public final class TrimGuard {
    *
    * @param neededOffset the retention treats this offset like a subscription's committed offset
    * @param checkedOffset no trim may pass this offset, even for a size limit or a request
+   * @param isDeadLetterLog whether the check protects the records, so that a queue does not wait
+   *     for its first consumer group
    */
-  public record Limits(long neededOffset, long checkedOffset) {
-    public static final Limits NONE = new Limits(Long.MAX_VALUE, Long.MAX_VALUE);
-    private static final Limits WAITING = new Limits(0, 0);
-    private static final Limits UNKNOWN = new Limits(0, Long.MAX_VALUE);
+  public record Limits(long neededOffset, long checkedOffset, boolean isDeadLetterLog) {
+    public static final Limits NONE = new Limits(Long.MAX_VALUE, Long.MAX_VALUE, false);
+    private static final Limits WAITING = new Limits(0, 0, false);
+    private static final Limits UNKNOWN = new Limits(0, Long.MAX_VALUE, false);
   }
 
   /**
@@ -59,7 +60,7 @@ public final class TrimGuard {
       ReplicatedTables tables,
       PositionTable positions,
       Consumer<ControlRun.OfSubscription> changes,
-      Retention retention,
+      RetentionRules rules,
       long expiredOffset,
       long wantedOffset,
       Consumer<String> warnings) {

@@ -93,6 +93,13 @@ class WireGoldenTest {
   }
 
   @Test
+  void shouldWriteAndReadTheGoldenBytesOfADeclaredRetention() {
+    AppendResponse response = AppendResponse.matched(7, 300, 1010, false, false, false);
+    Retention retention = new Retention(Duration.ofNanos(4), 5, 6, Long.MAX_VALUE);
+    assertGolden("wire/append_response_retention", bootstrapped(response.with(retention)));
+  }
+
+  @Test
   void shouldWriteAndReadTheGoldenBytesOfAMaximumRetainedSize() {
     TrimState wanted = new TrimState(500, 3, new Retention(Duration.ofNanos(4), 5, 6, 7));
     RaftMessage request = new TrimRequest(7, wanted);

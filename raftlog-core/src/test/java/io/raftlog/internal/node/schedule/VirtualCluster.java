@@ -142,6 +142,7 @@ final class VirtualCluster {
                 1 << 20,
                 1 << 20,
                 retention,
+                false,
                 Compression.AUTO,
                 ReplicaConfig.MIN_COMPRESSED_BYTES,
                 ReplicaConfig.RECENT_KEYS);

@@ -58,7 +58,7 @@ public final class LogClients {
     this.logId = logId;
     this.nodes = nodes;
     this.committed = Objects.requireNonNull(nodes.get(0).invariants().get(logId)).committed();
-    this.trims = new Trims(committed, world.settings.trims().retention());
+    this.trims = new Trims(committed, world.settings.trims());
     this.trimmer =
         new TrimClient(world, this, world.randomAside(31L * logId.hashCode() + 3), trims);
     Settings.WorkloadSettings settings = world.settings.workload();

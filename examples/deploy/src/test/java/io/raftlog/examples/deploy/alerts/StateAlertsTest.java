@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlog.Commands;
 import io.raftlog.LogRecord;
-import io.raftlog.RaftLogNode;
 import io.raftlog.Replicated;
-import io.raftlog.Retention;
 import io.raftlog.StateMachine;
 import io.raftlog.StateOptions;
 import java.io.DataInputStream;
@@ -74,20 +72,6 @@ class StateAlertsTest extends Scenario {
     recordBusy(LONG, scrape -> scrape.sum("state_snapshot_failed") > 0);
 
     assertAlerts(alert("SnapshotFailing"));
-  }
-
-  @Test
-  void shouldReportADecidersLogOnlyOnceItHasARetention() throws Exception {
-    RaftLogNode member = cluster.member("n1");
-    member
-        .decider("other", () -> 0, (count, event) -> count + 1)
-        .decide("request", "key", "place", count -> List.of(ORDER));
-    recordBusy(LONG, ready(4));
-    expectNow();
-    member.log("other").changeRetention(Retention.ofAge(Duration.ofDays(7))).join();
-    recordBusy(LONG, scrape -> scrape.sum("decider_trimmable") > 0);
-
-    assertAlerts(alert("EventsTrimmable"));
   }
 
   private Replicated<Sum> replicate(StateOptions options, Function<String, Sum> initial) {

@@ -12,7 +12,7 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class TrimProposerTest {
+class RetentionRulesTest {
   private static final int ENTRIES = 50_000;
 
   @Test
@@ -36,20 +36,20 @@ class TrimProposerTest {
 
       // when
       int bySize =
-          (int) TrimProposer.startOffset(Retention.ofMinBytes(size), marks, now, Long.MAX_VALUE);
+          (int) RetentionRules.startOffset(Retention.ofMinBytes(size), marks, now, Long.MAX_VALUE);
       int byAge =
           (int)
-              TrimProposer.startOffset(
+              RetentionRules.startOffset(
                   Retention.ofAge(Duration.ofNanos(age)), marks, now, Long.MAX_VALUE);
       Retention capped = Retention.ofAge(Duration.ofDays(36_500)).withMaxBytes(size);
-      int byCeiling = (int) TrimProposer.startOffset(capped, marks, now, 0);
+      int byCeiling = (int) RetentionRules.startOffset(capped, marks, now, 0);
 
       // then
       assertThat(bytes[ENTRIES] - bytes[byCeiling]).isBetween(size - size / 16, size);
       assertThat(bytes[ENTRIES] - bytes[bySize]).isBetween(size, size + size / 16);
       assertThat(now - times[byAge]).isBetween(age, age + age / 16);
     }
-    assertThat(TrimProposer.startOffset(Retention.FOREVER, marks, now, Long.MAX_VALUE)).isZero();
+    assertThat(RetentionRules.startOffset(Retention.FOREVER, marks, now, Long.MAX_VALUE)).isZero();
     assertThat(
             IntStream.rangeClosed(0, ENTRIES)
                 .mapToObj(index -> marks.floor(Mark::index, index))
