@@ -6,13 +6,16 @@ package io.raftlog;
  *
  * @param offset the first record's offset. The other records of a list follow it without a gap,
  *     unless they are duplicates of records that were appended one by one. {@link #OFFSET_UNKNOWN}
- *     for a duplicate so old that the log no longer remembers its offset
+ *     only if a {@link Producer} had to resend the record so late that the log no longer remembered
+ *     its offset
  * @param timestamp when the leader appended the record, by its wall clock, in milliseconds since
  *     1970; 0 if the offset is unknown
  * @param outcome whether this call appended the record, or an earlier one
  */
 public record AppendResult(long offset, long timestamp, Outcome outcome) {
-  /** The offset of a duplicate whose offset the log no longer remembers. */
+  /**
+   * The offset of a record that a {@link Producer} resent after the log had forgotten its offset.
+   */
   public static final long OFFSET_UNKNOWN = -1;
 
   /** Whether this call or an earlier call appended the record. Both outcomes are successes. */

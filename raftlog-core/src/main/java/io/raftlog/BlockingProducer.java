@@ -78,7 +78,9 @@ public interface BlockingProducer extends AutoCloseable {
    */
   long lastOffset();
 
-  /** Stops this producer; see {@link Producer#close}. Does not block. */
+  /**
+   * Waits a limited time for pending appends, and stops this producer; see {@link Producer#close}.
+   */
   @Override
   void close();
 }

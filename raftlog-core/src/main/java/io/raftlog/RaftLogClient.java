@@ -57,11 +57,9 @@ public final class RaftLogClient implements RaftLogs {
   public static final Duration DEFAULT_CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
   private final Client client;
-  private final Duration closeTimeout;
 
-  private RaftLogClient(Client client, Duration closeTimeout) {
+  private RaftLogClient(Client client) {
     this.client = client;
-    this.closeTimeout = closeTimeout;
   }
 
   /**
@@ -211,13 +209,15 @@ public final class RaftLogClient implements RaftLogs {
    * Builder#closeTimeout close timeout} for the earlier ones. Meanwhile it connects, fails over and
    * retries as usual. Finally, all futures that are still pending fail.
    *
-   * <p>This method does not throw if records fail or have no outcome in time. It logs a warning
-   * with their number. To react in code, check the futures of the appends, or wait for {@link
-   * Producer#flush} first.
+   * <p>The client is closed even if this method throws. It throws only for records whose outcome
+   * you have not asked for; {@link Producer#close} gives the rule.
+   *
+   * @throws AppendOutcomeUnknownException if such a record is still unconfirmed after the timeout
+   * @throws IllegalStateException if such a record has failed, at any time since the start
    */
   @Override
   public void close() {
-    client.close(closeTimeout);
+    client.close();
   }
 
   /** Collects the configuration of one client. Not thread-safe. */
@@ -301,8 +301,9 @@ public final class RaftLogClient implements RaftLogs {
     }
 
     /**
-     * Sets how long {@link RaftLogClient#close} waits for unacknowledged appends and commands. If
-     * nothing is unacknowledged, the client does not wait.
+     * Sets how long {@link RaftLogClient#close}, and {@link Producer#close} of the client's
+     * producers, wait for unacknowledged appends and commands. If nothing is unacknowledged, the
+     * client does not wait.
      *
      * @param timeout zero to abandon them immediately; {@link #DEFAULT_CLOSE_TIMEOUT} by default
      * @return this builder
@@ -340,7 +341,7 @@ public final class RaftLogClient implements RaftLogs {
       }
       ClassesByName.load();
       return new RaftLogClient(
-          Client.start(self, clusterId, givenToken, dialer, callbacks), closeTimeout);
+          Client.start(self, clusterId, givenToken, dialer, callbacks, closeTimeout));
     }
   }
 }

@@ -21,6 +21,7 @@ public abstract sealed class RaftLogException extends RuntimeException
         ProducerFencedException,
         SequenceGapException,
         SequenceReusedException,
+        SequenceTrimmedException,
         StaleReadException,
         SubscriptionFencedException,
         TooManySubscriptionsException,

@@ -59,7 +59,7 @@
  *       NodeStartException}
  *   <li><b>Failures of appends:</b> {@link AppendOutcomeUnknownException}, {@link
  *       SequenceGapException}, {@link SequenceReusedException}, {@link ProducerFencedException},
- *       {@link UnknownProducerException}
+ *       {@link SequenceTrimmedException}, {@link UnknownProducerException}
  *   <li><b>Failures of reads and subscriptions:</b> {@link StaleReadException}, {@link
  *       OffsetOutOfRangeException}, {@link OffsetTrimmedException}, {@link CorruptedLogException},
  *       {@link SubscriptionFencedException}, {@link TooManySubscriptionsException}

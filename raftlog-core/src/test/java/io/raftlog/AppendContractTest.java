@@ -95,9 +95,10 @@ class AppendContractTest {
   }
 
   @Test
-  void shouldAcknowledgeAnOldDuplicateWithAnUnknownOffset() {
+  void shouldAcknowledgeAnOldDuplicateWithItsOffset() {
     // given
-    get(log("n1").append(p, 0, List.of(bytes("first"), bytes("second"), bytes("old"))));
+    AppendResult list =
+        get(log("n1").append(p, 0, List.of(bytes("first"), bytes("second"), bytes("old"))));
     AppendResult last = get(log("n1").append(p, 3, bytes("last")));
     evictOffsetsAndChecksums();
     long end = log("n1").status().endOffset();
@@ -106,7 +107,13 @@ class AppendContractTest {
       AppendResult old = get(log(id).append(p, 2, bytes("old")));
       // then
       assertThat(old.outcome()).isEqualTo(Outcome.DUPLICATE);
-      assertThat(old.offset()).isEqualTo(AppendResult.OFFSET_UNKNOWN);
+      assertThat(old.offset()).isEqualTo(list.offset() + 2);
+      assertThat(old.timestamp()).isEqualTo(list.timestamp());
+      // and: a new record is rejected, even in a list whose other records are remembered
+      failure(log(id).append(p, 2, bytes("new")), SequenceReusedException.class);
+      failure(
+          log(id).append(p, 1, List.of(bytes("second"), bytes("new"), bytes("last"))),
+          SequenceReusedException.class);
       // and: each producer's last record is always remembered
       AppendResult lastAgain = get(log(id).append(p, 3, bytes("last")));
       assertThat(lastAgain.outcome()).isEqualTo(Outcome.DUPLICATE);

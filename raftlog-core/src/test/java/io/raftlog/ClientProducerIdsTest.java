@@ -44,6 +44,33 @@ class ClientProducerIdsTest {
   }
 
   @Test
+  void shouldEvictTheIdOfAResumingImportLast() {
+    try (ServedCluster cluster = new ServedCluster(TestCluster.CALM)) {
+      RaftLog log = client(cluster, "shop", 3).log(LOG);
+      assertThat(importOneLine(log, "shop-import")).isEqualTo(-1);
+
+      for (int i = 0; i < 6; i++) {
+        appendAndClose(log, "shop-pod-" + i);
+      }
+      assertThat(importOneLine(log, "shop-import")).isZero();
+
+      for (int i = 0; i < 4; i++) {
+        importOneLine(log, "shop-import-" + i);
+      }
+      assertThat(importOneLine(log, "shop-import")).isEqualTo(-1);
+    }
+  }
+
+  /** Returns the last sequence number that the import has found. */
+  private static long importOneLine(RaftLog log, String id) {
+    try (Producer importer = get(log.producer(id))) {
+      long last = importer.lastSequence();
+      get(importer.append(bytes(id)));
+      return last;
+    }
+  }
+
+  @Test
   void shouldEvictOnlyTheOldestClosedIdsOfThePrincipal() {
     try (ServedCluster cluster = new ServedCluster(TestCluster.CALM)) {
       RaftLog mail = client(cluster, "mail", 3).log(LOG);

@@ -6,17 +6,22 @@ import static io.raftlog.TestCluster.bytes;
 import static io.raftlog.TestCluster.failure;
 import static io.raftlog.TestCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlog.internal.support.threads.ErrorOutput;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Closing flushes unacknowledged records, or logs how many it abandons. */
+/** Closing flushes unacknowledged records, and reports those that it abandons. */
 @Isolated("replaces System.err")
 class CloseTest {
   private static final byte[] RECORD = bytes("1");
@@ -43,7 +48,7 @@ class CloseTest {
             log.producer("registered").thenCompose(producer -> producer.append(RECORD)),
             client.commands(LOG).submit(RECORD));
 
-    CompletableFuture<Void> closed = beginClose(client);
+    CompletableFuture<Void> closed = beginClose(client::close);
     cluster.serve("n1");
     get(closed);
 
@@ -59,7 +64,7 @@ class CloseTest {
     cluster.stopServing("n1");
     producer.append(RECORD).cancel(false);
 
-    CompletableFuture<Void> closed = beginClose(client);
+    CompletableFuture<Void> closed = beginClose(client::close);
     await().atMost(SOON).until(() -> producer.append(RECORD).isCompletedExceptionally());
     failure(client.log(LOG).append("plain", 0, RECORD), NodeClosedException.class);
     cluster.serve("n1");
@@ -90,15 +95,15 @@ class CloseTest {
   }
 
   @Test
-  void shouldLogHowManyRecordsHaveNoOutcomeAfterTheTimeout() {
+  void shouldThrowAndLogHowManyRecordsHaveNoOutcomeAfterTheTimeout() {
     RaftLogClient client = client(Duration.ofMillis(50));
     Producer producer = get(client.log(LOG).producer("p"));
     cluster.stopServing("n1");
     var list = producer.append(List.of(RECORD, RECORD));
     client.log(LOG).append("plain", 0, RECORD).cancel(false);
 
-    producer.close();
-    client.close();
+    assertThatThrownBy(producer::close).isInstanceOf(AppendOutcomeUnknownException.class);
+    assertThatThrownBy(client::close).hasMessageContaining("client job was closed with 1 appends");
 
     failure(list, RaftLogException.class);
     assertThat(output.text())
@@ -108,16 +113,81 @@ class CloseTest {
   }
 
   @Test
-  void shouldLogRecordsThatAreRejectedDuringTheFlush() {
+  void shouldThrowAndLogRecordsThatAreRejectedDuringTheFlush() {
     cluster.stopServing("n1");
     RaftLogClient client = client(SOON);
     var unused = client.log("misspelled").append("p", 0, List.of(RECORD, RECORD));
 
-    CompletableFuture<Void> closed = beginClose(client);
+    CompletableFuture<Void> closed = beginClose(client::close);
     cluster.serve("n1");
+
+    assertThatThrownBy(closed::join).hasCauseInstanceOf(IllegalStateException.class);
+    assertThat(output.text()).contains("client=job could not flush 2 records");
+  }
+
+  @Test
+  void shouldThrowIfAProducerThatWasNeverClosedHasLostARecord() throws InterruptedException {
+    RaftLogClient client = client(SOON);
+    Producer fenced = get(client.log(LOG).producer("p"));
+    get(client.log(LOG).producer("p"));
+    var unused = fenced.send(RECORD);
+
+    assertThatThrownBy(client::close).hasCauseInstanceOf(ProducerFencedException.class);
+    assertThat(client.isAlive()).isFalse();
+    client.close();
+  }
+
+  @Test
+  void shouldNotThrowForRecordsWhoseFuturesAreChecked() {
+    RaftLogClient client = client(Duration.ZERO);
+    Producer producer = get(client.log(LOG).producer("p"));
+    cluster.stopServing("n1");
+    var produced = producer.append(RECORD).handle((result, thrown) -> thrown);
+    var plain = client.log(LOG).append("plain", 0, RECORD).handle((result, thrown) -> thrown);
+
+    client.close();
+
+    assertThat(get(produced)).isInstanceOf(RaftLogException.class);
+    assertThat(get(plain)).isInstanceOf(RaftLogException.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldWaitForSentRecordsWhenAProducerCloses(boolean isClient) throws InterruptedException {
+    RaftLogClient client = client(SOON);
+    RaftLog log = isClient ? client.log(LOG) : cluster.node("n1").log(LOG);
+    Producer producer = get(log.producer("p"));
+    cluster.network.isolate(new NodeId("n1"));
+    for (int i = 0; i < 100; i++) {
+      var unused = producer.send(RECORD);
+    }
+
+    CompletableFuture<Void> closed = beginClose(producer::close);
+    cluster.network.heal();
     get(closed);
 
-    assertThat(output.text()).contains("client=job could not flush 2 records");
+    assertThat(cluster.payloads("n1")).hasSize(100);
+    client.close();
+  }
+
+  @Test
+  void shouldCloseAProducerOnTheOnlyThreadOfItsCallbackExecutor() {
+    ExecutorService loop = Executors.newSingleThreadExecutor();
+    try (RaftLogClient client = builder(SOON).callbackExecutor(loop).start()) {
+      Producer producer = get(client.log(LOG).producer("p"));
+
+      get(
+          CompletableFuture.runAsync(
+              () -> {
+                var unused = producer.append(RECORD);
+                producer.close();
+              },
+              loop));
+
+      assertThat(cluster.payloads("n1")).hasSize(1);
+    } finally {
+      loop.shutdown();
+    }
   }
 
   @Test
@@ -159,22 +229,29 @@ class CloseTest {
   }
 
   private RaftLogClient client(Duration closeTimeout) {
+    return builder(closeTimeout).start();
+  }
+
+  private RaftLogClient.Builder builder(Duration closeTimeout) {
     return RaftLogClient.builder()
         .id("job")
         .cluster("test")
         .token(ServedCluster.TOKEN)
         .transport(cluster.network.dial("n1"))
-        .closeTimeout(closeTimeout)
-        .start();
+        .closeTimeout(closeTimeout);
   }
 
-  private static CompletableFuture<Void> beginClose(RaftLogClient client) {
+  private static CompletableFuture<Void> beginClose(Runnable close) {
     CompletableFuture<Void> closed = new CompletableFuture<>();
     Thread closer =
         new Thread(
             () -> {
-              client.close();
-              closed.complete(null);
+              try {
+                close.run();
+                closed.complete(null);
+              } catch (RuntimeException e) {
+                closed.completeExceptionally(e);
+              }
             });
     closer.start();
     await().atMost(SOON).until(() -> closer.getState() == Thread.State.TIMED_WAITING);

@@ -125,7 +125,7 @@ final class ElasticCluster implements AutoCloseable {
   void stop(String id) {
     RaftLogClient client = clients.remove(id);
     if (client != null) {
-      client.close();
+      ServedCluster.closeAfterTest(client);
       // Wait until the member has reported the departure of the client's consumers.
       soon(
           () ->
@@ -198,7 +198,7 @@ final class ElasticCluster implements AutoCloseable {
 
   @Override
   public void close() {
-    clients.values().forEach(RaftLogClient::close);
+    clients.values().forEach(ServedCluster::closeAfterTest);
     nodes.values().stream()
         .map(node -> CompletableFuture.runAsync(node::close, task -> new Thread(task).start()))
         .toList()

@@ -9,6 +9,9 @@ import static java.util.Arrays.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.raftlog.internal.format.entry.LogSettings;
+import io.raftlog.internal.handles.NodeLog;
+import io.raftlog.internal.handles.ReplicaBackend;
 import io.raftlog.internal.shared.LogOption;
 import io.raftlog.internal.support.threads.ErrorOutput;
 import java.io.IOException;
@@ -76,7 +79,7 @@ class IgnoredOptionsTest {
   }
 
   @Test
-  void shouldWarnOnlyOfTheProducerLimitsIfAllOptionsOfAStaticLogChange() {
+  void shouldWarnOnlyOfLoweredProducerLimitsIfAllOptionsOfAStaticLogChange() {
     restart("n1", fast());
 
     restart("n1", allChanged());
@@ -84,7 +87,44 @@ class IgnoredOptionsTest {
     assertThat(warnings())
         .satisfiesExactly(
             line -> assertThat(line).contains("maxProducers=50", "uses 10000"),
-            line -> assertThat(line).contains("producerExpiry=PT720H", "uses PT168H", "restore"));
+            line ->
+                assertThat(line).contains("producerExpiry=PT72H", "uses PT168H", "only be raised"));
+  }
+
+  @Test
+  void shouldRaiseTheProducerLimitsPermanentlyAndOnlyToExplicitValues() {
+    restart("n1", fast().maxProducers(2).producerExpiry(Duration.ofDays(1)));
+    assertThat(settingsOf(restart("n1", fast()))).isEqualTo(settings(2, 1));
+
+    RaftLog raised = restart("n1", fast().maxProducers(20));
+    await().atMost(SOON).until(() -> settingsOf(raised).equals(settings(20, 1)));
+
+    RaftLog log = restart("n1", fast());
+    for (int i = 0; i < 5; i++) {
+      get(log.append("p" + i, 0, bytes("x")));
+    }
+    assertThat(get(log.append("p0", 0, bytes("x"))).outcome())
+        .isEqualTo(AppendResult.Outcome.DUPLICATE);
+    assertThat(warnings()).isEmpty();
+  }
+
+  @Test
+  void shouldRaiseTheProducerLimitsOfACreatedLog() {
+    restart("n1", fast());
+    create("mails", fast().maxProducers(20));
+
+    RaftLog log = create("mails", fast().producerExpiry(Duration.ofDays(30)));
+
+    await().atMost(SOON).until(() -> settingsOf(log).equals(settings(20, 30)));
+    assertThat(warnings()).isEmpty();
+  }
+
+  private static LogSettings settings(int maxProducers, int expiryDays) {
+    return new LogSettings(maxProducers, Duration.ofDays(expiryDays).toNanos());
+  }
+
+  private static LogSettings settingsOf(RaftLog log) {
+    return ((ReplicaBackend) ((NodeLog) log).backend()).settings();
   }
 
   @Test
@@ -188,7 +228,7 @@ class IgnoredOptionsTest {
         .retention(MONTH)
         .compression(Compression.OFF)
         .maxProducers(50)
-        .producerExpiry(Duration.ofDays(30));
+        .producerExpiry(Duration.ofDays(3));
   }
 
   private RaftLog restart(String id, LogOptions.Builder options) {

@@ -126,10 +126,18 @@ final class ServedCluster implements AutoCloseable {
   @Override
   public void close() {
     network.heal();
-    clients.forEach(RaftLogClient::close);
+    clients.forEach(ServedCluster::closeAfterTest);
     nodes.values().stream()
         .map(node -> CompletableFuture.runAsync(node::close, task -> new Thread(task).start()))
         .toList()
         .forEach(CompletableFuture::join);
+  }
+
+  static void closeAfterTest(RaftLogClient client) {
+    try {
+      client.close();
+    } catch (AppendOutcomeUnknownException | IllegalStateException e) {
+      // Many tests leave failed or unconfirmed appends behind.
+    }
   }
 }

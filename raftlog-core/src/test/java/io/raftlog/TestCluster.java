@@ -175,7 +175,7 @@ final class TestCluster implements AutoCloseable {
   }
 
   private void closeClient(String id) {
-    Optional.ofNullable(clients.remove(id)).ifPresent(RaftLogClient::close);
+    Optional.ofNullable(clients.remove(id)).ifPresent(ServedCluster::closeAfterTest);
   }
 
   void wipe(String id) {

@@ -1,5 +1,6 @@
 package io.raftlog.junit;
 
+import io.raftlog.AppendOutcomeUnknownException;
 import io.raftlog.ClientEndpoint;
 import io.raftlog.ClientRights;
 import io.raftlog.Consistency;
@@ -470,8 +471,16 @@ public final class TestCluster implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    clients.forEach(RaftLogClient::close);
+    clients.forEach(TestCluster::closeAfterTest);
     hosts.values().forEach(host -> host.node().close());
+  }
+
+  private static void closeAfterTest(RaftLogClient client) {
+    try {
+      client.close();
+    } catch (AppendOutcomeUnknownException | IllegalStateException e) {
+      // A test may leave failed or unconfirmed appends behind, and its log is discarded anyway.
+    }
   }
 
   /** Configures a cluster. Not thread-safe. */

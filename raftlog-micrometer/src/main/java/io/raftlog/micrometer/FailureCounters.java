@@ -11,6 +11,7 @@ import io.raftlog.OffsetTrimmedException;
 import io.raftlog.ProducerFencedException;
 import io.raftlog.SequenceGapException;
 import io.raftlog.SequenceReusedException;
+import io.raftlog.SequenceTrimmedException;
 import io.raftlog.StaleReadException;
 import io.raftlog.UnknownProducerException;
 import java.util.HashMap;
@@ -34,6 +35,8 @@ final class FailureCounters {
           SequenceGapException.class,
           "sequence",
           SequenceReusedException.class,
+          "sequence",
+          SequenceTrimmedException.class,
           "sequence",
           UnknownProducerException.class,
           "sequence",

@@ -8,16 +8,21 @@ import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.internal.format.entry.RecordBodies;
 import io.raftlog.internal.replica.append.AppendCaller;
 import io.raftlog.internal.replica.log.ControlOutcome;
+import io.raftlog.internal.replica.read.LogReader;
 import io.raftlog.internal.shared.Printable;
 import io.raftlog.internal.support.AppendGate;
 import io.raftlog.internal.support.Callbacks;
+import io.raftlog.internal.support.NonBlockingThread;
 import io.raftlog.internal.support.TaskTimer;
+import io.raftlog.internal.support.threads.SharedCallbacks;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +42,7 @@ final class LogWrites implements ProducerLog {
   private final TaskTimer timer;
   private final CapacityWaiters capacityWaiters;
   private final LongSupplier nonces;
+  private final Duration closeTimeout;
 
   /** The producers and subscriptions that wait for capacity, each with the task that retries. */
   private final Map<Object, Runnable> retries = new ConcurrentHashMap<>();
@@ -48,7 +54,9 @@ final class LogWrites implements ProducerLog {
       Callbacks callbacks,
       TaskTimer timer,
       CapacityWaiters capacityWaiters,
-      LongSupplier nonces) {
+      LongSupplier nonces,
+      Duration closeTimeout) {
+    this.closeTimeout = closeTimeout;
     this.node = node;
     this.log = log;
     this.gate = gate;
@@ -57,6 +65,27 @@ final class LogWrites implements ProducerLog {
     this.timer = timer;
     this.capacityWaiters = capacityWaiters;
     this.nonces = nonces;
+  }
+
+  @Override
+  public void waitToClose(Supplier<@Nullable CompletableFuture<?>> nextDecision) {
+    if (NonBlockingThread.isCurrent() && SharedCallbacks.isInCallback()) {
+      return; // The application's executor runs this callback directly on the event loop.
+    }
+    long deadlineNanos = timer.nowNanos() + LogReader.nanos(closeTimeout);
+    boolean isInterrupted = false;
+    for (CompletableFuture<?> decision = nextDecision.get();
+        decision != null && deadlineNanos - timer.nowNanos() > 0;
+        decision = nextDecision.get()) {
+      try {
+        var unused = timer.awaitLock(decision, deadlineNanos - timer.nowNanos());
+      } catch (InterruptedException e) {
+        isInterrupted = true;
+      }
+    }
+    if (isInterrupted) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   @Override

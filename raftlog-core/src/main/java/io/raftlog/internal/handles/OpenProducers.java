@@ -91,6 +91,10 @@ final class OpenProducers {
 
   /** See {@link NodeLog#releaseProducers}. */
   void release() {
+    all().forEach(handle -> handle.release(true));
+  }
+
+  List<ProducerHandle> all() {
     List<ProducerHandle> all;
     lock.lock();
     try {
@@ -100,7 +104,7 @@ final class OpenProducers {
     }
     // Sort the producers so that simulation runs are reproducible.
     all.sort(Comparator.comparing(ProducerHandle::id));
-    all.forEach(handle -> handle.release(true));
+    return all;
   }
 
   /** Ends the checks permanently. */

@@ -9,6 +9,7 @@ import io.raftlog.internal.replica.append.AppendCaller;
 import io.raftlog.internal.replica.log.ControlOutcome;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The operations that a {@link ProducerHandle} needs from its log. Thread-safe. */
@@ -48,6 +49,13 @@ interface ProducerLog {
 
   /** Logs a warning with the names of the node and the log. */
   default void warn(String problem) {}
+
+  /**
+   * Blocks a closing producer, for a limited time, until it has no undecided append.
+   *
+   * @param nextDecision returns a future for an undecided append, or null if there is none
+   */
+  void waitToClose(Supplier<@Nullable CompletableFuture<?>> nextDecision);
 
   long maxInFlightBytes();
 

@@ -20,8 +20,12 @@ final class Registrations {
         producer, replaces, log.isRemote() ? ClientNonces.open(random) : random);
   }
 
-  static Registration close(ProducerId producer, long replaces, long nextSequence) {
-    return new Registration(producer, replaces, ClientNonces.closed(nextSequence));
+  static Registration close(
+      ProducerId producer, long replaces, long nextSequence, boolean resumes) {
+    return new Registration(
+        producer,
+        replaces,
+        resumes ? ClientNonces.closedResuming(nextSequence) : ClientNonces.closed(nextSequence));
   }
 
   /**

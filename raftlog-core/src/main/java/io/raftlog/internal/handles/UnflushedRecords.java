@@ -1,8 +1,11 @@
 package io.raftlog.internal.handles;
 
+import io.raftlog.AppendOutcomeUnknownException;
 import io.raftlog.RaftLogException;
+import io.raftlog.internal.support.CheckedFuture;
 import io.raftlog.internal.support.Futures;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -23,6 +26,12 @@ public final class UnflushedRecords {
    */
   private final AtomicLong acknowledged = new AtomicLong();
 
+  /** The failures of the client's producers, appends and commands that nobody has learned of. */
+  final UncheckedFailures failures = new UncheckedFailures(null);
+
+  /** The number of calls of {@link #track} that have no outcome, and that nobody has checked. */
+  private final AtomicLong unwatched = new AtomicLong();
+
   private final AtomicInteger registrations = new AtomicInteger();
   private final AtomicLong failed = new AtomicLong();
   private final AtomicReference<@Nullable Throwable> firstFailure = new AtomicReference<>();
@@ -35,7 +44,53 @@ public final class UnflushedRecords {
    */
   public <T> CompletableFuture<T> track(int records, Supplier<CompletableFuture<T>> call) {
     RaftLogException closed = rejection;
-    return closed == null ? watch(records, call.get()) : CompletableFuture.failedFuture(closed);
+    CompletableFuture<T> sent =
+        closed == null ? call.get() : CompletableFuture.failedFuture(closed);
+    UncheckedFailures.Call counted = new UncheckedFailures.Call(failures, 1);
+    AtomicBoolean isUnwatched = new AtomicBoolean(true);
+    Runnable endUnwatched =
+        () -> {
+          if (isUnwatched.getAndSet(false)) {
+            unwatched.decrementAndGet();
+          }
+        };
+    CompletableFuture<T> result =
+        new CheckedFuture<>(
+            () -> {
+              counted.run();
+              endUnwatched.run();
+            });
+    unwatched.incrementAndGet();
+    CompletableFuture<T> counting =
+        sent.whenComplete(
+            (value, thrown) -> {
+              if (thrown != null) {
+                counted.countFailure(Futures.cause(thrown));
+              }
+              endUnwatched.run();
+            });
+    Futures.forward(watch(records, counting), result, Runnable::run);
+    return result;
+  }
+
+  /**
+   * Returns what the client's close must throw, or null if the application learns of every record
+   * that is not confirmed.
+   *
+   * @param unwatchedOfProducers the producers' appends without an outcome that nobody has checked
+   */
+  public @Nullable RuntimeException failureOfClose(String owner, long unwatchedOfProducers) {
+    long own = withoutOutcome() > 0 ? unwatched.get() : 0;
+    return failureOfClose(owner, unwatchedOfProducers + own, failures);
+  }
+
+  static @Nullable RuntimeException failureOfClose(
+      String owner, long unconfirmed, UncheckedFailures failures) {
+    return unconfirmed == 0
+        ? failures.failureOfClose(owner)
+        : new AppendOutcomeUnknownException(
+            "%s was closed with %s appends that the log has not confirmed in time, so their records may be missing. To wait longer, wait for Producer.flush() or for their futures before closing"
+                .formatted(owner, unconfirmed));
   }
 
   /**

@@ -101,6 +101,7 @@ final class IgnoredOptions {
     unchecked.clear();
   }
 
+  /** Returns the value that the log uses. A higher producer limit applies once this node leads. */
   private Object usedValue(Setting setting, Object wanted) {
     LogOption option = setting.option();
     LogSettings limits = log.settings();
@@ -110,8 +111,9 @@ final class IgnoredOptions {
           config.logId().equals(config.storageId())
               ? log.retention()
               : RetentionRules.lengthened(log.retention(), (Retention) wanted);
-      case MAX_PRODUCERS -> limits.maxProducers();
-      case PRODUCER_EXPIRY -> Duration.ofNanos(limits.producerExpiryNanos());
+      case MAX_PRODUCERS -> Math.max(limits.maxProducers(), (Integer) wanted);
+      case PRODUCER_EXPIRY ->
+          Duration.ofNanos(Math.max(limits.producerExpiryNanos(), ((Duration) wanted).toNanos()));
       default -> option.valueIn(openedWith);
     };
   }
@@ -141,11 +143,12 @@ final class IgnoredOptions {
       return "Another member or the stored retention sets the value in use. Change the stored retention with `raftlog retention %s --keep-for AGE --yes` or RaftLog.changeRetention, or set the option to the value in use"
           .formatted(config.logId());
     }
+    if (option == LogOption.MAX_PRODUCERS || option == LogOption.PRODUCER_EXPIRY) {
+      return "This limit can only be raised. Set the option to the value in use";
+    }
     if (!config.logId().equals(config.storageId())) {
       return "A log created at runtime keeps this option. Set the option to the value in use, or copy the records to a new log";
     }
-    return option == LogOption.MAX_PRODUCERS || option == LogOption.PRODUCER_EXPIRY
-        ? "The log keeps the value of its first leader. Set the option to the value in use, or restore a backup on members that are configured with the new value; see raftlog's docs/operate/backup.md"
-        : "The log is statically configured, so set the option in the builder of every member";
+    return "The log is statically configured, so set the option in the builder of every member";
   }
 }

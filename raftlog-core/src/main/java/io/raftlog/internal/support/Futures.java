@@ -81,6 +81,9 @@ public final class Futures {
 
   /** Whether a call was rejected immediately because too much is in flight. */
   public static boolean isRejected(CompletableFuture<?> called) {
+    if (called instanceof CheckedFuture<?> checked) {
+      return checked.isRejected();
+    }
     Throwable failure = failureOf(called);
     return failure != null && cause(failure) instanceof BackpressureException;
   }

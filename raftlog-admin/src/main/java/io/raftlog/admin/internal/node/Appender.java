@@ -10,6 +10,7 @@ import io.raftlog.RaftLog;
 import io.raftlog.admin.internal.protocol.Appends;
 import io.raftlog.admin.internal.protocol.Problem;
 import io.raftlog.admin.internal.protocol.ProblemException;
+import io.raftlog.internal.shared.ProducerInternals;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
@@ -49,8 +50,14 @@ public final class Appender {
           appends, request, i -> log.append(id, appends.sequence() + i, appends.message(i)));
     }
     lock(request);
-    try (Producer producer = request.await(log.producer(sharedId))) {
-      return send(appends, request, i -> producer.append(appends.message(i)));
+    try {
+      Producer producer = request.await(log.producer(sharedId));
+      try {
+        return send(appends, request, i -> producer.append(appends.message(i)));
+      } finally {
+        // The response reports each record, and must not wait beyond the request's deadline.
+        ProducerInternals.closeWithoutWaiting(producer);
+      }
     } finally {
       sharedIdLock.unlock();
     }

@@ -9,7 +9,9 @@ import java.util.concurrent.TimeUnit;
  * replicates nonces without interpreting them, so this encoding is safe during a rolling update.
  *
  * <p>From the highest bit, an open producer's nonce has "opn" in ASCII and 40 random bits. A closed
- * producer's nonce has "clsd" in ASCII and the lowest 32 bits of the next sequence number.
+ * producer's nonce has "clsd" in ASCII and the lowest 32 bits of the next sequence number. It has
+ * "clsr" instead if the producer <i>resumes</i>: its owner asked for the last sequence number
+ * before appending, and would repeat its records after an eviction.
  */
 public final class ClientNonces {
   /**
@@ -24,6 +26,7 @@ public final class ClientNonces {
   private static final long OPEN = 0x6f706e00_00000000L;
   private static final long RANDOM_BITS = (1L << 40) - 1;
   private static final long CLOSED = 0x636c7364_00000000L;
+  private static final long CLOSED_RESUMING = 0x636c7372_00000000L;
   private static final long SEQUENCE_BITS = (1L << 32) - 1;
 
   private ClientNonces() {}
@@ -45,9 +48,22 @@ public final class ClientNonces {
     return CLOSED | (nextSequence & SEQUENCE_BITS);
   }
 
-  /** Whether a nonce was created by {@link #closed}. */
+  /** Like {@link #closed}, for a producer that resumes. */
+  public static long closedResuming(long nextSequence) {
+    return CLOSED_RESUMING | (nextSequence & SEQUENCE_BITS);
+  }
+
+  /**
+   * Whether the owner of an unused id may come back to resume. An abandoned id counts too, because
+   * its owner had no chance to say so.
+   */
+  public static boolean mayResume(long nonce, long nextSequence) {
+    return nextSequence > 0 && (nonce & ~SEQUENCE_BITS) != CLOSED;
+  }
+
+  /** Whether a nonce marks a producer as closed. */
   public static boolean isClose(long nonce) {
-    return (nonce & ~SEQUENCE_BITS) == CLOSED;
+    return (nonce & ~SEQUENCE_BITS) == CLOSED || (nonce & ~SEQUENCE_BITS) == CLOSED_RESUMING;
   }
 
   /** Whether a nonce is known to come from a client. */
@@ -60,7 +76,7 @@ public final class ClientNonces {
     if (isClose(nonce)) {
       // Sequence 0 counts as unused too. A client closes a producer by registering it again, and if
       // that call is retried after the eviction, it recreates the id without any records.
-      return nonce == closed(nextSequence) || nextSequence == 0;
+      return (nonce & SEQUENCE_BITS) == (nextSequence & SEQUENCE_BITS) || nextSequence == 0;
     }
     return (nonce & ~RANDOM_BITS) == OPEN && idleNanos >= ABANDONED_NANOS;
   }

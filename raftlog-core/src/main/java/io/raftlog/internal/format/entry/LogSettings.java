@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 
 /**
  * The limits of the producer table. All replicas of a log must use the same limits, so that they
- * evict the same producers. The limits are fixed when the log is bootstrapped.
+ * evict the same producers. The limits are stored in membership entries, and can only be raised.
  *
  * @param maxProducers how many producers are remembered
  * @param producerExpiryNanos the idle time after which a producer expires, counting only time
@@ -13,6 +13,9 @@ import java.nio.ByteBuffer;
 public record LogSettings(int maxProducers, long producerExpiryNanos) {
   /** Length of the encoded form, in bytes. */
   public static final int BYTES = 12;
+
+  /** The lowest valid limits, which raise no others. */
+  public static final LogSettings LOWEST = new LogSettings(1, 1);
 
   /** Checks the values, which may come from another node. */
   public LogSettings {
@@ -23,6 +26,13 @@ public record LogSettings(int maxProducers, long producerExpiryNanos) {
               + " producerExpiryNanos="
               + producerExpiryNanos);
     }
+  }
+
+  /** Returns the higher value of each limit. */
+  public LogSettings raisedTo(LogSettings other) {
+    return new LogSettings(
+        Math.max(maxProducers, other.maxProducers),
+        Math.max(producerExpiryNanos, other.producerExpiryNanos));
   }
 
   /**

@@ -10,6 +10,12 @@ import java.util.function.Supplier;
 
 /** Receives the outcome of one append of records, on the callback executor. */
 public interface AppendCaller {
+  /**
+   * Announces {@link #succeeded} before that call is queued for the callback executor, which may be
+   * blocked. Called on one of raftlog's threads, so it must not block.
+   */
+  default void stored() {}
+
   void succeeded(AppendResult result);
 
   /**

@@ -36,7 +36,8 @@ final class Producers {
     try {
       Registered earlier = byId.put(producer.id(), new Registered(producer, version, last + 1));
       if (earlier != null) {
-        earlier.producer().close();
+        // Closing waits for the appends in flight, which must not block this callback.
+        var unused = CompletableFuture.runAsync(earlier.producer()::close);
       }
       return last;
     } finally {

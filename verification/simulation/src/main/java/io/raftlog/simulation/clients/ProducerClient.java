@@ -234,6 +234,10 @@ final class ProducerClient {
     outstanding.remove(attempt);
     long first = append.first.sequence();
     if (result != null) {
+      Violation.unless(
+          attempt.registration() != 0 || result.offset() != AppendResult.OFFSET_UNKNOWN,
+          "AcknowledgedWasCompared",
+          () -> append + " was acknowledged without its record's offset");
       log.history().acknowledged(append, result.offset(), result.outcome().name());
       world.counters.add("client.append." + result.outcome());
       prove(first + append.count);

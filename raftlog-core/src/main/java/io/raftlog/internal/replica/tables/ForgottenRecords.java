@@ -1,0 +1,17 @@
+package io.raftlog.internal.replica.tables;
+
+/**
+ * The records of a retry whose checksums the {@link ProducerTable} no longer remembers, and the
+ * producer's nearest records whose offsets it still knows.
+ *
+ * @param toSequence exclusive
+ * @param before a record before {@code fromSequence}, or {@link Place#NONE}
+ * @param after a record at or after {@code toSequence}
+ */
+public record ForgottenRecords(long fromSequence, long toSequence, Place before, Place after) {
+  /** Where a producer's record is in the log. */
+  public record Place(long sequence, long offset) {
+    /** The place before a producer's first record, and before the log's first offset. */
+    static final Place NONE = new Place(-1, -1);
+  }
+}
