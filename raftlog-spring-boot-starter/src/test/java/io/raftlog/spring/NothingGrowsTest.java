@@ -295,11 +295,13 @@ class NothingGrowsTest {
   void shouldKeepNothingOfDeletedLogs() throws Exception {
     // A client keeps the meters of the last 64 missing logs that it was asked for.
     IntStream.range(0, 64).forEach(i -> instances.get(1).logs().log("missing-" + i));
-    ExecutorService tenants = Executors.newCachedThreadPool();
+    ExecutorService tenants = Executors.newFixedThreadPool(36);
     try {
+      // The tenants' groups make the listeners' slices move. A slice holds about ten more futures
+      // on the client than on the member, so a leak needs this many steps to stand out.
       assertNothingGrows(
           ALL_BUT_DATA,
-          12,
+          36,
           times -> {
             for (Future<Void> tenant :
                 tenants.invokeAll(

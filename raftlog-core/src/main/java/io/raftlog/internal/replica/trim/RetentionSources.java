@@ -221,9 +221,9 @@ final class RetentionSources {
   }
 
   /** Whether a retention differs from another only by keeping less for subscriptions. */
-  private static boolean holdsLess(Retention retention, Retention other) {
-    return !RetentionRules.isAgeless(retention)
-        && !RetentionRules.isShorter(other, retention)
-        && retention.heldBytes() < other.heldBytes();
+  private static boolean holdsLess(Retention first, Retention second) {
+    return !RetentionRules.isAgeless(first)
+        && !RetentionRules.isShorter(second, first)
+        && first.heldBytes() < second.heldBytes();
   }
 }
