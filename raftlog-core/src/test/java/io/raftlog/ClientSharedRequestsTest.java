@@ -12,6 +12,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftlog.internal.format.entry.RecordBodies;
 import io.raftlog.internal.remote.proto.Reply;
+import io.raftlog.internal.shared.ProducerInternals;
 import io.raftlog.spi.ClientChannel;
 import io.raftlog.spi.ClientDialer;
 import java.io.UncheckedIOException;
@@ -100,13 +101,14 @@ class ClientSharedRequestsTest {
     List<CompletableFuture<AppendResult>> appends =
         inOneRequest(
             () -> {
-              try (Producer closing = producer) {
-                return List.of(
-                    closing.append(bytes("a")),
-                    closing.append(bytes("b")),
-                    closing.append(forbidden),
-                    closing.append(bytes("d")));
-              }
+              List<CompletableFuture<AppendResult>> sent =
+                  List.of(
+                      producer.append(bytes("a")),
+                      producer.append(bytes("b")),
+                      producer.append(forbidden),
+                      producer.append(bytes("d")));
+              ProducerInternals.closeWithoutWaiting(producer);
+              return sent;
             });
 
     assertThat(offsets(appends.subList(0, 2))).containsExactly(0L, 1L);

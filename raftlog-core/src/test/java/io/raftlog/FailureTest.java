@@ -43,7 +43,7 @@ class FailureTest {
         new Case(new LogFailedException(UNKNOWN, "", new LogDroppedException("")), POSSIBLE, NEVER),
         new Case(new SequenceGapException("p", 2, 1, 1), NONE, NEVER),
         new Case(new SequenceReusedException("p", 0), NONE, NEVER),
-        new Case(new SequenceTrimmedException("p", 2), POSSIBLE, NEVER),
+        new Case(new SequenceTrimmedException("p", 2, 9), POSSIBLE, NEVER),
         new Case(new UnknownProducerException("p", 1), NONE, NEVER),
         new Case(new ProducerFencedException("p", 0), NONE, NEVER),
         new Case(new SubscriptionFencedException("s"), NONE, NEVER),

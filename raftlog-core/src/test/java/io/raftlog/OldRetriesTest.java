@@ -100,7 +100,10 @@ class OldRetriesTest {
     get(member.trimBefore(first + 10));
 
     for (RaftLog log : List.of(member, cluster.client("c", ServedCluster.TOKEN, "n1").log(LOG))) {
-      failure(log.append("p", 5, bytes("line 5")), SequenceTrimmedException.class);
+      assertThat(
+              failure(log.append("p", 5, bytes("line 5")), SequenceTrimmedException.class)
+                  .nextSequence())
+          .isEqualTo(20);
       assertThat(get(log.append("p", 10, bytes("line 10"))).offset()).isEqualTo(first + 10);
     }
   }

@@ -23,7 +23,7 @@ class RethrownExceptionTest {
         new ProducerFencedException("p", 1),
         new SequenceGapException("p", 1, 2, 3),
         new SequenceReusedException("p", 1, 2),
-        new SequenceTrimmedException("p", 2),
+        new SequenceTrimmedException("p", 2, 9),
         new StaleReadException("m", 1),
         new SubscriptionFencedException("s"),
         new TooManySubscriptionsException("s", 1),

@@ -84,6 +84,15 @@ public final class CheckedFuture<T> extends CompletableFuture<T> {
     return super.getNow(valueIfAbsent);
   }
 
+  /** Unlike the inherited method, this adds no callback that would count as a check. */
+  @Override
+  public CompletableFuture<T> orTimeout(long timeout, TimeUnit unit) {
+    CompletableFuture<Boolean> timer = new CompletableFuture<Boolean>().orTimeout(timeout, unit);
+    observe(this, thrown -> timer.complete(true));
+    var unused = timer.exceptionally(this::completeExceptionally);
+    return this;
+  }
+
   /** Overrides {@code Future.exceptionNow} on Java 19 and later. */
   @SuppressWarnings("MissingOverride")
   public Throwable exceptionNow() {

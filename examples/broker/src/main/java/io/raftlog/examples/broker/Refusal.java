@@ -9,6 +9,7 @@ import io.raftlog.OffsetTrimmedException;
 import io.raftlog.RaftLogException;
 import io.raftlog.SequenceGapException;
 import io.raftlog.SequenceReusedException;
+import io.raftlog.SequenceTrimmedException;
 import io.raftlog.UnknownProducerException;
 import org.slf4j.LoggerFactory;
 
@@ -78,6 +79,12 @@ public final class Refusal extends RuntimeException {
           "this sequence belongs to the message at offset "
               + reused.offset()
               + "; use the next sequence, or another producer");
+    }
+    if (failure instanceof SequenceTrimmedException trimmed) {
+      return new Refusal(
+          Code.FAILED_PRECONDITION,
+          "this sequence belongs to a deleted message; the producer's next sequence is "
+              + trimmed.nextSequence());
     }
     if (failure instanceof UnknownProducerException) {
       return new Refusal(

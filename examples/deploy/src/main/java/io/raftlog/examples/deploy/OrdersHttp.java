@@ -22,6 +22,7 @@ import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
 import io.raftlog.SequenceGapException;
 import io.raftlog.SequenceReusedException;
+import io.raftlog.SequenceTrimmedException;
 import io.raftlog.UnknownProducerException;
 import io.raftlog.examples.web.Bodies;
 import io.raftlog.examples.web.Refusal;
@@ -182,6 +183,7 @@ final class OrdersHttp {
     }
     if (cause instanceof SequenceGapException
         || cause instanceof SequenceReusedException
+        || cause instanceof SequenceTrimmedException
         || cause instanceof UnknownProducerException) {
       return 409;
     }

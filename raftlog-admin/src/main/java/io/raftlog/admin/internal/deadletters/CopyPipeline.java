@@ -1,6 +1,8 @@
 package io.raftlog.admin.internal.deadletters;
 
 import io.raftlog.AppendResult;
+import io.raftlog.Failure;
+import io.raftlog.SequenceTrimmedException;
 import io.raftlog.admin.internal.node.AdminCall;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -50,13 +52,23 @@ final class CopyPipeline {
 
   void awaitAll() throws IOException {
     for (CompletableFuture<AppendResult> copy : inFlight) {
-      if (request.awaitChange(copy).outcome() == AppendResult.Outcome.DUPLICATE) {
+      if (request.awaitChange(isDuplicate(copy))) {
         duplicates++;
       }
       count++;
     }
     inFlight.clear();
     inFlightBytes = 0;
+  }
+
+  /** A sequence number stands for one dead letter, so a trimmed record was that letter's copy. */
+  private static CompletableFuture<Boolean> isDuplicate(CompletableFuture<AppendResult> copy) {
+    return copy.thenApply(result -> result.outcome() == AppendResult.Outcome.DUPLICATE)
+        .exceptionallyCompose(
+            thrown ->
+                Failure.of(thrown).cause() instanceof SequenceTrimmedException
+                    ? CompletableFuture.completedFuture(true)
+                    : CompletableFuture.failedFuture(thrown));
   }
 
   long count() {

@@ -73,7 +73,8 @@ public final class StoredRetries {
         compare(append, left, search);
       } else if (search.isOver()) {
         append.comparisonFailure =
-            new SequenceTrimmedException(append.producer.toString(), append.firstSequence);
+            new SequenceTrimmedException(
+                append.producer.toString(), append.firstSequence, left.nextSequence());
       } else if (search.endOffset() > entries.get().endOffset()) {
         append.comparisonFailure = notCompared(append, "this node is catching up");
       } else {
@@ -114,10 +115,7 @@ public final class StoredRetries {
         return;
       }
     }
-    append.uncompared =
-        sequence == left.toSequence()
-            ? null
-            : new ForgottenRecords(sequence, left.toSequence(), left.before(), left.after());
+    append.uncompared = sequence == left.toSequence() ? null : left.from(sequence);
   }
 
   private void read(PendingAppend.Records append, SequenceSearch search, Runnable afterRead) {
