@@ -84,7 +84,7 @@ class MissingStateMachineTest {
             .token("any")
             .transport(cluster.network.dial())
             .start()) {
-      var unused = client.log("orders").append("p", 0, new byte[1]);
+      var unused = client.log("orders").append("p", 0, new byte[1]).exceptionally(rejected -> null);
       await()
           .atMost(Duration.ofMinutes(1))
           .until(() -> shell.ok("status --wait 1m").contains("PROBLEM"));

@@ -5,6 +5,7 @@ import static io.raftlog.threads.Race.failureOf;
 import static io.raftlog.threads.Race.resultOf;
 import static io.raftlog.threads.tests.Nodes.LOG;
 
+import io.raftlog.AppendOutcomeUnknownException;
 import io.raftlog.ClientAccess;
 import io.raftlog.ClientRights;
 import io.raftlog.Consistency;
@@ -96,7 +97,15 @@ public final class CloseRaces {
               .start();
       Calls calls = new Calls(client.log(LOG), client.events(LOG));
 
-      calls.raceWith(client::close);
+      calls.raceWith(
+          () -> {
+            try {
+              client.close();
+            } catch (AppendOutcomeUnknownException | IllegalStateException e) {
+              // The close reports an append whose thread has not checked the future yet.
+              check(String.valueOf(e.getMessage()).contains(" appends "), "close threw %s", e);
+            }
+          });
 
       Nodes.checkOutcomes(calls.appends, Nodes.contents(node.log(LOG)));
     }
