@@ -167,6 +167,40 @@ class UnstoredReleasesTest {
     assertThat(uncommitted).isEmpty();
   }
 
+  @Test
+  void shouldNotForgiveTheCrashOfALaterOwner() {
+    claim();
+    releaseDuringAnOutage();
+    uncommitted.clear();
+    SliceWork earlier = work;
+    work = newConsumer();
+    crashDuringACall();
+    work = earlier;
+
+    claim();
+
+    assertThat(slice.attempts.failedAttempts(0)).isEqualTo(1);
+    assertThat(slice.attempts.hasCrashed(0)).isTrue();
+  }
+
+  @Test
+  void shouldRecognizeItsMarkerAfterClaimsWhoseOutcomeWasLost() {
+    claim();
+    releaseDuringAnOutage();
+    commitAll();
+    loseTheCorrection();
+    for (int outages = 0; outages < 2; outages++) {
+      work.claim(new Slice(call, 0, 1));
+      lastOutcome.completeExceptionally(new NoLeaderException("another outage"));
+      uncommitted.remove().run();
+    }
+    assertThat(storedMarker().kind()).isEqualTo(Kind.CALLING);
+
+    claim();
+
+    assertThat(slice.attempts.failedAttempts(0)).isZero();
+  }
+
   /** Otherwise a record that freezes each process would be redelivered forever. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
