@@ -106,29 +106,53 @@ class PendingDeadLettersTest {
 
   @ParameterizedTest
   @MethodSource("expiringRetentions")
-  void shouldExpireDeadLettersWithoutCreatingABookmark(Retention retention) {
+  void shouldExpireConsumedDeadLettersWithoutCreatingABookmark(Retention retention) {
     RaftLog failed = deadLetterLog(retention);
     get(failed.subscription(IDLE_BOOKMARK)).close();
+    Subscription retries = get(failed.subscription("retries"));
 
     failAllRecords(node, failed);
+    get(retries.commit(RECORDS));
 
     soon(() -> failed.status().startOffset() == RECORDS);
     assertThat(failed.subscriptions())
-        .containsExactly(new SubscriptionStatus(IDLE_BOOKMARK, RECORDS, 0));
+        .containsExactly(
+            new SubscriptionStatus(IDLE_BOOKMARK, RECORDS, 0),
+            new SubscriptionStatus("retries", RECORDS, 0));
+  }
+
+  static Stream<Retention> shortRetentions() {
+    return Stream.of(Retention.ofAge(Duration.ofMillis(1)), Retention.ofMinBytes(1));
+  }
+
+  @ParameterizedTest
+  @MethodSource("shortRetentions")
+  void shouldKeepExpiredDeadLettersThatNoGroupConsumesUntilTheyAreReplayed(Retention retention) {
+    RaftLog failed = withFirstRecord(deadLetterLog(retention));
+
+    failAllRecords(node, failed);
+
+    soon(() -> names(failed).contains(BOOKMARK));
+    assertAllKept(failed);
+    get(get(failed.subscription(BOOKMARK)).commit(1 + RECORDS));
+    soon(() -> failed.status().startOffset() == 1 + RECORDS);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {BOOKMARK, "replay/@1/orders/billing"})
-  void shouldExpireDeadLettersAfterAReplay(String progress) {
+  void shouldExpireConsumedDeadLettersAfterAReplay(String progress) {
     RaftLog failed = deadLetterLog(Retention.FOREVER);
     failAllRecords(node, failed);
+    get(get(failed.subscription("retries")).commit(RECORDS));
     get(get(failed.subscription(progress)).commit(1));
 
     get(failed.changeRetention(Retention.ofAge(Duration.ofMillis(1))));
 
     soon(() -> failed.status().startOffset() == RECORDS);
     assertThat(failed.subscriptions())
-        .containsExactly(new SubscriptionStatus(BOOKMARK, RECORDS, 0));
+        .containsExactly(
+            new SubscriptionStatus(BOOKMARK, RECORDS, 0),
+            new SubscriptionStatus("retries", RECORDS, 0));
   }
 
   @Test
@@ -147,6 +171,7 @@ class PendingDeadLettersTest {
         Retention.FOREVER,
         Retention.ofMaxBytes(1),
         Retention.ofAge(Duration.ofDays(1)).withMaxBytes(1),
+        Retention.ofAge(Duration.ofMillis(1)).withHeldBytes(0),
         Retention.NEEDED.withHeldBytes(0));
   }
 

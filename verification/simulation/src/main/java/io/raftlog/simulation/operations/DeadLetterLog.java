@@ -31,6 +31,7 @@ public final class DeadLetterLog {
   private static final String SOURCE = "orders";
   private static final String FAILED = Queues.DEAD_LETTERS;
   private static final String IDLE_BOOKMARK = new DeadLetterSource(SOURCE, "idle").bookmark();
+  private static final String RETRIES = "retries";
   private static final long LIMIT_BYTES = 3_000;
   private static final Retention AGED = Retention.ofAge(Duration.ofSeconds(2));
   private static final List<Retention> RETENTIONS =
@@ -59,6 +60,10 @@ public final class DeadLetterLog {
   private final Script script;
   private final SeededRandom random;
   private final Retention retention;
+
+  /** Whether a group consumes the log under an age, so that pending dead letters expire. */
+  private final boolean isExpiring;
+
   private final List<Writer> writers = List.of(new Writer("mails"), new Writer("billing"));
   private long trimmedOffset;
   private int appends;
@@ -69,6 +74,7 @@ public final class DeadLetterLog {
     this.script = new Script(world, site, "operator");
     this.random = world.newRandom();
     this.retention = random.pick(RETENTIONS);
+    this.isExpiring = retention.equals(AGED) && random.chance(0.6);
   }
 
   /**
@@ -86,6 +92,9 @@ public final class DeadLetterLog {
   private void operate(long seconds) {
     call("set the retention", log -> log.changeRetention(retention));
     call("create an idle bookmark", log -> log.subscription(IDLE_BOOKMARK));
+    if (isExpiring) {
+      call("create a group", log -> log.subscription(RETRIES));
+    }
     new Outages(world, site).start();
     world.queue.after(seconds * Site.SECOND, () -> site.isHealed = true);
     keepWorking();
@@ -93,7 +102,10 @@ public final class DeadLetterLog {
       script.sleep(random.exponential(2 * Site.SECOND));
       Writer writer = random.pick(writers);
       long until = writer.acknowledged.isEmpty() ? 0 : writer.acknowledged.last() + 1;
-      if (random.chance(0.25) && !retention.equals(AGED)) {
+      if (isExpiring) {
+        consume(until);
+      }
+      if (random.chance(0.25) && !isExpiring) {
         script.note("trim", until);
         trimmedOffset = Math.max(trimmedOffset, until);
         call("trim", log -> log.trimBefore(until));
@@ -107,7 +119,9 @@ public final class DeadLetterLog {
 
   private void checkThatNothingIsRetained() {
     long end = call("read the end", log -> log.endOffset(Consistency.LINEARIZABLE));
-    if (!retention.equals(AGED)) {
+    if (isExpiring) {
+      consume(end);
+    } else {
       writers.forEach(writer -> replay(writer, end));
       call("release all records", log -> log.changeRetention(Retention.NEEDED));
     }
@@ -117,6 +131,10 @@ public final class DeadLetterLog {
         () ->
             site.running().stream()
                 .anyMatch(each -> each.log(FAILED).status().startOffset() == end));
+  }
+
+  private void consume(long until) {
+    call("consume", log -> log.subscription(RETRIES).thenCompose(owner -> owner.commit(until)));
   }
 
   /** Opens a window, is interrupted, and finishes the window in a second attempt. */
@@ -187,7 +205,7 @@ public final class DeadLetterLog {
         positionOf(log, IDLE_BOOKMARK).orElse(start) >= start,
         "IdleGroupsLoseNothing",
         () -> describe(log));
-    if (!retention.equals(AGED)) {
+    if (!isExpiring) {
       writers.forEach(writer -> checkFirstPending(log, start, writer));
     }
   }
