@@ -154,6 +154,13 @@ final class GroupWarnings {
       consoleRemedy =
           "A log with a state machine accepts no replay, so handle them yourself and then discard them";
       remedy = consoleRemedy + " with " + discard;
+    } else if (!source.isEmpty()
+        && source.stream()
+            .flatMap(log -> log.subscriptions().stream())
+            .noneMatch(each -> each.name().equals(letters.name()))) {
+      consoleRemedy =
+          "The group no longer exists. Start one of its consumers to replay them, or discard them";
+      remedy = consoleRemedy + " with " + discard;
     } else {
       remedy =
           "Fix the cause, then run %s; to discard them instead, run %s"

@@ -1,6 +1,7 @@
 package io.raftlog.admin.internal.node;
 
 import io.raftlog.Backlog;
+import io.raftlog.Consistency;
 import io.raftlog.DeadLetter;
 import io.raftlog.GroupStatus;
 import io.raftlog.ModuleWaits;
@@ -78,6 +79,21 @@ public final class Groups {
     return log.groups().stream()
         .filter(group -> ReservedNames.processesRecords(group.name()))
         .toList();
+  }
+
+  /**
+   * Rejects a replay to a group that does not exist. The replay would end the dead letters' pending
+   * state, and every reader would skip the copies.
+   */
+  public static void checkReceivesCopies(RaftLog log, AdminCall request) throws IOException {
+    String name = request.required("name");
+    request.await(log.endOffset(Consistency.LINEARIZABLE));
+    if (log.subscriptions().stream().noneMatch(each -> each.name().equals(name))) {
+      throw new ProblemException(
+          Problem.Kind.NOT_FOUND,
+          "log %s has no subscription \"%s\", so no consumer would receive the copies; see `raftlog subscriptions`. If the group was removed, start one of its consumers first, or discard its dead letters"
+              .formatted(log.id(), name));
+    }
   }
 
   public static Redeliveries redeliveries(RaftLogNode node, RaftLog log, String group) {
