@@ -66,6 +66,9 @@ final class SubscriptionHandle implements Subscription, RecordSource {
     volatile boolean mayBeInLog;
   }
 
+  /** A range of offsets, whose end is exclusive, in which subscribers receive no record. */
+  private record Skipped(long from, long to) {}
+
   private final NodeLog log;
   private final SubscriptionId id;
   private final long generation;
@@ -90,6 +93,9 @@ final class SubscriptionHandle implements Subscription, RecordSource {
   private final TreeSet<Long> rejectedOffsets = new TreeSet<>();
 
   private volatile long position;
+
+  /** The last range that ended a read with copies for other consumer groups. */
+  private volatile Skipped skipped = new Skipped(0, 0);
 
   /** Why this handle has ended, or null while it is open. */
   private volatile @Nullable RaftLogException ended;
@@ -442,6 +448,20 @@ final class SubscriptionHandle implements Subscription, RecordSource {
     }
     dropped.forEach(unsent -> complete(unsent, over));
     log.positions().moveSoon();
+    if (failure == null) {
+      maybeCommitSkipped();
+    }
+  }
+
+  /**
+   * Commits past the copies for other groups, once the owner has committed all records before them.
+   * The owner never sees these copies, so they would count as lag until the next record arrives.
+   */
+  private void maybeCommitSkipped() {
+    Skipped range = skipped;
+    if (ended == null && range.from <= position && position < range.to) {
+      skipInternalRecords(range.to);
+    }
   }
 
   private AppendOutcomeUnknownException outcomeUnknown(Throwable cause) {
@@ -526,6 +546,19 @@ final class SubscriptionHandle implements Subscription, RecordSource {
     return over == null
         ? log.read(offset, readOptions, lease)
         : CompletableFuture.failedFuture(over);
+  }
+
+  @Override
+  public List<LogRecord> select(long offset, ReadResult result) {
+    List<LogRecord> selected = RecordSource.withoutCopiesForOthers(result.records(), name());
+    if (selected.size() < result.records().size()) {
+      Skipped last = skipped;
+      long start = last.to == offset ? last.from : offset;
+      long from = selected.isEmpty() ? start : selected.get(selected.size() - 1).offset() + 1;
+      skipped = new Skipped(from, result.nextOffset());
+      maybeCommitSkipped();
+    }
+    return selected;
   }
 
   @Override

@@ -2,7 +2,6 @@ package io.raftlog.examples.ledger;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.raftlog.DeadLetter;
 import io.raftlog.Failure;
 import io.raftlog.Feed;
 import io.raftlog.LogOptions;
@@ -69,10 +68,8 @@ final class Teller {
   }
 
   private void project(LogRecord event) {
-    if (!DeadLetter.isReplay(event)) {
-      String account = Objects.requireNonNull(event.keyText());
-      balances.merge(account, Long.parseLong(event.text()), Long::sum);
-    }
+    String account = Objects.requireNonNull(event.keyText());
+    balances.merge(account, Long.parseLong(event.text()), Long::sum);
   }
 
   private String respond(String[] words) throws InterruptedException {

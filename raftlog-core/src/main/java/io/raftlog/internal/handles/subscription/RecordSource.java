@@ -1,10 +1,14 @@
 package io.raftlog.internal.handles.subscription;
 
+import io.raftlog.DeadLetter;
+import io.raftlog.LogRecord;
 import io.raftlog.RaftLogException;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
 import io.raftlog.internal.replica.memory.ReadLease;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +31,24 @@ public interface RecordSource {
    * @param lease released when the records are delivered, or no longer wanted
    */
   CompletableFuture<ReadResult> read(long offset, ReadOptions options, ReadLease lease);
+
+  /**
+   * Returns the records of a read that subscribers receive. By default, that excludes the copies of
+   * dead letters that were replayed for a consumer group.
+   *
+   * @param offset where the read began
+   */
+  default List<LogRecord> select(long offset, ReadResult result) {
+    return withoutCopiesForOthers(result.records(), "");
+  }
+
+  /** Omits the copies that were replayed for any consumer group other than the given group. */
+  static List<LogRecord> withoutCopiesForOthers(List<LogRecord> records, String group) {
+    Predicate<LogRecord> isSkipped = record -> DeadLetter.isReplayForOtherGroup(record, group);
+    return records.stream().anyMatch(isSkipped)
+        ? records.stream().filter(isSkipped.negate()).toList()
+        : records;
+  }
 
   /**
    * Returns why delivery must stop, even for records that have already been read. Called before
