@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlog.ConsumerStatus.State;
+import io.raftlog.internal.handles.RecordFeed;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,12 +18,15 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@link RaftLog#consume}, and seeking and skipping in a consumer group. */
 class ConsumeContractTest {
@@ -419,6 +423,77 @@ class ConsumeContractTest {
                 .map(SubscriptionStatus::name)
                 .toList()
                 .equals(List.of("a", "c", "g")));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 4})
+  void shouldEndTheActiveAndIdleConsumersOfARemovedGroup(int slices) {
+    cluster.bootstrap("a", "b", "c");
+    append("a", 10);
+    List<ConsumerFeed> feeds =
+        NODES.stream().map(node -> consume(node, ORDERLY.withSlices(slices))).toList();
+    feeds.forEach(feed -> get(feed.subscribed()));
+    awaitPosition("a", 10);
+
+    get(cluster.log("b").removeSubscription("g"));
+
+    for (ConsumerFeed feed : feeds) {
+      assertThat(failure(feed.ended(), SubscriptionFencedException.class))
+          .hasMessageContainingAll("\"g\"", "was removed");
+      get(feed.stopped());
+    }
+    assertThat(cluster.log("b").subscriptions()).isEmpty();
+    assertEachOnceAndKeysInOrder();
+    consume("a", ORDERLY.withSlices(slices));
+    soon(() -> handled.size() == 20);
+  }
+
+  private void appendCopyFor(String group, String text) {
+    String producer = "raftlog-replay-for-" + UUID.nameUUIDFromBytes(bytes(group)) + "-" + text;
+    get(cluster.log("a").append(producer, 0, bytes(text)));
+  }
+
+  @Test
+  void shouldDeliverTheCopiesForAGroupToReadsButNotToSubscribers() {
+    cluster.bootstrap("a");
+    RaftLog log = cluster.log("a");
+    appendCopyFor("g", "first");
+    append("a", 1);
+    get(log.append("raftlog-replay-" + UUID.randomUUID(), 0, bytes("for all groups")));
+    appendCopyFor("g", "last");
+
+    Feed projection = log.subscribe(StartAt.earliest(), record -> handled.add(record.offset()));
+
+    get(projection.caughtUp());
+    assertThat(handled).containsExactly(1L, 2L);
+    assertThat(get(log.read(3, 1)).records()).extracting(LogRecord::text).containsExactly("last");
+    appendCopyFor("g", "alone");
+    get(projection.caughtUp());
+    append("a", 1);
+    get(projection.caughtUp());
+    assertThat(handled).containsExactly(1L, 2L, 5L);
+  }
+
+  @Test
+  void shouldDeliverOnlyItsOwnCopiesToASubscriptionAndCommitPastTheOthers() {
+    cluster.bootstrap("a");
+    RaftLog log = cluster.log("a");
+    appendCopyFor("other", "first");
+    appendCopyFor("g", "own");
+    appendCopyFor("other", "last");
+    Subscription subscription = get(log.subscription("g"));
+    var feed = new RecordFeed(log, record -> handled.add(record.offset()));
+
+    subscription.records().subscribe(feed);
+
+    get(feed.caughtUp());
+    assertThat(handled).containsExactly(1L);
+    assertThat(subscription.position()).isLessThan(2);
+    get(subscription.commit(2));
+    soon(() -> subscription.position() == 3);
+    appendCopyFor("other", "alone");
+    soon(() -> subscription.position() == 4);
+    assertThat(handled).containsExactly(1L);
   }
 
   @Test

@@ -12,6 +12,7 @@ import io.raftlog.ModuleThreads;
 import io.raftlog.OnTrimmed;
 import io.raftlog.RetryLaterException;
 import io.raftlog.StartAt;
+import io.raftlog.SubscriptionFencedException;
 import io.raftlog.UnfitInstanceException;
 import io.raftlog.internal.shared.Printable;
 import java.nio.ByteBuffer;
@@ -100,8 +101,23 @@ final class TableOutbox implements Outbox {
       denial =
           "the relay waits for permission to read log %s, and to subscribe and append as %s: %s"
               .formatted(group.logId(), group.name(), denied.getMessage());
-    } else {
+    } else if (!isRemoval(failure)) {
       stop(failure);
+    }
+  }
+
+  private static boolean isRemoval(@Nullable Throwable failure) {
+    return failure != null && Failure.of(failure).cause() instanceof SubscriptionFencedException;
+  }
+
+  /**
+   * Joins the group again after the consumer has ended. A removed group is created again
+   * immediately, because it only elects the relay. A missing permission may be granted later.
+   */
+  private void rejoinGroup() throws InterruptedException {
+    boolean isRemoved = feed.ended().handle((ended, failure) -> isRemoval(failure)).getNow(false);
+    if (!Threads.awaitDone(stopping, isRemoved ? Duration.ZERO : REJOIN_DELAY)) {
+      feed = joinGroup();
     }
   }
 
@@ -175,10 +191,8 @@ final class TableOutbox implements Outbox {
     try {
       while (!stopping.isDone()) {
         Threads.awaitDone(stopping, relayWhileOwner());
-        // Rejoin the group after a delay. If the consumer has ended but the outbox is still
-        // running, the cause is a missing permission, which may be granted later.
-        if (feed.ended().isDone() && !Threads.awaitDone(stopping, REJOIN_DELAY)) {
-          feed = joinGroup();
+        if (feed.ended().isDone()) {
+          rejoinGroup();
         }
       }
     } catch (InterruptedException | RuntimeException | Error e) {

@@ -47,6 +47,21 @@ abstract class OutboxContract extends DatabaseFixture {
     assertThat(outbox.status().relayed()).isEqualTo(3);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldKeepRelayingAfterItsGroupIsRemoved(boolean onClient) throws Exception {
+    useClientIf(onClient);
+    Outbox outbox = open();
+    commit(outbox, "a");
+    assertRelayed("a");
+
+    cluster.await(log.removeSubscription("outbox/shop"));
+
+    cluster.await(() -> !log.subscriptions().isEmpty());
+    commit(outbox, "b");
+    assertRelayed("a", "b");
+  }
+
   @Test
   void shouldRelayAtMostMaxBatchRowsInOneAppend() throws Exception {
     Outbox outbox = closeLater(db.outbox(log, "shop", OutboxOptions.DEFAULT.withMaxBatch(2)));

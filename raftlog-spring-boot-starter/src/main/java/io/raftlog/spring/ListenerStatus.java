@@ -47,7 +47,10 @@ public record ListenerStatus(
      * been in one call for over a minute.
      */
     RETRYING,
-    /** The listener has not been started, or has been stopped. */
+    /**
+     * The listener has not been started, has been stopped, or has ended because its consumer group
+     * was removed.
+     */
     STOPPED
   }
 }

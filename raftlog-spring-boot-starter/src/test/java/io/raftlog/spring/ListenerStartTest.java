@@ -72,6 +72,30 @@ class ListenerStartTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  void shouldStopAfterARemovalOfItsGroupUntilItIsStartedAgain(
+      boolean isClient, TestCluster cluster) {
+    RaftLogs logs = isClient ? cluster.addClient() : cluster.leader();
+    try (var context = Contexts.on(logs, new Group())) {
+      RaftLogListeners listeners = context.getBean(RaftLogListeners.class);
+      RaftLogTemplate template = context.getBean(RaftLogTemplate.class);
+      cluster.await(template.append("test", "a"));
+      cluster.await(() -> calls.contains("a"));
+
+      cluster.await(cluster.log().removeSubscription("s"));
+
+      cluster.await(() -> listeners.statuses().get(0).state() == ListenerStatus.State.STOPPED);
+      assertThat(listeners.statuses().get(0).problem()).contains("group was removed");
+      cluster.await(template.append("test", "b"));
+      assertThat(cluster.log().subscriptions()).isEmpty();
+      listeners.stop();
+      listeners.start();
+      cluster.await(template.append("test", "c"));
+      cluster.await(() -> calls.contains("c"));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
   void shouldDeliverTheFirstAppendToALogThatIsCreatedLater(boolean isClient, TestCluster cluster) {
     RaftLogs logs = isClient ? cluster.addClient() : cluster.leader();
     try (var context = Contexts.on(logs, new Group(), "LOG=queue", "DEAD=dead")) {

@@ -59,7 +59,7 @@ final class SliceCountChange {
       return CompletableFuture.completedFuture(null);
     }
     return new Seeks(call.log(), call.ports())
-        .tryDivide(call.group(), call.options().slices(), call.options().start())
+        .tryDivide(call.group(), call.options().slices())
         .whenCompleteAsync(
             (isDone, thrown) -> ended(thrown == null ? null : Futures.cause(thrown)), serial);
   }

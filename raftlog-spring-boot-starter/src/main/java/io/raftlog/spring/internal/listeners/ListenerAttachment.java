@@ -2,7 +2,9 @@ package io.raftlog.spring.internal.listeners;
 
 import io.raftlog.Consistency;
 import io.raftlog.ConsumerFeed;
+import io.raftlog.Failure;
 import io.raftlog.RaftLog;
+import io.raftlog.SubscriptionFencedException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
@@ -32,6 +34,18 @@ final class ListenerAttachment {
           || (endOffset != null && endOffset.isCompletedExceptionally());
     }
 
+    /** Whether the consumer has ended because its consumer group was removed. */
+    boolean isRemoved() {
+      return feed != null
+          && feed.ended().isDone()
+          && feed.ended()
+              .handle(
+                  (ended, thrown) ->
+                      thrown != null
+                          && Failure.of(thrown).cause() instanceof SubscriptionFencedException)
+              .getNow(false);
+    }
+
     long deadLetters() {
       return earlierDeadLetters + (feed == null ? 0 : feed.status().deadLetters());
     }
@@ -49,12 +63,16 @@ final class ListenerAttachment {
    */
   private volatile boolean mayRetry;
 
+  /** The attachment from before the last {@link #open}. */
+  private volatile @Nullable Attached ofEarlierRun;
+
   ListenerAttachment(ListenerMethod listener, Function<RaftLog, ConsumerFeed> consume) {
     this.listener = listener;
     this.consume = consume;
   }
 
   void open() {
+    ofEarlierRun = current;
     mayRetry = true;
     isOpen = true;
   }
@@ -91,7 +109,17 @@ final class ListenerAttachment {
   private boolean needs(RaftLog log) {
     Attached attached = current;
     return isOpen
+        && !hasLostItsGroup()
         && (attached == null || !attached.log().equals(log) || (mayRetry && attached.hasEnded()));
+  }
+
+  /**
+   * Whether the listener's consumer group was removed since {@link #open}. The listener then does
+   * not attach again, because a new group would receive the log's history again.
+   */
+  boolean hasLostItsGroup() {
+    Attached attached = current;
+    return attached != null && attached.isRemoved() && !attached.equals(ofEarlierRun);
   }
 
   @Nullable Attached current() {

@@ -7,6 +7,7 @@ import io.raftlog.LogRecord;
 import io.raftlog.NodeClosedException;
 import io.raftlog.RaftLog;
 import io.raftlog.StartAt;
+import io.raftlog.SubscriptionFencedException;
 import io.raftlog.internal.format.entry.ControlRun.Seek.Mode;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.replica.Replica;
@@ -152,10 +153,16 @@ final class Group {
                 (closed, thrown) -> {
                   if (thrown != null
                       && !(thrown instanceof NodeClosedException)
+                      && !(thrown instanceof SubscriptionFencedException && mayBeRemoved())
                       && log.status().isAlive()) {
                     world.report(new Violation("ConsumersKeepRunning", this + ": " + thrown));
                   }
                 });
+  }
+
+  /** Whether the operator has tried to remove the group, which ends its consumers. */
+  private boolean mayBeRemoved() {
+    return orders.stream().anyMatch(order -> order.mode() == Mode.REMOVE);
   }
 
   private void handle(NodeProcess process, Replica log, List<LogRecord> records) throws Exception {
