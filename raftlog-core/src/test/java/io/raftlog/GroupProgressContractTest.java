@@ -272,7 +272,9 @@ class GroupProgressContractTest {
 
   @Test
   void shouldBlockWithoutNewAttemptsWhenTheDeadLetterIsTooLarge() {
-    RaftLog log = logWith(2);
+    cluster.bootstrap("a");
+    RaftLog log = cluster.log("a");
+    get(log.append("p", 0, Collections.nCopies(2, new byte[20_000])));
     RaftLog dead =
         get(cluster.node("a").createLog("dead", TestCluster.fast().maxPayloadBytes(1_000).build()));
     ConsumerFeed feed =

@@ -23,11 +23,17 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class GuardedReplayTest {
   private static final String REPLAY = "subscriptions replay orders billing failed";
 
-  private record Store(Optional<DeadLetterGuard> guard)
-      implements ExternalStore, DeadLetterGuard.Store {
+  private static class PlainStore implements ExternalStore {
     @Override
     public UUID check(Expected expected) {
       return new UUID(1, 1);
+    }
+  }
+
+  private final class GuardingStore extends PlainStore implements DeadLetterGuard.Store {
+    @Override
+    public DeadLetterGuard guard() {
+      return DeadLetterGuard.of(orders.status().formationId().orElseThrow(), "orders", "billing");
     }
   }
 
@@ -64,10 +70,13 @@ class GuardedReplayTest {
   }
 
   @Test
-  void shouldWarnThatADatabaseMayHaveIgnoredTheSeekOfAnUnguardedDeadLetter() {
+  void shouldRejectAReplayIfADatabaseMayHaveIgnoredTheSeekOfAnUnguardedDeadLetter() {
     failAndSeek(false);
 
-    assertThat(preview()).contains("skips 1 dead letter", "Warning", "may have ignored that seek");
+    assertThat(shell.fails(Exit.FAILED, REPLAY + " --yes").replaceAll("\\s+", " "))
+        .contains("may have ignored a later seek", "offset 0");
+
+    assertThat(shell.ok(REPLAY + " --offset 0 --include-redelivered --yes")).contains("Replayed");
   }
 
   @Test
@@ -86,8 +95,8 @@ class GuardedReplayTest {
     LogRecord record = recordAt(orders, 0);
 
     assertThat(guard.headerFor(record, -255)).contains(golden);
-    assertThat(guard.read(record)).contains(new DeadLetterGuard.Value(0, -255));
-    assertThat(DeadLetterGuard.of(new UUID(1, 2), "orders", "mails").read(record)).isEmpty();
+    assertThat(DeadLetterGuard.read(record)).contains(new DeadLetterGuard.Value(0, -255));
+    assertThat(DeadLetterGuard.of(new UUID(1, 2), "orders", "mails").isOwn(record)).isFalse();
   }
 
   private void failAndSeek(boolean isGuarded) {
@@ -101,18 +110,13 @@ class GuardedReplayTest {
     shell.connectTo(cluster.serve(node));
     await().until(node::isReady);
     orders.append("shop", 0, Message.ofText("tea")).join();
-    UUID formation = orders.status().formationId().orElseThrow();
-    Optional<DeadLetterGuard> guard =
-        isGuarded
-            ? Optional.of(DeadLetterGuard.of(formation, "orders", "billing"))
-            : Optional.empty();
     var feed =
         orders.consume(
             "billing",
             ConsumeOptions.DEFAULT
                 .withAttempts(1)
                 .withDeadLetters("failed")
-                .withStore(new Store(guard)),
+                .withStore(isGuarded ? new GuardingStore() : new PlainStore()),
             record -> {
               throw new IllegalStateException("a bug");
             });

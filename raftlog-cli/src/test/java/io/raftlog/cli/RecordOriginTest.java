@@ -31,6 +31,7 @@ class RecordOriginTest {
       cluster.start(
           TestCluster.singleNode("n1")
               .log("failed", options.build())
+              .log("carts", options.build())
               .log("retry", options.maxPayloadBytes(1_100).build())
               .log("orders", options.maxPayloadBytes(1_000).build()));
   private final AdminServer server = cluster.serve(node);
@@ -79,26 +80,51 @@ class RecordOriginTest {
   }
 
   @Test
-  void shouldKeepTheOriginOfARecordThatIsTooLargeForTheFailureHeaders() {
-    append(Message.of(new byte[950]));
-    awaitEnd("retry", 2);
-    assertThat(DeadLetter.originalLog(node.log("retry").read(0, 1).join().records().get(0)))
-        .contains("orders");
+  void shouldKeepTheOriginOfARecordAtTheSizeLimit() {
+    append(Message.of(new byte[1_000]));
+    awaitEnd("retry", 1);
 
-    assertThat(replay(REPLAY)).doesNotContain(WARNING);
-    awaitEnd("retry", 4);
+    for (int round = 1; round <= 2; round++) {
+      assertThat(replay(REPLAY)).doesNotContain(WARNING);
+      awaitEnd("retry", 1 + round);
+    }
+
+    assertThat(keys).hasSize(3).containsOnly("orders/0");
+  }
+
+  @Test
+  void shouldReplayAStoredDeadLetterOfTwoRecords() {
+    append(Message.of(new byte[1_000]));
+    awaitEnd("retry", 1);
+    Message description =
+        Message.of(new byte[0])
+            .withTextHeader(DeadLetter.LOG, "orders")
+            .withTextHeader(DeadLetter.SUBSCRIPTION, "billing")
+            .withTextHeader(DeadLetter.OFFSET, "0")
+            .withTextHeader(DeadLetter.EXCEPTION, "a bug");
+    List<Message> stored = List.of(Message.of(new byte[1_000]), description);
+    node.log("failed").appendMessages("dead-letters/orders/billing", 0, stored).join();
+
+    assertThat(replay("subscriptions replay orders billing failed")).contains("1 dead letter ");
+    awaitEnd("retry", 2);
 
     assertThat(keys).containsExactly("orders/0", "orders/0");
   }
 
   @Test
   void shouldWarnOfCopiesThatLoseTheirOrigin() {
-    append(Message.of(new byte[1_000]));
-    awaitEnd("retry", 2);
+    Message full = Message.ofText("tea");
+    while (full.headers().size() < Message.MAX_HEADERS) {
+      full = full.withHeader("h", new byte[0]);
+    }
+    failAll("carts", "failed");
+    node.log("carts").append("shop", 0, full).join();
+    awaitEnd("failed", 2);
+    String command = "subscriptions replay carts billing failed";
 
-    assertThat(replay(REPLAY)).contains("size limit", WARNING);
-    awaitEnd("retry", 4);
-    assertThat(replay(REPLAY + " --all-groups")).contains("all groups " + WARNING);
+    assertThat(replay(command)).contains("too many headers", WARNING);
+    awaitEnd("failed", 4);
+    assertThat(replay(command + " --all-groups")).contains("all groups " + WARNING);
   }
 
   /** Runs a replay, and returns its preview. */

@@ -319,8 +319,7 @@ class RepairCommandsTest {
     shell.ok("append orders tea", large);
     consume(ConsumeOptions.DEFAULT.withAttempts(1).withDeadLetters("failed"));
     until(() -> position() == 3);
-    assertThat(records(failed, 0))
-        .hasSize(3); // The large payload's headers are stored in a separate record.
+    assertThat(records(failed, 0)).hasSize(2);
     assertThat(shell.fails(Exit.USAGE, REPLAY + " --all-groups"))
         .contains("2 dead letters", "Every reader", "[mails]");
     assertThat(failed.subscriptions()).noneMatch(each -> each.name().startsWith("replay"));
@@ -451,12 +450,12 @@ class RepairCommandsTest {
     consume(ONE_ATTEMPT);
 
     assertThat(shell.ok("status orders --wait 1m"))
-        .contains("3 pending dead letters", REPLAY, "discard orders mails failed --before 6")
+        .contains("3 pending dead letters", REPLAY, "discard orders mails failed --before 5")
         .doesNotContain("Healthy");
     assertThat(shell.ok("status --json")).contains("\"healthy\":true", "3 pending");
     shell.ok(REPLAY + " --offset 3 --yes");
     assertThat(shell.ok("subscriptions")).contains("2 pending dead letters");
-    shell.ok("subscriptions discard orders mails failed --before 6 --yes");
+    shell.ok("subscriptions discard orders mails failed --before 5 --yes");
     assertThat(shell.ok("status")).doesNotContain("dead letter");
   }
 

@@ -30,8 +30,7 @@ final class H2SliceLocks {
   }
 
   /** Returns null if the batch's slice has no active row. */
-  @Nullable SliceRows lock(Connection connection, Batch batch, boolean readsLedger)
-      throws SQLException {
+  @Nullable SliceRows lock(Connection connection, Batch batch) throws SQLException {
     String log = group.logId();
     String name = group.rowName();
     int slices = batch.slices();
@@ -45,7 +44,7 @@ final class H2SliceLocks {
         tables.query(connection, SELECT_OWN, PositionTable::toRow, log, name, slices, slice),
         tables.query(connection, SliceRows.SELECT_MARK, SliceRows::toMark, log, name),
         tables.query(connection, SliceRows.SELECT_OTHER_COUNTS, PositionTable::toRow, ranges),
-        readsLedger ? readLedger(connection, batch) : null,
+        readLedger(connection, batch),
         (same, next, failed) ->
             tables.update(same, STORE, next, failed, log, name, slices, slice, token) > 0);
   }
@@ -56,6 +55,9 @@ final class H2SliceLocks {
     return new Ledger.Seen(
         Set.copyOf(
             tables.query(connection, FailureTable.SELECT_ORIGINS, row -> row.getLong(1), range)),
-        !tables.query(connection, GapTable.SELECT_INITIAL, row -> true, slice).isEmpty());
+        !tables.query(connection, GapTable.SELECT_INITIAL, row -> true, slice).isEmpty(),
+        tables.query(connection, GapTable.SELECT_END, row -> row.getLong(1), slice).stream()
+            .findAny()
+            .orElse(0L));
   }
 }

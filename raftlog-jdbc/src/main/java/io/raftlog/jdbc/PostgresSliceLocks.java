@@ -33,18 +33,17 @@ final class PostgresSliceLocks {
           SliceRows.SELECT_MARK,
           SliceRows.SELECT_OTHER_COUNTS);
 
-  /** Locks the ledger's tables for writing, and reads a batch's failures and the initial gap. */
+  /** Locks the ledger's tables for writing, and reads a batch's failures and the slice's gaps. */
   private static final String READ_LEDGER =
-      "WITH f AS (%s), g AS (%s) SELECT ARRAY(%s) AS failures, EXISTS (%s)"
+      "WITH f AS (%s), g AS (%s) SELECT ARRAY(%s) AS failures, EXISTS (%s), (%s)"
           .formatted(
               FailureTable.LOCK_TABLE_FOR_WRITING,
               GapTable.LOCK_TABLE_FOR_WRITING,
               FailureTable.SELECT_ORIGINS,
-              GapTable.SELECT_INITIAL);
+              GapTable.SELECT_INITIAL,
+              GapTable.SELECT_END);
 
-  private static final Map<Search, String> LOCK = forEachSearch(LOCK_AND_READ);
-  private static final Map<Search, String> LOCK_WITH_LEDGER =
-      forEachSearch(LOCK_AND_READ + ";" + READ_LEDGER);
+  private static final Map<Search, String> LOCK = forEachSearch(LOCK_AND_READ + ";" + READ_LEDGER);
 
   private static final Map<Search, String> STORE =
       forEachSearch(
@@ -102,18 +101,17 @@ final class PostgresSliceLocks {
    *
    * @param settings the {@link Connections#settings} to send first, or an empty string
    */
-  @Nullable SliceRows lock(Connection connection, String settings, Batch batch, boolean readsLedger)
+  @Nullable SliceRows lock(Connection connection, String settings, Batch batch)
       throws SQLException {
     String address = addresses.of(batch.slice());
-    SliceRows rows = tryLock(connection, settings, batch, address, readsLedger);
+    SliceRows rows = tryLock(connection, settings, batch, address);
     return rows != null || address.equals(RowAddresses.NONE)
         ? rows
-        : tryLock(connection, "", batch, RowAddresses.NONE, readsLedger);
+        : tryLock(connection, "", batch, RowAddresses.NONE);
   }
 
   private @Nullable SliceRows tryLock(
-      Connection connection, String settings, Batch batch, String address, boolean readsLedger)
-      throws SQLException {
+      Connection connection, String settings, Batch batch, String address) throws SQLException {
     String log = group.logId();
     String name = group.rowName();
     int slices = batch.slices();
@@ -123,13 +121,12 @@ final class PostgresSliceLocks {
             List.of(
                 log, name, slices, slice, address, log, name, log, name, slices, log, name,
                 slices));
-    if (readsLedger) {
-      long last = batch.get(batch.size() - 1).offset();
-      Collections.addAll(values, group.ledgerKey(batch.get(0).offset(), last));
-      Collections.addAll(values, group.ledgerKey(slices, slice));
-    }
-    try (PreparedStatement lock =
-        prepare(connection, settings, readsLedger ? LOCK_WITH_LEDGER : LOCK, address)) {
+    long last = batch.get(batch.size() - 1).offset();
+    Object[] ofSlice = group.ledgerKey(slices, slice);
+    Collections.addAll(values, group.ledgerKey(batch.get(0).offset(), last));
+    Collections.addAll(values, ofSlice);
+    Collections.addAll(values, ofSlice);
+    try (PreparedStatement lock = prepare(connection, settings, LOCK, address)) {
       lock.setQueryTimeout(lockWaitSeconds);
       Sql.bind(lock, values.toArray());
       lock.execute();
@@ -143,7 +140,7 @@ final class PostgresSliceLocks {
           own.stream().map(Version::row).toList(),
           Sql.nextRows(lock, "formation", SliceRows::toMark),
           Sql.nextRows(lock, "slices", PositionTable::toRow),
-          readsLedger ? Sql.nextRows(lock, "failures", PostgresSliceLocks::toSeen).get(0) : null,
+          Sql.nextRows(lock, "failures", PostgresSliceLocks::toSeen).get(0),
           (same, next, failed) ->
               tryStore(same, locked, locked.address, next, failed)
                   || tryStore(same, locked, RowAddresses.NONE, next, failed));
@@ -181,7 +178,9 @@ final class PostgresSliceLocks {
 
   private static Ledger.Seen toSeen(ResultSet row) throws SQLException {
     return new Ledger.Seen(
-        Set.copyOf(List.of((Long[]) row.getArray(1).getArray())), row.getBoolean(2));
+        Set.copyOf(List.of((Long[]) row.getArray(1).getArray())),
+        row.getBoolean(2),
+        row.getLong(3));
   }
 
   private static Version toVersion(ResultSet row) throws SQLException {

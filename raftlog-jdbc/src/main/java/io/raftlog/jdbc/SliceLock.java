@@ -2,18 +2,16 @@ package io.raftlog.jdbc;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A slice's row in {@code raftlog_position}, which the current transaction has locked.
  *
  * @param positions the offsets that were read under the lock
  * @param groupStart the offset at which the group began, or to which it was last moved
- * @param ledger what was read from the ledger, or null if this transaction does not keep it
+ * @param ledger what was read from the ledger
  * @param update writes the row
  */
-record SliceLock(
-    Positions positions, long groupStart, Ledger.@Nullable Seen ledger, Update update) {
+record SliceLock(Positions positions, long groupStart, Ledger.Seen ledger, Update update) {
   /** Writes a locked row. */
   interface Update {
     /** Returns false, and changes nothing, if the locking transaction has been rolled back. */

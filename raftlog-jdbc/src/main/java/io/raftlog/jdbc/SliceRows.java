@@ -4,7 +4,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The rows that a transaction has read after locking a slice, before {@link SliceLocks} has checked
@@ -13,14 +12,14 @@ import org.jspecify.annotations.Nullable;
  * @param own the slice's offset row. There are several only if the primary key is missing
  * @param marks the group's row in {@code raftlog_mark}, which may be missing or duplicated
  * @param otherCounts the group's offset rows for other slice counts
- * @param ledger what was read from the ledger, or null if it was not read
+ * @param ledger what was read from the ledger
  * @param update writes the slice's offset row
  */
 record SliceRows(
     List<Positions.Row> own,
     List<Mark> marks,
     List<Positions.Row> otherCounts,
-    Ledger.@Nullable Seen ledger,
+    Ledger.Seen ledger,
     SliceLock.Update update) {
   /** Begins a query whose rows {@link PositionTable#toRow} can read. */
   static final String SELECT_OFFSETS = "SELECT slices, slice, next, failed, active";

@@ -86,7 +86,7 @@ class PostgresTest {
       return otherUrl(admin.getSchema());
     }
 
-    /** The upgrade that the warning of {@link LedgerAccess} advises. */
+    /** The upgrade that {@link Ledger#checkTables} advises. */
     @Test
     void shouldUseTablesThatAMigrationAddsInALaterSchema() throws Exception {
       String shared = admin.getSchema();
@@ -94,17 +94,15 @@ class PostgresTest {
       Sql.update(admin, "CREATE SCHEMA first_" + shared);
       String path = url.replace("currentSchema=", "currentSchema=first_" + shared + ",");
       db = Database.of(closeLater(new FaultyPool(path, 1)).dataSource());
-      ConsumerFeed feed = startBilling(ONE_ATTEMPT);
       append("a");
-      assertBilled("a");
-      stopBilling(feed);
+      assertThatThrownBy(() -> startBilling(ONE_ATTEMPT)).hasMessageContaining("postgresql-2.sql");
 
       Sql.update(admin, Schema.read("schema-postgresql-2.sql"));
       startBilling(ONE_ATTEMPT);
       append("b");
 
       assertBilled("a", "b");
-      assertThat(query("SELECT next FROM raftlog_gap")).containsExactly("1");
+      assertThat(query("SELECT next FROM raftlog_gap")).containsExactly("0");
     }
 
     @ParameterizedTest
@@ -121,7 +119,7 @@ class PostgresTest {
     }
 
     @Test
-    void shouldWorkForARoleThatMayUseOnlyTheOlderTables() throws Exception {
+    void shouldNameTheGrantsForARoleThatMayUseOnlyTheOlderTables() throws Exception {
       String role = admin.getSchema();
       Sql.update(
           admin,
@@ -135,11 +133,8 @@ class PostgresTest {
               closeLater(new FaultyPool(url + "&options=-c%20role=" + role, 1)).dataSource());
 
       db.createTables();
-      startBilling(ONE_ATTEMPT);
-      append("a");
 
-      assertBilled("a");
-      assertThat(query("SELECT next FROM raftlog_gap")).isEmpty();
+      assertThatThrownBy(() -> startBilling(QUICK)).hasMessageContaining("grant SELECT");
     }
   }
 

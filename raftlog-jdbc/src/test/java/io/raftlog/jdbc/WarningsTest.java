@@ -72,20 +72,6 @@ class WarningsTest extends DatabaseFixture {
         .contains("billing");
   }
 
-  /** With the other tables in a later schema, {@code createTables} would create all five again. */
-  @Test
-  void shouldAdviseOnlyTheMigrationIfTheLedgerIsMissing() throws Exception {
-    Sql.update(admin, "DROP TABLE raftlog_failure, raftlog_gap");
-    startBilling(ONE_ATTEMPT);
-
-    append("a");
-
-    assertBilled("a");
-    assertThat(output.toString(UTF_8))
-        .containsOnlyOnce("in the schema that contains raftlog_mark")
-        .doesNotContain("createTables");
-  }
-
   @ParameterizedTest
   @CsvSource({"AUTO, false", "OFF, true"})
   void shouldWarnOnceForEachSeekThatSkipsAppliedRecords(StoreTracking tracking, boolean onClient)
@@ -154,18 +140,6 @@ class WarningsTest extends DatabaseFixture {
 
     assertBilled("a", "d");
     assertThat(output.toString(UTF_8)).doesNotContain("was rewound");
-  }
-
-  @Test
-  void shouldNameTheMissingMigrationOnce() throws Exception {
-    Sql.update(admin, "DROP TABLE raftlog_gap");
-    append(items(0, 4));
-
-    startBilling(ONE_ATTEMPT.withSlices(2));
-
-    assertBilled(items(0, 4));
-    assertThat(output.toString(UTF_8).lines().filter(line -> line.contains("schema-h2-2.sql")))
-        .hasSize(1);
   }
 
   @Test

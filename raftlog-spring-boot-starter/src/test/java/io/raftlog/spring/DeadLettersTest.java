@@ -111,7 +111,7 @@ class DeadLettersTest {
 
     assertThat(cluster.records("dead"))
         .extracting(letter -> letter.payload().remaining())
-        .containsExactly(LogOptions.DEFAULT_MAX_PAYLOAD_BYTES, 0, 2, 0);
+        .containsExactly(LogOptions.DEFAULT_MAX_PAYLOAD_BYTES, 2, 0);
   }
 
   @ParameterizedTest

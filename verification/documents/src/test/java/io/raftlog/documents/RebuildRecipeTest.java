@@ -176,17 +176,9 @@ class RebuildRecipeTest {
   }
 
   @Tag("full")
-  @ParameterizedTest
-  @CsvSource({"true, false", "false, false", "false, true"})
-  void shouldApplyAReplayedDeadLetterOnceIfItIsGuardedOrItsOriginIsUnique(
-      boolean isGuarded, boolean isUnique, @TempDir Path folder) throws Exception {
+  @Test
+  void shouldApplyAReplayedDeadLetterOnce(@TempDir Path folder) throws Exception {
     start(postgres(folder));
-    if (!isGuarded) {
-      execute("DROP TABLE raftlog_failure, raftlog_gap");
-    }
-    if (isUnique) {
-      execute("ALTER TABLE invoices ADD UNIQUE (n)");
-    }
     node.createLog("failed").join();
     AtomicBoolean isFixed = new AtomicBoolean();
     db.consume(
@@ -197,9 +189,7 @@ class RebuildRecipeTest {
           if (record.offset() == 0 && !isFixed.get()) {
             throw new IllegalStateException("a bug in the handler");
           }
-          try (var insert =
-              connection.prepareStatement(
-                  "INSERT INTO invoices VALUES (?) ON CONFLICT DO NOTHING")) {
+          try (var insert = connection.prepareStatement("INSERT INTO invoices VALUES (?)")) {
             insert.setLong(1, DeadLetter.originalOffset(record));
             insert.execute();
           }
@@ -214,8 +204,7 @@ class RebuildRecipeTest {
     rebuildInvoices();
     order();
 
-    assertThat(invoicesBefore(4))
-        .isEqualTo(isGuarded || isUnique ? List.of(0L, 1L, 3L) : List.of(0L, 0L, 1L, 3L));
+    assertThat(invoicesBefore(4)).containsExactly(0L, 1L, 3L);
   }
 
   private static ConnectionPoolDataSource h2() {

@@ -16,8 +16,8 @@ import java.util.Optional;
 
 /**
  * A dead-letter record ({@code content}), and the record whose headers name its source ({@code
- * description}). They are the same record unless the dead letter was too large to carry those
- * headers, in which case the next record carries them.
+ * description}). They are the same record unless the dead letter had no room for those headers, in
+ * which case the next record carries them.
  */
 public record StoredDeadLetter(LogRecord content, LogRecord description, DeadLetterSource source) {
   static final List<String> ADDED_HEADERS =
@@ -65,7 +65,7 @@ public record StoredDeadLetter(LogRecord content, LogRecord description, DeadLet
 
   /**
    * Returns the root-cause header. Falls back to the exception header if the root cause is missing,
-   * because the dead letter was too large or was stored by an earlier build.
+   * because the dead letter had no room for it or was stored by an earlier build.
    */
   String rootCause() {
     return DeadLetter.header(description, DeadLetter.ROOT_CAUSE).orElseGet(this::exception);

@@ -22,7 +22,7 @@ class ReplaySelectionTest {
     selection.skipRedelivered();
 
     assertThat(selection.skippedCount()).isOne();
-    assertThat(selection.reliesOnIgnorableSeek()).isFalse();
+    assertThat(selection.firstUndecided()).isEmpty();
   }
 
   @Test
@@ -32,6 +32,6 @@ class ReplaySelectionTest {
     selection.skipRedelivered();
 
     assertThat(selection.skippedCount()).isOne();
-    assertThat(selection.reliesOnIgnorableSeek()).isTrue();
+    assertThat(selection.firstUndecided()).isPresent();
   }
 }

@@ -652,13 +652,13 @@ public final class ProgressScenarios {
 
   /**
    * Appends a record that triggers an action in the handler, and is too large for {@link
-   * Site#SMALL_LOG}.
+   * Site#SMALL_LOG}, even with the 16 KiB that a dead letter may add.
    */
   private ProgressGroup.Job appendSpecial(NodeProcess producer, Consumer<NodeProcess> action) {
     onSpecial(action);
     return load.await(
         "the append",
-        load.append(producer, ProgressLoad.SPECIAL_KEY, 2 * Site.SMALL_PAYLOAD_BYTES));
+        load.append(producer, ProgressLoad.SPECIAL_KEY, Site.SMALL_PAYLOAD_BYTES + (16 << 10)));
   }
 
   /**
