@@ -7,7 +7,6 @@ raftlog:
   logs: orders, invoices, unbilled
   events.logs: orders # the key index, which appendRequest needs
   listener.unknown-types: fail
-  listener.database-is-writable: true # applies once you add a DataSource; use false for a read replica
 
 management:
   endpoints.web.exposure.include: health, metrics, raftlog
