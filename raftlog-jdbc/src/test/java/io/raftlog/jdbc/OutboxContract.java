@@ -8,6 +8,7 @@ import io.raftlog.ConsumerStatus;
 import io.raftlog.Header;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
+import io.raftlog.StartAt;
 import io.raftlog.junit.TestCluster;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
@@ -240,16 +241,73 @@ abstract class OutboxContract extends DatabaseFixture {
   }
 
   @Test
-  void shouldResendARestoredRowWithItsIdIfItsRecordWasTrimmed() throws Exception {
+  void shouldBlockAfterARestoreAndATrimUntilMoveToResendsTheRowWithItsId() throws Exception {
     Outbox outbox = relayAfterBackup();
     LogRecord original = cluster.records().get(1);
     cluster.await(log.trimBefore(2));
 
     restore();
 
+    awaitProblem(outbox, "moveTo(log, \"outbox/shop\", 2)");
+    assertThat(outbox.status().problem()).contains("trimmed offsets 1 to 1");
+    assertThat(relayed()).containsExactly("lost");
+    db.moveTo(log, "shop", 2);
     assertRelayed("lost", "b");
     assertThat(cluster.records().get(1).headers()).isEqualTo(original.headers());
-    assertThat(outbox.status().warning()).contains("trimmed offsets 1 to 1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void shouldRepeatNothingIfSomeOrAllRecordsOfRestoredRowsWereTrimmed(int start) throws Exception {
+    Outbox outbox = open();
+    commit(outbox, "a");
+    assertRelayed("a");
+    outbox.close();
+    commit(outbox, "b", "c");
+    backUp();
+    outbox = open();
+    assertRelayed("a", "b", "c");
+    cluster.await(() -> cluster.log().subscriptions().get(0).position() == 3);
+    outbox.close();
+    cluster.await(log.trimBefore(start));
+    restore();
+
+    outbox = open();
+
+    awaitProblem(outbox, "moveTo(log, \"outbox/shop\", %d)".formatted(start));
+    assertThat(log.status().endOffset()).isEqualTo(3);
+    Sql.update(admin, "DELETE FROM raftlog_outbox");
+    db.moveTo(log, "shop", start);
+    commit(outbox, "d");
+    assertRelayed(start == 2 ? new String[] {"c", "d"} : new String[] {"d"});
+  }
+
+  @Test
+  void shouldContinueAfterACrashIfOnlyOtherProducersRecordsWereTrimmed() throws Exception {
+    Outbox first = open();
+    commit(first, "a");
+    assertRelayed("a");
+    first.close();
+    commit(first, "b");
+    append("other");
+    cluster.await(log.seek("outbox/shop", StartAt.offset(2)));
+    cluster.await(log.trimBefore(2));
+    pool.hook =
+        (call, physical) -> {
+          if (call.startsWith("DELETE")) {
+            throw new SQLException("connection reset", "08006");
+          }
+        };
+    Outbox second = open();
+    awaitProblem(second, "connection reset");
+    second.close();
+    commit(second, "c");
+    pool.hook = (call, physical) -> {};
+
+    Outbox third = open();
+
+    assertRelayed("b", "c");
+    assertThat(third.status().warning()).isEmpty();
   }
 
   /**
