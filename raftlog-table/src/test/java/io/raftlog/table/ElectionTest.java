@@ -71,7 +71,7 @@ class ElectionTest {
     try (Election election =
         table.elect("a\nb", LEASE, term -> thread.complete(Thread.currentThread().getName()))) {
       assertThat(cluster.await(thread)).endsWith("a\\nb");
-      assertThat(election.toString()).doesNotContain("\n");
+      assertThat(election.name()).isEqualTo("a\nb");
     }
   }
 
