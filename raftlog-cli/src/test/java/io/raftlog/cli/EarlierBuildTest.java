@@ -125,7 +125,7 @@ class EarlierBuildTest {
     return withoutVariableParts(text.toString())
         .replace(
             "subscribe(), subscription() and consumers of older raftlog versions receive",
-            "subscribe() and subscription() receive");
+            "but read() returns them");
   }
 
   /**

@@ -257,6 +257,57 @@ class RepairCommandsTest {
         .containsExactly("dead-letters/orders/mails/2");
   }
 
+  /** Leaves one pending dead letter of the group "mails", which then has no consumer. */
+  private void failOneRecordAndStop() {
+    shell.ok("append orders bad");
+    ConsumerFeed feed = consume(ONE_ATTEMPT);
+    until(() -> feed.status().deadLetters() == 1);
+    feed.close();
+    feed.stopped().join();
+  }
+
+  @Test
+  void shouldRejectAReplayToARemovedGroupUntilItExistsAgain() {
+    failOneRecordAndStop();
+    log.removeSubscription("mails").join();
+
+    for (String options : List.of("", " --yes", " --offset 0 --yes", " --from 1 --yes")) {
+      assertThat(shell.fails(Exit.FAILED, REPLAY + options))
+          .contains("no consumer would receive the copies", "discard");
+    }
+
+    assertThat(log.status().endOffset()).isEqualTo(1);
+    assertThat(shell.fails(Exit.PROBLEM_FOUND, "status"))
+        .contains("1 pending dead letter", "The group no longer exists")
+        .doesNotContain("subscriptions replay");
+    isFixed = true;
+    consume(ONE_ATTEMPT.withStart(StartAt.latest())).subscribed().join();
+    shell.ok(REPLAY + " --yes");
+    until(() -> handled.contains("bad"));
+  }
+
+  @Test
+  void shouldDiscardTheDeadLettersOfARemovedGroup() {
+    failOneRecordAndStop();
+    log.removeSubscription("mails").join();
+
+    shell.ok("subscriptions discard orders mails failed --before 1 --yes");
+
+    assertThat(shell.ok("status")).contains("Healthy");
+  }
+
+  @Test
+  void shouldWarnThatAnAgeDeletesDeadLettersOnlyIfAGroupConsumesThem() {
+    failOneRecordAndStop();
+    String command = "retention failed --keep-for 7d";
+    assertThat(shell.fails(Exit.USAGE, command)).doesNotContain("does not protect");
+
+    failed.subscription("retries").join().close();
+
+    assertThat(shell.fails(Exit.USAGE, command))
+        .contains("1 pending dead letter", "does not protect");
+  }
+
   @Test
   void shouldReportAnOrphanedDeadLetterRetentionHold() {
     failed.subscription("dead-letters/orders/mails").join().close();
@@ -281,6 +332,7 @@ class RepairCommandsTest {
 
   @Test
   void shouldReplayTheDeadLettersOfADeletedLogOnlyOnRequest() {
+    log.subscription("mails").join().close();
     shell.ok("append orders new");
     List<Message> letters =
         List.of(letterAt(0, "old"), letterAt(7, "older"), letterAt(0, "new"), letterAt(8, "late"));
@@ -534,6 +586,7 @@ class RepairCommandsTest {
 
   @Test
   void shouldReplayOneChosenDeadLetterOnceAndKeepTheOthersPending() {
+    log.subscription("mails").join().close();
     failed
         .appendMessages(
             "p", 0, Stream.of("a", "b", "c").map(each -> letter("mails", each)).toList())
@@ -550,6 +603,7 @@ class RepairCommandsTest {
 
   @Test
   void shouldFinishInterruptedReplaysOfSingleDeadLetters() {
+    log.subscription("mails").join().close();
     failed
         .appendMessages(
             "p", 0, Stream.of("a", "b", "c").map(each -> letter("mails", each)).toList())
@@ -576,8 +630,10 @@ class RepairCommandsTest {
 
   @Test
   void shouldNotShowAReplayBookmarkAsASubscription() {
+    log.subscription("mails").join().close();
     failed.append("p", 0, letter("mails", "a")).join();
     shell.ok(REPLAY + " --yes");
+    log.removeSubscription("mails").join();
     failed.append("p", 1, letter("other", "b")).join();
 
     assertThat(shell.ok("status")).contains("REPLAY-BOOKMARK").doesNotContain("LAG");
@@ -587,6 +643,7 @@ class RepairCommandsTest {
 
   @Test
   void shouldNotAdviseDroppingValidDeadLettersAlongWithThoseOfADeletedLog() {
+    log.subscription("mails").join().close();
     shell.ok("append orders new");
     failed.appendMessages("p", 0, List.of(letterAt(0, "new"), letterAt(7, "old"))).join();
 
@@ -637,6 +694,7 @@ class RepairCommandsTest {
 
   @Test
   void shouldReplayOnlyTheGroupsDeadLettersAndFindHeadersAcrossReadBatches() {
+    log.subscription("mails").join().close();
     List<Message> letters = new ArrayList<>();
     IntStream.range(0, 99).forEach(i -> letters.add(letter("other", "no")));
     letters.addAll(
@@ -658,6 +716,7 @@ class RepairCommandsTest {
 
   @Test
   void shouldResumeAReplayInterruptedBeforeItsCommit() {
+    log.subscription("mails").join().close();
     failed.appendMessages("p", 0, List.of(letter("mails", "a"), letter("mails", "b"))).join();
     shell.ok(REPLAY + " --yes");
     failed.seek("replay/orders/mails", StartAt.earliest()).join();
@@ -674,6 +733,7 @@ class RepairCommandsTest {
 
   @Test
   void shouldReplayEachDeadLetterOnceWhenReplaysCompeteAndTimeOut() {
+    log.subscription("mails").join().close();
     List<String> payloads = IntStream.range(0, 450).mapToObj(Integer::toString).toList();
     failed
         .appendMessages("p", 0, payloads.stream().map(each -> letter("mails", each)).toList())

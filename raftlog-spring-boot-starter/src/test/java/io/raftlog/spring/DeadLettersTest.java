@@ -129,7 +129,9 @@ class DeadLettersTest {
   void shouldRetainADeadLetterUntilItsSourceOffsetIsCommitted(TestCluster cluster) {
     cluster.await(cluster.log("dead").append("other", 0, new byte[100_000]));
     crashInSecondRecord(cluster, 3);
-    // Under an age, only the retention hold protects the dead letter.
+    // Under an age, only the retention hold protects a dead letter that a group has consumed.
+    cluster.await(
+        cluster.log("dead").subscription("retries").thenCompose(group -> group.commit(2)));
     cluster.await(cluster.log("dead").changeRetention(Retention.ofAge(Duration.ofMillis(1))));
     cluster.await(() -> cluster.log("dead").status().startOffset() > 0);
 
