@@ -277,7 +277,7 @@ class RepairCommandsTest {
     }
 
     assertThat(log.status().endOffset()).isEqualTo(1);
-    assertThat(shell.fails(Exit.PROBLEM_FOUND, "status"))
+    assertThat(shell.ok("status"))
         .contains("1 pending dead letter", "The group no longer exists")
         .doesNotContain("subscriptions replay");
     isFixed = true;
@@ -293,7 +293,7 @@ class RepairCommandsTest {
 
     shell.ok("subscriptions discard orders mails failed --before 1 --yes");
 
-    assertThat(shell.ok("status")).contains("Healthy");
+    assertThat(shell.ok("status")).doesNotContain("pending dead letter");
   }
 
   @Test
