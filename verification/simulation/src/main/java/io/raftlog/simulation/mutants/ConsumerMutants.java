@@ -111,8 +111,8 @@ public final class ConsumerMutants {
                       "mapToLong(this::positionOf).max()")
                   .and(
                       "handles/consume/Seeks.java",
-                      "distinct().count() > 1",
-                      "distinct().count() < 0")
+                      "positions.size() > 1",
+                      "positions.size() < 0")
                   .andIsSlow(),
               Mutant.of(
                   "a skip moves all slices",
