@@ -15,8 +15,8 @@ import java.util.UUID;
  * <p>A slice's <em>confirmed offset</em> is the offset after the last record for which the handler
  * returned normally. It does not advance when a record is skipped, is sent to the dead-letter log,
  * or is handled by a consumer without a store. A {@linkplain RaftLog#seek seek} lowers all
- * confirmed offsets to at most its target. The log stores them only for the groups that {@link
- * StoreTracking} selects.
+ * confirmed offsets to at most its target. In a group that was created without a store, each slice
+ * gets its confirmed offset with the first batch of a consumer that has a store.
  */
 @ModuleHook
 @FunctionalInterface

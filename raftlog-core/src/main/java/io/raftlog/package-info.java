@@ -32,9 +32,8 @@
  *       NodeId}
  *   <li><b>Appending:</b> {@link Header}, {@link AppendResult}
  *   <li><b>Consuming:</b> {@link ConsumeHandler}, {@link ConsumeOptions}, {@link ConsumerFeed},
- *       {@link ConsumerStatus}, {@link GroupStatus}, {@link StoreTracking}, {@link Batch}, {@link
- *       RetryLaterException}, {@link UnfitInstanceException}, {@link ProblemKind}, {@link
- *       DeadLetter}
+ *       {@link ConsumerStatus}, {@link GroupStatus}, {@link Batch}, {@link RetryLaterException},
+ *       {@link UnfitInstanceException}, {@link ProblemKind}, {@link DeadLetter}
  *   <li><b>Reading:</b> {@link ReadOptions}, {@link Consistency}, {@link ReadResult}
  *   <li><b>Event store:</b> {@link Decider}, {@link Events}, {@link KeyIndexStatus}
  *   <li><b>Subscribing:</b> {@link Feed}, {@link StartAt}, {@link SubscribeOptions}, {@link

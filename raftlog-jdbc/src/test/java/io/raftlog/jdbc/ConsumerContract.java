@@ -424,7 +424,7 @@ abstract class ConsumerContract extends DatabaseFixture {
     cluster.await(log.trimBefore(2));
     append("c");
 
-    ConsumerFeed feed = startBilling(UNTRACKED);
+    ConsumerFeed feed = startUntracked(QUICK);
 
     assertBilled("a", "c");
     awaitWarning(feed, "trimmed offsets 1 to 1");
@@ -433,13 +433,13 @@ abstract class ConsumerContract extends DatabaseFixture {
   @Test
   void shouldNotWarnIfOnlyOtherSlicesRecordsWereTrimmed() {
     append("0");
-    ConsumerFeed feed = startBilling(UNTRACKED.withSlices(4));
+    ConsumerFeed feed = startUntracked(QUICK.withSlices(4));
     assertBilled("0");
     stopBilling(feed);
     cluster.await(log.trimBefore(1));
     append(items(1, 20));
 
-    feed = startBilling(UNTRACKED.withSlices(4));
+    feed = startUntracked(QUICK.withSlices(4));
 
     assertBilled(items(0, 20));
     assertThat(feed.status().problem()).isEmpty();
@@ -466,19 +466,18 @@ abstract class ConsumerContract extends DatabaseFixture {
     cluster.await(log.endOffset(Consistency.LINEARIZABLE));
     append("b");
 
-    ConsumerFeed feed = startBilling(UNTRACKED.withStart(StartAt.latest()));
+    ConsumerFeed feed = startUntracked(QUICK.withStart(StartAt.latest()));
 
     assertBilled("b");
-    awaitWarning(feed, duringAttempt ? "not applied offset 0" : "starts at offset 1");
+    awaitWarning(feed, "starts at offset 1");
   }
 
   private ConsumerFeed loseFirstBill(boolean duringAttempt) throws Exception {
     AtomicBoolean isSaved = new AtomicBoolean();
     ConsumerFeed feed =
-        db.consume(
-            log,
+        startUntracked(
             "billing",
-            UNTRACKED,
+            QUICK,
             (connection, record) -> {
               if (!isSaved.get()) {
                 throw new RetryLaterException("no backup yet", Duration.ofMillis(1));
@@ -501,10 +500,10 @@ abstract class ConsumerContract extends DatabaseFixture {
 
   @Test
   void shouldTakeOverFromAPlainConsumerInARollingUpdate() {
-    ConsumerFeed plain = startPlainBilling(UNTRACKED.withSlices(2));
+    ConsumerFeed plain = startPlainBilling(QUICK.withSlices(2));
     append(items(0, 10));
     assertBilled(items(0, 10));
-    ConsumerFeed feed = startBilling(UNTRACKED.withSlices(2));
+    ConsumerFeed feed = startBilling(QUICK.withSlices(2));
     cluster.await(() -> feed.status().slices().size() == 1);
     for (int end : new int[] {20, 30}) {
       append(items(end - 10, end));
@@ -520,16 +519,16 @@ abstract class ConsumerContract extends DatabaseFixture {
 
   @Test
   void shouldAdviseSkippingWhatAPlainConsumerAppliedInBetween() throws Exception {
-    ConsumerFeed first = startBilling(UNTRACKED);
+    ConsumerFeed first = startUntracked(QUICK);
     append("a");
     assertBilled("a");
     stopBilling(first);
-    ConsumerFeed plain = startPlainBilling(UNTRACKED);
+    ConsumerFeed plain = startPlainBilling(QUICK);
     append("b");
     assertBilled("a", "b");
     stopBilling(plain);
 
-    ConsumerFeed feed = startBilling(UNTRACKED);
+    ConsumerFeed feed = startUntracked(QUICK);
     append("c");
 
     awaitBlocked(feed, "if a non-transactional consumer has applied them");
@@ -539,14 +538,14 @@ abstract class ConsumerContract extends DatabaseFixture {
 
   @Test
   void shouldTakeOverFromAPlainConsumerWhileTheGroupIsPaused() {
-    ConsumerFeed plain = startPlainBilling(UNTRACKED.withSlices(2));
+    ConsumerFeed plain = startPlainBilling(QUICK.withSlices(2));
     append(items(0, 10));
     assertBilled(items(0, 10));
     cluster.await(log.pause("billing"));
     cluster.await(() -> plain.status().state() == ConsumerStatus.State.STANDBY);
     append(items(10, 20));
 
-    startBilling(UNTRACKED.withSlices(2));
+    startBilling(QUICK.withSlices(2));
     stopBilling(plain);
     cluster.await(log.resume("billing"));
 
@@ -567,7 +566,7 @@ abstract class ConsumerContract extends DatabaseFixture {
   @Test
   void shouldStartAtTheLatestRecordWithoutAWarning() {
     append("old");
-    ConsumerFeed feed = startBilling(UNTRACKED.withStart(StartAt.latest()));
+    ConsumerFeed feed = startUntracked(QUICK.withStart(StartAt.latest()));
     append("a");
 
     assertBilled("a");
@@ -601,7 +600,7 @@ abstract class ConsumerContract extends DatabaseFixture {
   }
 
   private ConsumerFeed loseSecondBill() throws Exception {
-    ConsumerFeed feed = startBilling(UNTRACKED.withAttempts(1).withDeadLetters("failed"));
+    ConsumerFeed feed = startUntracked(QUICK.withAttempts(1).withDeadLetters("failed"));
     append("a");
     assertBilled("a");
     backUp();
@@ -614,7 +613,7 @@ abstract class ConsumerContract extends DatabaseFixture {
   @Test
   void shouldBlockAfterAForwardSeekAndFollowMoveToInBothDirections() throws Exception {
     append("before the start", "a");
-    ConsumerFeed feed = startBilling(UNTRACKED.withStart(StartAt.offset(1)));
+    ConsumerFeed feed = startUntracked(QUICK.withStart(StartAt.offset(1)));
     assertBilled("a");
     stopBilling(feed);
     append("b", "c");

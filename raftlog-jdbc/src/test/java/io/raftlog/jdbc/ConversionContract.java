@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlog.ConsumeOptions;
 import io.raftlog.ConsumerFeed;
 import io.raftlog.StartAt;
-import io.raftlog.StoreTracking;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.regex.Matcher;
@@ -17,22 +16,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests how a plain consumer group becomes transactional after a withdrawn canary. */
 abstract class ConversionContract extends DatabaseFixture {
   private static final ConsumeOptions SLICED = QUICK.withSlices(2);
-  private static final ConsumeOptions TRACKED = SLICED.withStoreTracking(StoreTracking.ON);
 
   private String name = "billing";
   private int end;
 
   @Test
-  void shouldNotBlockWithTrackingAfterAWorkingCanary() {
+  void shouldNotBlockAfterAWorkingCanary() {
     for (int round = 0; round < 2; round++) {
       handleOrders(startPlain());
-      handleOrders(startBilling(TRACKED));
+      handleOrders(startBilling(SLICED));
     }
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void shouldNotBlockWithTrackingAfterFailingCanaries(boolean hasHistory) {
+  void shouldNotBlockAfterFailingCanaries(boolean hasHistory) {
     ConsumerFeed plain = startPlain();
     cluster.await(plain.subscribed());
     if (hasHistory) {
@@ -41,11 +39,11 @@ abstract class ConversionContract extends DatabaseFixture {
     stopBilling(plain);
     // The first canary creates the offset rows, and the second advances them.
     for (int round = 0; round < 2; round++) {
-      runFailingCanary(TRACKED);
+      runFailingCanary(SLICED);
       handleOrders(startPlain());
     }
 
-    handleOrders(startBilling(TRACKED));
+    handleOrders(startBilling(SLICED));
   }
 
   @ParameterizedTest
@@ -55,7 +53,7 @@ abstract class ConversionContract extends DatabaseFixture {
     Sql.update(
         admin, "INSERT INTO raftlog_position VALUES ('orders', 'other', 1, 0, 0, -1, TRUE, 0)");
     handleOrders(startPlain());
-    handleOrders(db.consume(log, name, SLICED, DatabaseFixture::bill));
+    handleOrders(startUntracked(name, SLICED, DatabaseFixture::bill));
     handleOrders(startPlain());
     // The slices are left at different offsets, and with a backlog that makes their batches large.
     int held = end;
@@ -84,40 +82,40 @@ abstract class ConversionContract extends DatabaseFixture {
     assertThat(query("SELECT failed FROM raftlog_position")).containsOnly("-1");
   }
 
-  @Test
-  void shouldDetectARestoreWithoutTrackingIfTheBackupFollowedAFailingCanary() throws Exception {
-    handleOrders(log.consume(name, QUICK, record -> bill(admin, record)));
-    runFailingCanary(QUICK);
-    backUp();
-    handleOrders(startBilling(QUICK));
-    restore();
-    appendOrders(10);
-
-    ConsumerFeed feed = startBilling(QUICK);
-
-    awaitPostponed(feed, "seek orders billing 10 --yes");
-    cluster.await(log.seek(name, StartAt.offset(10)));
-    handleOrders(feed);
-  }
-
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void shouldWarnAgainstASeekIfTheBackupMayPredateTheConversion(boolean hadCanary)
       throws Exception {
     handleOrders(startPlain());
     if (hadCanary) {
-      handleOrders(startBilling(TRACKED));
+      handleOrders(startBilling(SLICED));
       handleOrders(startPlain());
     }
     backUp();
     int firstMissing = end;
-    handleOrders(startBilling(TRACKED));
+    handleOrders(startBilling(SLICED));
     restore();
 
-    ConsumerFeed feed = startBilling(TRACKED);
+    ConsumerFeed feed = startBilling(SLICED);
 
     awaitPostponed(feed, "applies records twice; see docs/operate/database-restore.md");
     db.moveTo(log, name, firstMissing);
+    handleOrders(feed);
+  }
+
+  @Test
+  void shouldDetectARestoreOfAGroupThatBecameTransactional() throws Exception {
+    handleOrders(log.consume(name, QUICK, record -> bill(admin, record)));
+    runFailingCanary(QUICK);
+    backUp();
+    handleOrders(startBilling(QUICK));
+    restore();
+
+    // No new record arrives, so only the confirmed offset can reveal the loss.
+    ConsumerFeed feed = startBilling(QUICK);
+
+    awaitBlocked(feed, "has lost commits from offset 10");
+    cluster.await(log.seek(name, StartAt.offset(10)));
     handleOrders(feed);
   }
 

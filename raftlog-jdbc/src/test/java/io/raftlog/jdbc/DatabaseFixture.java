@@ -11,7 +11,6 @@ import io.raftlog.LogRecord;
 import io.raftlog.Message;
 import io.raftlog.ProblemKind;
 import io.raftlog.RaftLog;
-import io.raftlog.StoreTracking;
 import io.raftlog.junit.TestCluster;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -31,12 +30,6 @@ abstract class DatabaseFixture {
   static final ConsumeOptions QUICK =
       ConsumeOptions.DEFAULT.withBackoff(Duration.ofMillis(1), Duration.ofMillis(20));
   static final ConsumeOptions ONE_ATTEMPT = QUICK.withAttempts(1).withDeadLetters("failed");
-
-  /**
-   * Options for a consumer group as earlier builds created it: the log does not track which offsets
-   * the database has committed.
-   */
-  static final ConsumeOptions UNTRACKED = QUICK.withStoreTracking(StoreTracking.OFF);
 
   private static final List<String> TABLES =
       List.of(
@@ -174,6 +167,29 @@ abstract class DatabaseFixture {
 
   ConsumerFeed startBilling(ConsumeOptions options) {
     return db.consume(log, "billing", options, DatabaseFixture::bill);
+  }
+
+  ConsumerFeed startUntracked(ConsumeOptions options) {
+    return startUntracked("billing", options, DatabaseFixture::bill);
+  }
+
+  /**
+   * Starts a transactional consumer that hides its database from the log. Its slices get no
+   * confirmed offsets, like the slices of a group that has just become transactional.
+   */
+  ConsumerFeed startUntracked(
+      String name, ConsumeOptions options, TransactionalHandler<LogRecord> handler) {
+    var transactional =
+        db.transactional(
+            log,
+            name,
+            options,
+            (connection, records) -> {
+              for (LogRecord record : records) {
+                handler.handle(connection, record);
+              }
+            });
+    return log.consumeBatches(name, options, transactional::handle);
   }
 
   void stopBilling(ConsumerFeed feed) {

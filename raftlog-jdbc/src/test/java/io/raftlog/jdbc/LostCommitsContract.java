@@ -11,7 +11,6 @@ import io.raftlog.ExternalStore;
 import io.raftlog.LogRecord;
 import io.raftlog.RetryLaterException;
 import io.raftlog.StartAt;
-import io.raftlog.StoreTracking;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.OptionalLong;
@@ -261,12 +260,12 @@ abstract class LostCommitsContract extends DatabaseFixture {
   }
 
   @Test
-  void shouldDetectLostCommitsAfterEnablingStoreTrackingForAnExistingGroup() throws Exception {
-    ConsumerFeed feed = startBilling(UNTRACKED);
+  void shouldDetectLostCommitsInAGroupThatWasCreatedWithoutConfirmedOffsets() throws Exception {
+    ConsumerFeed feed = startUntracked(QUICK);
     appendAndAwait(0, 5);
     stopBilling(feed);
     backUp();
-    feed = startBilling(QUICK.withStoreTracking(StoreTracking.ON));
+    feed = startBilling(QUICK);
     appendAndAwait(5, 10);
     stopBilling(feed);
     restore();

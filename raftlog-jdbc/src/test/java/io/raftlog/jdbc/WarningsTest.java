@@ -8,7 +8,6 @@ import io.raftlog.ConsumerFeed;
 import io.raftlog.LogOptions;
 import io.raftlog.Retention;
 import io.raftlog.StartAt;
-import io.raftlog.StoreTracking;
 import io.raftlog.junit.TestCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -73,12 +72,12 @@ class WarningsTest extends DatabaseFixture {
   }
 
   @ParameterizedTest
-  @CsvSource({"AUTO, false", "OFF, true"})
-  void shouldWarnOnceForEachSeekThatSkipsAppliedRecords(StoreTracking tracking, boolean onClient)
+  @CsvSource({"true, false", "false, true"})
+  void shouldWarnOnceForEachSeekThatSkipsAppliedRecords(boolean isTracked, boolean onClient)
       throws Exception {
     useClientIf(onClient);
     append(items(0, 10));
-    startBilling(QUICK.withSlices(2).withStoreTracking(tracking));
+    startBilling(QUICK.withSlices(2), isTracked);
     assertBilled(items(0, 10));
     Sql.update(admin, "DELETE FROM bills");
     db.moveTo(log, "billing", 0);
@@ -120,10 +119,9 @@ class WarningsTest extends DatabaseFixture {
   }
 
   @ParameterizedTest
-  @CsvSource({"AUTO", "OFF"})
-  void shouldNotReportASkipAsARewind(StoreTracking tracking) throws Exception {
-    ConsumeOptions options = QUICK.withStoreTracking(tracking);
-    ConsumerFeed feed = startBilling(options);
+  @CsvSource({"true", "false"})
+  void shouldNotReportASkipAsARewind(boolean isTracked) throws Exception {
+    ConsumerFeed feed = startBilling(QUICK, isTracked);
     append("a");
     assertBilled("a");
     stopBilling(feed);
@@ -136,7 +134,7 @@ class WarningsTest extends DatabaseFixture {
         "INSERT INTO raftlog_position VALUES ('orders', 'billing', 2, 0, 3, -1, FALSE, 0), ('orders', 'billing', 2, 1, 1, -1, FALSE, 0)");
 
     cluster.await(log.skip("billing", 1));
-    startBilling(options);
+    startBilling(QUICK, isTracked);
 
     assertBilled("a", "d");
     assertThat(output.toString(UTF_8)).doesNotContain("was rewound");
@@ -146,13 +144,13 @@ class WarningsTest extends DatabaseFixture {
   void shouldLogARepairThatIsTooLongForTheStatus() {
     String name = "b".repeat(80);
     append("a");
-    ConsumerFeed feed = db.consume(log, name, UNTRACKED, DatabaseFixture::bill);
+    ConsumerFeed feed = startUntracked(name, QUICK, DatabaseFixture::bill);
     cluster.await(feed.caughtUp());
     stopBilling(feed);
     append("b", "c");
     cluster.await(log.seek(name, StartAt.offset(2)));
 
-    awaitPostponed(db.consume(log, name, UNTRACKED, DatabaseFixture::bill), "this instance's log");
+    awaitPostponed(startUntracked(name, QUICK, DatabaseFixture::bill), "this instance's log");
 
     assertThat(output.toString(UTF_8)).contains("= ('orders', '" + name + "')`");
   }
@@ -183,6 +181,10 @@ class WarningsTest extends DatabaseFixture {
     openRelay();
 
     assertThat(output.toString(UTF_8)).doesNotContain("previous owner");
+  }
+
+  private ConsumerFeed startBilling(ConsumeOptions options, boolean isTracked) {
+    return isTracked ? startBilling(options) : startUntracked(options);
   }
 
   /** Opens the outbox, and returns once it has relayed a row and committed its offset. */

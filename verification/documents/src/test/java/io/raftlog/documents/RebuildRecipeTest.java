@@ -13,7 +13,6 @@ import io.raftlog.Message;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.StartAt;
-import io.raftlog.StoreTracking;
 import io.raftlog.harness.database.PostgresServer;
 import io.raftlog.jdbc.Database;
 import java.lang.reflect.Proxy;
@@ -93,11 +92,10 @@ class RebuildRecipeTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"H2, AUTO", "H2, OFF", "PostgreSQL, AUTO", "PostgreSQL, OFF"})
-  void shouldApplyEachRecordOnceUnderLoad(
-      String product, StoreTracking tracking, @TempDir Path folder) throws Exception {
+  @CsvSource({"H2", "PostgreSQL"})
+  void shouldApplyEachRecordOnceUnderLoad(String product, @TempDir Path folder) throws Exception {
     start(product.equals("H2") ? h2() : postgres(folder));
-    ConsumeOptions options = ConsumeOptions.DEFAULT.withSlices(4).withStoreTracking(tracking);
+    ConsumeOptions options = ConsumeOptions.DEFAULT.withSlices(4);
     for (int instance = 0; instance < 2; instance++) {
       Database.of(pool).consume(log, "billing", options, RebuildRecipeTest::bill);
     }

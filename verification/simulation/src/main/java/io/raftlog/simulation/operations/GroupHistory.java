@@ -119,19 +119,20 @@ final class GroupHistory {
   }
 
   /**
-   * Updates the confirmed offsets, which say how far the group's database has committed. The map
-   * stays empty if the log tracks no database for the group.
+   * Updates the confirmed offsets, which say how far the group's database has committed. A slice
+   * without a confirmed offset has the value {@link ControlRun#UNTRACKED}.
    */
   private void followConfirmed(ControlRun.OfSubscription run, boolean wasThere) {
     boolean isTracked =
         wasThere
-            ? !confirmed.isEmpty()
+            ? !confirmed.containsValue(ControlRun.UNTRACKED)
             : run instanceof ControlRun.Claim claim && claim.tracksStore();
-    Map<SubscriptionId, Long> slices = isTracked ? positions.of(group.id) : Map.of();
+    long initial = isTracked ? 0 : ControlRun.UNTRACKED;
+    Map<SubscriptionId, Long> slices = positions.of(group.id);
     confirmed.keySet().retainAll(slices.keySet());
     slices.forEach(
         (slice, position) ->
-            confirmed.put(slice, Math.min(confirmed.getOrDefault(slice, 0L), position)));
+            confirmed.put(slice, Math.min(confirmed.getOrDefault(slice, initial), position)));
     if (run instanceof ControlRun.Position commit) {
       confirmed.computeIfPresent(
           commit.subscription(), (slice, old) -> Math.max(old, commit.confirmed()));
@@ -158,7 +159,8 @@ final class GroupHistory {
       Owner owner = owners.get(new Claimed(slice, moved.generation()));
       if (owner != null) {
         owner.committed = moved.position();
-        owner.confirmed = confirmed.getOrDefault(slice, Long.MAX_VALUE);
+        long stored = confirmed.getOrDefault(slice, ControlRun.UNTRACKED);
+        owner.confirmed = stored == ControlRun.UNTRACKED ? Long.MAX_VALUE : stored;
       }
     }
   }
