@@ -81,8 +81,10 @@ public final class MoveTo {
           out.println("Nothing was changed. Add --yes to move the offset.");
           return NOT_STARTED;
         }
-        Moves.move(connections, log, words.get(1), "", offset);
-        out.println("The offset was moved.");
+        out.println(
+            Moves.move(connections, log, words.get(1), "", offset)
+                ? "The offset was moved."
+                : "The offset was moved, but the group may still be paused. To continue, run `raftlog subscriptions resume`.");
         return DONE;
       }
     } catch (SQLException e) {

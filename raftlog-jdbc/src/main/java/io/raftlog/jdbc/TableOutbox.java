@@ -5,7 +5,6 @@ import io.raftlog.ConsumeOptions;
 import io.raftlog.ConsumerFeed;
 import io.raftlog.ConsumerStatus;
 import io.raftlog.Failure;
-import io.raftlog.GroupStatus;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
 import io.raftlog.ModuleThreads;
@@ -287,7 +286,7 @@ final class TableOutbox implements Outbox {
       return "log %s has no reachable leader; rows wait until a majority of its members is available"
           .formatted(group.logId());
     }
-    if (group.status().filter(GroupStatus::isPaused).isPresent()) {
+    if (group.isPaused()) {
       return "the relay is paused; run `%s`".formatted(group.resumeCommand());
     }
     ConsumerStatus election = feed.status();

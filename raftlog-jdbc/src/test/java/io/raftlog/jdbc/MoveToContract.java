@@ -2,11 +2,13 @@ package io.raftlog.jdbc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlog.ClientAccess;
 import io.raftlog.ClientEndpoint;
 import io.raftlog.ClientRights;
 import io.raftlog.ConsumerFeed;
+import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
@@ -18,10 +20,14 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The behavior of the command {@link MoveTo} on every supported database. */
+/**
+ * The behavior of {@link Database#moveTo} and the command {@link MoveTo} on every supported
+ * database.
+ */
 abstract class MoveToContract extends DatabaseFixture {
   private static final String TOKEN = "0f3b9c27d1e845a6";
 
@@ -70,6 +76,86 @@ abstract class MoveToContract extends DatabaseFixture {
     assertThat(run(1, "orders", "billing", "0"))
         .contains("no JDBC driver")
         .doesNotContain("secret");
+  }
+
+  @Test
+  void shouldApplyNothingTwiceIfAFailedMoveIsRepeated() throws Exception {
+    append("a", "b");
+    ConsumerFeed feed = startBilling(QUICK);
+    assertBilled("a", "b");
+    Sql.update(admin, "DELETE FROM bills");
+
+    assertThatThrownBy(() -> db.moveTo(losingResultOf("seek"), "billing", 0))
+        .isInstanceOf(IllegalStateException.class)
+        .satisfies(e -> assertThat(e.getSuppressed()[0]).hasMessageContaining("resume"));
+
+    assertThat(log.groups().get(0).isPaused()).isTrue();
+    cluster.await(() -> feed.status().slices().isEmpty());
+    assertThat(db.moveTo(log, "billing", 0)).isFalse();
+    cluster.await(log.resume("billing"));
+    assertBilled("a", "b");
+  }
+
+  @Test
+  void shouldMoveNoSliceBackIfAFailedForwardMoveIsRepeated() throws Exception {
+    append(items(0, 6));
+    db.consume(
+        log,
+        "billing",
+        QUICK.withSlices(2),
+        (connection, record) -> {
+          if (record.offset() == 0) {
+            throw new IllegalArgumentException("invalid");
+          }
+          bill(connection, record);
+        });
+    cluster.await(() -> query("SELECT item FROM bills").size() == 3);
+    assertThatThrownBy(() -> db.moveTo(losingResultOf("seek"), "billing", 1))
+        .isInstanceOf(IllegalStateException.class);
+
+    db.moveTo(log, "billing", 1);
+
+    cluster.await(log.resume("billing"));
+    assertBilled(items(1, 6));
+  }
+
+  @Test
+  void shouldNotFailAMoveThatMayHaveResumedTheGroup() throws Exception {
+    append("a");
+    startBilling(QUICK);
+    assertBilled("a");
+
+    assertThat(db.moveTo(losingResultOf("resume"), "billing", 0)).isFalse();
+
+    assertBilled("a", "a");
+  }
+
+  @Test
+  void shouldReportThatAPausedGroupStaysPaused() throws Exception {
+    startServedLog();
+    cluster.await(startBilling(QUICK).subscribed());
+    assertThat(db.moveTo(log, "billing", 0)).isTrue();
+    cluster.await(log.pause("billing"));
+
+    assertThat(run(0, "orders", "billing", "0", "--yes")).contains("subscriptions resume");
+
+    assertThat(log.groups().get(0).isPaused()).isTrue();
+  }
+
+  /** Returns a view of the log in which one operation takes effect, but reports a failure. */
+  private RaftLog losingResultOf(String operation) {
+    return FaultyPool.proxy(
+        RaftLog.class,
+        (self, method, arguments) -> {
+          Object result = method.invoke(log, arguments);
+          return method.getName().equals(operation)
+              ? ((CompletableFuture<?>) result)
+                  .thenRun(
+                      () -> {
+                        throw new IllegalStateException("the response was lost");
+                      })
+              : result;
+        });
   }
 
   /** Replaces the log with a new one, whose member serves clients over TCP. */

@@ -2,6 +2,7 @@ package io.raftlog.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlog.RaftLogs;
 import io.raftlog.spring.actuate.RaftLogMoveEndpoint;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -50,6 +51,13 @@ class MoveEndpointTest {
       assertThat(moved.getStatus()).isEqualTo(200);
       assertThat(moved.getBody().get("note")).asString().contains("Rebuilding a projection");
       assertThat(billed.take()).isEqualTo("a");
+
+      assertThat(moved.getBody()).containsEntry("paused", false);
+
+      context.getBean(RaftLogs.class).log("orders").pause("billing").join();
+      assertThat(endpoint.move("orders", "billing", 1).getBody())
+          .containsEntry("paused", true)
+          .hasEntrySatisfying("note", note -> assertThat(note).asString().contains("resume"));
 
       var tooFar = endpoint.move("orders", "billing", 2);
       assertThat(tooFar.getStatus()).isEqualTo(400);

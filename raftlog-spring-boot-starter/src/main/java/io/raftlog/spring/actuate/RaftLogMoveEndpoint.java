@@ -28,6 +28,8 @@ public final class RaftLogMoveEndpoint {
   private static final String NOTE =
       "A consumer group that is moved backwards applies its records again, whereas it skips applied records after a seek. "
           + RewindAdvice.REBUILD;
+  private static final String PAUSED_NOTE =
+      "The group may still be paused; to continue, run `raftlog subscriptions resume`. ";
 
   private final RaftLogs node;
   private final Supplier<Database> database;
@@ -43,15 +45,16 @@ public final class RaftLogMoveEndpoint {
    * @param log the log's name
    * @param name the name of the consumer group or outbox
    * @param offset a retained offset, or the end of the log
-   * @return the arguments and a {@code note} with status 200; or the field {@code error}, with
-   *     status 400 for an invalid argument, and 503 if the database or the log has failed
+   * @return the arguments, {@code paused} (whether the group must still be resumed) and a {@code
+   *     note} with status 200; or the field {@code error}, with status 400 for an invalid argument,
+   *     and 503 if the database or the log has failed
    * @throws InterruptedException if the thread is interrupted while it waits for the log
    */
   @WriteOperation
   public WebEndpointResponse<Map<String, Object>> move(String log, String name, long offset)
       throws InterruptedException {
     try {
-      database.get().moveTo(node.log(log), name, offset);
+      boolean isPaused = !database.get().moveTo(node.log(log), name, offset);
       LOG.info(
           "node={} log={} name={} was moved to offset {} through Actuator",
           node.id(),
@@ -59,7 +62,17 @@ public final class RaftLogMoveEndpoint {
           Printable.of(name),
           offset);
       return new WebEndpointResponse<>(
-          Map.of("log", log, "name", name, "offset", offset, "note", NOTE));
+          Map.of(
+              "log",
+              log,
+              "name",
+              name,
+              "offset",
+              offset,
+              "paused",
+              isPaused,
+              "note",
+              isPaused ? PAUSED_NOTE + NOTE : NOTE));
     } catch (IllegalArgumentException e) {
       return error(WebEndpointResponse.STATUS_BAD_REQUEST, String.valueOf(e.getMessage()));
     } catch (SQLException | RuntimeException e) {

@@ -395,6 +395,12 @@ final class RepairSequence {
           database.moveTo(log, GROUP, offset);
           return true;
         });
+    // A repeated move leaves the group paused.
+    retrying(
+        () -> {
+          log.resume(GROUP).join();
+          return true;
+        });
   }
 
   private void acceptLoss(long before, Predicate<Integer> isSkipped) {
