@@ -161,6 +161,35 @@ class DeciderSnapshotContractTest {
   }
 
   @Test
+  void shouldUseASnapshotWhoseDecodedStateEncodesToAnotherLength() throws Exception {
+    // Like a HashMap that has shrunk, a decoded list is equal, but its encoding differs.
+    Codec<List<Long>> withCapacity =
+        Codec.TEXT.map(
+            text -> List.of(Long.valueOf(text.strip())),
+            list -> list.get(0) + (list instanceof ArrayList ? " " : ""));
+    Decider<List<Long>> lists =
+        instance()
+            .<List<Long>>decider(
+                LOG,
+                () -> List.of(0L),
+                (old, event) -> {
+                  applied.incrementAndGet();
+                  return new ArrayList<>(List.of(Bank.apply(old.get(0), event)));
+                })
+            .withSnapshots(SNAPSHOTS, "list", withCapacity);
+    deposit(plain(LOG), "a", EVENTS, 1);
+
+    await()
+        .atMost(SOON)
+        .untilAsserted(
+            () -> {
+              applied.set(0);
+              assertThat(lists.state("a")).containsExactly((long) EVENTS);
+              assertThat(applied).hasValue(0);
+            });
+  }
+
+  @Test
   void shouldReplaceASnapshotThatLacksAField() throws Exception {
     record Account(long cents, long deposits) {}
     Codec<Account> tolerant =
