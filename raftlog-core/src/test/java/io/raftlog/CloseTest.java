@@ -171,6 +171,36 @@ class CloseTest {
   }
 
   @Test
+  void shouldWaitForSentRecordsWhenANodeCloses() throws InterruptedException {
+    RaftLogNode node = cluster.node("n1");
+    Producer producer = get(node.log(LOG).producer("p"));
+    cluster.network.isolate(node.id());
+    var sent = producer.send(RECORD);
+
+    CompletableFuture<Void> closed = beginClose(node::close);
+    await().atMost(SOON).until(() -> producer.append(RECORD).isCompletedExceptionally());
+    cluster.network.heal();
+    get(closed);
+
+    assertThat(get(sent).offset()).isZero();
+  }
+
+  @Test
+  void shouldThrowIfANodeClosesWithASentRecordThatIsUnconfirmed() throws InterruptedException {
+    RaftLogNode node = cluster.node("n1");
+    Producer producer = get(node.log(LOG).producer("p"));
+    cluster.network.isolate(node.id());
+    var unused = producer.send(RECORD);
+
+    assertThatThrownBy(node::close)
+        .isInstanceOf(AppendOutcomeUnknownException.class)
+        .hasMessageContaining("node n1 was closed with 1 appends");
+
+    assertThat(node.isAlive()).isFalse();
+    node.close();
+  }
+
+  @Test
   void shouldCloseAProducerOnTheOnlyThreadOfItsCallbackExecutor() {
     ExecutorService loop = Executors.newSingleThreadExecutor();
     try (RaftLogClient client = builder(SOON).callbackExecutor(loop).start()) {

@@ -128,14 +128,17 @@ final class ServedCluster implements AutoCloseable {
     network.heal();
     clients.forEach(ServedCluster::closeAfterTest);
     nodes.values().stream()
-        .map(node -> CompletableFuture.runAsync(node::close, task -> new Thread(task).start()))
+        .map(
+            node ->
+                CompletableFuture.runAsync(
+                    () -> closeAfterTest(node), task -> new Thread(task).start()))
         .toList()
         .forEach(CompletableFuture::join);
   }
 
-  static void closeAfterTest(RaftLogClient client) {
+  static void closeAfterTest(RaftLogs instance) {
     try {
-      client.close();
+      instance.close();
     } catch (AppendOutcomeUnknownException | IllegalStateException e) {
       // Many tests leave failed or unconfirmed appends behind.
     }

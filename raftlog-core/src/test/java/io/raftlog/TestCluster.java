@@ -160,7 +160,7 @@ final class TestCluster implements AutoCloseable {
   /** Closes a node gracefully. */
   void stop(String id) {
     closeClient(id);
-    nodes.remove(id).close();
+    ServedCluster.closeAfterTest(nodes.remove(id));
   }
 
   /**
@@ -170,7 +170,7 @@ final class TestCluster implements AutoCloseable {
   void kill(String id) {
     network.isolate(id);
     disk(id).crash();
-    nodes.remove(id).close();
+    ServedCluster.closeAfterTest(nodes.remove(id));
     closeClient(id);
   }
 
@@ -356,7 +356,10 @@ final class TestCluster implements AutoCloseable {
     members.forEach(this::closeClient);
     CompletableFuture<?>[] closing =
         nodes.values().stream()
-            .map(node -> CompletableFuture.runAsync(node::close, TestCluster::onThread))
+            .map(
+                node ->
+                    CompletableFuture.runAsync(
+                        () -> ServedCluster.closeAfterTest(node), TestCluster::onThread))
             .toArray(CompletableFuture[]::new);
     CompletableFuture.allOf(closing).join();
     nodes.clear();

@@ -13,6 +13,7 @@ import io.raftlog.PeerStatus;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogClient;
 import io.raftlog.RaftLogNode;
+import io.raftlog.RaftLogs;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
 import io.raftlog.memory.MemoryNetwork;
@@ -220,7 +221,7 @@ public final class TestCluster implements AutoCloseable {
   public void kill(RaftLogNode node) {
     host(node).transport().close();
     host(node).endpoint().close();
-    node.close();
+    closeQuietly(node);
   }
 
   /**
@@ -228,7 +229,7 @@ public final class TestCluster implements AutoCloseable {
    * closed.
    */
   public void stop(RaftLogNode node) {
-    host(node).node().close();
+    closeQuietly(host(node).node());
   }
 
   /**
@@ -471,15 +472,15 @@ public final class TestCluster implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    clients.forEach(TestCluster::closeAfterTest);
-    hosts.values().forEach(host -> host.node().close());
+    clients.forEach(TestCluster::closeQuietly);
+    hosts.values().forEach(host -> closeQuietly(host.node()));
   }
 
-  private static void closeAfterTest(RaftLogClient client) {
+  private static void closeQuietly(RaftLogs instance) {
     try {
-      client.close();
+      instance.close();
     } catch (AppendOutcomeUnknownException | IllegalStateException e) {
-      // A test may leave failed or unconfirmed appends behind, and its log is discarded anyway.
+      // A test may leave failed or unconfirmed appends behind, for example by killing a node.
     }
   }
 

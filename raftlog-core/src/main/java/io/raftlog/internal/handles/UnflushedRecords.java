@@ -86,11 +86,14 @@ public final class UnflushedRecords {
 
   static @Nullable RuntimeException failureOfClose(
       String owner, long unconfirmed, UncheckedFailures failures) {
-    return unconfirmed == 0
-        ? failures.failureOfClose(owner)
-        : new AppendOutcomeUnknownException(
-            "%s was closed with %s appends that the log has not confirmed in time, so their records may be missing. To wait longer, wait for Producer.flush() or for their futures before closing"
-                .formatted(owner, unconfirmed));
+    return unconfirmed == 0 ? failures.failureOfClose(owner) : unconfirmed(owner, unconfirmed);
+  }
+
+  /** Returns the failure of a close that has given up on appends which nobody has checked. */
+  public static AppendOutcomeUnknownException unconfirmed(String owner, long unconfirmed) {
+    return new AppendOutcomeUnknownException(
+        "%s was closed with %s appends that the log has not confirmed in time, so their records may be missing. To wait longer, wait for Producer.flush() or for their futures before closing"
+            .formatted(owner, unconfirmed));
   }
 
   /**
