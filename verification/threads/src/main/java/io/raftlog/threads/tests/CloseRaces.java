@@ -19,6 +19,7 @@ import io.raftlog.RaftLog;
 import io.raftlog.RaftLogClient;
 import io.raftlog.RaftLogException;
 import io.raftlog.RaftLogNode;
+import io.raftlog.RaftLogs;
 import io.raftlog.ReadOptions;
 import io.raftlog.Replicated;
 import io.raftlog.StartAt;
@@ -55,7 +56,7 @@ public final class CloseRaces {
     RaftLogNode node = Nodes.start(storage);
     Calls calls = new Calls(node.log(LOG), node.events(LOG));
 
-    calls.raceWith(node::close);
+    calls.raceWith(() -> close(node));
 
     try (RaftLogNode restarted = Nodes.start(storage.reopened())) {
       Nodes.checkOutcomes(calls.appends, Nodes.contents(restarted.log(LOG)));
@@ -97,17 +98,18 @@ public final class CloseRaces {
               .start();
       Calls calls = new Calls(client.log(LOG), client.events(LOG));
 
-      calls.raceWith(
-          () -> {
-            try {
-              client.close();
-            } catch (AppendOutcomeUnknownException | IllegalStateException e) {
-              // The close reports an append whose thread has not checked the future yet.
-              check(String.valueOf(e.getMessage()).contains(" appends "), "close threw %s", e);
-            }
-          });
+      calls.raceWith(() -> close(client));
 
       Nodes.checkOutcomes(calls.appends, Nodes.contents(node.log(LOG)));
+    }
+  }
+
+  private static void close(RaftLogs instance) {
+    try {
+      instance.close();
+    } catch (AppendOutcomeUnknownException | IllegalStateException e) {
+      // The close reports an append whose thread has not checked the future yet.
+      check(String.valueOf(e.getMessage()).contains(" appends "), "close threw %s", e);
     }
   }
 
