@@ -256,7 +256,7 @@ final class GroupHistory {
               || failure instanceof IllegalArgumentException,
           "FailsAsDocumented",
           () -> seekKey + " failed with " + failure);
-      // Removing an unsliced subscription writes no seek, so removals need not have one.
+      // Removing a missing subscription writes no seek, so removals need not have one.
       if (failure != null || !order.future().isDone() || order.mode() == Mode.REMOVE) {
         unsure.merge(seekKey, 1, Integer::sum);
       } else {
