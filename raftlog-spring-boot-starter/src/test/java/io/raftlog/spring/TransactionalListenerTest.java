@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlog.Batch;
 import io.raftlog.StartAt;
+import io.raftlog.jdbc.Database;
 import io.raftlog.junit.RaftLogCluster;
 import io.raftlog.junit.TestCluster;
 import java.sql.Connection;
@@ -245,6 +246,16 @@ class TransactionalListenerTest {
         .hasMessageContaining("must be void");
     assertThatThrownBy(() -> Contexts.on(cluster.leader(), new Batches()))
         .hasMessageContaining("DataSource");
+  }
+
+  @Test
+  void shouldNotStartWithoutTheLedgersMigration() throws SQLException {
+    Database.of(database).createTables();
+    database.jdbc.execute("DROP TABLE raftlog_failure, raftlog_gap");
+
+    assertThatThrownBy(
+            () -> database.start(cluster.leader(), new Batches(), "jdbc.initialize-schema=never"))
+        .hasMessageContaining("schema-h2-2.sql");
   }
 
   class Impatient {
