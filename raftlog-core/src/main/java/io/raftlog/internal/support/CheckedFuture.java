@@ -84,15 +84,6 @@ public final class CheckedFuture<T> extends CompletableFuture<T> {
     return super.getNow(valueIfAbsent);
   }
 
-  /** Unlike the inherited method, this adds no callback that would count as a check. */
-  @Override
-  public CompletableFuture<T> orTimeout(long timeout, TimeUnit unit) {
-    CompletableFuture<Boolean> timer = new CompletableFuture<Boolean>().orTimeout(timeout, unit);
-    observe(this, thrown -> timer.complete(true));
-    var unused = timer.exceptionally(this::completeExceptionally);
-    return this;
-  }
-
   /** Overrides {@code Future.exceptionNow} on Java 19 and later. */
   @SuppressWarnings("MissingOverride")
   public Throwable exceptionNow() {
@@ -123,7 +114,10 @@ public final class CheckedFuture<T> extends CompletableFuture<T> {
 
   @Override
   public CompletableFuture<T> whenComplete(BiConsumer<? super T, ? super Throwable> action) {
-    onCheck.run();
+    // orTimeout and completeOnTimeout add a callback of the JDK, which only cancels their timer.
+    if (action.getClass().getNestHost() != CompletableFuture.class) {
+      onCheck.run();
+    }
     return super.whenComplete(action);
   }
 
