@@ -124,8 +124,8 @@ class EarlierBuildTest {
     // The one message that was reworded since the last release.
     return withoutVariableParts(text.toString())
         .replace(
-            "subscribe(), subscription() and consumers of older raftlog versions receive",
-            "but read() returns them");
+            "skip the copies, but read(), subscribe(), subscription() and consumers of older raftlog versions receive them",
+            "and subscribers skip the copies, but read() returns them");
   }
 
   /**
