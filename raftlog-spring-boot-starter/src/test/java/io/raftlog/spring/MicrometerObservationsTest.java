@@ -15,6 +15,7 @@ import io.micrometer.observation.transport.ReceiverContext;
 import io.micrometer.observation.transport.SenderContext;
 import io.raftlog.AppendResult;
 import io.raftlog.DeadLetter;
+import io.raftlog.Message;
 import io.raftlog.SequenceReusedException;
 import io.raftlog.junit.RaftLogCluster;
 import io.raftlog.junit.TestCluster;
@@ -169,6 +170,36 @@ class MicrometerObservationsTest {
               append ->
                   assertThatThrownBy(append::join)
                       .hasCauseInstanceOf(SequenceReusedException.class));
+    }
+  }
+
+  @Test
+  void shouldRejectATracedAppendThatLacksAHeaderOfTheStoredRecord(TestCluster cluster) {
+    registry.observationConfig().observationHandler(new Tracer());
+    try (var context = Contexts.on(cluster.leader(), registry)) {
+      RaftLogTemplate template = context.getBean(RaftLogTemplate.class);
+      BiFunction<String, Message, CompletableFuture<AppendResult>> request =
+          (trace, message) ->
+              Observation.createNotStarted(trace, registry)
+                  .observe(() -> template.appendOnce("test", "shop", 0, message));
+      cluster.await(request.apply("first", Message.ofText("a").withTextHeader("refund", "true")));
+
+      assertThatThrownBy(request.apply("other", Message.ofText("a"))::join)
+          .hasCauseInstanceOf(SequenceReusedException.class);
+    }
+  }
+
+  @Test
+  void shouldDeduplicateAnUntracedRetryOfATracedAppend(TestCluster cluster) {
+    Message traced =
+        Message.ofText("a").withTextHeader("traceparent", "00-1").withTextHeader("country", "de");
+    cluster.await(cluster.leader().log("test").append("shop", 0, traced));
+
+    try (var context = Contexts.on(cluster.leader(), new Object())) {
+      RaftLogTemplate template = context.getBean(RaftLogTemplate.class);
+
+      assertThat(cluster.await(template.appendOnce("test", "shop", 0, "a")).outcome())
+          .isEqualTo(AppendResult.Outcome.DUPLICATE);
     }
   }
 

@@ -8,7 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.regex.Pattern;
 
 /**
  * Adds trace headers to the events of one request, and removes them from the request's outcome, so
@@ -19,12 +18,6 @@ import java.util.regex.Pattern;
  * <p>A call is one span, even if its decision runs several times.
  */
 final class DecisionTrace {
-  /**
-   * The W3C and B3 headers. Baggage is omitted, because events are kept permanently, and its header
-   * names can differ in a retry.
-   */
-  private static final Pattern NAMES = Pattern.compile("(?i)traceparent|tracestate|b3|x-b3-.+");
-
   /**
    * Leaves three headers free, which the log needs for the id, its scope and the request's
    * fingerprint.
@@ -40,7 +33,9 @@ final class DecisionTrace {
 
   DecisionTrace(Map<String, String> propagated) {
     headers = new LinkedHashMap<>(propagated);
-    headers.keySet().removeIf(name -> !isTraceHeader(name));
+    // Omit baggage, because events are kept permanently, and its header names can differ in a
+    // retry.
+    headers.keySet().removeIf(name -> !TraceHeaders.contains(name));
   }
 
   Decider.Outcome run(Observations.DeciderCall call) throws InterruptedException {
@@ -51,7 +46,8 @@ final class DecisionTrace {
   }
 
   private Message withTrace(Message event) {
-    hasOwnTrace |= event.headers().stream().anyMatch(header -> isTraceHeader(header.name()));
+    hasOwnTrace |=
+        event.headers().stream().anyMatch(header -> TraceHeaders.contains(header.name()));
     return hasOwnTrace ? event : MicrometerObservations.withHeaders(event, headers, MAX_HEADERS);
   }
 
@@ -59,15 +55,11 @@ final class DecisionTrace {
     Message plain =
         Message.of(bytesOf(event.payload())).withKey(bytesOf(Objects.requireNonNull(event.key())));
     for (Header header : event.headers()) {
-      if (!isTraceHeader(header.name())) {
+      if (!TraceHeaders.contains(header.name())) {
         plain = plain.withHeader(header.name(), bytesOf(header.value()));
       }
     }
     return plain;
-  }
-
-  private static boolean isTraceHeader(String name) {
-    return NAMES.matcher(name).matches();
   }
 
   private static byte[] bytesOf(ByteBuffer buffer) {
