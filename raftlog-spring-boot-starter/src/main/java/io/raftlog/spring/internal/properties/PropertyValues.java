@@ -64,10 +64,11 @@ final class PropertyValues {
           !value.equalsIgnoreCase("forever"),
           "%s is \"%s\", which is not a duration; write retention=forever, without an age"
               .formatted(property, value));
-    } else if (option.equals("maxbytes")) {
+    } else if (option.endsWith("bytes")) {
       Assert.isTrue(
-          !value.matches("[1-9][0-9]{0,2}"),
-          "%s is \"%s\", which means bytes; add a unit, such as GB".formatted(property, value));
+          !isSmallUnitlessSize(value),
+          "%s is \"%s\", which means bytes, so almost all records could be trimmed; add a unit, such as MB or GB, or B if bytes are intended"
+              .formatted(property, value));
     }
   }
 
@@ -75,7 +76,7 @@ final class PropertyValues {
    * Returns whether a size has no unit and is positive but below 1 MiB, which suggests that the
    * unit was forgotten.
    */
-  static boolean isSmallUnitlessSize(String value) {
+  private static boolean isSmallUnitlessSize(String value) {
     return value.matches("0*[1-9][0-9]{0,6}")
         && Long.parseLong(value) < DataSize.ofMegabytes(1).toBytes();
   }
