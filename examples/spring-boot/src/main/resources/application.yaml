@@ -6,7 +6,6 @@ raftlog:
   cluster: shop
   logs: orders, invoices, unbilled
   events.logs: orders # the key index, which appendRequest needs
-  listener.unknown-types: fail
 
 management:
   endpoints.web.exposure.include: health, metrics, raftlog

@@ -9,7 +9,6 @@ spring:
 raftlog:
   logs: payments, accounts, snapshots, failed
   events.logs: accounts, snapshots
-  listener.unknown-types: fail
   jdbc.idle-timeout: 5s
 ---
 # The application's own transactions need a timeout at both ends. A worker has no such transactions, and relies on raftlog's limits.

@@ -17,9 +17,7 @@ package io.raftlog.spring;
  *     RaftLogListeners#skipped} counts skipped records of unknown types separately
  * @param failures the number of failed delivery attempts
  * @param deadLetters the number of records sent to the dead-letter log
- * @param problem why the listener is retrying, waiting or cannot receive records, or which records
- *     of unknown types it has skipped although skipping was not explicitly configured; otherwise
- *     empty
+ * @param problem why the listener is retrying, waiting or cannot receive records; otherwise empty
  */
 public record ListenerStatus(
     String name,

@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
  * type replaces it. A {@code String} (as UTF-8), a {@code byte[]} and a {@code ByteBuffer} bypass
  * the converter. Implementations must be thread-safe.
  *
- * <p>The default uses the application's mapper bean, and prefers Jackson 3 to Jackson 2. With
- * Jackson 2, it parses each payload twice, to detect changed fields. If the application has several
- * Jackson 2 mappers, none of them primary, and no Jackson 3 mapper, it uses the mapper that writes
- * JSON, and startup fails unless exactly one of them does.
+ * <p>The default uses a copy of the application's mapper bean, and prefers Jackson 3 to Jackson 2.
+ * The copy keeps the offsets and zones of times, and rejects a class whose JSON would lose a field.
+ * If the application has several Jackson 2 mappers, none of them primary, and no Jackson 3 mapper,
+ * it uses the mapper that writes JSON, and startup fails unless exactly one of them does.
  */
 public interface PayloadConverter {
   /** {@return the payload for an object} */

@@ -7,10 +7,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Gives a payload class a stable type name. Subclasses inherit the name unless they declare their
- * own, so annotate each subclass that listeners must distinguish. The {@link RaftLogTemplate}
- * writes the name into the header {@value #HEADER}; without this annotation it writes the simple
- * class name.
+ * Gives a payload class a stable type name. The {@link RaftLogTemplate} writes the name into the
+ * header {@value #HEADER}; without this annotation it writes the simple class name. A subclass that
+ * only inherits the name is rejected, unless its payload has a Jackson type id.
  *
  * <p>A {@link RaftLogListener} for an annotated class never receives records of other types, but it
  * does receive the subclasses in its {@code JsonSubTypes}, and records without the header. See

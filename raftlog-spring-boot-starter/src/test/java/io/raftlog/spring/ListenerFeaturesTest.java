@@ -306,6 +306,9 @@ class ListenerFeaturesTest {
             calls.add(orders);
             records.forEach(record -> calls.add(record.offset()));
           }
+
+          @RaftLogListener(log = "test", subscription = "t")
+          void undo(Cancelled order) {}
         };
     try (var context =
         Contexts.start(

@@ -7,7 +7,6 @@ import io.raftlog.junit.TestCluster;
 import io.raftlog.spring.RaftLogListener.UnknownTypes;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,7 +25,6 @@ class ListenerTypesTest {
 
   private static final Placed PLACED = new Placed("2", "ann", "tea");
 
-  @AutoClose private final LogLines lines = new LogLines();
   private final List<Object> calls = new CopyOnWriteArrayList<>();
 
   final class Billing {
@@ -73,19 +71,13 @@ class ListenerTypesTest {
 
   @ParameterizedTest
   @CsvSource({
-    "DEAD=, 1, 1, 0, true",
-    "DEAD=dead, 1, 0, 1, false",
-    "DEAD=dead listener.unknownTypes=fail, 1, 0, 1, false",
-    "DEAD=dead RAFTLOG_LISTENER_UNKNOWN_TYPES=skip, 1, 1, 0, false",
-    "listener.unknown-types=convert, 2, 0, 0, false"
+    "DEAD=dead, 1, 0, 1",
+    "DEAD=dead listener.unknownTypes=fail, 1, 0, 1",
+    "DEAD=dead RAFTLOG_LISTENER_UNKNOWN_TYPES=skip, 1, 1, 0",
+    "listener.unknown-types=convert, 2, 0, 0"
   })
   void shouldHandleSkipOrDeadLetterARecordOfARenamedClassAsConfigured(
-      String settings,
-      int handled,
-      int skipped,
-      int deadLetters,
-      boolean warns,
-      TestCluster cluster) {
+      String settings, int handled, int skipped, int deadLetters, TestCluster cluster) {
     try (var context =
         Contexts.on(cluster.leader("test"), new Billing(), settings.split(" ", -1))) {
       RaftLogListeners listeners = context.getBean(RaftLogListeners.class);
@@ -97,13 +89,22 @@ class ListenerTypesTest {
       listeners.stop();
 
       ListenerStatus status = listeners.statuses().get(0);
-      String problem = "skipped 1 record(s) of unknown types, most recently Order at offset 0";
       assertThat(status.handled()).isEqualTo(handled);
       assertThat(status.deadLetters()).isEqualTo(deadLetters);
       assertThat(Contexts.count(context, "raftlog.listener.skipped")).isEqualTo(skipped);
-      assertThat(status.problem().contains(problem)).isEqualTo(warns);
-      assertThat(lines.warnings().toString().contains(problem)).isEqualTo(warns);
     }
+  }
+
+  @Test
+  void shouldBlockAtAnUnknownTypeWithTheSameFieldsByDefault(TestCluster cluster) {
+    record Returned(String id, String customer, String item) {}
+    try (var context = Contexts.on(cluster.leader("test"), new Billing())) {
+      cluster.await(
+          context.getBean(RaftLogTemplate.class).append("test", new Returned("2", "ann", "tea")));
+      RaftLogListeners listeners = context.getBean(RaftLogListeners.class);
+      cluster.await(() -> listeners.statuses().get(0).failures() >= 2);
+    }
+    assertThat(calls).isEmpty();
   }
 
   @Test

@@ -11,7 +11,6 @@ import io.raftlog.Message;
 import io.raftlog.junit.RaftLogCluster;
 import io.raftlog.junit.TestCluster;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -48,12 +47,7 @@ class TypeHierarchyTest {
   @JsonIgnoreProperties("@type")
   record PaidView(int id) {}
 
-  @RaftLogType("transfer")
-  sealed interface Transfer {}
-
-  record Credit(int id) implements Transfer {}
-
-  record Debit(int id) implements Transfer {}
+  record Credit(int id) {}
 
   interface Shop {
     record Opened(String city) {}
@@ -133,20 +127,6 @@ class TypeHierarchyTest {
     }
   }
 
-  static final class Mistaken {
-    @RaftLogListener(log = "test", subscription = "a")
-    void debit(Debit event) {}
-
-    @RaftLogListener(log = "test", subscription = "b")
-    void debitAgain(Debit event) {}
-
-    @RaftLogListener(log = "test", subscription = "c", batch = true)
-    void wrapped(List<Optional<PaidView>> events) {}
-
-    @RaftLogListener(log = "test", subscription = "d")
-    void anything(Optional<Object> event) {}
-  }
-
   @Test
   void shouldDeliverSubtypesToEveryFormOfListenerWithoutAWarning(TestCluster cluster) {
     Closed last = new Closed(4);
@@ -216,25 +196,5 @@ class TypeHierarchyTest {
       cluster.await(() -> routed.size() == 3);
     }
     assertThat(routed).containsExactly("paid", "charged", "default");
-  }
-
-  @Test
-  void shouldWarnOnceIfTheHeaderCannotDistinguishClasses(TestCluster cluster) {
-    try (var context = Contexts.on(cluster.leader("test"), new Mistaken())) {
-      assertThat(lines.warnings())
-          .satisfiesExactlyInAnyOrder(
-              line -> assertThat(line).contains("$Debit inherits", "$Transfer", "own @RaftLogType"),
-              line -> assertThat(line).contains("$PaidView>", "without Optional"));
-
-      cluster.await(
-          context
-              .getBean(RaftLogTemplate.class)
-              .appendAll("test", List.of(new Credit(1), new Debit(2), new Debit(3))));
-      assertThat(lines.warnings())
-          .hasSize(3)
-          .last()
-          .asString()
-          .contains("$Credit and", "$Debit are both written");
-    }
   }
 }

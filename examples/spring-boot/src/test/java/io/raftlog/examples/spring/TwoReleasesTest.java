@@ -141,6 +141,6 @@ class TwoReleasesTest {
             context ->
                 ((GenericApplicationContext) context)
                     .registerBean(RaftLogNode.class, () -> node.start()))
-        .run("--spring.config.name=two-releases", "--raftlog.listener.unknown-types=fail");
+        .run("--spring.config.name=two-releases");
   }
 }

@@ -14,6 +14,7 @@ import io.raftlog.spring.internal.payloads.UnconvertibleException;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
+import java.lang.reflect.TypeVariable;
 import java.lang.reflect.WildcardType;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.GenericTypeResolver;
 import org.springframework.core.MethodParameter;
@@ -61,14 +61,8 @@ final class ListenerArguments {
     this.isBatch = isBatch;
     this.rules = rules;
     int payloads = 0;
-    boolean getsRecord =
-        Stream.of(method.getGenericParameterTypes())
-            .map(type -> GenericTypeResolver.resolveType(type, beanType))
-            .filter(type -> !type.equals(Batch.class))
-            .anyMatch(type -> (isBatch ? elementOf(type) : type).equals(LogRecord.class));
     for (MethodParameter parameter : new AnnotatedMethod(method).getMethodParameters()) {
-      Type declared =
-          GenericTypeResolver.resolveType(parameter.getGenericParameterType(), beanType);
+      Type declared = resolve(parameter.getGenericParameterType(), beanType);
       if (declared.equals(Batch.class)) {
         Assert.isTrue(isBatch, "a Batch parameter needs batch = true");
         Assert.isTrue(batchIndex < 0, "it must take at most one Batch");
@@ -88,7 +82,7 @@ final class ListenerArguments {
       } else {
         payloads++;
         payloadIndex = readers.size();
-        payloadReader = new PayloadReader(type, converter, getsRecord, rules);
+        payloadReader = new PayloadReader(type, converter, rules);
         readers.add(payloadReader::read);
       }
     }
@@ -147,6 +141,17 @@ final class ListenerArguments {
       throw new Payloads.MismatchException(
           "cannot convert the %s to %s".formatted(what, target.getName()), e);
     }
+  }
+
+  /**
+   * Spring alone would resolve {@code T} to a raw class, such as {@code List} for a list of orders.
+   */
+  private static Type resolve(Type parameter, Class<?> beanType) {
+    Type argument =
+        parameter instanceof TypeVariable<?> variable
+            ? GenericTypeResolver.getTypeVariableMap(beanType).get(variable)
+            : null;
+    return GenericTypeResolver.resolveType(argument == null ? parameter : argument, beanType);
   }
 
   private static Type elementOf(Type list) {

@@ -14,6 +14,7 @@ import io.raftlog.spring.RaftLogListener;
 import io.raftlog.spring.RaftLogListener.UnknownTypes;
 import io.raftlog.spring.RaftLogProperties;
 import io.raftlog.spring.internal.Names;
+import io.raftlog.spring.internal.payloads.TypeCollisions;
 import io.raftlog.spring.internal.payloads.TypeRules;
 import io.raftlog.spring.internal.payloads.UnconvertibleException;
 import java.lang.reflect.AnnotatedElement;
@@ -81,7 +82,6 @@ public record ListenerMethod(
             annotation.unknownTypes() == UnknownTypes.DEFAULT
                 ? unknownTypes
                 : annotation.unknownTypes(),
-            !deadLetterLog.isEmpty(),
             typesByLog.computeIfAbsent(log, id -> new ConcurrentHashMap<>()));
     return new ListenerMethod(
         beanName + "." + method.getName(),
@@ -94,6 +94,11 @@ public record ListenerMethod(
         deadLetterLog,
         parseConcurrency(names.apply(annotation.concurrency())),
         parseTiming(annotation, names));
+  }
+
+  /** Throws {@link IllegalArgumentException} if the payload's type name is ambiguous on the log. */
+  public void checkTypeNames(TypeCollisions collisions) {
+    arguments.payload().ifPresent(reader -> collisions.checkReader(log, reader));
   }
 
   private static String subscriptionOf(RaftLogListener annotation) {

@@ -6,6 +6,7 @@ import io.raftlog.internal.shared.RedactedException;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.NestedExceptionUtils;
 import org.springframework.util.ClassUtils;
 import tools.jackson.core.JacksonException;
 
@@ -32,6 +33,10 @@ final class ConversionFailures {
   static String describe(Exception failure) {
     if (failure instanceof Payloads.MismatchException) {
       return String.valueOf(failure.getMessage());
+    }
+    if (NestedExceptionUtils.getMostSpecificCause(failure)
+        instanceof ClassCheck.RejectedClassException rejected) {
+      return String.valueOf(rejected.getMessage());
     }
     return failure.getClass().getName()
         + (HAS_JACKSON_2 ? Jackson2.detailsOf(failure) : "")
