@@ -109,10 +109,7 @@ public final class ConsumerMutants {
                       TABLE,
                       "mapToLong(this::positionOf).min()",
                       "mapToLong(this::positionOf).max()")
-                  .and(
-                      "handles/consume/Seeks.java",
-                      "positions.size() > 1",
-                      "positions.size() < 0")
+                  .and("handles/consume/Seeks.java", "positions.size() > 1", "positions.size() < 0")
                   .andIsSlow(),
               Mutant.of(
                   "a skip moves all slices",

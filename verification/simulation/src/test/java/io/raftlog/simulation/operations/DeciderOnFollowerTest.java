@@ -11,7 +11,9 @@ import io.raftlog.Codec;
 import io.raftlog.Decider;
 import io.raftlog.Producer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -98,14 +100,15 @@ class DeciderOnFollowerTest {
           NodeProcess follower = zones.member(1);
           zones.appendHistory(KEY);
           zones.site.starved.add(follower.id());
-          AtomicLong saves = new AtomicLong();
+          Set<Integer> savingCalls = new HashSet<>();
 
           for (int i = 0; i < 5; i++) {
-            assertThat(zones.await(state(follower, saves::incrementAndGet)))
+            int call = i;
+            assertThat(zones.await(state(follower, () -> savingCalls.add(call))))
                 .isEqualTo(LONG_HISTORY);
             zones.script.sleep(2 * Site.SECOND);
           }
-          assertThat(saves).hasValue(1);
+          assertThat(savingCalls).containsExactly(0);
 
           zones.site.starved.clear();
           for (int i = 0; i < 2; i++) {
