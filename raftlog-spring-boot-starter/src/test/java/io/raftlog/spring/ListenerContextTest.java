@@ -1,6 +1,7 @@
 package io.raftlog.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlog.junit.RaftLogCluster;
 import io.raftlog.junit.TestCluster;
@@ -44,11 +45,13 @@ class ListenerContextTest {
   @Retention(RetentionPolicy.RUNTIME)
   @interface Retryable {}
 
-  static class RetryingMethods {
+  static class RetryingMethod {
     @Retryable
     @RaftLogListener(log = "test", subscription = "a", transactional = true)
     void bill(String order) {}
+  }
 
+  static class RetryingOutsideTransactions {
     @Transactional
     @RaftLogListener(log = "test", subscription = "b", transactional = true)
     void ship(String order) {}
@@ -77,17 +80,14 @@ class ListenerContextTest {
   }
 
   @Test
-  void shouldWarnOfRetriesInsideTheListenersTransaction(TestCluster cluster) {
-    for (Object bean : List.of(new RetryingMethods(), new RetryingClass())) {
-      try (var lines = new LogLines();
-          var database = new TestDatabase()) {
-        database.start(cluster.leader(), bean, "listener.auto-startup=false").close();
+  void shouldRejectOnlyRetriesInsideTheListenersTransaction(TestCluster cluster) {
+    String stopped = "listener.auto-startup=false";
+    try (var database = new TestDatabase()) {
+      database.start(cluster.leader(), new RetryingOutsideTransactions(), stopped).close();
 
-        assertThat(lines.warnings())
-            .filteredOn(line -> line.contains("@Retryable"))
-            .singleElement()
-            .asString()
-            .contains("bean.bill", "remove");
+      for (Object bean : List.of(new RetryingMethod(), new RetryingClass())) {
+        assertThatThrownBy(() -> database.start(cluster.leader(), bean, stopped))
+            .hasMessageContainingAll("bean.bill", "@Retryable", "remove");
       }
     }
   }

@@ -20,10 +20,12 @@ import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
 import java.net.SocketException;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -111,7 +113,7 @@ class ListenerFeaturesTest {
     append(cluster, "1", "2", "3", "x");
     Object bean =
         new Object() {
-          @RaftLogListener(log = "test", batch = true, maxBatch = 2)
+          @RaftLogListener(log = "test", subscription = "", batch = true, maxBatch = 2)
           void take(List<? extends Integer> numbers) {
             calls.add(numbers);
           }
@@ -132,21 +134,21 @@ class ListenerFeaturesTest {
         cluster,
         "each parameter is a List",
         new Object() {
-          @RaftLogListener(log = "test", batch = true)
+          @RaftLogListener(log = "test", subscription = "", batch = true)
           void take(String text) {}
         });
     assertRejected(
         cluster,
         "set batch = true",
         new Object() {
-          @RaftLogListener(log = "test")
+          @RaftLogListener(log = "test", subscription = "")
           void take(List<LogRecord> records) {}
         });
     assertRejected(
         cluster,
         "maxBatch must be from 1 to 1024",
         new Object() {
-          @RaftLogListener(log = "test", batch = true, maxBatch = 1025)
+          @RaftLogListener(log = "test", subscription = "", batch = true, maxBatch = 1025)
           void take(List<String> texts) {}
         });
   }
@@ -194,7 +196,7 @@ class ListenerFeaturesTest {
         cluster,
         "concurrency needs a subscription",
         new Object() {
-          @RaftLogListener(log = "test", concurrency = "2")
+          @RaftLogListener(log = "test", subscription = "", concurrency = "2")
           void take(String text) {}
         });
     assertRejected(
@@ -226,7 +228,7 @@ class ListenerFeaturesTest {
           @RaftLogListener(log = "test", subscription = "s", deadLetterLog = "dead")
           void take(
               @RaftLogKey String key,
-              @RaftLogHeader("${name:n}") long count,
+              @RaftLogHeader("${count.header:n}") long count,
               @RaftLogHeader("raw") Optional<byte[]> raw,
               int payload) {
             calls.add(key + " " + count + " " + raw.map(Arrays::toString) + " " + payload);
@@ -242,12 +244,71 @@ class ListenerFeaturesTest {
   }
 
   @Test
+  void shouldPassAllValuesOfAHeaderWithoutSplittingThem(TestCluster cluster) {
+    Message tagged =
+        Message.ofText("a")
+            .withTextHeader("to", "Doe, Jo")
+            .withTextHeader("n", "7")
+            .withTextHeader("to", " Ann")
+            .withTextHeader("n", "7");
+    cluster.await(cluster.log("test").appendMessages("p", 0, List.of(tagged, Message.ofText("b"))));
+    Object bean =
+        new Object() {
+          @RaftLogListener(log = "test", subscription = "s")
+          void take(
+              @RaftLogHeader("to") List<String> list,
+              @RaftLogHeader("to") String[] array,
+              @RaftLogHeader("n") Collection<Integer> numbers,
+              @RaftLogHeader("n") Optional<Set<Long>> distinct) {
+            calls.addAll(List.of(list, List.of(array), numbers, distinct));
+          }
+        };
+
+    run(cluster, bean, 2);
+
+    List<String> names = List.of("Doe, Jo", " Ann");
+    assertThat(calls.subList(0, 4))
+        .containsExactly(names, names, List.of(7, 7), Optional.of(Set.of(7L)));
+    assertThat(calls.subList(4, 8))
+        .containsExactly(List.of(), List.of(), List.of(), Optional.empty());
+  }
+
+  @Test
+  void shouldPassTheValuesOfAHeaderForEachRecordOfABatch(TestCluster cluster) {
+    Message tagged = Message.ofText("a").withTextHeader("to", "b,c").withTextHeader("to", "d,e");
+    cluster.await(cluster.log("test").append("p", 0, tagged));
+    Object bean =
+        new Object() {
+          @RaftLogListener(log = "test", subscription = "s", batch = true)
+          void take(
+              @RaftLogHeader("to") List<List<String>> all, @RaftLogHeader("to") List<String> last) {
+            calls.addAll(List.of(all, last));
+          }
+        };
+
+    run(cluster, bean, 1);
+
+    assertThat(calls).containsExactly(List.of(List.of("b,c", "d,e")), List.of("d,e"));
+  }
+
+  @Test
+  void shouldNotSplitAKey(TestCluster cluster) {
+    assertRejected(
+        cluster,
+        "the key cannot be converted to java.util.List",
+        new Object() {
+          @RaftLogListener(log = "test", subscription = "s")
+          void take(@RaftLogKey List<String> key) {}
+        });
+  }
+
+  @Test
   void shouldRejectAKeyTypeThatCannotBeConvertedFromText(TestCluster cluster) {
     assertRejected(
         cluster,
         "the key cannot be converted to java.lang.Runnable",
         new Object() {
-          @RaftLogListener(log = "test")
+          @RaftLogListener(log = "test", subscription = "")
           void take(@RaftLogKey Runnable key) {}
         });
   }

@@ -76,6 +76,7 @@ class ListenerOutageTest {
   final class Unsubscribed {
     @RaftLogListener(
         log = "test",
+        subscription = "",
         batch = true,
         delay = "${DELAY:}",
         commitInterval = "${COMMIT:}",

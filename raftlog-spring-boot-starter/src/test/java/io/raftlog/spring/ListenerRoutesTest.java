@@ -49,7 +49,7 @@ class ListenerRoutesTest {
     }
   }
 
-  @RaftLogListener(log = "test", batch = true)
+  @RaftLogListener(log = "test", subscription = "", batch = true)
   class Handlers {
     @RaftLogHandler
     void bill(List<Placed> orders) {
@@ -92,7 +92,7 @@ class ListenerRoutesTest {
     void refund(Cancelled order) {}
   }
 
-  @RaftLogListener(log = "test")
+  @RaftLogListener(log = "test", subscription = "")
   static final class NoHandler {}
 
   static final class NoListener {

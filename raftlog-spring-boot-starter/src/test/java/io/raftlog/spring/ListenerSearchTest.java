@@ -28,7 +28,7 @@ class ListenerSearchTest {
   public interface Handler {}
 
   static final class Hidden implements Handler {
-    @RaftLogListener(log = "a")
+    @RaftLogListener(log = "a", subscription = "")
     void take(String text) {}
   }
 
@@ -53,7 +53,7 @@ class ListenerSearchTest {
   }
 
   static final class ListeningIntegration {
-    @RaftLogListener(log = "a")
+    @RaftLogListener(log = "a", subscription = "")
     void take(Absent absent) {}
   }
 
@@ -63,27 +63,27 @@ class ListenerSearchTest {
   }
 
   static final class Batch {
-    @RaftLogListener(log = "a")
+    @RaftLogListener(log = "a", subscription = "")
     void take(List<? extends LogRecord> records) {}
   }
 
   static final class Several {
-    @RaftLogListener(log = "a")
+    @RaftLogListener(log = "a", subscription = "")
     void take(LogRecord[] records) {}
   }
 
   static final class Whole {
-    @RaftLogListener(log = "a")
+    @RaftLogListener(log = "a", subscription = "")
     void take(Message message) {}
   }
 
   static final class Abstract {
-    @RaftLogListener(log = "a")
+    @RaftLogListener(log = "a", subscription = "")
     void take(Handler handler) {}
   }
 
   static final class TwoLogs {
-    @RaftLogListener(log = "#{'a,b'.split(',')}")
+    @RaftLogListener(log = "#{'a,b'.split(',')}", subscription = "")
     void take(String text) {}
   }
 
@@ -98,16 +98,16 @@ class ListenerSearchTest {
   }
 
   static final class Convertible {
-    @RaftLogListener(log = "a")
+    @RaftLogListener(log = "a", subscription = "")
     void order(Order order) {}
 
-    @RaftLogListener(log = "a")
+    @RaftLogListener(log = "a", subscription = "")
     void orders(List<Order> orders) {}
 
-    @RaftLogListener(log = "a")
+    @RaftLogListener(log = "a", subscription = "")
     void size(Size size) {}
 
-    @RaftLogListener(log = "a")
+    @RaftLogListener(log = "a", subscription = "")
     void number(int number) {}
   }
 

@@ -32,7 +32,7 @@ class ListenerStartTest {
   }
 
   final class Everywhere {
-    @RaftLogListener(log = "test", start = RaftLogListener.Start.LATEST)
+    @RaftLogListener(log = "test", subscription = "", start = RaftLogListener.Start.LATEST)
     void take(String text) {
       calls.add(text);
     }

@@ -47,7 +47,7 @@ class ListenerTypesTest {
   }
 
   final class Strict {
-    @RaftLogListener(log = "test", unknownTypes = UnknownTypes.FAIL)
+    @RaftLogListener(log = "test", subscription = "", unknownTypes = UnknownTypes.FAIL)
     void bill(Placed order) {
       calls.add(order);
     }

@@ -117,7 +117,7 @@ class NothingGrowsTest {
     @RaftLogListener(log = LOG, subscription = "mails", deadLetterLog = "failed")
     void mail(LogRecord order) {}
 
-    @RaftLogListener(log = LOG)
+    @RaftLogListener(log = LOG, subscription = "")
     void cache(LogRecord order) {}
 
     @RaftLogListener(log = "poisoned", subscription = "blocked")

@@ -34,7 +34,7 @@ class RaftLogListenersTest {
   }
 
   final class Everywhere {
-    @RaftLogListener(log = "test")
+    @RaftLogListener(log = "test", subscription = "")
     void take(LogRecord record, byte[] payload) {
       calls.add(record.offset() + new String(payload, UTF_8));
     }
@@ -48,18 +48,18 @@ class RaftLogListenersTest {
   }
 
   static final class MeantAsBatch {
-    @RaftLogListener(log = "test")
+    @RaftLogListener(log = "test", subscription = "")
     void take(List<Integer> numbers) {}
   }
 
   static final class Mistyped {
-    @RaftLogListener(log = "a, b")
+    @RaftLogListener(log = "a, b", subscription = "")
     void take(String text) {}
   }
 
   static final class Detached {
     @Async
-    @RaftLogListener(log = "test")
+    @RaftLogListener(log = "test", subscription = "")
     void take(String text) {}
   }
 

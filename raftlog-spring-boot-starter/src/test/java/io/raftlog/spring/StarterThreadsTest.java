@@ -34,7 +34,7 @@ class StarterThreadsTest {
   static final class Listener {
     final CompletableFuture<Seen> seen = new CompletableFuture<>();
 
-    @RaftLogListener(log = "test")
+    @RaftLogListener(log = "test", subscription = "")
     void on(String text) {
       seen.complete(Seen.here());
       throw new RetryLaterException("as the test wants it", Duration.ofHours(1));

@@ -3,6 +3,7 @@ package io.raftlog.spring.internal.listeners;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftlog.Batch;
+import io.raftlog.Header;
 import io.raftlog.LogRecord;
 import io.raftlog.spring.PayloadConverter;
 import io.raftlog.spring.RaftLogHeader;
@@ -12,17 +13,20 @@ import io.raftlog.spring.internal.payloads.Payloads;
 import io.raftlog.spring.internal.payloads.TypeRules;
 import io.raftlog.spring.internal.payloads.UnconvertibleException;
 import java.io.IOException;
+import java.lang.reflect.Array;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
 import java.lang.reflect.WildcardType;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.CollectionFactory;
 import org.springframework.core.GenericTypeResolver;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.ResolvableType;
@@ -74,7 +78,7 @@ final class ListenerArguments {
       RaftLogHeader header = parameter.getParameterAnnotation(RaftLogHeader.class);
       if (header != null) {
         String name = names.apply(header.value());
-        readers.add(partReader("header " + name, record -> Payloads.header(record, name), type));
+        readers.add(headerReader(name, type));
       } else if (parameter.hasParameterAnnotation(RaftLogKey.class)) {
         readers.add(partReader("key", LogRecord::key, type));
       } else if (type.equals(LogRecord.class)) {
@@ -109,14 +113,67 @@ final class ListenerArguments {
     @Nullable ByteBuffer of(LogRecord record);
   }
 
+  /** A collection or an array receives all values of a header, and any other type the last. */
+  private static Reader headerReader(String name, Type type) {
+    String what = "header " + name;
+    ResolvableType declared = ResolvableType.forType(type);
+    boolean isOptional = declared.toClass() == Optional.class;
+    ResolvableType target = isOptional ? declared.getGeneric() : declared;
+    if (!holdsSeveral(target.toClass())) {
+      return partReader(what, record -> Payloads.header(record, name), type);
+    }
+    Class<?> element =
+        (target.isArray() ? target.getComponentType() : target.asCollection().getGeneric())
+            .toClass();
+    checkConvertible(what, element, type);
+    return record -> {
+      List<@Nullable Object> values = new ArrayList<>();
+      for (Header header : record.headers()) {
+        if (header.name().equals(name)) {
+          values.add(convert(what, header.value(), element));
+        }
+      }
+      Object all = collect(values, target.toClass(), element);
+      return isOptional ? Optional.of(all).filter(unused -> !values.isEmpty()) : all;
+    };
+  }
+
+  private static boolean holdsSeveral(Class<?> type) {
+    return Collection.class.isAssignableFrom(type) || (type.isArray() && type != byte[].class);
+  }
+
+  private static Object collect(List<@Nullable Object> values, Class<?> type, Class<?> element) {
+    if (type.isArray()) {
+      Object array = Array.newInstance(element, values.size());
+      for (int index = 0; index < values.size(); index++) {
+        Array.set(array, index, values.get(index));
+      }
+      return array;
+    }
+    // For a plain Collection, Spring would create a set, which drops repeated values.
+    if (type.isInstance(values)) {
+      return values;
+    }
+    Collection<@Nullable Object> collection =
+        CollectionFactory.createCollection(type, element, values.size());
+    collection.addAll(values);
+    return collection;
+  }
+
+  /** Rejects a collection or an array for one value, which Spring would split at its commas. */
+  private static void checkConvertible(String what, Class<?> target, Type declared) {
+    Assert.isTrue(
+        target == ByteBuffer.class
+            || (!holdsSeveral(target) && TEXT.canConvert(String.class, target)),
+        "the %s cannot be converted to %s; declare the parameter as String or byte[]"
+            .formatted(what, declared.getTypeName()));
+  }
+
   private static Reader partReader(String what, Part part, Type type) {
     ResolvableType declared = ResolvableType.forType(type);
     boolean isOptional = declared.toClass() == Optional.class;
     Class<?> target = (isOptional ? declared.getGeneric() : declared).toClass();
-    Assert.isTrue(
-        target == ByteBuffer.class || TEXT.canConvert(String.class, target),
-        "the %s cannot be converted to %s; declare the parameter as String or byte[]"
-            .formatted(what, type.getTypeName()));
+    checkConvertible(what, target, type);
     return record -> {
       ByteBuffer bytes = part.of(record);
       Object value = bytes == null ? null : convert(what, bytes, target);

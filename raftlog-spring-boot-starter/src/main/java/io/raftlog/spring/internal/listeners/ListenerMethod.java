@@ -17,7 +17,6 @@ import io.raftlog.spring.internal.Names;
 import io.raftlog.spring.internal.payloads.TypeCollisions;
 import io.raftlog.spring.internal.payloads.TypeRules;
 import io.raftlog.spring.internal.payloads.UnconvertibleException;
-import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.time.Duration;
@@ -35,8 +34,6 @@ import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.core.annotation.MergedAnnotations;
-import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.Assert;
 import org.springframework.util.ReflectionUtils;
@@ -75,6 +72,10 @@ public record ListenerMethod(
         CompletionStage.class.isAssignableFrom(method.getReturnType())
             || (method.getReturnType() == void.class && !isAsync(method, type)),
         "it must return a CompletionStage, or be void and not @Async: a record is committed when the method is done; for a Mono, return mono.toFuture(), and for a suspend function, call it inside runBlocking { } from a function that returns Unit");
+    Assert.isTrue(
+        !annotation.subscription().equals(OMITTED),
+        "it needs a subscription; name a consumer group to share the records among the instances and to continue after a restart, or write subscription = \"\" if every instance should begin at %s after each start"
+            .formatted(annotation.start()));
     String log = names.apply(annotation.log());
     String deadLetterLog = names.apply(annotation.deadLetterLog());
     TypeRules rules =
@@ -90,7 +91,7 @@ public record ListenerMethod(
         new ListenerArguments(method, type, annotation.batch(), names, converter, rules),
         annotation,
         log,
-        names.apply(subscriptionOf(annotation)),
+        names.apply(annotation.subscription()),
         deadLetterLog,
         parseConcurrency(names.apply(annotation.concurrency())),
         parseTiming(annotation, names));
@@ -99,10 +100,6 @@ public record ListenerMethod(
   /** Throws {@link IllegalArgumentException} if the payload's type name is ambiguous on the log. */
   public void checkTypeNames(TypeCollisions collisions) {
     arguments.payload().ifPresent(reader -> collisions.checkReader(log, reader));
-  }
-
-  private static String subscriptionOf(RaftLogListener annotation) {
-    return annotation.subscription().equals(OMITTED) ? "" : annotation.subscription();
   }
 
   /** Returns the default options with the listener's delay, commit interval and handler timeout. */
@@ -114,7 +111,7 @@ public record ListenerMethod(
     Optional<Duration> interval =
         parseDuration("commitInterval", names.apply(annotation.commitInterval()));
     Assert.isTrue(
-        interval.isEmpty() || !subscriptionOf(annotation).isEmpty(),
+        interval.isEmpty() || !annotation.subscription().isEmpty(),
         "commitInterval needs a subscription");
     ConsumeOptions timing = interval.map(delayed::withCommitInterval).orElse(delayed);
     return parseDuration("handlerTimeout", names.apply(annotation.handlerTimeout()))
@@ -158,7 +155,7 @@ public record ListenerMethod(
         annotation.attempts() >= 0,
         "attempts must not be negative, but was " + annotation.attempts());
     Names.checkLog("log", log);
-    if (!subscriptionOf(annotation).isEmpty()) {
+    if (!annotation.subscription().isEmpty()) {
       Names.check("subscription", subscription);
     }
     if (subscription.isEmpty()) {
@@ -195,10 +192,6 @@ public record ListenerMethod(
     }
   }
 
-  boolean omitsSubscription() {
-    return annotation.subscription().equals(OMITTED);
-  }
-
   boolean isDurable() {
     return !subscription.isEmpty();
   }
@@ -213,18 +206,6 @@ public record ListenerMethod(
    */
   boolean isHandler() {
     return AnnotatedElementUtils.hasAnnotation(method, RaftLogHandler.class);
-  }
-
-  /**
-   * Whether the method or its class has a retry annotation. Compares simple names, which covers
-   * Spring Retry, Spring Framework 7 and Resilience4j without depending on them.
-   */
-  boolean hasRetryAnnotation() {
-    Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
-    return Stream.<AnnotatedElement>of(AopUtils.getMostSpecificMethod(method, type), type)
-        .flatMap(element -> MergedAnnotations.from(element, SearchStrategy.TYPE_HIERARCHY).stream())
-        .map(found -> found.getType().getSimpleName())
-        .anyMatch(simpleName -> simpleName.equals("Retryable") || simpleName.equals("Retry"));
   }
 
   boolean startsAtEnd() {

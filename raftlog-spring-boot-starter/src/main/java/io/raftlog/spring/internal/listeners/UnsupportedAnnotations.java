@@ -1,5 +1,7 @@
 package io.raftlog.spring.internal.listeners;
 
+import io.raftlog.spring.RaftLogHeader;
+import io.raftlog.spring.RaftLogKey;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.AnnotatedParameterizedType;
@@ -9,21 +11,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.core.MethodParameter;
 import org.springframework.core.annotation.AnnotatedMethod;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
+import org.springframework.util.Assert;
 
 /**
- * Warns of annotations that work on a Spring Kafka listener, but have no effect here. Compares
- * class names, because the starter does not depend on the annotations' libraries.
+ * Rejects annotations that work on a Spring Kafka listener, but would have no effect or a wrong one
+ * here. Compares class names, because the starter does not depend on the annotations' libraries.
  */
-public final class IgnoredAnnotations {
-  private static final Logger LOG = LoggerFactory.getLogger(IgnoredAnnotations.class);
-
+public final class UnsupportedAnnotations {
   private static final String MESSAGING = "org.springframework.messaging.handler.annotation.";
   private static final String VALID = "jakarta.validation.Valid";
   private static final String VALIDATED = "org.springframework.validation.annotation.Validated";
@@ -40,46 +40,65 @@ public final class IgnoredAnnotations {
           MESSAGING + "SendTo",
           "@SendTo (append the result with RaftLogTemplate)");
 
-  private IgnoredAnnotations() {}
+  private UnsupportedAnnotations() {}
 
-  /** Logs one warning that names all ignored annotations of a listener, if it has any. */
-  public static void maybeWarn(ListenerMethod listener) {
+  /** Throws {@link IllegalArgumentException} if a listener has an unsupported annotation. */
+  public static void check(ListenerMethod listener) {
     Class<?> type = AopProxyUtils.ultimateTargetClass(listener.bean());
     Method method = AopUtils.getMostSpecificMethod(listener.method(), type);
+    Assert.isTrue(
+        !listener.annotation().transactional() || !(isRetried(method) || isRetried(type)),
+        "it is transactional, so the attempts of its @Retryable or @Retry would share one transaction, and commit the changes of failed attempts too; remove that annotation, because the listener itself retries in a new transaction");
+    List<String> ignored = ignoredOn(method, type);
+    Assert.isTrue(
+        ignored.isEmpty(), "these annotations would have no effect: " + String.join(", ", ignored));
+  }
+
+  /** Compares simple names, which covers Spring Retry, Spring Framework 7 and Resilience4j. */
+  private static boolean isRetried(AnnotatedElement element) {
+    return MergedAnnotations.from(element, SearchStrategy.TYPE_HIERARCHY).stream()
+        .map(found -> found.getType().getSimpleName())
+        .anyMatch(name -> name.equals("Retryable") || name.equals("Retry"));
+  }
+
+  /** Returns each annotation that would be ignored, with its remedy. */
+  private static List<String> ignoredOn(Method method, Class<?> type) {
     Set<String> found = new HashSet<>();
     onParameters(method).forEach(annotation -> found.add(annotation.annotationType().getName()));
-    if (isPresent(MESSAGING + "SendTo", method) || isPresent(MESSAGING + "SendTo", type)) {
+    // On the class, @SendTo can belong to Kafka's listeners.
+    if (isPresent(MESSAGING + "SendTo", method)) {
       found.add(MESSAGING + "SendTo");
     }
     if (isPresent(VALIDATED, type)) {
       // Spring's method validation checks the parameters.
       found.remove(VALID);
     }
-    List<String> ignored =
-        REMEDIES.entrySet().stream()
-            .filter(remedy -> found.contains(remedy.getKey()))
-            .map(Map.Entry::getValue)
-            .sorted()
-            .toList();
-    if (!ignored.isEmpty()) {
-      LOG.warn(
-          "log={} listener={} has annotations that raftlog ignores: {}",
-          listener.log(),
-          listener.name(),
-          String.join(", ", ignored));
-    }
+    return REMEDIES.entrySet().stream()
+        .filter(remedy -> found.contains(remedy.getKey()))
+        .map(Map.Entry::getValue)
+        .sorted()
+        .toList();
   }
 
   /** Includes inherited annotations, and annotations on the element type of a batch. */
   private static Stream<Annotation> onParameters(Method method) {
     return Stream.concat(
         Stream.of(new AnnotatedMethod(method).getMethodParameters())
-            .flatMap(parameter -> Stream.of(parameter.getParameterAnnotations())),
+            .flatMap(UnsupportedAnnotations::on),
         Stream.of(method.getAnnotatedParameterTypes())
             .filter(AnnotatedParameterizedType.class::isInstance)
             .map(AnnotatedParameterizedType.class::cast)
             .flatMap(list -> Stream.of(list.getAnnotatedActualTypeArguments()))
             .flatMap(element -> Stream.of(element.getAnnotations())));
+  }
+
+  /** Omits a {@code @Header} beside its replacement, as on a method that also listens to Kafka. */
+  private static Stream<Annotation> on(MethodParameter parameter) {
+    boolean isBound =
+        parameter.hasParameterAnnotation(RaftLogHeader.class)
+            || parameter.hasParameterAnnotation(RaftLogKey.class);
+    return Stream.of(parameter.getParameterAnnotations())
+        .filter(each -> !(isBound && each.annotationType().getName().equals(MESSAGING + "Header")));
   }
 
   private static boolean isPresent(String annotation, AnnotatedElement element) {
