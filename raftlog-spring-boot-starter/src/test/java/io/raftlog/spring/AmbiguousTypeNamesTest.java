@@ -132,6 +132,7 @@ class AmbiguousTypeNamesTest {
 
   private static void assertRejected(TestCluster cluster, Object bean, String reason) {
     assertThatThrownBy(() -> Contexts.on(cluster.leader("test"), bean).close())
-        .hasStackTraceContaining(reason);
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining(reason);
   }
 }

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.core.ParameterizedTypeReference;
+import tools.jackson.databind.annotation.JsonDeserialize;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -111,6 +112,73 @@ class StoredValuesTest {
 
     public List<String> getItems() {
       return items;
+    }
+  }
+
+  @com.fasterxml.jackson.databind.annotation.JsonDeserialize(builder = Built.Builder.class)
+  @JsonDeserialize(builder = Built.Builder.class)
+  static final class Built {
+    private final String item;
+    private final UUID id = UUID.randomUUID();
+
+    Built(String item) {
+      this.item = item;
+    }
+
+    public String getItem() {
+      return item;
+    }
+
+    public UUID getId() {
+      return id;
+    }
+
+    static final class Builder {
+      private String item = "";
+
+      Builder withItem(String name) {
+        item = name;
+        return this;
+      }
+
+      Built build() {
+        return new Built(item);
+      }
+    }
+  }
+
+  @com.fasterxml.jackson.databind.annotation.JsonDeserialize(builder = Derived.Builder.class)
+  @JsonDeserialize(builder = Derived.Builder.class)
+  static final class Derived {
+    private final String item;
+
+    @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+    private final int length;
+
+    Derived(String item) {
+      this.item = item;
+      length = item.length();
+    }
+
+    public String getItem() {
+      return item;
+    }
+
+    public int getLength() {
+      return length;
+    }
+
+    static final class Builder {
+      private String item = "";
+
+      Builder withItem(String name) {
+        item = name;
+        return this;
+      }
+
+      Derived build() {
+        return new Derived(item);
+      }
     }
   }
 
@@ -257,6 +325,21 @@ class StoredValuesTest {
     cart.getItems().add("tea");
 
     assertThat(roundTrip(cart, Cart.class)).usingRecursiveComparison().isEqualTo(cart);
+  }
+
+  @Test
+  void shouldRejectAFieldThatTheBuilderCannotSet() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> json(new Built("tea")))
+        .withMessageContainingAll("[id]", "builder");
+  }
+
+  @Test
+  void shouldAcceptAReadOnlyFieldThatTheBuilderCannotSet() throws IOException {
+    Derived derived = new Derived("tea");
+
+    assertThat(json(derived)).contains("length");
+    assertThat(roundTrip(derived, Derived.class)).usingRecursiveComparison().isEqualTo(derived);
   }
 
   @Test
