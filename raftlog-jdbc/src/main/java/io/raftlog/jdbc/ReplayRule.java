@@ -2,6 +2,8 @@ package io.raftlog.jdbc;
 
 import io.raftlog.internal.shared.DeadLetterGuard;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,23 +56,46 @@ final class ReplayRule {
     int sliceOf(long offset, int slices);
   }
 
-  /** The group's offset rows for all slice counts, and their gaps. */
-  record History(List<Positions.Row> rows, List<Gap> gaps) {
+  /**
+   * The group's offset rows for all slice counts, and their gaps.
+   *
+   * @param copies the {@link AppliedCopies}, by the offset of their original
+   */
+  record History(List<Positions.Row> rows, List<Gap> gaps, Map<Long, Long> copies) {
     /** Returns the history after one slice has advanced to an offset. */
     History withOffset(Positions.Row slice, long next) {
       Positions.Row moved =
           new Positions.Row(slice.slices(), slice.slice(), next, slice.failed(), slice.isActive());
-      return new History(rows.stream().map(row -> row.equals(slice) ? moved : row).toList(), gaps);
+      return new History(
+          rows.stream().map(row -> row.equals(slice) ? moved : row).toList(), gaps, copies);
+    }
+
+    /** Whether a slice has passed the copy that was applied in place of an original. */
+    boolean hasPassedCopyOf(long origin, Slicing slicing) {
+      Long copy = copies.get(origin);
+      return copy != null && hasPassed(copy, slicing);
     }
 
     /** Whether a slice has passed an offset outside all of its gaps. */
     boolean hasPassed(long offset, Slicing slicing) {
+      return gapsOfSlicesPast(offset, slicing)
+          .filter(own -> own.stream().anyMatch(Gap::isInitial))
+          .anyMatch(own -> own.stream().noneMatch(gap -> gap.contains(offset, slicing)));
+    }
+
+    /** Like {@link #hasPassed}, but also true if the slice's gaps at that offset were deleted. */
+    boolean mayHavePassed(long offset, Slicing slicing) {
+      return gapsOfSlicesPast(offset, slicing)
+          .anyMatch(
+              own ->
+                  own.stream().noneMatch(gap -> !gap.isInitial() && gap.contains(offset, slicing)));
+    }
+
+    private Stream<List<Gap>> gapsOfSlicesPast(long offset, Slicing slicing) {
       return rows.stream()
           .filter(row -> row.next() > offset)
           .filter(row -> row.slice() == slicing.sliceOf(offset, row.slices()))
-          .map(row -> gaps.stream().filter(gap -> gap.belongsTo(row)).toList())
-          .filter(own -> own.stream().anyMatch(Gap::isInitial))
-          .anyMatch(own -> own.stream().noneMatch(gap -> gap.contains(offset, slicing)));
+          .map(row -> gaps.stream().filter(gap -> gap.belongsTo(row)).toList());
     }
   }
 
@@ -79,26 +104,32 @@ final class ReplayRule {
   /**
    * Returns whether a record must be applied.
    *
+   * @param origin the offset of the original
    * @param guard the header of a replayed copy, or null for an original
    * @param failure the original's row, or null if it has none
    */
   static boolean isNeeded(
+      long origin,
       DeadLetterGuard.@Nullable Value guard,
       @Nullable Failure failure,
       History history,
       Slicing slicing) {
-    if (failure == null) {
-      // A missing row alone proves nothing, because a restore may have lost it.
-      return guard == null || !history.hasPassed(guard.origin(), slicing);
-    }
-    Settlement settlement = failure.settlement();
+    Settlement settlement = failure == null ? null : failure.settlement();
     if (settlement == null) {
-      return true;
+      // A missing row alone proves nothing, because a restore may have lost it. A clean-up may have
+      // deleted a settled row, and a new attempt at the original may have added an unsettled row.
+      boolean isOriginalApplied =
+          failure == null && guard != null && history.hasPassed(origin, slicing);
+      return !isOriginalApplied && !history.hasPassedCopyOf(origin, slicing);
     }
     if (guard != null && guard.letter() == settlement.letter()) {
       return true; // An operator has deliberately replayed the same dead letter again.
     }
     // The row outlives the copy's effect if the offsets are rewound, or restored without it.
-    return !history.hasPassed(settlement.copy(), slicing);
+    // A forward move may then skip the copy. But it skips the original too, so an original that is
+    // still delivered needs no proof from the gaps.
+    return guard == null
+        ? !history.mayHavePassed(settlement.copy(), slicing)
+        : !history.hasPassed(settlement.copy(), slicing);
   }
 }

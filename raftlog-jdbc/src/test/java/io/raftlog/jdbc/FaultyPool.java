@@ -36,6 +36,9 @@ final class FaultyPool implements AutoCloseable {
   private final Deque<Connection> idle = new ArrayDeque<>();
   private boolean isClosed;
 
+  /** The timeout that the URL gives a new connection. */
+  private volatile int networkTimeout;
+
   FaultyPool(String url, int size) {
     this.url = url;
     this.free = new Semaphore(size, true);
@@ -90,6 +93,7 @@ final class FaultyPool implements AutoCloseable {
       return idle.remove();
     }
     Connection connection = DriverManager.getConnection(url);
+    networkTimeout = connection.getNetworkTimeout();
     connection.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
     connection.setAutoCommit(false);
     return connection;
@@ -102,7 +106,7 @@ final class FaultyPool implements AutoCloseable {
       return;
     }
     if (physical.getAutoCommit()
-        || physical.getNetworkTimeout() != 0
+        || physical.getNetworkTimeout() != networkTimeout
         || physical.getTransactionIsolation() != Connection.TRANSACTION_SERIALIZABLE) {
       returnedChanged.incrementAndGet();
     }

@@ -86,6 +86,22 @@ class PostgresTest {
       return otherUrl(admin.getSchema());
     }
 
+    /** Without its own limit, the check would wait for 27 seconds. */
+    @Test
+    void shouldNotDelayAStartWhileATableIsLocked() throws Exception {
+      db = Database.of(closeLater(new FaultyPool(url + "&socketTimeout=60", 2)).dataSource());
+      Connection maintenance = transaction();
+      Sql.update(maintenance, "LOCK TABLE raftlog_gap IN SHARE MODE");
+      long start = System.nanoTime();
+
+      startBilling(ONE_ATTEMPT);
+
+      assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(20));
+      maintenance.commit();
+      append("a");
+      assertBilled("a");
+    }
+
     /** The upgrade that {@link Ledger#checkTables} advises. */
     @Test
     void shouldUseTablesThatAMigrationAddsInALaterSchema() throws Exception {

@@ -9,6 +9,7 @@ import io.raftlog.jdbc.ReplayRule.Gap;
 import io.raftlog.jdbc.ReplayRule.History;
 import io.raftlog.jdbc.ReplayRule.Settlement;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -47,7 +48,8 @@ class ReplayRuleTest {
             "only another slice has passed the original",
             COPY,
             NO_ROW,
-            new History(List.of(row(2, 1, 30)), List.of(new Gap(2, 1, 0, 0, 0, 0)))));
+            new History(List.of(row(2, 1, 30)), List.of(new Gap(2, 1, 0, 0, 0, 0)), Map.of())),
+        arguments("a recorded copy was not reached", COPY, NO_ROW, atWithCopy(20)));
   }
 
   static Stream<Arguments> appliedRecords() {
@@ -67,23 +69,30 @@ class ReplayRuleTest {
             NO_ROW,
             new History(
                 List.of(row(2, 0, 30), row(3, 0, 15)),
-                List.of(gap(0, 15), new Gap(3, 0, 0, 0, 0, 0)))));
+                List.of(gap(0, 15), new Gap(3, 0, 0, 0, 0, 0)),
+                Map.of())),
+        arguments("the settled row was deleted", OTHER_COPY, NO_ROW, atWithCopy(21)),
+        arguments("a retry has replaced the settled row", ORIGINAL, FAILED, atWithCopy(21)));
   }
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("neededRecords")
   void shouldApply(String name, DeadLetterGuard.Value guard, Failure failure, History history) {
-    assertThat(ReplayRule.isNeeded(guard, failure, history, (offset, slices) -> 0)).isTrue();
+    assertThat(ReplayRule.isNeeded(10, guard, failure, history, (offset, slices) -> 0)).isTrue();
   }
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("appliedRecords")
   void shouldSkip(String name, DeadLetterGuard.Value guard, Failure failure, History history) {
-    assertThat(ReplayRule.isNeeded(guard, failure, history, (offset, slices) -> 0)).isFalse();
+    assertThat(ReplayRule.isNeeded(10, guard, failure, history, (offset, slices) -> 0)).isFalse();
   }
 
   private static History at(long next, Gap... gaps) {
-    return new History(List.of(row(2, 0, next)), List.of(gaps));
+    return new History(List.of(row(2, 0, next)), List.of(gaps), Map.of());
+  }
+
+  private static History atWithCopy(long next) {
+    return new History(List.of(row(2, 0, next)), List.of(INITIAL, gap(10, 11)), Map.of(10L, 20L));
   }
 
   private static Positions.Row row(int slices, int slice, long next) {

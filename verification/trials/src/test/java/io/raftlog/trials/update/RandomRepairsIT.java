@@ -183,10 +183,10 @@ class RandomRepairsIT {
         isBackupCleaned = isCleaned;
       }
       case RESTORE_DATABASE -> restoreDatabase();
-      case EMPTY_GAPS -> cleanUp("DELETE FROM raftlog_gap");
-      case EMPTY_BOTH_TABLES -> cleanUp("DELETE FROM raftlog_failure; DELETE FROM raftlog_gap");
+      case EMPTY_GAPS -> emptyGaps("DELETE FROM raftlog_gap");
+      case EMPTY_BOTH_TABLES -> emptyGaps("DELETE FROM raftlog_failure; DELETE FROM raftlog_gap");
       case DELETE_FAILURES ->
-          cleanUp("DELETE FROM raftlog_failure WHERE origin % " + random.nextInt(1, 3) + " = 0");
+          execute("DELETE FROM raftlog_failure WHERE origin % " + random.nextInt(1, 3) + " = 0");
       case RESTORE_LOGS -> restoreLogs();
     }
   }
@@ -222,8 +222,8 @@ class RandomRepairsIT {
         .anyMatch(each -> each.name().equals("replay/log/billing") && each.position() >= end);
   }
 
-  /** A deleted row may have been the only proof that a dead letter is obsolete. */
-  private void cleanUp(String sql) throws SQLException {
+  /** Only {@code raftlog_gap} proves that a dead letter is obsolete. */
+  private void emptyGaps(String sql) throws SQLException {
     if (hasObsoleteDeadLetters) {
       replay();
     }
