@@ -46,10 +46,11 @@ abstract class SliceLocksContract extends DatabaseFixture {
     startBilling(QUICK.withMaxBatch(1));
 
     assertBilled(items(0, 5));
+    // The first record is marked as failed in advance, so its transaction also reads the ledger.
     assertThat(transactions)
         .filteredOn(calls -> calls.contains("INSERT INTO bills VALUES (?)"))
         .extracting(List::size)
-        .containsExactly(4, 4, 4, 4, 4);
+        .containsExactly(8, 4, 4, 4, 4);
     assertThat(transactions.stream().flatMap(List::stream))
         .filteredOn(call -> call.contains(ADDRESS_PROBE))
         .hasSize(1);
