@@ -1,9 +1,11 @@
 package io.raftlog.spring.internal.payloads;
 
-import java.lang.reflect.Field;
+import java.lang.reflect.GenericArrayType;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
+import java.lang.reflect.WildcardType;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -11,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
@@ -69,7 +72,7 @@ final class ErasedTypes {
             .map(
                 variable ->
                     typeOf(
-                        present.stream().flatMap(value -> contentsOf(value, variable)).toList(),
+                        present.stream().flatMap(value -> contentsOf(value, variable, 0)).toList(),
                         depth + 1))
             .toArray(ResolvableType[]::new);
     return Stream.of(arguments).allMatch(argument -> argument.toClass() == Object.class)
@@ -100,7 +103,7 @@ final class ErasedTypes {
   }
 
   /** Returns the objects that a value holds as one of its type parameters, except a map's keys. */
-  private static Stream<?> contentsOf(Object value, TypeVariable<?> variable) {
+  private static Stream<?> contentsOf(Object value, TypeVariable<?> variable, int depth) {
     if (variable.getGenericDeclaration() == Map.class) {
       return variable.getName().equals("V")
           ? ((Map<?, ?>) value).values().stream()
@@ -112,23 +115,73 @@ final class ErasedTypes {
     if (value instanceof Optional<?> optional) {
       return optional.stream();
     }
+    Class<?> owner = (Class<?>) variable.getGenericDeclaration();
     List<@Nullable Object> contents = new ArrayList<>();
     ReflectionUtils.doWithLocalFields(
-        value.getClass(),
+        owner,
         field -> {
-          if (field.getGenericType().equals(variable) && field.trySetAccessible()) {
-            contents.add(field.get(value));
-          } else if (holdsElements(field, variable)
-              && field.trySetAccessible()
-              && field.get(value) instanceof Collection<?> elements) {
-            contents.addAll(elements);
+          if (!Modifier.isStatic(field.getModifiers()) && field.trySetAccessible()) {
+            find(variable, field.get(value), field.getGenericType(), depth).forEach(contents::add);
           }
         });
+    find(variable, value, owner.getGenericSuperclass(), depth).forEach(contents::add);
     return contents.stream();
   }
 
-  private static boolean holdsElements(Field field, TypeVariable<?> variable) {
-    return field.getGenericType() instanceof ParameterizedType container
-        && List.of(container.getActualTypeArguments()).equals(List.of(variable));
+  /** Returns the parts of a value that its declaration, such as {@code List<T>}, types as T. */
+  private static Stream<?> find(
+      TypeVariable<?> variable, @Nullable Object value, @Nullable Type declaration, int depth) {
+    if (value == null || depth > MAX_DEPTH) {
+      return Stream.empty();
+    }
+    if (variable.equals(declaration)) {
+      return Stream.of(value);
+    }
+    if (declaration instanceof WildcardType wildcard) {
+      return find(variable, value, wildcard.getUpperBounds()[0], depth);
+    }
+    if (declaration instanceof GenericArrayType array && value instanceof Object[] elements) {
+      return Stream.of(elements)
+          .flatMap(each -> find(variable, each, array.getGenericComponentType(), depth));
+    }
+    if (!(declaration instanceof ParameterizedType generic)
+        || !(generic.getRawType() instanceof Class<?> raw)
+        || raw == variable.getGenericDeclaration() // Does not walk a whole tree.
+        || !raw.isInstance(value)) {
+      return Stream.empty();
+    }
+    Type[] arguments = generic.getActualTypeArguments();
+    TypeVariable<?>[] parameters = standardParameters(raw);
+    return IntStream.range(0, Math.min(arguments.length, parameters.length))
+        .filter(i -> mentions(arguments[i], variable))
+        .boxed()
+        .flatMap(
+            i ->
+                contentsOf(value, parameters[i], depth + 1)
+                    .flatMap(each -> find(variable, each, arguments[i], depth + 1)));
+  }
+
+  private static boolean mentions(Type type, TypeVariable<?> variable) {
+    if (type instanceof ParameterizedType generic) {
+      return Stream.of(generic.getActualTypeArguments()).anyMatch(each -> mentions(each, variable));
+    }
+    if (type instanceof GenericArrayType array) {
+      return mentions(array.getGenericComponentType(), variable);
+    }
+    return type instanceof WildcardType wildcard
+        ? mentions(wildcard.getUpperBounds()[0], variable)
+        : type.equals(variable);
+  }
+
+  /** A standard container's fields are not accessible, so it is read through its interface. */
+  private static TypeVariable<?>[] standardParameters(Class<?> type) {
+    if (STANDARD_CLASS.matcher(type.getName()).matches()) {
+      for (Class<?> container : List.of(Map.class, Collection.class)) {
+        if (container.isAssignableFrom(type)) {
+          return container.getTypeParameters();
+        }
+      }
+    }
+    return type.getTypeParameters();
   }
 }

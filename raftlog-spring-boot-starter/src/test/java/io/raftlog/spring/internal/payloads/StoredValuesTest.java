@@ -13,6 +13,7 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftlog.spring.PayloadConverter;
@@ -224,6 +225,41 @@ class StoredValuesTest {
 
   record Page<T>(List<T> contents) {}
 
+  record Index<T>(Map<String, ? extends T> contents) {}
+
+  record Signed<T>(Envelope<T> envelope) {}
+
+  static class Wrapper<T> {
+    public List<T> contents = List.of();
+  }
+
+  static class AuditedWrapper<T> extends Wrapper<T> {}
+
+  record Range(long from, long to) {
+    public List<Long> getBounds() {
+      return List.of(from, to);
+    }
+  }
+
+  static class FlatBill {
+    @JsonUnwrapped public MutableBill bill = new MutableBill();
+  }
+
+  static class FlatLoss {
+    @JsonUnwrapped public OneGetterMissing part = new OneGetterMissing();
+  }
+
+  static class Priced {
+    public long cents;
+
+    @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+    private final List<Comparable<?>> labels = List.of("net");
+
+    public List<Comparable<?>> getLabels() {
+      return labels;
+    }
+  }
+
   enum Size {
     LARGE,
     HUGE;
@@ -348,6 +384,46 @@ class StoredValuesTest {
     tags.text = "a,b";
 
     assertThat(roundTrip(tags, Tags.class)).usingRecursiveComparison().isEqualTo(tags);
+  }
+
+  @Test
+  void shouldReadARecordWithAComputedList() throws IOException {
+    assertThat(roundTrip(new Range(1, 2), Range.class)).isEqualTo(new Range(1, 2));
+  }
+
+  @Test
+  void shouldWriteAReadOnlyFinalFieldAndNotReadIt() throws IOException {
+    assertThat(json(new Priced())).contains("\"labels\":[\"net\"]");
+    assertThat(read("{'cents':5,'labels':['gross']}", Priced.class))
+        .hasFieldOrPropertyWithValue("labels", List.of("net"));
+  }
+
+  @Test
+  void shouldCheckAnUnwrappedPropertyAsItsOwnClass() throws IOException {
+    FlatBill flat = new FlatBill();
+    flat.bill.setPaid(true);
+
+    assertThat(roundTrip(flat, FlatBill.class)).usingRecursiveComparison().isEqualTo(flat);
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> json(new FlatLoss()))
+        .withMessageContaining("[cents]");
+  }
+
+  @Test
+  void shouldWriteTheTypeIdsOfNestedAndInheritedContents() throws IOException {
+    var inherited = new AuditedWrapper<Event>();
+    inherited.contents = List.of(new Refunded(2));
+
+    assertRoundTrip(
+        new Index<>(Map.of("a", new Paid(1))), new ParameterizedTypeReference<Index<Event>>() {});
+    assertRoundTrip(
+        new Signed<>(new Envelope<>("1", new Paid(1))),
+        new ParameterizedTypeReference<Signed<Event>>() {});
+    assertThat(
+            roundTrip(
+                inherited, new ParameterizedTypeReference<AuditedWrapper<Event>>() {}.getType()))
+        .usingRecursiveComparison()
+        .isEqualTo(inherited);
   }
 
   @Test
