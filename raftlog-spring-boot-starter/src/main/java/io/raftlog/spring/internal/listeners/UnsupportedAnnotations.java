@@ -6,11 +6,15 @@ import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.AnnotatedParameterizedType;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.core.MethodParameter;
@@ -30,7 +34,7 @@ public final class UnsupportedAnnotations {
   private static final Map<String, String> REMEDIES =
       Map.of(
           VALID,
-          "@Valid (put @Validated on the class, and add spring-boot-starter-validation)",
+          "@Valid (put @Validated on the class, add spring-boot-starter-validation, and do not make the method final)",
           VALIDATED,
           "@Validated on a parameter (put it on the class, and @Valid on the parameter)",
           MESSAGING + "Header",
@@ -49,7 +53,7 @@ public final class UnsupportedAnnotations {
     Assert.isTrue(
         !listener.annotation().transactional() || !(isRetried(method) || isRetried(type)),
         "it is transactional, so the attempts of its @Retryable or @Retry would share one transaction, and commit the changes of failed attempts too; remove that annotation, because the listener itself retries in a new transaction");
-    List<String> ignored = ignoredOn(method, type);
+    List<String> ignored = ignoredOn(method, listener.bean());
     Assert.isTrue(
         ignored.isEmpty(), "these annotations would have no effect: " + String.join(", ", ignored));
   }
@@ -62,15 +66,14 @@ public final class UnsupportedAnnotations {
   }
 
   /** Returns each annotation that would be ignored, with its remedy. */
-  private static List<String> ignoredOn(Method method, Class<?> type) {
+  private static List<String> ignoredOn(Method method, Object bean) {
     Set<String> found = new HashSet<>();
     onParameters(method).forEach(annotation -> found.add(annotation.annotationType().getName()));
     // On the class, @SendTo can belong to Kafka's listeners.
     if (isPresent(MESSAGING + "SendTo", method)) {
       found.add(MESSAGING + "SendTo");
     }
-    if (isPresent(VALIDATED, type)) {
-      // Spring's method validation checks the parameters.
+    if (isValidated(method, bean)) {
       found.remove(VALID);
     }
     return REMEDIES.entrySet().stream()
@@ -78,6 +81,32 @@ public final class UnsupportedAnnotations {
         .map(Map.Entry::getValue)
         .sorted()
         .toList();
+  }
+
+  /**
+   * Whether a proxy around the bean validates the method's arguments. {@code @Validated} on the
+   * class is not enough, because Spring Boot ignores it if no validator is on the class path.
+   */
+  private static boolean isValidated(Method method, Object bean) {
+    if (!AopUtils.isAopProxy(bean)
+        || (AopUtils.isCglibProxy(bean) && Modifier.isFinal(method.getModifiers()))) {
+      return false;
+    }
+    if (bean instanceof Advised proxy
+        && Stream.of(proxy.getAdvisors()).anyMatch(UnsupportedAnnotations::validates)) {
+      return true;
+    }
+    Object target = AopProxyUtils.getSingletonTarget(bean);
+    // A scoped or opaque proxy does not reveal its target, so rely on the class's annotation.
+    return target == null
+        ? isPresent(VALIDATED, AopProxyUtils.ultimateTargetClass(bean))
+        : isValidated(method, target);
+  }
+
+  private static boolean validates(Advisor advisor) {
+    return Stream.<Class<?>>iterate(
+            advisor.getAdvice().getClass(), Objects::nonNull, Class::getSuperclass)
+        .anyMatch(type -> type.getSimpleName().equals("MethodValidationInterceptor"));
   }
 
   /** Includes inherited annotations, and annotations on the element type of a batch. */
