@@ -1,5 +1,6 @@
 package io.raftlog;
 
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param atLeast the committed end offset that this node must have reached before it serves the
  *     read; 0 for no minimum
  * @param maxStaleness how far a local read may lag behind the log; null for no limit
+ * @param key the key whose records to return; null for all records
  */
 public record ReadOptions(
     int maxRecords,
@@ -27,7 +29,8 @@ public record ReadOptions(
     Duration timeout,
     Duration waitFor,
     long atLeast,
-    @Nullable Duration maxStaleness) {
+    @Nullable Duration maxStaleness,
+    @Nullable ByteBuffer key) {
   /** The default maximum number of records that a read returns: 10. */
   public static final int DEFAULT_MAX_RECORDS = 10;
 
@@ -37,7 +40,13 @@ public record ReadOptions(
    */
   public static final ReadOptions DEFAULT =
       new ReadOptions(
-          DEFAULT_MAX_RECORDS, Consistency.LOCAL, Duration.ofSeconds(10), Duration.ZERO, 0, null);
+          DEFAULT_MAX_RECORDS,
+          Consistency.LOCAL,
+          Duration.ofSeconds(10),
+          Duration.ZERO,
+          0,
+          null,
+          null);
 
   /** Checks the values. */
   public ReadOptions {
@@ -60,6 +69,17 @@ public record ReadOptions(
       throw new IllegalArgumentException(
           "maxStaleness must not be negative, but was " + maxStaleness);
     }
+    key = key == null ? null : key.asReadOnlyBuffer();
+  }
+
+  /**
+   * Returns the key whose records to return.
+   *
+   * @return a new read-only view of the key; null for all records
+   */
+  @Override
+  public @Nullable ByteBuffer key() {
+    return key == null ? null : key.duplicate();
   }
 
   /**
@@ -69,7 +89,8 @@ public record ReadOptions(
    * @return the changed options
    */
   public ReadOptions withMaxRecords(int newMaxRecords) {
-    return new ReadOptions(newMaxRecords, consistency, timeout, waitFor, atLeast, maxStaleness);
+    return new ReadOptions(
+        newMaxRecords, consistency, timeout, waitFor, atLeast, maxStaleness, key);
   }
 
   /**
@@ -79,7 +100,8 @@ public record ReadOptions(
    * @return the changed options
    */
   public ReadOptions withConsistency(Consistency newConsistency) {
-    return new ReadOptions(maxRecords, newConsistency, timeout, waitFor, atLeast, maxStaleness);
+    return new ReadOptions(
+        maxRecords, newConsistency, timeout, waitFor, atLeast, maxStaleness, key);
   }
 
   /**
@@ -90,7 +112,8 @@ public record ReadOptions(
    * @return the changed options
    */
   public ReadOptions withTimeout(Duration newTimeout) {
-    return new ReadOptions(maxRecords, consistency, newTimeout, waitFor, atLeast, maxStaleness);
+    return new ReadOptions(
+        maxRecords, consistency, newTimeout, waitFor, atLeast, maxStaleness, key);
   }
 
   /**
@@ -105,7 +128,8 @@ public record ReadOptions(
    * @return the changed options
    */
   public ReadOptions withWaitFor(Duration newWaitFor) {
-    return new ReadOptions(maxRecords, consistency, timeout, newWaitFor, atLeast, maxStaleness);
+    return new ReadOptions(
+        maxRecords, consistency, timeout, newWaitFor, atLeast, maxStaleness, key);
   }
 
   /**
@@ -120,7 +144,8 @@ public record ReadOptions(
    * @return the changed options
    */
   public ReadOptions withAtLeast(long newAtLeast) {
-    return new ReadOptions(maxRecords, consistency, timeout, waitFor, newAtLeast, maxStaleness);
+    return new ReadOptions(
+        maxRecords, consistency, timeout, waitFor, newAtLeast, maxStaleness, key);
   }
 
   /**
@@ -137,6 +162,36 @@ public record ReadOptions(
    * @return the changed options
    */
   public ReadOptions withMaxStaleness(Duration newMaxStaleness) {
-    return new ReadOptions(maxRecords, consistency, timeout, waitFor, atLeast, newMaxStaleness);
+    return new ReadOptions(
+        maxRecords, consistency, timeout, waitFor, atLeast, newMaxStaleness, key);
+  }
+
+  /**
+   * Returns a copy that reads only the records with one key. The read scans the log until it finds
+   * such a record, so an empty result still means that it has reached the end. It needs no key
+   * index, and a client downloads only the key's records. With {@link #withWaitFor}, it waits for a
+   * record with that key.
+   *
+   * @param newKey the key's bytes, which are copied
+   * @return the changed options
+   */
+  public ReadOptions withKey(byte[] newKey) {
+    return withKeyOf(Message.ofText("").withKey(newKey));
+  }
+
+  /**
+   * Like {@link #withKey(byte[])}, for a key that was appended as text.
+   *
+   * @param newKey the key
+   * @return the changed options
+   * @throws IllegalArgumentException when the text contains an unpaired surrogate
+   */
+  public ReadOptions withKey(String newKey) {
+    return withKeyOf(Message.ofText("").withTextKey(newKey));
+  }
+
+  private ReadOptions withKeyOf(Message message) {
+    return new ReadOptions(
+        maxRecords, consistency, timeout, waitFor, atLeast, maxStaleness, message.key());
   }
 }

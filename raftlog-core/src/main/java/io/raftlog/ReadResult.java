@@ -4,7 +4,8 @@ import java.util.List;
 
 /**
  * The committed records that a read found, in order and without a gap. In the log of a {@link
- * StateMachine}, the offsets of snapshots and timers are left out.
+ * StateMachine}, the offsets of snapshots and timers are left out. A read of {@linkplain
+ * ReadOptions#withKey(String) one key} leaves out the other records.
  *
  * @param records the records from the requested offset on; empty at the end of the log
  * @param nextOffset the offset to read next

@@ -454,8 +454,9 @@ final class SubscriptionHandle implements Subscription, RecordSource {
   }
 
   /**
-   * Commits past the copies for other groups, once the owner has committed all records before them.
-   * The owner never sees these copies, so they would count as lag until the next record arrives.
+   * Commits past the copies for other groups and the records of other keys, once the owner has
+   * committed all records before them. The owner never sees these records, so they would count as
+   * lag until the next record arrives.
    */
   private void maybeCommitSkipped() {
     Skipped range = skipped;
@@ -551,7 +552,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
   @Override
   public List<LogRecord> select(long offset, ReadResult result) {
     List<LogRecord> selected = RecordSource.withoutCopiesForOthers(result.records(), name());
-    if (selected.size() < result.records().size()) {
+    if (selected.size() < result.records().size() || options.key() != null) {
       Skipped last = skipped;
       long start = last.to == offset ? last.from : offset;
       long from = selected.isEmpty() ? start : selected.get(selected.size() - 1).offset() + 1;

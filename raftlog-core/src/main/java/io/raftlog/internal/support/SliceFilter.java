@@ -4,19 +4,23 @@ import io.raftlog.ConsumeOptions;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
  * Selects the records that belong to certain slices of a consumer group, with a separate start
  * offset for each slice. A slice is a subset of the log's records, chosen by key, like a partition.
- * Immutable.
+ * A filter can also select the records of one key, by their hash. Immutable.
  */
 public final class SliceFilter {
   /** The first offset of a slice that is not wanted. */
   public static final long UNWANTED = Long.MAX_VALUE;
 
+  private static final long ANY_KEY = -1;
+
   private final long[] firstOffsets;
+  private final long keyHash;
 
   /**
    * Creates a filter.
@@ -34,6 +38,7 @@ public final class SliceFilter {
               .formatted(slices, ConsumeOptions.MAX_SLICES));
     }
     this.firstOffsets = new long[slices];
+    this.keyHash = ANY_KEY;
     Arrays.fill(firstOffsets, UNWANTED);
     cursors.forEach((slice, offset) -> firstOffsets[slice] = offset);
   }
@@ -43,7 +48,24 @@ public final class SliceFilter {
    * must not change the array afterwards.
    */
   public SliceFilter(long[] firstOffsets) {
+    this(firstOffsets, ANY_KEY);
+  }
+
+  private SliceFilter(long[] firstOffsets, long keyHash) {
     this.firstOffsets = firstOffsets;
+    this.keyHash = keyHash;
+  }
+
+  /**
+   * Creates a filter for the records whose {@linkplain Slicing#hashOf hash} is a key's. It may
+   * accept other records too, so the reader must compare the keys.
+   */
+  public static SliceFilter ofKey(long keyHash) {
+    return new SliceFilter(new long[1], keyHash);
+  }
+
+  public OptionalLong keyHash() {
+    return keyHash == ANY_KEY ? OptionalLong.empty() : OptionalLong.of(keyHash);
   }
 
   public int slices() {
@@ -63,6 +85,8 @@ public final class SliceFilter {
 
   /** Tests a record by its {@linkplain Slicing#hashOf hash}. */
   public boolean accepts(long hash, long offset) {
-    return offset >= firstOffsets[(int) (hash % firstOffsets.length)];
+    return keyHash == ANY_KEY
+        ? offset >= firstOffsets[(int) (hash % firstOffsets.length)]
+        : hash == keyHash;
   }
 }
