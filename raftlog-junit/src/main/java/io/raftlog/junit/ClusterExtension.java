@@ -35,6 +35,7 @@ final class ClusterExtension implements ParameterResolver, AfterEachCallback {
       RaftLogCluster wanted = nearestAnnotation(context);
       TestCluster.Builder builder = TestCluster.builder().nodes(wanted.nodes());
       Stream.of(wanted.logs()).forEach(builder::log);
+      Stream.of(wanted.indexKeys()).forEach(builder::indexKeys);
       cluster = builder.timeout(Duration.ofSeconds(wanted.timeoutSeconds())).start();
       store.put(TestCluster.class, cluster);
     }

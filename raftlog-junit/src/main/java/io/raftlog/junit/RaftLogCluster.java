@@ -28,6 +28,9 @@ public @interface RaftLogCluster {
   /** {@return the ids of the logs; methods that take no log id use the first} */
   String[] logs() default TestCluster.DEFAULT_LOG;
 
+  /** {@return the logs whose keys all nodes index: names, or prefixes followed by {@code *}} */
+  String[] indexKeys() default {};
+
   /**
    * {@return how long each waiting method of {@link TestCluster} may block before the test fails}
    */

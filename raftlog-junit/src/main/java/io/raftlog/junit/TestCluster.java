@@ -520,6 +520,11 @@ public final class TestCluster implements AutoCloseable {
       return this;
     }
 
+    /** Calls {@link RaftLogNode.Builder#indexKeys} for every node. */
+    public Builder indexKeys(String logIds) {
+      return customize((id, node) -> node.indexKeys(logIds));
+    }
+
     /** Sets how long each wait may take; default 20 seconds. */
     public Builder timeout(Duration limit) {
       if (limit.isNegative() || limit.isZero()) {

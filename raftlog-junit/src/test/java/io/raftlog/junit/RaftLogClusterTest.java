@@ -53,6 +53,20 @@ class RaftLogClusterTest {
   }
 
   @Test
+  @RaftLogCluster(indexKeys = "tenant-*")
+  void shouldIndexTheKeysOfCreatedLogsThatMatchAPattern(TestCluster cluster) {
+    RaftLogNode node = cluster.leader();
+    cluster.await(node.createLog("tenant-1"));
+    cluster.await(node.createLog("tenants"));
+
+    assertThat(cluster.await(node.events("tenant-1").last("key"))).isEmpty();
+    assertThat(node.events("tenants").last("key"))
+        .failsWithin(Duration.ofSeconds(20))
+        .withThrowableThat()
+        .withMessageContaining("has no key index");
+  }
+
+  @Test
   void shouldContinueAfterTheLeaderIsKilled(TestCluster cluster) {
     RaftLogNode leader = cluster.leader();
 

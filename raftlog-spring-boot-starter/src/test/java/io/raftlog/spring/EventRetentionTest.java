@@ -18,8 +18,8 @@ class EventRetentionTest {
     try (var context =
         Contexts.start(
             "in-memory=true",
-            "logs=orders,accounts,tuned,snapshots",
-            "events.logs=accounts,tuned,snapshots",
+            "logs=orders,accounts,tuned,snapshots,tenant-1",
+            "events.logs=accounts,tuned,snapshots,tenant-*",
             "defaults.retention.age=7d",
             "options.tuned.max-producers=100",
             "options.snapshots.retention.min-bytes=1GB")) {
@@ -27,6 +27,7 @@ class EventRetentionTest {
 
       assertThat(logs.log("orders").retention()).isEqualTo(WEEK);
       assertThat(logs.log("accounts").retention()).isEqualTo(Retention.FOREVER);
+      assertThat(logs.log("tenant-1").retention()).isEqualTo(Retention.FOREVER);
       assertThat(logs.log("tuned").retention()).isEqualTo(Retention.FOREVER);
       assertThat(logs.log("snapshots").retention()).isEqualTo(WEEK.withMinBytes(1L << 30));
     }

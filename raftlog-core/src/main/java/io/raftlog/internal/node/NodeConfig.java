@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param transport the transport, which must not have been started
  * @param storage the storage, which must not have been opened
  * @param logs the options of each statically configured log, by name
- * @param indexedLogs the names of the logs whose keys this node indexes
+ * @param indexedLogs the names or patterns of the logs whose keys this node indexes
  * @param callbacks the executor that completes the application's futures, or null to use the node's
  *     own callback thread
  * @param majorityWait see {@link io.raftlog.RaftLogNode.Builder#closeWaitsForMajority}
