@@ -8,8 +8,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlog.internal.cluster.GossipInbox;
+import io.raftlog.internal.format.entry.RunCursor;
+import io.raftlog.internal.format.entry.RunKind;
 import io.raftlog.internal.format.message.AppendRequest;
 import io.raftlog.internal.format.message.Envelope;
+import io.raftlog.internal.format.message.ForwardRequest;
 import io.raftlog.internal.format.wire.Addressed;
 import io.raftlog.internal.format.wire.NodeHeartbeat;
 import io.raftlog.internal.format.wire.WireCodec;
@@ -24,8 +27,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,6 +47,8 @@ class MemberLevelsTest {
 
   /** The level in the last append request that was sent to each member. */
   private final Map<NodeId, Integer> announced = new ConcurrentHashMap<>();
+
+  private final Set<RunKind> forwarded = ConcurrentHashMap.newKeySet();
 
   private volatile int levelOfN3 = FeatureLevels.LAST_RELEASE;
 
@@ -98,6 +105,23 @@ class MemberLevelsTest {
                     .hasMessageContaining("stop all members"));
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {FeatureLevels.LAST_RELEASE, FeatureLevels.OWN})
+  void shouldForwardTheNewKindOfRequestOnlyToALeaderThatHasItsLevel(int level) {
+    IDS.forEach(id -> start(id, sent -> Math.min(level, sent.featureLevel())));
+    awaitAppends();
+    Message order = Message.ofText("tea").withTextKey("shop");
+
+    IntStream.range(0, 30)
+        .mapToObj(i -> nodes.get(i % 3).events("log").appendRequest("r" + i / 2, order))
+        .toList()
+        .forEach(TestCluster::get);
+
+    assertThat(get(nodes.get(0).log("log").endOffset(Consistency.LINEARIZABLE))).isEqualTo(3 + 15);
+    assertThat(forwarded.contains(RunKind.REQUEST)).isEqualTo(level == FeatureLevels.OWN);
+    assertThat(nodes).allMatch(node -> node.usedFeatureLevel("log").orElseThrow() == 13);
+  }
+
   private boolean isAnnounced(int level) {
     return announced.values().stream().filter(last -> last == level).count() >= 2;
   }
@@ -117,6 +141,7 @@ class MemberLevelsTest {
             .transport(new Restamping(network.transport(), level))
             .storage(new MemoryStorage())
             .log("log", TestCluster.fast().build())
+            .indexKeys("log")
             .start();
     nodes.add(node);
     return node;
@@ -149,6 +174,10 @@ class MemberLevelsTest {
           sent.envelope().with(sent.envelope().message(), level.applyAsInt(sent.envelope()));
       if (stamped.message() instanceof AppendRequest) {
         announced.put(to, stamped.featureLevel());
+      } else if (stamped.message() instanceof ForwardRequest) {
+        for (RunCursor run = new RunCursor(frame.body().get(0)); run.nextRun(); ) {
+          forwarded.add(run.kind());
+        }
       }
       transport.send(
           to, new Frame(frame.priority(), codec.encode(sent.logId(), stamped), frame.body()));

@@ -17,7 +17,19 @@ import org.jspecify.annotations.Nullable;
  * @param payload the payload
  */
 public record StructuredBody(@Nullable ByteBuffer key, List<Header> headers, ByteBuffer payload) {
+  /** The header with a conditional append's id, on the first event of each key. */
+  public static final String APPEND_ID_HEADER = "raftlog-append-id";
+
   private static final int NO_KEY = -1;
+
+  /** Returns the value of the header {@link #APPEND_ID_HEADER}, or null if there is none. */
+  public @Nullable ByteBuffer appendId() {
+    ByteBuffer id = null;
+    for (Header header : headers) {
+      id = header.name().equals(APPEND_ID_HEADER) ? header.value() : id;
+    }
+    return id;
+  }
 
   /** Returns the length of a message's record body, without encoding the message. */
   public static long lengthOf(Message message) {

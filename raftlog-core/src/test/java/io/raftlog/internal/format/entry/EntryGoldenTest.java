@@ -96,7 +96,7 @@ class EntryGoldenTest {
     EntryDraft draft = new EntryDraft(0);
     Message debit = Message.ofText("-5").withTextKey("a").withTextHeader("raftlog-append-id", "t1");
     Message credit = Message.ofText("+5").withTextKey("b");
-    draft.appendConditional(300, RecordBodies.ofMessages(List.of(debit, credit)));
+    draft.appendAttempt(RunKind.CONDITIONAL, 300, RecordBodies.ofMessages(List.of(debit, credit)));
 
     GoldenBytes.assertGolden("wire/conditional_run", draft.finish(), WHEN_CHANGED);
     RunCursor run = new RunCursor(ByteBuffer.wrap(GoldenBytes.read("wire/conditional_run")));
@@ -107,6 +107,27 @@ class EntryGoldenTest {
     assertThat(run.listLength(run.recordsFrom())).isEqualTo(2);
     assertThat(run.key(run.recordsFrom())).isEqualTo(debit.key());
     assertThat(run.nextRun()).isFalse();
+  }
+
+  /** This run is sent to the leader, but never stored. */
+  @Test
+  void shouldWriteAndReadTheGoldenBytesOfARequest() {
+    GoldenBytes.assertGolden("wire/request_run", attempt(RunKind.REQUEST), WHEN_CHANGED);
+    ByteBuffer golden = ByteBuffer.wrap(GoldenBytes.read("wire/request_run"));
+    RunCursor run = new RunCursor(golden);
+    assertThat(run.nextRun()).isTrue();
+    assertThat(run.kind()).isEqualTo(RunKind.REQUEST);
+    assertThat(run.firstSequence()).as("the checked offset").isEqualTo(300);
+
+    EntryDraft.makeRequestsConditional(golden);
+    assertThat(golden).as("for an older leader").isEqualTo(attempt(RunKind.CONDITIONAL));
+  }
+
+  private static ByteBuffer attempt(RunKind kind) {
+    EntryDraft draft = new EntryDraft(0);
+    Message order = Message.ofText("tea").withTextKey("a").withTextHeader("raftlog-append-id", "r");
+    draft.appendAttempt(kind, 300, RecordBodies.ofMessages(List.of(order)));
+    return draft.finish();
   }
 
   @Test

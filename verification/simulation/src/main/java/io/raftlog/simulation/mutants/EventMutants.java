@@ -43,7 +43,7 @@ public final class EventMutants {
                   LOST_UPDATE,
                   BATCH,
                   "recentKeys.add(run, from,",
-                  "if (run.kind() == RunKind.CONDITIONAL) recentKeys.add(run, from,"),
+                  "if (run.kind().isAttempt()) recentKeys.add(run, from,"),
               Mutant.of(
                   "a leader ignores the keys of results",
                   LOST_UPDATE,
@@ -82,6 +82,12 @@ public final class EventMutants {
                   "(hasChanged || !isVersion ||",
                   "(!isVersion ||"),
               // Requests without a version
+              Mutant.of(
+                  "a leader forgets the ids of requests",
+                  "concurrent retries of a request are both stored",
+                  KEYS,
+                  "lastOffsets.add(id, firstOffset + i);",
+                  ""),
               Mutant.of(
                   "a member repeats a request whose attempt may be trimmed",
                   "one call stores its record twice",

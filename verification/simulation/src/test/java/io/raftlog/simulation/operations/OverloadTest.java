@@ -73,16 +73,11 @@ class OverloadTest {
 
   static Stream<Arguments> droppableCalls() {
     return everywhere(
-        Kind.READ,
-        Kind.HISTORY,
-        Kind.LAST_EVENT,
-        Kind.COLD_DECISION,
-        Kind.HOT_DECISION,
-        Kind.HOT_REQUEST);
+        Kind.READ, Kind.HISTORY, Kind.LAST_EVENT, Kind.COLD_DECISION, Kind.HOT_DECISION);
   }
 
   static Stream<Arguments> writes() {
-    return everywhere(Kind.APPEND, Kind.COMMAND);
+    return everywhere(Kind.HOT_REQUEST, Kind.APPEND, Kind.COMMAND);
   }
 
   private static Stream<Arguments> everywhere(Kind... kinds) {
@@ -223,8 +218,8 @@ class OverloadTest {
       case READ -> slowReads(zones, 1, KEYS, CALL_NANOS);
       case LAST_EVENT -> slowReads(zones, KEYS, 1, CALL_NANOS);
       case HISTORY, COLD_DECISION -> slowReads(zones, KEYS, 2, CALL_NANOS / 2);
-      case HOT_DECISION, HOT_REQUEST -> zones.setSyncNanos(CALL_NANOS);
-      case APPEND, COMMAND ->
+      case HOT_DECISION -> zones.setSyncNanos(CALL_NANOS);
+      case HOT_REQUEST, APPEND, COMMAND ->
           zones.site.servers.forEach(
               server -> server.writeNanosPerByte = CALL_NANOS / RECORD_BYTES);
     }
@@ -237,7 +232,11 @@ class OverloadTest {
       case HOT_DECISION -> (request, timeout) -> decide(caller, request, "hot", timeout);
       case HOT_REQUEST ->
           (request, timeout) ->
-              caller.events(EVENTS).appendRequest("request" + request, EVENT.withTextKey("hot"));
+              caller
+                  .events(EVENTS)
+                  .appendRequest(
+                      "request" + request,
+                      Message.of(noise(request, RECORD_BYTES)).withTextKey("hot"));
       case APPEND ->
           (request, timeout) ->
               caller.log(ORDERS).append("producer" + request, 0, noise(request, RECORD_BYTES));
