@@ -27,4 +27,7 @@ module io.raftlog.core {
       io.raftlog.storage.rocksdb,
       io.raftlog.table,
       io.raftlog.transport.netty;
+  exports io.raftlog.internal.shared.deadletters to
+      io.raftlog.admin,
+      io.raftlog.jdbc;
 }

@@ -2,6 +2,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** A transactional outbox and a transactional consumer: {@link io.raftlog.jdbc.Database}. */
 @NullMarked
+@SuppressWarnings("module") // The module of the qualified export is compiled later.
 module io.raftlog.jdbc {
   requires transitive io.raftlog.core;
   requires transitive java.sql;
@@ -10,4 +11,6 @@ module io.raftlog.jdbc {
   requires static org.jspecify;
 
   exports io.raftlog.jdbc;
+  exports io.raftlog.jdbc.internal to
+      io.raftlog.spring;
 }

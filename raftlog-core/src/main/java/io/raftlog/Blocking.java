@@ -1,6 +1,7 @@
 package io.raftlog;
 
-import io.raftlog.internal.support.NonBlockingThread;
+import io.raftlog.internal.shared.ModuleWaits;
+import io.raftlog.internal.shared.NonBlockingThread;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

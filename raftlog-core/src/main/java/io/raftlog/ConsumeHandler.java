@@ -1,5 +1,6 @@
 package io.raftlog;
 
+import io.raftlog.internal.shared.ModuleWaits;
 import io.raftlog.internal.support.Futures;
 import java.util.Objects;
 import java.util.Optional;

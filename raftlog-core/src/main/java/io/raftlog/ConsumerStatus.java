@@ -21,8 +21,8 @@ import java.util.OptionalLong;
  * @param problem why the consumer is blocked, retrying, waiting or without slices, or else empty.
  *     It names only the classes of a handler's exception and its root cause, and the application's
  *     first stack frame, because a message may contain a payload. A consumer without another
- *     problem may show a {@linkplain Batch#warn warning}, which begins with {@code warning:}.
- *     Programs should use {@link #problemKind} instead of parsing the text
+ *     problem may show a warning, which begins with {@code warning:}. Programs should use {@link
+ *     #problemKind} instead of parsing the text
  */
 public record ConsumerStatus(
     String name,

@@ -10,7 +10,7 @@ public final class ProblemKind {
   /** The consumer has no problem. */
   public static final ProblemKind NONE = new ProblemKind("NONE");
 
-  /** The handler has reported a {@linkplain Batch#warn warning}. The consumer continues. */
+  /** A transactional consumer has found something that an operator should check, and continues. */
   public static final ProblemKind WARNING = new ProblemKind("WARNING");
 
   /** The next record is waiting for its {@linkplain ConsumeOptions#withDelay delay}, as planned. */

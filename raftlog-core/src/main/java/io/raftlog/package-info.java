@@ -51,8 +51,7 @@
  *       Backlog}
  *   <li><b>Status:</b> {@link LogStatus}, {@link PeerStatus}, {@link SubscriptionStatus}, {@link
  *       StateStatus}, {@link ClusterStatus}, {@link MemberStatus}, {@link DiskSpace}, {@link
- *       CertificateStatus}, {@link OutboxBacklog}, {@link FailingRecord}, {@link StatusLines},
- *       {@link StatusLine}
+ *       OutboxBacklog}, {@link FailingRecord}, {@link StatusLines}, {@link StatusLine}
  *   <li><b>Failures of any call:</b> {@link RaftLogException}, {@link NoLeaderException}, {@link
  *       BackpressureException}, {@link NodeClosedException}, {@link LogFailedException}, {@link
  *       NodeStartException}
@@ -64,7 +63,6 @@
  *       {@link SubscriptionFencedException}, {@link TooManySubscriptionsException}
  *   <li><b>Failures of state machines:</b> {@link CommandSkippedException}, {@link
  *       StateMachineStoppedException}, {@link UnreadableAnswerException}
- *   <li><b>Integrating a database:</b> {@link ExternalStore}, {@link ModuleHook}
  * </ul>
  */
 @NullMarked

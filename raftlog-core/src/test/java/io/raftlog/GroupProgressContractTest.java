@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlog.ConsumerStatus.State;
+import io.raftlog.internal.shared.StoreBatch;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
@@ -413,7 +414,7 @@ class GroupProgressContractTest {
   @Test
   void shouldKeepAHandlersWarningOnStandby() {
     RaftLog log = logWith(1);
-    ConsumerFeed feed = log.consumeBatches("g", QUICK, batch -> Batch.of(batch).warn("look"));
+    ConsumerFeed feed = log.consumeBatches("g", QUICK, batch -> StoreBatch.of(batch).warn("look"));
     soon(() -> feed.status().handled() == 1);
 
     get(log.pause("g"));

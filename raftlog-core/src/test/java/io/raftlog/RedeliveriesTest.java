@@ -3,6 +3,8 @@ package io.raftlog;
 import static io.raftlog.TestCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlog.internal.backup.SeekRedeliveries;
+import io.raftlog.internal.shared.NodeInternals;
 import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,7 +24,9 @@ class RedeliveriesTest {
       get(log.trimBefore(1));
       get(log.seek("mails", StartAt.earliest()));
 
-      assertThat(cluster.node(id).seekHistory(log.id(), "mails")).hasSize(2);
+      assertThat(NodeInternals.of(cluster.node(id)).redeliveries(log.id(), "mails"))
+          .isInstanceOfSatisfying(
+              SeekRedeliveries.class, found -> assertThat(found.passes()).hasSize(2));
     }
   }
 }

@@ -1,14 +1,14 @@
 package io.raftlog.admin;
 
 import com.sun.net.httpserver.HttpServer;
-import io.raftlog.ModuleWaits;
 import io.raftlog.NodeId;
 import io.raftlog.RaftLogNode;
 import io.raftlog.admin.internal.protocol.Protocol;
 import io.raftlog.internal.shared.AuditLog;
+import io.raftlog.internal.shared.CredentialFiles;
+import io.raftlog.internal.shared.ModuleWaits;
 import io.raftlog.internal.shared.NodeInternals;
 import io.raftlog.tls.Certificates;
-import io.raftlog.tls.CredentialFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

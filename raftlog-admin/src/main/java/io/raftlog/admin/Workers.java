@@ -1,7 +1,7 @@
 package io.raftlog.admin;
 
-import io.raftlog.ModuleThreads;
 import io.raftlog.NodeId;
+import io.raftlog.internal.shared.ModuleThreads;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

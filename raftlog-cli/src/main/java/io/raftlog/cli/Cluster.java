@@ -1,8 +1,8 @@
 package io.raftlog.cli;
 
-import io.raftlog.ModuleThreads;
-import io.raftlog.ModuleWaits;
 import io.raftlog.admin.internal.protocol.NodeView;
+import io.raftlog.internal.shared.ModuleThreads;
+import io.raftlog.internal.shared.ModuleWaits;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;

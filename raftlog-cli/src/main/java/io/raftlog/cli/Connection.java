@@ -2,7 +2,7 @@ package io.raftlog.cli;
 
 import io.raftlog.admin.AdminServer;
 import io.raftlog.admin.internal.protocol.Protocol;
-import io.raftlog.tls.CredentialFiles;
+import io.raftlog.internal.shared.CredentialFiles;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;

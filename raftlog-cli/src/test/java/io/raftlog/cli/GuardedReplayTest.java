@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftlog.ConsumeOptions;
 import io.raftlog.DeadLetter;
-import io.raftlog.ExternalStore;
 import io.raftlog.LogOptions;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
@@ -13,6 +12,8 @@ import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.StartAt;
 import io.raftlog.internal.shared.DeadLetterGuard;
+import io.raftlog.internal.shared.ExternalStore;
+import io.raftlog.internal.shared.HiddenOptions;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
@@ -113,10 +114,9 @@ class GuardedReplayTest {
     var feed =
         orders.consume(
             "billing",
-            ConsumeOptions.DEFAULT
-                .withAttempts(1)
-                .withDeadLetters("failed")
-                .withStore(isGuarded ? new GuardingStore() : new PlainStore()),
+            HiddenOptions.withStore(
+                ConsumeOptions.DEFAULT.withAttempts(1).withDeadLetters("failed"),
+                isGuarded ? new GuardingStore() : new PlainStore()),
             record -> {
               throw new IllegalStateException("a bug");
             });

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
-import io.raftlog.Batch;
 import io.raftlog.Consistency;
 import io.raftlog.ConsumeOptions;
 import io.raftlog.ConsumerFeed;
@@ -28,6 +27,7 @@ import io.raftlog.admin.internal.advice.Blockages;
 import io.raftlog.admin.internal.protocol.Finding;
 import io.raftlog.admin.internal.protocol.NodeView;
 import io.raftlog.admin.internal.protocol.Protocol;
+import io.raftlog.internal.shared.StoreBatch;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -543,7 +543,7 @@ class RepairCommandsTest {
         log.consumeBatches(
             "mails",
             ConsumeOptions.DEFAULT,
-            records -> Batch.of(records).warn("check the mail server"))) {
+            records -> StoreBatch.of(records).warn("check the mail server"))) {
       shell.ok("append orders a");
       until(() -> feed.status().problem().contains("mail server"));
 

@@ -1,8 +1,8 @@
 package io.raftlog.memory;
 
-import io.raftlog.ModuleThreads;
 import io.raftlog.NodeId;
 import io.raftlog.NodeStartException;
+import io.raftlog.internal.shared.ModuleThreads;
 import io.raftlog.spi.ClientAcceptor;
 import io.raftlog.spi.ClientChannel;
 import io.raftlog.spi.ClientDialer;

@@ -1,6 +1,5 @@
 package io.raftlog.spi;
 
-import io.raftlog.CertificateStatus;
 import io.raftlog.NodeId;
 import java.nio.ByteBuffer;
 import java.util.List;

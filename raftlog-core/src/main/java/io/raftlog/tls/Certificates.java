@@ -1,7 +1,7 @@
 package io.raftlog.tls;
 
-import io.raftlog.CertificateStatus;
-import io.raftlog.ModuleThreads;
+import io.raftlog.internal.shared.ModuleThreads;
+import io.raftlog.spi.CertificateStatus;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,6 @@
 package io.raftlog.tls;
 
-import io.raftlog.CertificateStatus;
+import io.raftlog.spi.CertificateStatus;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;

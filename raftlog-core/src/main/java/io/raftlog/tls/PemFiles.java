@@ -1,5 +1,6 @@
 package io.raftlog.tls;
 
+import io.raftlog.internal.shared.PemText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

@@ -1,7 +1,6 @@
 /**
  * Certificates that are renewed while a node runs; start at {@link io.raftlog.tls.Certificates}.
- * {@link io.raftlog.tls.CredentialFiles} reads tokens and CA certificates. Applications and the
- * other modules use this package; the rest of the core does not.
+ * Applications and the other modules use this package; the rest of the core does not.
  */
 @NullMarked
 package io.raftlog.tls;

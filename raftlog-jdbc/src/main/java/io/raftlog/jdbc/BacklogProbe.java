@@ -1,6 +1,6 @@
 package io.raftlog.jdbc;
 
-import io.raftlog.ModuleThreads;
+import io.raftlog.internal.shared.ModuleThreads;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -1,8 +1,8 @@
 package io.raftlog.jdbc;
 
-import io.raftlog.Batch;
 import io.raftlog.LogRecord;
-import io.raftlog.ModuleThreads;
+import io.raftlog.internal.shared.ModuleThreads;
+import io.raftlog.internal.shared.StoreBatch;
 import io.raftlog.jdbc.SqlFailure.Phase;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -22,7 +22,7 @@ final class HandlerCall {
 
   private record Running(Connection connection, Thread thread) {}
 
-  final Batch batch;
+  final StoreBatch batch;
 
   /** Set before the call starts, if the consumer has a handler timeout. */
   @Nullable LockDeadline lockDeadline;
@@ -33,7 +33,7 @@ final class HandlerCall {
   private volatile boolean isAbandoned;
   private volatile boolean isAborting;
 
-  HandlerCall(Batch batch) {
+  HandlerCall(StoreBatch batch) {
     this.batch = batch;
   }
 

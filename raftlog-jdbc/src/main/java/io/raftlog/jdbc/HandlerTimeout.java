@@ -2,8 +2,8 @@ package io.raftlog.jdbc;
 
 import io.raftlog.ConsumeHandler;
 import io.raftlog.ConsumeOptions;
-import io.raftlog.ModuleWaits;
 import io.raftlog.RetryLaterException;
+import io.raftlog.internal.shared.ModuleWaits;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

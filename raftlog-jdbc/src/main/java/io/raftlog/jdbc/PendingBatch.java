@@ -1,19 +1,19 @@
 package io.raftlog.jdbc;
 
-import io.raftlog.Batch;
 import io.raftlog.LogRecord;
 import io.raftlog.internal.shared.BatchProgress;
+import io.raftlog.internal.shared.StoreBatch;
 import java.util.AbstractList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 
 /** The records of a redelivered batch that the database has not applied yet. Immutable. */
-final class PendingBatch extends AbstractList<LogRecord> implements Batch, BatchProgress {
-  private final Batch delivered;
+final class PendingBatch extends AbstractList<LogRecord> implements StoreBatch, BatchProgress {
+  private final StoreBatch delivered;
   private final List<LogRecord> pending;
 
-  PendingBatch(Batch delivered, List<LogRecord> pending) {
+  PendingBatch(StoreBatch delivered, List<LogRecord> pending) {
     this.delivered = delivered;
     this.pending = pending;
   }

@@ -1,7 +1,7 @@
 package io.raftlog.jdbc;
 
-import io.raftlog.ModuleThreads;
 import io.raftlog.RetryLaterException;
+import io.raftlog.internal.shared.ModuleThreads;
 import java.net.SocketTimeoutException;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,7 +1,7 @@
 package io.raftlog.jdbc;
 
-import io.raftlog.ModuleThreads;
-import io.raftlog.ModuleWaits;
+import io.raftlog.internal.shared.ModuleThreads;
+import io.raftlog.internal.shared.ModuleWaits;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;

@@ -4,7 +4,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.raftlog.Batch;
+import io.raftlog.internal.shared.StoreBatch;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.util.List;
@@ -27,7 +27,7 @@ class HandlerCallTest {
   private final CompletableFuture<Void> endOfTest = new CompletableFuture<>();
   private final AtomicInteger finishedAborts = new AtomicInteger();
   private final HandlerCall call =
-      new HandlerCall(FaultyPool.proxy(Batch.class, (self, method, arguments) -> null));
+      new HandlerCall(FaultyPool.proxy(StoreBatch.class, (self, method, arguments) -> null));
   private Future<Throwable> failure;
 
   @BeforeEach

@@ -7,10 +7,11 @@ import io.raftlog.Batch;
 import io.raftlog.ConsumeHandler;
 import io.raftlog.ConsumeOptions;
 import io.raftlog.ConsumerFeed;
-import io.raftlog.ExternalStore;
 import io.raftlog.LogRecord;
 import io.raftlog.RetryLaterException;
 import io.raftlog.StartAt;
+import io.raftlog.internal.shared.ExternalStore;
+import io.raftlog.internal.shared.HiddenOptions;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.OptionalLong;
@@ -131,7 +132,7 @@ abstract class LostCommitsContract extends DatabaseFixture {
     ConsumerFeed feed =
         log.consumeBatches(
             "billing",
-            options.withStore((ExternalStore) billing),
+            HiddenOptions.withStore(options, (ExternalStore) billing),
             batch -> {
               if (text(batch.get(0)).equals("0")) {
                 billing.handle(batch);

@@ -2,10 +2,10 @@ package io.raftlog.connect;
 
 import io.raftlog.Consistency;
 import io.raftlog.Failure;
-import io.raftlog.ModuleWaits;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogClient;
 import io.raftlog.StartAt;
+import io.raftlog.internal.shared.ModuleWaits;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

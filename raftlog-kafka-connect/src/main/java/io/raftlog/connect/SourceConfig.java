@@ -1,9 +1,9 @@
 package io.raftlog.connect;
 
 import io.raftlog.RaftLogClient;
+import io.raftlog.internal.shared.CredentialFiles;
 import io.raftlog.netty.NettyClients;
 import io.raftlog.netty.NettyDialer;
-import io.raftlog.tls.CredentialFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,12 +2,12 @@ package io.raftlog.connect;
 
 import io.raftlog.AccessRefusedException;
 import io.raftlog.Failure;
-import io.raftlog.ModuleWaits;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.RaftLogClient;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
 import io.raftlog.internal.handles.ExportSubscription;
+import io.raftlog.internal.shared.ModuleWaits;
 import io.raftlog.netty.NettyClients;
 import java.time.Duration;
 import java.util.ArrayList;

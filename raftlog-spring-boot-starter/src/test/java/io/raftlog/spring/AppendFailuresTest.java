@@ -3,7 +3,7 @@ package io.raftlog.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftlog.internal.support.NonBlockingThread;
+import io.raftlog.internal.shared.NonBlockingThread;
 import io.raftlog.junit.RaftLogCluster;
 import io.raftlog.junit.TestCluster;
 import io.raftlog.spring.internal.RecurringWarnings;

@@ -1,6 +1,6 @@
 package io.raftlog.rocksdb;
 
-import io.raftlog.ModuleWaits;
+import io.raftlog.internal.shared.ModuleWaits;
 import io.raftlog.rocksdb.index.Batch;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

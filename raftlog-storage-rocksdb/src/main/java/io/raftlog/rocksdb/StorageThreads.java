@@ -1,6 +1,6 @@
 package io.raftlog.rocksdb;
 
-import io.raftlog.ModuleThreads;
+import io.raftlog.internal.shared.ModuleThreads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -2,8 +2,8 @@ package io.raftlog.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlog.ModuleThreads;
 import io.raftlog.RaftLogNode;
+import io.raftlog.internal.shared.ModuleThreads;
 import io.raftlog.junit.TestCluster;
 import java.io.IOException;
 import java.time.Duration;

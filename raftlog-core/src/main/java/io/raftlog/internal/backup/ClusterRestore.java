@@ -1,7 +1,6 @@
 package io.raftlog.internal.backup;
 
 import io.raftlog.ClusterBackup;
-import io.raftlog.DeadLetterSource;
 import io.raftlog.internal.cluster.catalog.CatalogState;
 import io.raftlog.internal.cluster.catalog.CreatedLog;
 import io.raftlog.internal.cluster.catalog.LogTemplate;
@@ -10,6 +9,7 @@ import io.raftlog.internal.replica.log.ImportState;
 import io.raftlog.internal.replica.log.ReplicatedTables;
 import io.raftlog.internal.replica.log.ShiftedStorage;
 import io.raftlog.internal.replica.tables.PositionTable;
+import io.raftlog.internal.shared.deadletters.DeadLetterSource;
 import io.raftlog.internal.support.WriteWaiter;
 import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.NodeStorage;

@@ -1,7 +1,6 @@
 package io.raftlog.internal.backup;
 
 import io.raftlog.LogBackup;
-import io.raftlog.ModuleWaits;
 import io.raftlog.internal.cluster.catalog.StoredCatalog;
 import io.raftlog.internal.format.entry.MalformedEntryException;
 import io.raftlog.internal.replica.log.ImportState;
@@ -9,6 +8,7 @@ import io.raftlog.internal.replica.log.LogEntry;
 import io.raftlog.internal.replica.log.ShiftedStorage;
 import io.raftlog.internal.replica.trim.ExportHolds;
 import io.raftlog.internal.replica.trim.HeldLog;
+import io.raftlog.internal.shared.ModuleWaits;
 import io.raftlog.internal.support.WriteWaiter;
 import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.NodeStorage;

@@ -3,7 +3,7 @@ package io.raftlog.internal.events;
 import io.raftlog.Codec;
 import io.raftlog.Decider;
 import io.raftlog.Message;
-import io.raftlog.internal.support.NonBlockingThread;
+import io.raftlog.internal.shared.NonBlockingThread;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.raftlog.internal.events;
 
 import io.raftlog.LogRecord;
-import io.raftlog.ModuleWaits;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
 import io.raftlog.internal.handles.ReplicaBackend;
+import io.raftlog.internal.shared.ModuleWaits;
 import io.raftlog.internal.support.Futures;
 import io.raftlog.spi.KeyIndex;
 import java.util.ArrayList;

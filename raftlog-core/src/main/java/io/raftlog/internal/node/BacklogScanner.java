@@ -3,7 +3,6 @@ package io.raftlog.internal.node;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.raftlog.DeadLetter;
-import io.raftlog.DeadLetterSource.Name;
 import io.raftlog.Feed;
 import io.raftlog.LogRecord;
 import io.raftlog.OffsetTrimmedException;
@@ -13,6 +12,7 @@ import io.raftlog.ReadResult;
 import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.internal.handles.ReplicaBackend;
 import io.raftlog.internal.replica.tables.PositionTable;
+import io.raftlog.internal.shared.deadletters.DeadLetterSource.Name;
 import io.raftlog.internal.support.Futures;
 import java.time.Duration;
 import java.util.HashMap;

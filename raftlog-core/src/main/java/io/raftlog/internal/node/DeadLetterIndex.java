@@ -1,9 +1,9 @@
 package io.raftlog.internal.node;
 
-import static io.raftlog.DeadLetterSource.Name.MARK;
+import static io.raftlog.internal.shared.deadletters.DeadLetterSource.Name.MARK;
 
-import io.raftlog.DeadLetterSource;
 import io.raftlog.LogRecord;
+import io.raftlog.internal.shared.deadletters.DeadLetterSource;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.raftlog.internal.node;
 
-import io.raftlog.CertificateStatus;
+import io.raftlog.spi.CertificateStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

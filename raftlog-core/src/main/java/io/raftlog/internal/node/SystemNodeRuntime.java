@@ -2,7 +2,7 @@ package io.raftlog.internal.node;
 
 import io.raftlog.NodeId;
 import io.raftlog.internal.replica.port.ReadPauses;
-import io.raftlog.internal.support.IsolatedThreads;
+import io.raftlog.internal.shared.IsolatedThreads;
 import io.raftlog.internal.support.Rounds;
 import io.raftlog.internal.support.threads.NodeThreads;
 import io.raftlog.internal.support.threads.RoundThread;

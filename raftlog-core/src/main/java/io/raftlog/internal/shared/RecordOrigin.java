@@ -1,8 +1,8 @@
 package io.raftlog.internal.shared;
 
 import io.raftlog.DeadLetter;
-import io.raftlog.DeadLetterSource;
 import io.raftlog.LogRecord;
+import io.raftlog.internal.shared.deadletters.DeadLetterSource;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,6 @@
 package io.raftlog.internal.support;
 
+import io.raftlog.internal.shared.NonBlockingThread;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 

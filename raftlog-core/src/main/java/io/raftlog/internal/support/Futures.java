@@ -1,7 +1,7 @@
 package io.raftlog.internal.support;
 
 import io.raftlog.BackpressureException;
-import io.raftlog.ModuleWaits;
+import io.raftlog.internal.shared.ModuleWaits;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;

@@ -1,5 +1,6 @@
 package io.raftlog.internal.support;
 
+import io.raftlog.internal.shared.NonBlockingThread;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.raftlog.internal.support;
 
-import io.raftlog.ModuleWaits;
+import io.raftlog.internal.shared.ModuleWaits;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;

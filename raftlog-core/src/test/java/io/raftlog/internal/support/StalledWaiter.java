@@ -2,6 +2,7 @@ package io.raftlog.internal.support;
 
 import static org.awaitility.Awaitility.await;
 
+import io.raftlog.internal.shared.IsolatedThreads;
 import java.time.Duration;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.FutureTask;
@@ -46,7 +47,7 @@ public final class StalledWaiter {
             TimeUnit.MINUTES);
     Condition condition = lock.newCondition();
     FutureTask<Boolean> result = new FutureTask<>(task, true);
-    Thread loop = new NonBlockingThread(result, "loop");
+    Thread loop = new IsolatedThreads().nonBlocking(result, "loop");
     try {
       pool.execute(() -> awaitSignal(lock, condition));
       await()

@@ -1,6 +1,6 @@
 package io.raftlog.spring.internal;
 
-import io.raftlog.ModuleThreads;
+import io.raftlog.internal.shared.ModuleThreads;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.raftlog.table.shedlock;
 
-import io.raftlog.ModuleWaits;
+import io.raftlog.internal.shared.ModuleWaits;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;

@@ -1,7 +1,7 @@
 package io.raftlog.netty.address;
 
-import io.raftlog.ModuleWaits;
 import io.raftlog.NodeId;
+import io.raftlog.internal.shared.ModuleWaits;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;

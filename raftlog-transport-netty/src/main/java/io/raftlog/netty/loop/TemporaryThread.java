@@ -1,6 +1,6 @@
 package io.raftlog.netty.loop;
 
-import io.raftlog.ModuleThreads;
+import io.raftlog.internal.shared.ModuleThreads;
 import io.raftlog.internal.shared.Uninterruptibly;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;

@@ -3,8 +3,8 @@ package io.raftlog.netty.address;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftlog.ModuleThreads;
 import io.raftlog.NodeId;
+import io.raftlog.internal.shared.ModuleThreads;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.HashMap;

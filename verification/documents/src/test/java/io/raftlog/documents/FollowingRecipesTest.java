@@ -17,6 +17,7 @@ import io.raftlog.junit.RaftLogCluster;
 import io.raftlog.junit.TestCluster;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.table.Table;
+import io.raftlog.table.internal.TableAccess;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -184,7 +185,7 @@ class FollowingRecipesTest {
         new Thread(
             () -> {
               try {
-                watch(table, table.instance().log("shared"), "limit", onChange);
+                watch(table, TableAccess.instanceOf(table).log("shared"), "limit", onChange);
               } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
               }

@@ -15,6 +15,7 @@ import io.raftlog.RaftLogNode;
 import io.raftlog.StartAt;
 import io.raftlog.harness.database.PostgresServer;
 import io.raftlog.jdbc.Database;
+import io.raftlog.jdbc.internal.DatabaseInternals;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -124,15 +125,16 @@ class RebuildRecipeTest {
     order();
     ConsumeOptions options = ConsumeOptions.DEFAULT;
     var handler =
-        db.transactional(
-            log,
-            "billing",
-            options,
-            (connection, records) -> {
-              for (LogRecord record : records) {
-                bill(connection, record);
-              }
-            });
+        DatabaseInternals.of(db)
+            .transactional(
+                log,
+                "billing",
+                options,
+                (connection, records) -> {
+                  for (LogRecord record : records) {
+                    bill(connection, record);
+                  }
+                });
     CompletableFuture<Batch> first = new CompletableFuture<>();
     log.consumeBatches(
         "billing",

@@ -1,10 +1,10 @@
 package io.raftlog.admin.internal.deadletters;
 
 import io.raftlog.DeadLetter;
-import io.raftlog.DeadLetterSource;
 import io.raftlog.LogRecord;
 import io.raftlog.RaftLog;
 import io.raftlog.admin.internal.node.AdminCall;
+import io.raftlog.internal.shared.deadletters.DeadLetterSource;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,16 +1,16 @@
 package io.raftlog.admin.internal.deadletters;
 
-import io.raftlog.DeadLetterSource;
 import io.raftlog.GroupStatus;
 import io.raftlog.LogRecord;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
-import io.raftlog.Redeliveries;
 import io.raftlog.admin.internal.node.AdminCall;
 import io.raftlog.admin.internal.node.Groups;
 import io.raftlog.admin.internal.node.ScanBudget;
 import io.raftlog.admin.internal.protocol.TraceView;
 import io.raftlog.admin.internal.protocol.Words;
+import io.raftlog.internal.shared.deadletters.DeadLetterSource;
+import io.raftlog.internal.shared.deadletters.Redeliveries;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,9 +1,9 @@
 package io.raftlog.admin.internal.deadletters;
 
-import io.raftlog.DeadLetterSource;
 import io.raftlog.RaftLog;
 import io.raftlog.SubscriptionStatus;
 import io.raftlog.admin.internal.node.AdminCall;
+import io.raftlog.internal.shared.deadletters.DeadLetterSource;
 import java.util.Set;
 
 /**

@@ -1,13 +1,13 @@
 package io.raftlog.admin.internal.deadletters;
 
-import io.raftlog.DeadLetterSource;
-import io.raftlog.DeadLetterSource.Name;
 import io.raftlog.RaftLog;
 import io.raftlog.StartAt;
 import io.raftlog.SubscribeOptions;
 import io.raftlog.Subscription;
 import io.raftlog.SubscriptionStatus;
 import io.raftlog.admin.internal.node.AdminCall;
+import io.raftlog.internal.shared.deadletters.DeadLetterSource;
+import io.raftlog.internal.shared.deadletters.DeadLetterSource.Name;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;

@@ -3,11 +3,11 @@ package io.raftlog.admin.internal.node;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftlog.Consistency;
-import io.raftlog.ModuleWaits;
 import io.raftlog.RaftLog;
 import io.raftlog.admin.internal.protocol.Problem;
 import io.raftlog.admin.internal.protocol.ProblemException;
 import io.raftlog.admin.internal.protocol.Protocol;
+import io.raftlog.internal.shared.ModuleWaits;
 import java.io.InterruptedIOException;
 import java.net.URLEncoder;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package io.raftlog.admin.internal.node;
 
-import io.raftlog.ModuleWaits;
 import io.raftlog.RaftLogNode;
 import io.raftlog.admin.internal.protocol.ErasureView;
 import io.raftlog.admin.internal.protocol.Problem;
 import io.raftlog.admin.internal.protocol.ProblemException;
+import io.raftlog.internal.shared.ModuleWaits;
 import io.raftlog.spi.StorageException;
 import java.io.IOException;
 import java.util.List;

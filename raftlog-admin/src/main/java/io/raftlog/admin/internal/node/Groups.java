@@ -4,14 +4,15 @@ import io.raftlog.Backlog;
 import io.raftlog.Consistency;
 import io.raftlog.DeadLetter;
 import io.raftlog.GroupStatus;
-import io.raftlog.ModuleWaits;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
-import io.raftlog.Redeliveries;
 import io.raftlog.admin.internal.protocol.GroupsView;
 import io.raftlog.admin.internal.protocol.Problem;
 import io.raftlog.admin.internal.protocol.ProblemException;
 import io.raftlog.admin.internal.protocol.ReservedNames;
+import io.raftlog.internal.shared.ModuleWaits;
+import io.raftlog.internal.shared.NodeInternals;
+import io.raftlog.internal.shared.deadletters.Redeliveries;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -98,7 +99,7 @@ public final class Groups {
 
   public static Redeliveries redeliveries(RaftLogNode node, RaftLog log, String group) {
     try {
-      return Redeliveries.read(node, log.id(), group);
+      return NodeInternals.of(node).redeliveries(log.id(), group);
     } catch (IOException e) {
       throw new ProblemException(Problem.Kind.UNAVAILABLE, String.valueOf(e.getMessage()));
     }

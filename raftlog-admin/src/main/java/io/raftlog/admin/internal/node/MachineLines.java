@@ -1,7 +1,6 @@
 package io.raftlog.admin.internal.node;
 
 import io.raftlog.Consistency;
-import io.raftlog.ModuleWaits;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.ReadOptions;
@@ -9,6 +8,7 @@ import io.raftlog.StateStatus;
 import io.raftlog.StatusLine;
 import io.raftlog.StatusLines;
 import io.raftlog.admin.internal.protocol.MachineLine;
+import io.raftlog.internal.shared.ModuleWaits;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.raftlog.admin.internal.node;
 
 import io.raftlog.Members;
-import io.raftlog.ModuleWaits;
 import io.raftlog.RaftLogException;
 import io.raftlog.admin.internal.protocol.MembersView;
 import io.raftlog.admin.internal.protocol.Problem;
 import io.raftlog.admin.internal.protocol.ProblemException;
 import io.raftlog.admin.internal.protocol.Protocol;
+import io.raftlog.internal.shared.ModuleWaits;
 import java.io.IOException;
 import java.util.Queue;
 import java.util.UUID;

@@ -2,11 +2,11 @@ package io.raftlog.admin.internal.node;
 
 import io.raftlog.ClusterStatus;
 import io.raftlog.MemberStatus;
-import io.raftlog.ModuleWaits;
 import io.raftlog.NodeId;
 import io.raftlog.RaftLogNode;
 import io.raftlog.admin.internal.protocol.NodeView;
 import io.raftlog.internal.shared.MemberPoll;
+import io.raftlog.internal.shared.ModuleWaits;
 import io.raftlog.internal.shared.NodeInternals;
 import io.raftlog.internal.shared.ReplicaNotice;
 import java.io.IOException;

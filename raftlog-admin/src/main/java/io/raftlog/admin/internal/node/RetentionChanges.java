@@ -1,11 +1,11 @@
 package io.raftlog.admin.internal.node;
 
 import io.raftlog.Consistency;
-import io.raftlog.ModuleWaits;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.Retention;
 import io.raftlog.admin.internal.protocol.NodeView;
+import io.raftlog.internal.shared.ModuleWaits;
 import io.raftlog.internal.shared.NodeInternals;
 import java.io.IOException;
 import java.time.Duration;

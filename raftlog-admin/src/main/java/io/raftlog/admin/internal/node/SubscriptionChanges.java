@@ -1,7 +1,5 @@
 package io.raftlog.admin.internal.node;
 
-import io.raftlog.DeadLetterSource;
-import io.raftlog.DeadLetterSource.Name;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.StartAt;
@@ -9,6 +7,8 @@ import io.raftlog.SubscriptionStatus;
 import io.raftlog.admin.internal.protocol.NodeView;
 import io.raftlog.admin.internal.protocol.Protocol;
 import io.raftlog.internal.shared.RewindAdvice;
+import io.raftlog.internal.shared.deadletters.DeadLetterSource;
+import io.raftlog.internal.shared.deadletters.DeadLetterSource.Name;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;

@@ -1,7 +1,7 @@
 package io.raftlog.admin.internal.protocol;
 
 import io.raftlog.DeadLetter;
-import io.raftlog.DeadLetterSource.Name;
+import io.raftlog.internal.shared.deadletters.DeadLetterSource.Name;
 
 /** Recognizes the subscriptions that raftlog's own modules create. */
 public final class ReservedNames {

@@ -10,7 +10,6 @@ import io.raftlog.LogRecord;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
-import io.raftlog.SkippedRecords;
 import io.raftlog.admin.internal.deadletters.DeadLetterSearch;
 import io.raftlog.admin.internal.deadletters.StoredDeadLetter;
 import io.raftlog.admin.internal.node.AdminCall;
@@ -19,6 +18,8 @@ import io.raftlog.admin.internal.protocol.Problem;
 import io.raftlog.admin.internal.protocol.ProblemException;
 import io.raftlog.admin.internal.protocol.RecordView;
 import io.raftlog.admin.internal.protocol.TraceView;
+import io.raftlog.internal.shared.NodeInternals;
+import io.raftlog.internal.shared.deadletters.SkippedRecords;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -122,7 +123,7 @@ public final class Trace {
       return null;
     }
     try {
-      SkippedRecords skips = SkippedRecords.read(node, log.id());
+      SkippedRecords skips = NodeInternals.of(node).skips(log.id());
       if (records.get(0).offset() < skips.completeFrom()) {
         notes.add(
             "log %s has too many seeks to search, so a committed record before offset %s may have been skipped"

@@ -1,8 +1,8 @@
 package io.raftlog.internal.handles.subscription;
 
 import io.raftlog.NodeId;
+import io.raftlog.internal.shared.IsolatedPool;
 import io.raftlog.internal.support.Callbacks;
-import io.raftlog.internal.support.IsolatedPool;
 import io.raftlog.internal.support.TaskTimer;
 import io.raftlog.internal.support.threads.NodeThreads;
 import io.raftlog.internal.support.threads.NodeTimer;

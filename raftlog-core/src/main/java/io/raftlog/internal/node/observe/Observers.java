@@ -1,11 +1,11 @@
 package io.raftlog.internal.node.observe;
 
 import io.raftlog.Feed;
-import io.raftlog.ModuleThreads;
 import io.raftlog.NodeClosedException;
 import io.raftlog.NodeId;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
+import io.raftlog.internal.shared.ModuleThreads;
 import io.raftlog.internal.shared.RateLimit;
 import io.raftlog.internal.shared.ThreadSet;
 import io.raftlog.internal.support.FeedEnd;

@@ -1,6 +1,5 @@
 package io.raftlog.internal.remote.server;
 
-import io.raftlog.DeadLetterSource;
 import io.raftlog.Failure;
 import io.raftlog.internal.format.entry.EntryLayout;
 import io.raftlog.internal.remote.proto.Control;
@@ -10,6 +9,7 @@ import io.raftlog.internal.replica.tables.PositionTable;
 import io.raftlog.internal.shared.AuditEvent;
 import io.raftlog.internal.shared.AuditEvent.Outcome;
 import io.raftlog.internal.shared.AuditLog;
+import io.raftlog.internal.shared.deadletters.DeadLetterSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

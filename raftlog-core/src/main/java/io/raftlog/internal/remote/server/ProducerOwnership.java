@@ -2,8 +2,8 @@ package io.raftlog.internal.remote.server;
 
 import io.raftlog.ClientRights;
 import io.raftlog.ClientRights.Action;
-import io.raftlog.DeadLetterSource;
 import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.shared.deadletters.DeadLetterSource;
 import java.util.List;
 
 /**

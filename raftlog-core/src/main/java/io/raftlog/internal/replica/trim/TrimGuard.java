@@ -1,11 +1,11 @@
 package io.raftlog.internal.replica.trim;
 
-import io.raftlog.ModuleWaits;
 import io.raftlog.NodeClosedException;
 import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.replica.log.ReplicaParts;
 import io.raftlog.internal.replica.log.ReplicatedTables;
 import io.raftlog.internal.replica.tables.PositionTable;
+import io.raftlog.internal.shared.ModuleWaits;
 import io.raftlog.internal.shared.RateLimit;
 import io.raftlog.internal.support.Futures;
 import java.util.concurrent.CompletableFuture;

@@ -1,8 +1,8 @@
 package io.raftlog.internal.support.threads;
 
 import io.raftlog.NodeId;
+import io.raftlog.internal.shared.IsolatedThreads;
 import io.raftlog.internal.shared.RateLimit;
-import io.raftlog.internal.support.IsolatedThreads;
 import io.raftlog.internal.support.TaskTimer;
 import java.util.Comparator;
 import java.util.PriorityQueue;

@@ -3,7 +3,7 @@ package io.raftlog.spring.internal.elections;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
-import io.raftlog.ModuleThreads;
+import io.raftlog.internal.shared.ModuleThreads;
 import io.raftlog.table.Election;
 import io.raftlog.table.Table;
 import java.time.Duration;

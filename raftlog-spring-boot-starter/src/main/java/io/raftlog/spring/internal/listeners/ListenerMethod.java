@@ -3,10 +3,10 @@ package io.raftlog.spring.internal.listeners;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftlog.ConsumeOptions;
-import io.raftlog.ModuleWaits;
 import io.raftlog.RetryLaterException;
 import io.raftlog.StartAt;
 import io.raftlog.internal.shared.Causes;
+import io.raftlog.internal.shared.ModuleWaits;
 import io.raftlog.internal.shared.RedactedException;
 import io.raftlog.spring.PayloadConverter;
 import io.raftlog.spring.RaftLogHandler;

@@ -1,8 +1,8 @@
 package io.raftlog.spring.internal.node;
 
-import io.raftlog.ModuleThreads;
 import io.raftlog.RaftLogNode;
 import io.raftlog.RaftLogs;
+import io.raftlog.internal.shared.ModuleThreads;
 import java.util.concurrent.TimeUnit;
 
 /**

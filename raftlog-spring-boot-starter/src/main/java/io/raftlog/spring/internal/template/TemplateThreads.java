@@ -1,7 +1,7 @@
 package io.raftlog.spring.internal.template;
 
-import io.raftlog.ModuleThreads;
 import io.raftlog.NodeId;
+import io.raftlog.internal.shared.ModuleThreads;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

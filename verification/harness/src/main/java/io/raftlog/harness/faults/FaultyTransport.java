@@ -1,7 +1,7 @@
 package io.raftlog.harness.faults;
 
-import io.raftlog.CertificateStatus;
 import io.raftlog.NodeId;
+import io.raftlog.spi.CertificateStatus;
 import io.raftlog.spi.Frame;
 import io.raftlog.spi.PeerConnection;
 import io.raftlog.spi.Transport;

@@ -1,13 +1,13 @@
 package io.raftlog.simulation.operations;
 
 import io.raftlog.Consistency;
-import io.raftlog.DeadLetterSource;
 import io.raftlog.RaftLog;
 import io.raftlog.Retention;
 import io.raftlog.StartAt;
 import io.raftlog.SubscribeOptions;
 import io.raftlog.Subscription;
 import io.raftlog.SubscriptionStatus;
+import io.raftlog.internal.shared.deadletters.DeadLetterSource;
 import io.raftlog.internal.support.Futures;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.cluster.SeededRandom;

@@ -1,6 +1,5 @@
 package io.raftlog.simulation.operations;
 
-import io.raftlog.Batch;
 import io.raftlog.ConsumeOptions;
 import io.raftlog.ConsumerFeed;
 import io.raftlog.LogRecord;
@@ -12,6 +11,8 @@ import io.raftlog.internal.format.entry.ControlRun.Seek.Mode;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.replica.tables.Subscribed;
+import io.raftlog.internal.shared.HiddenOptions;
+import io.raftlog.internal.shared.StoreBatch;
 import io.raftlog.internal.support.Futures;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.cluster.SeededRandom;
@@ -134,7 +135,7 @@ final class Group {
             .withLease(Duration.ofNanos(leaseNanos))
             .withBackoff(Duration.ofMillis(random.logUniform(10, 300)), Duration.ofSeconds(1));
     if (store != null) {
-      options = options.withStore(store);
+      options = HiddenOptions.withStore(options, store);
     }
     int maxBatch = random.pick(List.of(1, 1, 3, 100));
     note("consume", process, count + " slices");
@@ -191,7 +192,7 @@ final class Group {
       throw refusal;
     }
     if (store != null) {
-      store.apply(Batch.of(records));
+      store.apply(StoreBatch.of(records));
     }
     call.returned().complete(world.now());
   }

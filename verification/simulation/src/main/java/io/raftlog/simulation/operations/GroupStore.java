@@ -1,7 +1,7 @@
 package io.raftlog.simulation.operations;
 
-import io.raftlog.Batch;
-import io.raftlog.ExternalStore;
+import io.raftlog.internal.shared.ExternalStore;
+import io.raftlog.internal.shared.StoreBatch;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.cluster.World;
 import java.util.HashMap;
@@ -39,7 +39,7 @@ final class GroupStore implements ExternalStore {
   }
 
   /** Stores a batch whose handler is about to return. */
-  void apply(Batch batch) {
+  void apply(StoreBatch batch) {
     Row row = new Row(batch.slices(), batch.slice());
     checkRow(row, batch.confirmed().orElse(0));
     nextByRow.merge(row, batch.get(batch.size() - 1).offset() + 1, Math::max);

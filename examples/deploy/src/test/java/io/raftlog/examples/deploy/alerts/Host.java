@@ -1,10 +1,10 @@
 package io.raftlog.examples.deploy.alerts;
 
-import io.raftlog.CertificateStatus;
 import io.raftlog.DiskSpace;
 import io.raftlog.harness.faults.FaultyStorage;
 import io.raftlog.harness.faults.KillSwitch;
 import io.raftlog.memory.MemoryStorage;
+import io.raftlog.spi.CertificateStatus;
 import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.StorageException;

@@ -3,9 +3,9 @@ package io.raftlog.examples.deploy.alerts;
 import static io.raftlog.examples.deploy.alerts.Alert.ofGroup;
 import static io.raftlog.examples.deploy.alerts.Alert.ofMembers;
 
-import io.raftlog.CertificateStatus;
 import io.raftlog.DiskSpace;
 import io.raftlog.NodeId;
+import io.raftlog.spi.CertificateStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

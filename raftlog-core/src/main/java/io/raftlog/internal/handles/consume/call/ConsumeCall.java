@@ -1,12 +1,14 @@
 package io.raftlog.internal.handles.consume.call;
 
 import io.raftlog.ConsumeOptions;
-import io.raftlog.ExternalStore;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.handles.port.LogPort;
+import io.raftlog.internal.shared.ExternalStore;
+import io.raftlog.internal.shared.HiddenOptions;
 import io.raftlog.internal.shared.Printable;
 import io.raftlog.internal.support.Backoff;
 import java.util.Objects;
+import java.util.Optional;
 
 /** The arguments of one call of {@link io.raftlog.RaftLog#consume}. */
 public record ConsumeCall(
@@ -22,9 +24,15 @@ public record ConsumeCall(
           "the name of a consumer group with several slices must be at most %s bytes of UTF-8"
               .formatted(SubscriptionId.MAX_GROUP_BYTES));
     }
-    if (options.store().isEmpty() && handling.handler() instanceof ExternalStore store) {
-      options = options.withStore(store);
+    if (HiddenOptions.store(options).isEmpty()
+        && handling.handler() instanceof ExternalStore store) {
+      options = HiddenOptions.withStore(options, store);
     }
+  }
+
+  /** Returns the database in which the handler stores its offsets, if there is one. */
+  public Optional<ExternalStore> store() {
+    return HiddenOptions.store(options);
   }
 
   public String logId() {

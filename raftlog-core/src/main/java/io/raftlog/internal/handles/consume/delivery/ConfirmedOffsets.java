@@ -1,10 +1,10 @@
 package io.raftlog.internal.handles.consume.delivery;
 
-import io.raftlog.ExternalStore;
 import io.raftlog.internal.handles.consume.call.ConsumeCall;
 import io.raftlog.internal.replica.tables.GroupMarks;
 import io.raftlog.internal.replica.tables.PositionTable;
 import io.raftlog.internal.replica.tables.Subscribed;
+import io.raftlog.internal.shared.ExternalStore;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.raftlog.internal.support;
+package io.raftlog.internal.shared;
 
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ThreadFactory;

@@ -1,4 +1,4 @@
-package io.raftlog;
+package io.raftlog.spi;
 
 import java.security.cert.X509Certificate;
 import java.time.Duration;

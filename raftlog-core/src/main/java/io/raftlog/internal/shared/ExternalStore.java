@@ -1,5 +1,6 @@
-package io.raftlog;
+package io.raftlog.internal.shared;
 
+import io.raftlog.RaftLog;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -9,8 +10,8 @@ import java.util.UUID;
  * A database in which a consumer's handler stores each slice's offset together with the effects of
  * its records. The log then records which offsets were committed to the store, so that the consumer
  * blocks if the store loses commits in a failover or a restore. raftlog-jdbc implements this
- * interface; to use another kind of database, pass your own to {@link ConsumeOptions#withStore}, or
- * let the handler of {@link RaftLog#consumeBatches} implement it.
+ * interface; a consumer gets its store from {@link HiddenOptions#withStore}, or from a handler of
+ * {@link RaftLog#consumeBatches} that implements this interface.
  *
  * <p>A slice's <em>confirmed offset</em> is the offset after the last record for which the handler
  * returned normally. It does not advance when a record is skipped, is sent to the dead-letter log,
@@ -18,7 +19,6 @@ import java.util.UUID;
  * confirmed offsets to at most its target. In a group that was created without a store, each slice
  * gets its confirmed offset with the first batch of a consumer that has a store.
  */
-@ModuleHook
 @FunctionalInterface
 public interface ExternalStore {
   /**

@@ -1,6 +1,5 @@
-package io.raftlog.tls;
+package io.raftlog.internal.shared;
 
-import io.raftlog.internal.shared.TextInput;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,7 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The contents of a PEM file, without the lines that are commented out with {@code #}. */
-record PemText(Path file, String text) {
+public record PemText(Path file, String text) {
   /**
    * The maximum size of a PEM file: 4 MiB, which is many times the size of a Linux distribution's
    * public CA certificates.
@@ -33,13 +32,13 @@ record PemText(Path file, String text) {
       Set.of("CERTIFICATE", "X509 CERTIFICATE", "TRUSTED CERTIFICATE", BUNDLE_LABEL);
 
   /** The text between a BEGIN line and its END line. */
-  record Block(String label, String base64) {
-    byte[] decode() {
+  public record Block(String label, String base64) {
+    public byte[] decode() {
       return Base64.getMimeDecoder().decode(base64);
     }
   }
 
-  static PemText read(Path file) throws IOException {
+  public static PemText read(Path file) throws IOException {
     String text;
     try {
       text = TextInput.read(file, MAX_FILE_BYTES);
@@ -57,7 +56,7 @@ record PemText(Path file, String text) {
   }
 
   /** Returns the blocks that have one of the labels, in the order of the file. */
-  List<Block> blocks(Set<String> labels) {
+  public List<Block> blocks(Set<String> labels) {
     List<Block> blocks = new ArrayList<>();
     for (Matcher block = BLOCK.matcher(text); block.find(); ) {
       String label = block.group(1);
@@ -72,12 +71,12 @@ record PemText(Path file, String text) {
     return blocks;
   }
 
-  boolean hasCertificate() {
+  public boolean hasCertificate() {
     return !blocks(CERTIFICATE_LABELS).isEmpty();
   }
 
   /** Returns the file's certificates, and throws if there is none. */
-  List<X509Certificate> certificates() {
+  public List<X509Certificate> certificates() {
     List<X509Certificate> certificates = new ArrayList<>();
     for (Block block : blocks(CERTIFICATE_LABELS)) {
       try {

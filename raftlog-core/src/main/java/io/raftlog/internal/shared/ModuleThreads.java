@@ -1,7 +1,5 @@
-package io.raftlog;
+package io.raftlog.internal.shared;
 
-import io.raftlog.internal.support.IsolatedPool;
-import io.raftlog.internal.support.IsolatedThreads;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -15,10 +13,7 @@ import java.util.concurrent.TimeUnit;
  * Creates the threads, pools and timers of raftlog's modules. The threads are daemons, and inherit
  * no thread-local values. Their context class loader is the one that was current when the factory,
  * pool or timer was created, so create it together with the object that it serves.
- *
- * @hidden
  */
-@ModuleHook
 public final class ModuleThreads {
   private static final int IDLE_SECONDS = 1;
 
@@ -64,10 +59,7 @@ public final class ModuleThreads {
   /**
    * Runs tasks after a delay. It replaces the timer of {@code CompletableFuture}, whose thread the
    * whole JVM shares, and which belongs to the common pool on Java 25. Thread-safe.
-   *
-   * @hidden
    */
-  @ModuleHook
   public static final class Timer {
     private final ScheduledThreadPoolExecutor delays;
     private final Executor workers;

@@ -1,4 +1,4 @@
-package io.raftlog.internal.support;
+package io.raftlog.internal.shared;
 
 /**
  * A thread that must not block, because others wait for it: the event loop, and the threads that

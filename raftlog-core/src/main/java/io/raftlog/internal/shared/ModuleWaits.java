@@ -1,4 +1,4 @@
-package io.raftlog;
+package io.raftlog.internal.shared;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -16,10 +16,7 @@ import org.jspecify.annotations.Nullable;
  * CompletableFuture#get} and {@link CompletableFuture#join} run that thread's queued tasks. Those
  * tasks would see the caller's locks and thread-local values, and could delay it beyond its
  * timeout. These methods only wait, and let the pool add a thread meanwhile.
- *
- * @hidden
  */
-@ModuleHook
 public final class ModuleWaits {
   private ModuleWaits() {}
 

@@ -1,7 +1,10 @@
-package io.raftlog;
+package io.raftlog.internal.shared.deadletters;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftlog.DeadLetter;
+import io.raftlog.Header;
+import io.raftlog.LogRecord;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -15,9 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param log the source log
  * @param group the consumer group
- * @hidden
  */
-@ModuleHook
 public record DeadLetterSource(String log, String group) {
   private static final int MAX_NAME_BYTES = 255;
 

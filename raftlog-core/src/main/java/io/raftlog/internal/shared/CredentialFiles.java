@@ -1,6 +1,5 @@
-package io.raftlog.tls;
+package io.raftlog.internal.shared;
 
-import io.raftlog.internal.shared.TextInput;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
