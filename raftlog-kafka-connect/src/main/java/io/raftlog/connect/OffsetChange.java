@@ -18,9 +18,9 @@ import org.apache.kafka.connect.errors.ConnectException;
 
 /**
  * Applies an operator's change of a stopped connector's offsets to the connector's durable
- * subscriptions in raftlog. A task without a stored offset begins at its subscription's committed
- * offset, so a reset would otherwise have no effect. Applying a change twice is harmless. Used by
- * one thread.
+ * subscriptions in raftlog. A task without a stored offset fails if its subscription is ahead of
+ * the first retained record, so a reset must move the subscription too. Applying a change twice is
+ * harmless. Used by one thread.
  */
 final class OffsetChange {
   /** The timeout for moving the subscriptions, well below the 90 s of Connect's REST requests. */

@@ -27,6 +27,12 @@ final class SourceConfig extends AbstractConfig {
   static final String TOPIC_PREFIX = "topic.prefix";
 
   /**
+   * The logs of one task. They need their own key: if {@link #LOGS} comes from a config provider,
+   * Connect puts the provider's variable back into each task's settings.
+   */
+  static final String TASK_LOGS = "raftlog.task.logs";
+
+  /**
    * The default time for which a task retries before it fails: one hour. Connect never restarts a
    * failed task, so the timeout must outlast an ordinary outage.
    */
@@ -87,6 +93,11 @@ final class SourceConfig extends AbstractConfig {
   /** Returns the logs to copy, without duplicates. */
   List<String> logs() {
     return getList(LOGS).stream().filter(log -> !log.isEmpty()).distinct().toList();
+  }
+
+  /** Returns the logs of a task. The last release stored them only in {@link #LOGS}. */
+  List<String> logsOfTask() {
+    return originals().get(TASK_LOGS) instanceof String share ? List.of(share.split(",")) : logs();
   }
 
   long retryTimeoutMillis() {

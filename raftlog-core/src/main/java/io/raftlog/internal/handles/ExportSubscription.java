@@ -8,6 +8,7 @@ import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.replica.tables.PositionTable;
 import io.raftlog.internal.replica.tables.Subscribed;
 import io.raftlog.internal.shared.Printable;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -67,6 +68,20 @@ public final class ExportSubscription {
     return known != null && known.nonce() == nonceOf(externalOffset)
         ? Math.max(externalOffset, known.position())
         : externalOffset;
+  }
+
+  /**
+   * Returns the external offset that the subscription follows, or empty if it does not exist. If
+   * its nonce certifies no external offset, returns its committed offset.
+   */
+  public OptionalLong externalOffset() {
+    Subscribed known = log.subscribed(id);
+    if (known == null) {
+      return OptionalLong.empty();
+    }
+    long certified = known.nonce() ^ NONCE_MASK;
+    return OptionalLong.of(
+        certified >= 0 && certified < known.position() ? certified : known.position());
   }
 
   /**
