@@ -176,6 +176,85 @@ class AdminServerTest {
   }
 
   @Test
+  void shouldRejectAnUnknownParameterOfEveryChangeWithoutShowingItsValue() throws IOException {
+    for (Route<?> route : Route.all().stream().filter(Route::isPost).toList()) {
+      assertThat(call(server, TOKEN, route + "?dryRun=" + TOKEN, "{}"))
+          .as("%s", route)
+          .startsWith("HTTP/1.1 400")
+          .contains("unknown parameter dryRun")
+          .doesNotContain(TOKEN);
+    }
+    assertThat(call(server, TOKEN, "POST /v1/trim?" + TOKEN, ""))
+        .contains("unknown parameter")
+        .doesNotContain(TOKEN);
+    assertThat(get("records?log=orders&filterOfALaterBuild=1")).startsWith("HTTP/1.1 200");
+  }
+
+  @Test
+  void shouldChangeNothingIfPartOfARequestWouldBeIgnored() throws IOException {
+    post(payloads(3));
+    node.log("orders").subscription("mails").join().close();
+
+    for (String request :
+        List.of(
+            "trim?log=orders&before=2&dryRun=true",
+            "trim?log=orders&before=1&before=2",
+            "subscriptions?log=orders&name=mails&action=remove&offset=1",
+            "members?action=add&old=n1&id=n2&address=n2")) {
+      assertThat(call(server, TOKEN, "POST /v1/" + request, ""))
+          .as(request)
+          .startsWith("HTTP/1.1 400");
+    }
+    for (String body : List.of("{\"dryRun\":true}", "dryRun=true")) {
+      assertThat(call(server, TOKEN, "POST /v1/trim?log=orders&before=2", body))
+          .as(body)
+          .startsWith("HTTP/1.1 400");
+    }
+
+    assertThat(node.log("orders").status().startOffset()).isZero();
+    assertThat(node.log("orders").subscriptions()).hasSize(1);
+  }
+
+  @Test
+  void shouldAppendNothingIfPartOfTheBodyIsUnknownOrInvalid() throws IOException {
+    for (String body :
+        List.of(
+            "{'producerId':'p','payloads':[{'text':'a'}]}",
+            "{'sequence':0,'payloads':[{'text':'a'}]}",
+            "{'sequence':7,'headers':[],'payloads':[{'text':'a'}]}",
+            "{'payloads':[{'text':'a','key':{'text':'k'}}]}",
+            "{'payloads':[{'text':'a'},{'value':'b'}]}",
+            "{'payloads':[{'text':'a'},{'base64':'?'}]}",
+            "{'key':{},'payloads':[{'text':'a'}]}",
+            "{'payloads':[{'text':'" + "a".repeat(101) + "'}]}")) {
+      assertThat(post(body)).as(body).startsWith("HTTP/1.1 400");
+    }
+
+    assertThat(get("records?log=orders")).contains("\"endOffset\":0");
+  }
+
+  @Test
+  void shouldSkipTrimmedRecordsWhereverTheGroupHasMovedMeanwhile() throws IOException {
+    post(payloads(5));
+    node.log("orders").subscription("mails").join().commit(1).join();
+    node.log("orders").trimBefore(3).join();
+    String skip = "POST /v1/subscriptions?log=orders&name=mails&action=skip-trimmed";
+
+    assertThat(call(server, TOKEN, skip, "")).contains("\"offset\":3");
+    assertThat(call(server, TOKEN, skip, "")).contains("nothing was skipped");
+    assertThat(node.log("orders").subscriptions().get(0).position()).isEqualTo(3);
+  }
+
+  @Test
+  void shouldSayThatAGroupWasAlreadyPaused() throws IOException {
+    node.log("orders").subscription("mails").join().close();
+    String pause = "POST /v1/groups?log=orders&name=mails&action=pause";
+
+    assertThat(call(server, TOKEN, pause, "")).startsWith("HTTP/1.1 200").doesNotContain("note");
+    assertThat(call(server, TOKEN, pause, "")).contains("was already paused");
+  }
+
+  @Test
   void shouldServeEveryRouteAndNoOther() throws IOException {
     for (Route<?> route : Route.all()) {
       assertThat(call(server, TOKEN, route.toString(), ""))

@@ -200,7 +200,7 @@ final class AppendCommand extends Action {
     Appends appends =
         new Appends(
             producer,
-            sequence + stored,
+            producer == null ? null : Long.valueOf(sequence + stored),
             key == null ? null : new Bytes(key, null),
             parsed,
             List.copyOf(waiting));

@@ -45,15 +45,16 @@ final class DiscardCommand extends DeadLetterChange {
       announce(yes, cluster, preview.text(), terminal);
     }
     NodeView.Replayed done = execute(cluster, preview.steps(), terminal);
-    long count = offset == null ? preview.letters() : done.letters();
-    terminal.data(
-        new Result(count, done.duplicates() > 0, preview.upperBound() ? Boolean.TRUE : null));
+    Long counted = offset == null ? done.discarded() : Long.valueOf(done.letters());
+    long count = counted == null ? preview.letters() : counted;
+    boolean isUpperBound = counted == null && preview.upperBound();
+    terminal.data(new Result(count, done.duplicates() > 0, isUpperBound ? Boolean.TRUE : null));
     terminal.text(
-        offset != null && count == 0
-            ? "Another request has just replayed or discarded that dead letter."
+        count == 0 && preview.letters() > 0
+            ? "Another request has just replayed or discarded %s."
+                .formatted(offset == null ? "those dead letters" : "that dead letter")
             : "Discarded %s%s."
-                .formatted(
-                    preview.upperBound() ? "up to " : "", Words.count(count, "dead letter")));
+                .formatted(isUpperBound ? "up to " : "", Words.count(count, "dead letter")));
     if (done.duplicates() > 0) {
       terminal.text(
           "WARNING: another replay or discard had already begun. Copies that it appends are still delivered; check with `raftlog trace`.");

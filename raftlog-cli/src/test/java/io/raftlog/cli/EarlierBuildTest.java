@@ -2,6 +2,7 @@ package io.raftlog.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlog.admin.internal.protocol.Protocol;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -83,6 +84,30 @@ class EarlierBuildTest {
       assertErases(earlier, current);
       assertDeletes(current, earlier);
       assertDeletes(earlier, current);
+      assertChanges(current, earlier);
+      assertChanges(earlier, current);
+    }
+  }
+
+  /** The endpoint rejects the parameters and fields of a change that it does not know. */
+  private static void assertChanges(Build commandLine, Build endpoint) {
+    try (Service service = endpoint.startService()) {
+      for (String command :
+          List.of(
+              "append orders --key k -H a=b" + " x".repeat(Protocol.MAX_RECORDS + 1),
+              "append orders --producer p --sequence 0 y",
+              "logs create audit --keep-for 1d --min-size 1GiB --max-size 2GiB --no-compression",
+              "retention audit --keep-for 2d --min-size 1GiB --held-size 1GiB --yes",
+              "subscriptions replay orders mails failed --from 1 --include-redelivered --yes",
+              "subscriptions pause orders mails",
+              "subscriptions seek orders mails start --yes",
+              "subscriptions skip orders mails 0 --yes",
+              "subscriptions resume orders mails",
+              "members cancel")) {
+        assertThat(commandLine.run(service.address(), command)).endsWith("exit code 0");
+      }
+      assertThat(commandLine.run(service.address(), "read orders --key k --contains tea"))
+          .contains("found 1 record ");
     }
   }
 

@@ -83,6 +83,10 @@ public final class DeadLetterQueries {
     List<StoredDeadLetter> letters = found.letters();
     DeadLetterSearch retries =
         DeadLetterSearch.ofRetries(node, deadLetterLog, letters, readers, request);
+    List<StoredDeadLetter> settled =
+        letters.stream().filter(letter -> !progress.isPending(letter.offset())).toList();
+    Map<Long, DeadLetterView.Outcome> outcomes =
+        log == null ? Map.of() : CopySearch.outcomesOf(settled, log, request);
     List<DeadLetterView> views = new ArrayList<>();
     for (StoredDeadLetter letter : letters) {
       List<String> committedBy = letter.committedBy(readers);
@@ -97,6 +101,7 @@ public final class DeadLetterQueries {
               progress.isPending(letter.offset())
                   ? pendingState(letter, logEnd, seeks, committedBy)
                   : DeadLetterView.State.REPLAYED_OR_DISCARDED,
+              outcomes.get(letter.offset()),
               committedBy,
               retries.failedGroups(letter.offset())));
     }
@@ -230,7 +235,7 @@ public final class DeadLetterQueries {
     long end = request.await(deadLetterLog.endOffset(Consistency.LINEARIZABLE));
     ReplayProgress progress = ReplayProgress.of(deadLetterLog, source, request);
     if (request.optional("offset").isEmpty()) {
-      return previewDiscardBefore(request.number("before", 0, end).orElse(end), progress);
+      return previewDiscardBefore(request.number("before", 0, end).orElse(end));
     }
     if (request.optional("before").isPresent()) {
       throw new IllegalArgumentException("specify only one of offset and before");
@@ -249,35 +254,23 @@ public final class DeadLetterQueries {
         List.of(Preview.Step.of(Route.DISCARD_ONE, offset + 1)));
   }
 
-  private Preview previewDiscardBefore(long until, ReplayProgress progress) throws IOException {
-    long from = progress.firstOffset();
-    long to = Math.min(until, from + ScanBudget.MAX_OFFSETS);
-    ScanBudget budget = new ScanBudget(request);
-    DeadLetterReader reader = new DeadLetterReader(deadLetterLog, from, to, request, any -> true);
-    long count = 0;
-    for (StoredDeadLetter letter = reader.next(); letter != null; letter = reader.next()) {
-      if (budget.isSpent()) {
-        to = letter.offset();
-        break;
-      }
-      if (letter.source().equals(source) && progress.isPending(letter.offset())) {
-        count++;
-      }
+  private Preview previewDiscardBefore(long until) throws IOException {
+    PendingCount pending = PendingCount.of(deadLetterLog, source, until, request);
+    boolean isUpperBound = pending.uncounted() > 0;
+    if (pending.counted() == 0 && !hasUnfinishedChange()) {
+      requireKnownGroup(isUpperBound);
     }
-    if (count == 0 && !hasUnfinishedChange()) {
-      requireKnownGroup(to < until);
-    }
-    count += until - to;
+    long count = pending.counted() + pending.uncounted();
     if (count == 0 && !hasUnfinishedChange()) {
       return nothingTo("discard before offset " + until);
     }
     return new Preview(
         discardText(
             "%s%s before offset %s"
-                .formatted(to < until ? "up to " : "", Words.count(count, "dead letter"), until)),
+                .formatted(isUpperBound ? "up to " : "", Words.count(count, "dead letter"), until)),
         count,
         List.of(Preview.Step.of(Route.DISCARD_BEFORE, until)),
-        to < until);
+        isUpperBound);
   }
 
   /** Rejects a mistyped group. A removed group is known as long as it has dead letters. */

@@ -9,6 +9,7 @@ import io.raftlog.OffsetTrimmedException;
 import io.raftlog.RaftLog;
 import io.raftlog.admin.internal.node.AdminCall;
 import io.raftlog.internal.shared.DeadLetterFrame;
+import io.raftlog.internal.shared.RecordOrigin;
 import io.raftlog.internal.shared.deadletters.DeadLetterSource;
 import java.io.IOException;
 import java.util.List;
@@ -51,6 +52,16 @@ public record StoredDeadLetter(LogRecord content, LogRecord description, DeadLet
 
   Optional<Long> sourceOffset() {
     return offsetHeader(description, DeadLetter.OFFSET);
+  }
+
+  /**
+   * Returns the source-log offset of the record that failed first. If the dead letter comes from a
+   * replayed copy that failed again, this is the offset of the original, not of the copy.
+   */
+  Optional<String> originalOffset() {
+    return RecordOrigin.ofEarlierReplay(content, source)
+        .map(origin -> Long.toString(origin.offset()))
+        .or(() -> DeadLetter.header(description, DeadLetter.OFFSET));
   }
 
   public static Optional<Long> offsetHeader(LogRecord record, String name) {

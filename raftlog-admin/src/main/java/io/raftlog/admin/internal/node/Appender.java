@@ -7,6 +7,7 @@ import io.raftlog.NodeId;
 import io.raftlog.Producer;
 import io.raftlog.RaftLog;
 import io.raftlog.admin.internal.protocol.Appends;
+import io.raftlog.admin.internal.protocol.Bytes;
 import io.raftlog.admin.internal.protocol.Problem;
 import io.raftlog.admin.internal.protocol.ProblemException;
 import io.raftlog.internal.shared.ModuleWaits;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -41,13 +43,14 @@ public final class Appender {
 
   public Appends.Outcome append(RaftLog log, Appends appends, AdminCall request)
       throws IOException {
+    validate(appends, request);
     // Do a linearizable read first. If the log has no quorum, the request then fails here, where it
     // is certain that nothing was appended.
     request.await(log.endOffset(Consistency.LINEARIZABLE));
     String id = appends.producer();
     if (id != null) {
-      return send(
-          appends, request, i -> log.append(id, appends.sequence() + i, appends.message(i)));
+      long first = Objects.requireNonNullElse(appends.sequence(), 0L);
+      return send(appends, request, i -> log.append(id, first + i, appends.message(i)));
     }
     lock(request);
     try {
@@ -60,6 +63,21 @@ public final class Appender {
       }
     } finally {
       sharedIdLock.unlock();
+    }
+  }
+
+  private static void validate(Appends appends, AdminCall request) {
+    // The last release's command line sends a sequence number even without a producer id. Unlike a
+    // typical script, it also always sends a list of headers and a timeout.
+    boolean isLastRelease =
+        appends.headers() != null && request.optional("timeoutMillis").isPresent();
+    if (appends.sequence() != null && appends.producer() == null && !isLastRelease) {
+      throw new IllegalArgumentException(
+          "\"sequence\" needs \"producer\"; without a producer id, a retry is stored again");
+    }
+    // Decode all payloads first, so that an invalid payload prevents the earlier appends too.
+    for (Bytes payload : appends.payloads()) {
+      var unused = payload.decode();
     }
   }
 
@@ -97,7 +115,11 @@ public final class Appender {
       }
       return new Appends.Outcome(stored, null);
     } catch (RuntimeException e) {
-      return new Appends.Outcome(stored, Problem.of(e));
+      Problem problem = Problem.of(e);
+      if (stored.isEmpty() && problem.error() == Problem.Kind.BAD_REQUEST) {
+        throw e;
+      }
+      return new Appends.Outcome(stored, problem);
     }
   }
 

@@ -1,10 +1,12 @@
 package io.raftlog.admin.internal.node;
 
+import io.raftlog.Consistency;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.StartAt;
 import io.raftlog.SubscriptionStatus;
 import io.raftlog.admin.internal.protocol.NodeView;
+import io.raftlog.admin.internal.protocol.ProblemException;
 import io.raftlog.admin.internal.protocol.Protocol;
 import io.raftlog.internal.shared.RewindAdvice;
 import io.raftlog.internal.shared.deadletters.DeadLetterSource;
@@ -21,6 +23,9 @@ public final class SubscriptionChanges {
       throws IOException {
     String name = request.required("name");
     String action = request.required("action");
+    if (action.equals("skip-trimmed")) {
+      return skipTrimmed(log, name, request);
+    }
     CompletableFuture<?> call =
         switch (action) {
           case "skip" -> log.skip(name, request.offset("offset"));
@@ -34,7 +39,9 @@ public final class SubscriptionChanges {
               remove(log, name)
                   .thenCompose(
                       removed -> removeHolds(node, new DeadLetterSource(log.id(), name)::equals));
-          default -> throw new IllegalArgumentException("action must be skip, seek or remove");
+          default ->
+              throw new IllegalArgumentException(
+                  "action must be skip, skip-trimmed, seek or remove");
         };
     Long offset = request.awaitChange(call) instanceof Long target ? target : null;
     // A removal is a rewind too, because a consumer that returns creates the group again.
@@ -43,15 +50,52 @@ public final class SubscriptionChanges {
     return new NodeView.Done(log.id(), offset, mayRewind ? RewindAdvice.SKIPS_APPLIED : null);
   }
 
+  /**
+   * Moves the slices whose next record was trimmed to the start of the log. The request names no
+   * offset, because the slices and the start may both move until it arrives.
+   */
+  private static NodeView.Done skipTrimmed(RaftLog log, String name, AdminCall request)
+      throws IOException {
+    request.await(log.endOffset(Consistency.LINEARIZABLE));
+    for (long start = log.status().startOffset();
+        lowestOffset(log, name) < start;
+        start = log.status().startOffset()) {
+      try {
+        request.awaitChange(log.skip(name, start - 1));
+        return new NodeView.Done(log.id(), start);
+      } catch (IllegalStateException e) {
+        // The skip also fails if the group has passed the offset in the meantime.
+        if (lowestOffset(log, name) < start) {
+          throw e;
+        }
+      }
+    }
+    return new NodeView.Done(
+        log.id(), null, "no slice is before the start of the log, so nothing was skipped");
+  }
+
+  private static long lowestOffset(RaftLog log, String name) {
+    return log.groups().stream()
+        .filter(group -> group.name().equals(name))
+        .flatMap(group -> group.committedOffsets().stream())
+        .min(Long::compare)
+        .orElseThrow(() -> ProblemException.ofUnknownGroup(log.id(), name));
+  }
+
   public static NodeView.Done pauseOrResume(RaftLog log, AdminCall request) throws IOException {
     String name = request.required("name");
-    CompletableFuture<?> call =
+    boolean pause =
         switch (request.required("action")) {
-          case "pause" -> log.pause(name);
-          case "resume" -> log.resume(name);
+          case "pause" -> true;
+          case "resume" -> false;
           default -> throw new IllegalArgumentException("action must be pause or resume");
         };
-    return NodeView.Done.of(log.id(), request.awaitChange(call));
+    request.await(log.endOffset(Consistency.LINEARIZABLE));
+    boolean wasPaused =
+        log.groups().stream().anyMatch(group -> group.name().equals(name) && group.isPaused());
+    request.awaitChange(pause ? log.pause(name) : log.resume(name));
+    String unchanged = pause ? "the group was already paused" : "the group was not paused";
+    return new NodeView.Done(log.id(), null, wasPaused == pause ? unchanged : null);
   }
 
   private static CompletableFuture<Void> remove(RaftLog log, String name) {

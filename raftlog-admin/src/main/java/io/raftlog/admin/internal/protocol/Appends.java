@@ -8,10 +8,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Records to append in order, but not atomically. All get the same key and headers. Without a
  * producer id, the node uses a producer id that all such requests share.
+ *
+ * @param sequence the producer's sequence number for the first record; null for 0
  */
 public record Appends(
     @Nullable String producer,
-    long sequence,
+    @Nullable Long sequence,
     @Nullable Bytes key,
     @Nullable List<HeaderView> headers,
     List<Bytes> payloads) {

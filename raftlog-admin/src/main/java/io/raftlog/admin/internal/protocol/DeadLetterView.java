@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
  * A record of a dead-letter log, with its cause and state.
  *
  * @param frame the application's first stack frame, if it was stored
+ * @param outcome null while the dead letter is pending, and if the source log cannot tell
  * @param committedBy the consumer groups of the dead-letter log that have committed the record
  * @param failedAgainIn the groups of the dead-letter log that have dead-lettered this record again
  */
@@ -18,6 +19,7 @@ public record DeadLetterView(
     @Nullable String frame,
     @Nullable String instance,
     State state,
+    @Nullable Outcome outcome,
     List<String> committedBy,
     List<String> failedAgainIn) {
   /**
@@ -33,6 +35,12 @@ public record DeadLetterView(
     /** The source log has a different record, or none, at the source offset. */
     SOURCE_MISSING,
     REPLAYED_OR_DISCARDED
+  }
+
+  /** Whether the source log has a replayed copy of a dead letter that is no longer pending. */
+  public enum Outcome {
+    REPLAYED,
+    DISCARDED
   }
 
   /**
