@@ -16,7 +16,7 @@ import picocli.CommandLine.TypeConversionException;
  */
 record Place(NodeView.Log log, long offset, String interpretation) {
   static final String ACCEPTED_FORMATS =
-      "start, end, an offset, an age such as 1h30m, or a time such as 2026-01-31 or 2026-01-31T12:00Z";
+      "start, end, an offset, an age such as 1h30m, " + Values.TIME_FORMATS;
 
   Place(NodeView.Log log, long offset) {
     this(log, offset, "");

@@ -7,9 +7,7 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
-import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
-import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
@@ -21,6 +19,9 @@ import picocli.CommandLine.TypeConversionException;
 
 /** Parses and formats numbers, times and sizes. */
 final class Values {
+  static final String TIME_FORMATS =
+      "a date such as 2026-01-31 (midnight UTC), or a time with its UTC offset, such as 2026-01-31T12:00Z or 2026-01-31T13:00+01:00";
+
   /** A whole number, with or without the thousands separators that the console prints. */
   private static final String COUNT = "([1-9][0-9]{0,2}(?:,[0-9]{3}){1,6}|[0-9]+)";
 
@@ -121,28 +122,23 @@ final class Values {
     return (age.toMinutes() > 0 ? age.toMinutes() + "m" : "") + age.toSecondsPart() + "s";
   }
 
-  /** Parses an age, a time, or a date, which means midnight UTC. */
+  /**
+   * Parses an age, a date, which means midnight UTC, or a time. A time needs its UTC offset,
+   * because the operator, this process and a date could otherwise each imply another time zone.
+   */
   static Instant instant(String text) {
+    String stripped = text.strip();
     try {
-      if (DURATION.matcher(text.strip()).matches()) {
+      if (DURATION.matcher(stripped).matches()) {
         return Instant.now().minus(duration(text));
       }
       return text.contains(":")
-          ? dateTime(text)
-          : LocalDate.parse(text.strip()).atStartOfDay(ZoneOffset.UTC).toInstant();
+          ? OffsetDateTime.parse(stripped.replaceFirst(" ", "T").replace(" ", "")).toInstant()
+          : LocalDate.parse(stripped).atStartOfDay(ZoneOffset.UTC).toInstant();
     } catch (DateTimeException e) {
       throw new TypeConversionException(
-          "'%s' is neither an age such as 1h30m nor a time such as 2026-01-31 or 2026-01-31T12:00Z"
-              .formatted(text));
+          "'%s' is neither an age such as 1h30m nor %s".formatted(text, TIME_FORMATS));
     }
-  }
-
-  /** Parses an ISO time with a zone offset, or a local time such as 2026-01-31 12:00. */
-  private static Instant dateTime(String text) {
-    String iso = text.strip().replaceFirst(" ", "T").replace(" ", "");
-    return text.strip().matches("[0-9-]+ [0-9:.]+")
-        ? LocalDateTime.parse(iso).atZone(ZoneId.systemDefault()).toInstant()
-        : OffsetDateTime.parse(iso).toInstant();
   }
 
   /**

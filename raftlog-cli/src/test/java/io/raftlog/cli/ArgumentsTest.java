@@ -47,6 +47,32 @@ class ArgumentsTest {
   }
 
   @Test
+  void shouldRejectAnArgumentThatOnlyBeginsLikeTheHelpOption() {
+    assertThat(shell.fails(Exit.USAGE, "append notes -5", "-hot water")).contains("put -- before");
+    shell.fails(Exit.USAGE, "logs delete -hot");
+  }
+
+  @Test
+  void shouldNotTakeAnOptionAsTheValueOfThePreviousOption() {
+    for (String words :
+        List.of(
+            "append notes --key --raw",
+            "read notes --key -nQ3x",
+            "read notes -fH --local",
+            "read notes --contains=-f --key --limit=3")) {
+      assertThat(shell.fails(Exit.USAGE, words)).as(words).contains("=VALUE");
+    }
+  }
+
+  @Test
+  void shouldRejectATimeWithoutAUtcOffset() {
+    for (String local : List.of("2026-12-27 00:00", "2026-12-27T00:00", "2026-12-27 00:00:01.5")) {
+      assertThatThrownBy(() -> Values.instant(local)).hasMessageContaining("UTC offset");
+    }
+    assertThat(Values.instant("2026-12-27 00:00Z")).isEqualTo(Values.instant("2026-12-27"));
+  }
+
+  @Test
   void shouldParseHumanReadableSizes() {
     for (String size : List.of("10GB", "10GiB", "10 gb", "10G", "10Gi", "10737418240")) {
       assertThat(Values.bytes(size)).as(size).isEqualTo(10L << 30);
