@@ -43,14 +43,6 @@ public final class BenchMain {
         Results.read(given == null ? measure(options, sources, module, target) : given);
     Report report = new Report(results);
     report.write(options.report()).forEach(page -> System.err.println("report: " + page));
-    // The manual has the figures, and this module has the warm-ups behind them.
-    boolean isPublished =
-        options
-            .report()
-            .toAbsolutePath()
-            .normalize()
-            .equals(sources.resolve("docs/evidence").normalize());
-    report.writeWarmUps(isPublished ? module : options.report());
     System.exit(results.unsound() > 0 || !results.isComplete() ? 1 : 0);
   }
 

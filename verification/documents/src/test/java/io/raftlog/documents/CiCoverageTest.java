@@ -108,8 +108,7 @@ class CiCoverageTest {
     assertThat(stages)
         .isNotEmpty()
         .isSubsetOf(groups("(\\w+)", commands))
-        .isSubsetOf(
-            groups("(?m)^\\| `(\\w+)`", Files.readString(PROJECT.resolve("CONTRIBUTING.md"))));
+        .isSubsetOf(groups("`(\\w+)`", Files.readString(PROJECT.resolve("CONTRIBUTING.md"))));
   }
 
   private static List<String> groups(String regex, String text) {

@@ -1,32 +1,20 @@
 package io.raftlog.simulation;
 
-import java.awt.Color;
-import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.MathContext;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.stream.Collectors;
-import org.knowm.xchart.BitmapEncoder;
-import org.knowm.xchart.CategoryChart;
-import org.knowm.xchart.CategoryChartBuilder;
-import org.knowm.xchart.style.CategoryStyler;
-import org.knowm.xchart.style.Styler;
 
 /**
- * Repeats the election measurements of the Raft thesis in the simulator, and writes a table and a
- * plot.
+ * Repeats the election measurements of the Raft thesis in the simulator, and prints a table. Five
+ * servers lose their leader at a random time within a heartbeat interval. Their logs differ in
+ * length, so two of the other four cannot be elected.
  */
 final class ElectionReport {
   /** Trials for each range of timeouts, as in the thesis. */
   private static final int TRIALS = 1_000;
-
-  private static final Color THESIS = new Color(0xbbbbbb);
-  private static final Color OURS = new Color(0xb2182b);
 
   /**
    * A range of election timeouts, and the times without a leader that the thesis measured with it,
@@ -65,37 +53,6 @@ final class ElectionReport {
           new Published(150, 200, 146, 352, 512),
           new Published(150, 300, 171, 415, 603),
           new Published(150, 155, 287, 1242, 2143));
-
-  private static final String BEFORE_TABLE =
-      """
-      # Elections: how long a failover takes
-
-      The Raft thesis (§9.3) measures how long five servers have no leader after a crash. The simulator repeats that
-      experiment in virtual time, with 1,000 crashes for each range of election timeouts:
-
-          mvn -q -Psimulate -Delections
-
-      The leader crashes at a random time within a heartbeat interval, which is half of the shortest election timeout.
-      All logs differ in length, so two of the four other servers cannot be elected.
-
-      Milliseconds without a leader, p50 / p99 / longest:
-
-      | election timeouts | published | a broadcast takes 15 ms | an election takes 15 ms | the same, crash noticed |
-      | --- | --- | --- | --- | --- |
-      """;
-
-  private static final String AFTER_TABLE =
-      """
-
-      ![Time without a leader, p99](elections.png)
-
-      - **A broadcast takes 15 ms**, as in the thesis. A raftlog election needs two broadcasts, because pre-votes come first and a
-        candidate stores its own vote before it requests votes. The medians are therefore higher.
-      - **An election takes 15 ms**, as long as in the thesis; the bars show this column. The longest times are shorter,
-        because fewer candidates compete: a replica that is still collecting pre-votes votes for the first candidate.
-      - **Crash noticed:** half of the other servers see their connections break. That hardly helps, since the rest
-        reject pre-votes until their own timeouts expire. When a real process dies, all servers notice it, and elect a leader much sooner.
-      """;
 
   /** The measured times without a leader, in ascending order. */
   static final class Sample {
@@ -141,29 +98,17 @@ final class ElectionReport {
 
   private ElectionReport() {}
 
-  /** Writes elections.md and elections.png into a directory. */
-  static void write(Path directory) throws IOException {
-    System.setProperty("java.awt.headless", "true");
-    StringBuilder text = new StringBuilder(BEFORE_TABLE);
-    List<Sample> plotted = new ArrayList<>();
+  /** Prints the milliseconds without a leader, for each range of timeouts and each set-up. */
+  static void print() {
+    System.out.println("Milliseconds without a leader: p50 / p99 / longest");
     for (Published timeouts : PUBLISHED) {
-      text.append("| ").append(timeouts.range());
-      text.append(" | ").append(rounded(timeouts.p50(), timeouts.p99(), timeouts.longest()));
+      System.out.printf("Election timeouts of %s%n", timeouts.range());
+      System.out.printf(
+          "  %-15s %s%n", "THESIS", rounded(timeouts.p50(), timeouts.p99(), timeouts.longest()));
       for (SetUp setUp : SetUp.values()) {
-        Sample sample = Sample.of(timeouts, setUp, TRIALS);
-        text.append(" | ").append(sample);
-        if (setUp == SetUp.SAME_ELECTION) {
-          plotted.add(sample);
-        }
+        System.out.printf("  %-15s %s%n", setUp, Sample.of(timeouts, setUp, TRIALS));
       }
-      text.append(" |\n");
     }
-    text.append(AFTER_TABLE);
-    Files.writeString(directory.resolve("elections.md"), text);
-    BitmapEncoder.saveBitmap(
-        chart(plotted),
-        directory.resolve("elections.png").toString(),
-        BitmapEncoder.BitmapFormat.PNG);
   }
 
   /** Formats times with two significant digits. */
@@ -171,28 +116,5 @@ final class ElectionReport {
     return Arrays.stream(millis)
         .mapToObj(one -> BigDecimal.valueOf(one).round(new MathContext(2)).toPlainString())
         .collect(Collectors.joining(" / "));
-  }
-
-  private static CategoryChart chart(List<Sample> samples) {
-    CategoryChart chart =
-        new CategoryChartBuilder()
-            .width(800)
-            .height(400)
-            .title("Milliseconds without a leader, p99 (lower is better)")
-            .xAxisTitle("election timeouts")
-            .build();
-    CategoryStyler styler = chart.getStyler();
-    styler.setLegendPosition(Styler.LegendPosition.InsideNW);
-    styler.setChartBackgroundColor(Color.WHITE);
-    styler.setPlotGridVerticalLinesVisible(false);
-    styler.setYAxisMin(0.0);
-    List<String> ranges = PUBLISHED.stream().map(Published::range).toList();
-    chart
-        .addSeries("Raft thesis", ranges, PUBLISHED.stream().map(Published::p99).toList())
-        .setFillColor(THESIS);
-    chart
-        .addSeries("raftlog", ranges, samples.stream().map(one -> one.percentile(99)).toList())
-        .setFillColor(OURS);
-    return chart;
   }
 }

@@ -2,10 +2,8 @@ package io.raftlog.simulation;
 
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.cluster.Counters;
-import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -49,13 +47,12 @@ public final class SimulateMain {
    *
    * @param args none
    * @throws InterruptedException if the thread is interrupted
-   * @throws IOException if the report on elections cannot be written
    */
-  public static void main(String[] args) throws InterruptedException, IOException {
+  public static void main(String[] args) throws InterruptedException {
     // Maven passes unset options as empty strings.
     System.getProperties().values().removeIf(""::equals);
     if (System.getProperty("elections") != null) {
-      ElectionReport.write(Path.of("docs", "evidence"));
+      ElectionReport.print();
       return;
     }
     SimulateMain main = new SimulateMain();

@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -268,27 +267,5 @@ final class ComparisonSection {
       lines.addAll(List.of("These measurements were refused:", ""));
       lines.addAll(refusals);
     }
-  }
-
-  /** Returns a table with the warm-up of each series that has a figure. */
-  List<String> warmUps() {
-    Table table = new Table("`--rows`", "warm-up, and the compilers' share afterwards");
-    for (Row row : Row.values()) {
-      List<String> warm =
-          of(row).filter(one -> one.refusal().isEmpty()).map(ComparisonSection::warmUp).toList();
-      if (!warm.isEmpty()) {
-        table.row(List.of("`" + row.label() + "`", String.join("; ", warm)));
-      }
-    }
-    return table.lines();
-  }
-
-  private static String warmUp(Series one) {
-    return String.format(
-        Locale.ROOT,
-        "%s: %.0f s, %.1f%%",
-        one.contender(),
-        one.warmUpSeconds(),
-        100 * Period.compilerShare(one.measured()));
   }
 }

@@ -75,22 +75,6 @@ public final class Report {
     return pages;
   }
 
-  /**
-   * Writes {@code WARM-UP.md}, with the warm-up of each row of {@code comparison}. Does nothing if
-   * that workload has no results.
-   *
-   * @param folder an existing folder for the file
-   * @throws IOException if the file cannot be written
-   */
-  public void writeWarmUps(Path folder) throws IOException {
-    List<Series> series = results.currentSeries();
-    if (!series.isEmpty()) {
-      begin("# Warm-up of each row", "warm-up-table");
-      section(new ComparisonSection(series, folder).warmUps());
-      Files.write(folder.resolve("WARM-UP.md"), lines, StandardCharsets.UTF_8);
-    }
-  }
-
   private void begin(String title, String key) {
     lines.clear();
     lines.addAll(List.of(title, "", Method.text(key).get(0)));

@@ -32,9 +32,6 @@ class ComparisonSectionTest {
     assertThat(page)
         .contains("|  | raftlog | default Kafka, without fsync |")
         .contains("eight consumers, records/s | 200 (100–300) | **500** (400–600) |");
-    assertThat(folder.resolve("WARM-UP.md"))
-        .content()
-        .contains("| `live` | raftlog: 10 s, 5.0%; kafka: 10 s, 5.0% |");
   }
 
   @Test
@@ -60,7 +57,6 @@ class ComparisonSectionTest {
         .contains("- raftlog, appends of text in bulk: not warm: the JIT compilers used 10%")
         .contains("- dledger, appends of text in bulk: failed: 9 appends")
         .doesNotContain("77", "88");
-    assertThat(folder.resolve("WARM-UP.md")).content().doesNotContain("bulk-text");
   }
 
   @Test
@@ -146,7 +142,6 @@ class ComparisonSectionTest {
     Path page = folder.resolve("benchmarks.md");
     Report report = new Report(Results.read(file));
     assertThat(report.write(folder)).containsExactly(page);
-    report.writeWarmUps(folder);
     assertThat(page).content().contains("| abc123, **with uncommitted changes**", "2% busy");
     return Files.readString(page);
   }

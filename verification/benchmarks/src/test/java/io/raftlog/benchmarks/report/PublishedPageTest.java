@@ -20,13 +20,4 @@ class PublishedPageTest {
         .as("generate the page again, with the command under \"Machine and commands\"")
         .hasSameTextualContentAs(folder.resolve("benchmarks.md"));
   }
-
-  @Test
-  void shouldMatchTheWarmUpsThatTheSavedResultsGenerate() throws IOException {
-    new Report(Results.read(EVIDENCE.resolve("benchmarks.jsonl"))).writeWarmUps(folder);
-
-    assertThat(Path.of("WARM-UP.md"))
-        .as("generate the page again, with the command under \"Machine and commands\"")
-        .hasSameTextualContentAs(folder.resolve("WARM-UP.md"));
-  }
 }
