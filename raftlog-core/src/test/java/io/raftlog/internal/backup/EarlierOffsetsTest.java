@@ -6,6 +6,7 @@ import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.format.entry.EntryHeader;
 import io.raftlog.internal.format.entry.EntryKind;
 import io.raftlog.internal.format.entry.EntryLayout;
+import io.raftlog.internal.format.entry.KeyProgress;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.format.entry.TrimState;
 import io.raftlog.internal.replica.log.Checkpoint;
@@ -13,6 +14,7 @@ import io.raftlog.internal.replica.log.LogEntry;
 import io.raftlog.internal.replica.log.ReplicatedTables;
 import io.raftlog.internal.replica.tables.GroupMarks;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class EarlierOffsetsTest {
@@ -100,6 +102,21 @@ class EarlierOffsetsTest {
     assertThat(tables.positions().marks().progressOf(GROUP))
         .containsExactlyInAnyOrder(
             new GroupMarks.Progress(2, 0, 10), new GroupMarks.Progress(2, 1, 40));
+  }
+
+  @Test
+  void shouldDropTheWaitingKeysOfSlicesAndOfEarlierSlices() {
+    divideWithLag();
+    KeyProgress keys = new KeyProgress(1, 90, 90, 1, List.of(new KeyProgress.Key(3, 40, 60, 0)));
+    tables.apply(new ControlRun.Position(GROUP.slice(1, 2), 2, 40).withKeys(keys), 4);
+    tables.apply(new ControlRun.Seek(1, 8, GROUP, ControlRun.Seek.Mode.RESLICE, 3, 0), 5);
+    long generation = tables.positions().get(GROUP.slice(0, 3)).generation();
+    tables.apply(new ControlRun.Position(GROUP.slice(0, 3), generation, 40).withKeys(keys), 6);
+
+    new EarlierOffsets(tables).rewind(tables);
+
+    assertThat(tables.positions().all().values()).allMatch(known -> known.keys() == null);
+    assertThat(tables.positions().positionOf(GROUP.slice(0, 3))).isEqualTo(40);
   }
 
   @Test

@@ -73,6 +73,25 @@ class EntryGoldenTest {
   }
 
   @Test
+  void shouldWriteAndReadTheGoldenBytesOfWaitingKeys() {
+    SubscriptionId slice = SubscriptionId.of("hooks").slice(1, 4);
+    List<KeyProgress.Key> keys =
+        List.of(new KeyProgress.Key(0xfffffff1L, 9, 30, 1_000), new KeyProgress.Key(5, 12, 12, 0));
+    List<ControlRun> runs =
+        List.of(
+            ControlRun.Claim.keepingKeys(slice, 3, 7),
+            new ControlRun.Position(slice, 5, 9).withKeys(new KeyProgress(2, 40, 13, 6, keys)));
+
+    GoldenBytes.assertGolden(
+        "entry/records_waiting_keys", SampleEntries.controlRuns(runs), WHEN_CHANGED);
+    RunCursor run = new RunCursor(ByteBuffer.wrap(GoldenBytes.read("entry/records_waiting_keys")));
+    for (ControlRun expected : runs) {
+      assertThat(run.nextRun()).isTrue();
+      assertThat(run.control()).isEqualTo(expected);
+    }
+  }
+
+  @Test
   void shouldWriteAndReadTheGoldenBytesOfAClosedAndEvictedProducer() {
     ProducerId pod = ProducerId.of("pod");
     List<ControlRun> runs =

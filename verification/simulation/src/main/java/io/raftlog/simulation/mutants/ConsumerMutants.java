@@ -112,11 +112,15 @@ public final class ConsumerMutants {
                   .and("handles/consume/Seeks.java", "positions.size() > 1", "positions.size() < 0")
                   .andIsSlow(),
               Mutant.of(
-                  "a skip moves all slices",
-                  "the records of the slower slices are lost",
-                  TABLE,
-                  ".filter(id -> positionOf(id) == position)",
-                  ""),
+                      "a skip moves all slices",
+                      "the records of the slower slices are lost",
+                      TABLE,
+                      ".filter(id -> stateOf(id).isNext(position))",
+                      "")
+                  .and(
+                      TABLE,
+                      "known.position() == offset ? offset + 1 : known.position()",
+                      "offset + 1"),
               Mutant.of(
                   "a position that has passed only other slices' records is not committed",
                   "a slice without records holds back trimming",

@@ -1,0 +1,61 @@
+package io.raftlog.internal.remote.wire;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.KeyProgress;
+import io.raftlog.internal.format.entry.KeyProgress.Key;
+import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.remote.proto.Control;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Tests how a member checks the waiting keys in a client's commit. */
+class KeyControlsTest {
+  private static final SubscriptionId SLICE = SubscriptionId.of("hooks").slice(1, 2);
+  private static final long END = 100;
+  private static final Key KEY = new Key(3, 10, 40, 0);
+
+  private static ControlRun commit(long ahead, long resume, Key... keys) {
+    return new ControlRun.Position(SLICE, 7, 10)
+        .withKeys(new KeyProgress(1, ahead, resume, 0, List.of(keys)));
+  }
+
+  @Test
+  void shouldDecodeACommitAndAClaim() {
+    for (ControlRun run : List.of(commit(50, 50, KEY), ControlRun.Claim.keepingKeys(SLICE, 7, 9))) {
+      assertThat(Controls.decode(Controls.encode(run), END)).isEqualTo(run);
+    }
+  }
+
+  static List<Control> invalidCommits() {
+    Key[] tooMany =
+        IntStream.rangeClosed(0, KeyProgress.MAX_KEYS)
+            .mapToObj(hash -> new Key(hash, 10, 10, 0))
+            .toArray(Key[]::new);
+    Control valid = Controls.encode(commit(50, 50, KEY));
+    return List.of(
+        Controls.encode(commit(50, 50)),
+        Controls.encode(commit(50, 50, tooMany)),
+        Controls.encode(commit(50, 50, KEY, KEY)),
+        Controls.encode(commit(10, 10, KEY)),
+        Controls.encode(commit(50, 51, KEY)),
+        Controls.encode(commit(END + 1, 50, KEY)),
+        Controls.encode(commit(50, 50, new Key(3, 9, 40, 0))),
+        Controls.encode(commit(50, 50, new Key(3, 20, 19, 0))),
+        valid.toBuilder().setConfirmed(5).build(),
+        valid.toBuilder().setKeys(valid.getKeys().substring(0, 40)).build());
+  }
+
+  @ParameterizedTest
+  @MethodSource("invalidCommits")
+  void shouldRejectInvalidKeys(Control control) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Controls.decode(control, END))
+        .withMessageContaining("keys");
+  }
+}
