@@ -5,7 +5,7 @@ package io.raftlog;
  * the principal lacks a {@linkplain ClientRights permission}, or its quota of producer ids or
  * subscriptions is exhausted. The message says which.
  */
-public final class AccessRefusedException extends IllegalStateException {
+public final class AccessRefusedException extends RaftLogException {
   private static final long serialVersionUID = 1;
 
   /**
@@ -14,6 +14,20 @@ public final class AccessRefusedException extends IllegalStateException {
    * @param message what was denied, and what would allow it
    */
   public AccessRefusedException(String message) {
-    super(message);
+    super(message, null);
+  }
+
+  private AccessRefusedException(AccessRefusedException original) {
+    super(original);
+  }
+
+  @Override
+  public Fate fate() {
+    return Fate.NOT_APPENDED;
+  }
+
+  @Override
+  RaftLogException rethrown() {
+    return new AccessRefusedException(this);
   }
 }

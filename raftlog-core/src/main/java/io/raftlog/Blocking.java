@@ -25,12 +25,6 @@ final class Blocking {
     }
 
     @Override
-    public AppendResult append(String producerId, long firstSequence, List<byte[]> payloads)
-        throws InterruptedException {
-      return await(() -> log.append(producerId, firstSequence, payloads));
-    }
-
-    @Override
     public AppendResult append(String producerId, long sequence, Message message)
         throws InterruptedException {
       return await(() -> log.append(producerId, sequence, message));
@@ -78,11 +72,6 @@ final class Blocking {
     @Override
     public AppendResult append(byte[] payload) throws InterruptedException {
       return awaitAppend(() -> producer.append(payload));
-    }
-
-    @Override
-    public AppendResult append(List<byte[]> payloads) throws InterruptedException {
-      return awaitAppend(() -> producer.append(payloads));
     }
 
     @Override
@@ -153,9 +142,6 @@ final class Blocking {
     } catch (ExecutionException e) {
       if (e.getCause() instanceof RaftLogException failure) {
         throw failure.rethrown();
-      }
-      if (e.getCause() instanceof AccessRefusedException refusal) {
-        throw refusal;
       }
       throw new CompletionException(e.getCause());
     }

@@ -34,16 +34,6 @@ public interface BlockingProducer extends AutoCloseable {
   AppendResult append(byte[] payload) throws InterruptedException;
 
   /**
-   * Appends several records atomically; see {@link Producer#append(List)}.
-   *
-   * @param payloads at least one
-   * @return the first record's offset
-   * @throws RaftLogException if the append failed
-   * @throws InterruptedException if the thread was interrupted; the append continues
-   */
-  AppendResult append(List<byte[]> payloads) throws InterruptedException;
-
-  /**
    * Appends one message; see {@link Producer#append(Message)}.
    *
    * @param message payload, key and headers

@@ -36,19 +36,6 @@ public interface BlockingRaftLog {
   AppendResult append(String producerId, long sequence, byte[] payload) throws InterruptedException;
 
   /**
-   * Appends several records atomically; see {@link RaftLog#append(String, long, List)}.
-   *
-   * @param producerId the producer's id, 1 to 255 bytes of UTF-8
-   * @param firstSequence the sequence number of the first record
-   * @param payloads at least one
-   * @return the first record's offset
-   * @throws RaftLogException if the append failed
-   * @throws InterruptedException if the thread was interrupted; the records may be in the log
-   */
-  AppendResult append(String producerId, long firstSequence, List<byte[]> payloads)
-      throws InterruptedException;
-
-  /**
    * Appends a message; see {@link RaftLog#append(String, long, Message)}.
    *
    * @param producerId the producer's id, 1 to 255 bytes of UTF-8

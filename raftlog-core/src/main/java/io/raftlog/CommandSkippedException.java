@@ -5,7 +5,7 @@ package io.raftlog;
  * Replicated#skip(long) skipped} it. Do not submit it again: it stopped the state machine on all
  * members.
  */
-public final class CommandSkippedException extends IllegalStateException {
+public final class CommandSkippedException extends RaftLogException {
   private static final long serialVersionUID = 1;
 
   /** The command's offset. */
@@ -19,8 +19,14 @@ public final class CommandSkippedException extends IllegalStateException {
   public CommandSkippedException(long offset) {
     super(
         "the command at offset %s was skipped, because it stopped the state machine"
-            .formatted(offset));
+            .formatted(offset),
+        null);
     this.offset = offset;
+  }
+
+  private CommandSkippedException(CommandSkippedException original) {
+    super(original);
+    this.offset = original.offset;
   }
 
   /**
@@ -30,5 +36,16 @@ public final class CommandSkippedException extends IllegalStateException {
    */
   public long offset() {
     return offset;
+  }
+
+  /** {@return {@code UNKNOWN}, because the command is in the log; see {@link Failure#effect}} */
+  @Override
+  public Fate fate() {
+    return Fate.UNKNOWN;
+  }
+
+  @Override
+  RaftLogException rethrown() {
+    return new CommandSkippedException(this);
   }
 }

@@ -9,8 +9,10 @@ import org.jspecify.annotations.Nullable;
  * do next (its Javadoc). {@link Failure#of} answers both for any exception.
  */
 public abstract sealed class RaftLogException extends RuntimeException
-    permits AppendOutcomeUnknownException,
+    permits AccessRefusedException,
+        AppendOutcomeUnknownException,
         BackpressureException,
+        CommandSkippedException,
         CorruptedLogException,
         LogFailedException,
         NoLeaderException,
@@ -23,9 +25,11 @@ public abstract sealed class RaftLogException extends RuntimeException
         SequenceReusedException,
         SequenceTrimmedException,
         StaleReadException,
+        StateMachineStoppedException,
         SubscriptionFencedException,
         TooManySubscriptionsException,
-        UnknownProducerException {
+        UnknownProducerException,
+        UnreadableAnswerException {
   private static final long serialVersionUID = 1;
 
   /** Whether the record of a failed append is in the log. */

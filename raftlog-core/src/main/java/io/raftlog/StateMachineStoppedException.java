@@ -5,14 +5,14 @@ package io.raftlog;
  * the other nodes keep running. Restart the state machine with corrected code, or use {@link
  * Replicated#skip} if one command stops it on all nodes.
  */
-public final class StateMachineStoppedException extends IllegalStateException {
+public final class StateMachineStoppedException extends RaftLogException {
   private static final long serialVersionUID = 1;
 
   /** The offset at which the state machine has stopped. */
   private final long offset;
 
   /** Whether the call's command is in the log. */
-  private final RaftLogException.Fate fate;
+  private final Fate fate;
 
   /**
    * Creates the exception.
@@ -22,11 +22,16 @@ public final class StateMachineStoppedException extends IllegalStateException {
    * @param fate whether the call's command is in the log
    * @param cause what the state machine has thrown
    */
-  public StateMachineStoppedException(
-      String message, long offset, RaftLogException.Fate fate, Throwable cause) {
+  public StateMachineStoppedException(String message, long offset, Fate fate, Throwable cause) {
     super(message, cause);
     this.offset = offset;
     this.fate = fate;
+  }
+
+  private StateMachineStoppedException(StateMachineStoppedException original) {
+    super(original);
+    this.offset = original.offset;
+    this.fate = original.fate;
   }
 
   /**
@@ -45,7 +50,13 @@ public final class StateMachineStoppedException extends IllegalStateException {
    *
    * @return {@code UNKNOWN} for a command that was submitted before the state machine stopped
    */
-  public RaftLogException.Fate fate() {
+  @Override
+  public Fate fate() {
     return fate;
+  }
+
+  @Override
+  RaftLogException rethrown() {
+    return new StateMachineStoppedException(this);
   }
 }

@@ -7,7 +7,7 @@ import io.raftlog.internal.shared.RedactedException;
  * request is a retry and another release of the application encoded the stored response. The state
  * machine keeps running. Do not submit the command with a new request id, or it is applied twice.
  */
-public final class UnreadableAnswerException extends IllegalStateException {
+public final class UnreadableAnswerException extends RaftLogException {
   private static final long serialVersionUID = 1;
 
   /** The command's offset. */
@@ -28,6 +28,11 @@ public final class UnreadableAnswerException extends IllegalStateException {
     this.offset = offset;
   }
 
+  private UnreadableAnswerException(UnreadableAnswerException original) {
+    super(original);
+    this.offset = original.offset;
+  }
+
   /**
    * Returns the command's offset in the log.
    *
@@ -35,5 +40,16 @@ public final class UnreadableAnswerException extends IllegalStateException {
    */
   public long offset() {
     return offset;
+  }
+
+  /** {@return {@code UNKNOWN}, because the command is in the log; see {@link Failure#effect}} */
+  @Override
+  public Fate fate() {
+    return Fate.UNKNOWN;
+  }
+
+  @Override
+  RaftLogException rethrown() {
+    return new UnreadableAnswerException(this);
   }
 }

@@ -98,7 +98,13 @@ class AppendContractTest {
   void shouldAcknowledgeAnOldDuplicateWithItsOffset() {
     // given
     AppendResult list =
-        get(log("n1").append(p, 0, List.of(bytes("first"), bytes("second"), bytes("old"))));
+        get(
+            log("n1")
+                .appendMessages(
+                    p,
+                    0,
+                    List.of(
+                        Message.ofText("first"), Message.ofText("second"), Message.ofText("old"))));
     AppendResult last = get(log("n1").append(p, 3, bytes("last")));
     evictOffsetsAndChecksums();
     long end = log("n1").status().endOffset();
@@ -112,7 +118,11 @@ class AppendContractTest {
       // and: a new record is rejected, even in a list whose other records are remembered
       failure(log(id).append(p, 2, bytes("new")), SequenceReusedException.class);
       failure(
-          log(id).append(p, 1, List.of(bytes("second"), bytes("new"), bytes("last"))),
+          log(id)
+              .appendMessages(
+                  p,
+                  1,
+                  List.of(Message.ofText("second"), Message.ofText("new"), Message.ofText("last"))),
           SequenceReusedException.class);
       // and: each producer's last record is always remembered
       AppendResult lastAgain = get(log(id).append(p, 3, bytes("last")));
@@ -126,7 +136,10 @@ class AppendContractTest {
   private void evictOffsetsAndChecksums() {
     List<byte[]> list = Collections.nCopies(1_000, new byte[0]);
     for (int i = 0; i <= ProducerTable.REMEMBERED_RECORDS / list.size(); i++) {
-      get(log("n1").append(p + " other", (long) i * list.size(), list));
+      get(
+          log("n1")
+              .appendMessages(
+                  p + " other", (long) i * list.size(), list.stream().map(Message::of).toList()));
     }
     cluster.awaitLevel();
   }
@@ -248,11 +261,16 @@ class AppendContractTest {
   void shouldRejectAListInWhichOneRecordHasADifferentPayload() {
     // given
     AppendResult original =
-        get(log("n1").append(p, 0, List.of(bytes("a"), bytes("b"), bytes("c"))));
+        get(
+            log("n1")
+                .appendMessages(
+                    p, 0, List.of(Message.ofText("a"), Message.ofText("b"), Message.ofText("c"))));
     // when
     SequenceReusedException refused =
         failure(
-            log("n2").append(p, 0, List.of(bytes("a"), bytes("x"), bytes("c"))),
+            log("n2")
+                .appendMessages(
+                    p, 0, List.of(Message.ofText("a"), Message.ofText("x"), Message.ofText("c"))),
             SequenceReusedException.class);
     // then: the record that differs is the second
     assertThat(refused.offset()).isEqualTo(original.offset() + 1);
@@ -283,12 +301,14 @@ class AppendContractTest {
   @Test
   void shouldRejectAListThatStraddlesTheLastSequence() {
     // given
-    get(log("n1").append(p, 0, List.of(bytes("0"), bytes("1"))));
+    get(log("n1").appendMessages(p, 0, List.of(Message.ofText("0"), Message.ofText("1"))));
     for (String id : cluster.members()) {
       // when
       SequenceGapException gap =
           failure(
-              log(id).append(p, 1, List.of(bytes("1"), bytes("2"), bytes("3"))),
+              log(id)
+                  .appendMessages(
+                      p, 1, List.of(Message.ofText("1"), Message.ofText("2"), Message.ofText("3"))),
               SequenceGapException.class);
       // then
       assertThat(gap.expectedSequence()).isEqualTo(2);
@@ -314,14 +334,22 @@ class AppendContractTest {
       String producer = p + id;
       // when
       AppendResult result =
-          get(log(id).append(producer, 0, List.of(bytes("a"), bytes(""), bytes("c"))));
+          get(
+              log(id)
+                  .appendMessages(
+                      producer,
+                      0,
+                      List.of(Message.ofText("a"), Message.ofText(""), Message.ofText("c"))));
       // then
       List<LogRecord> records = get(log(id).read(result.offset(), 3)).records();
       assertThat(records)
           .extracting(TestCluster::text)
           .containsExactly(producer + ":0=a", producer + ":1=", producer + ":2=c");
       // and resending part of the list returns a duplicate with the offset of that part
-      AppendResult part = get(log("n1").append(producer, 1, List.of(bytes(""), bytes("c"))));
+      AppendResult part =
+          get(
+              log("n1")
+                  .appendMessages(producer, 1, List.of(Message.ofText(""), Message.ofText("c"))));
       assertThat(part)
           .isEqualTo(new AppendResult(result.offset() + 1, result.timestamp(), Outcome.DUPLICATE));
     }
@@ -410,7 +438,7 @@ class AppendContractTest {
   void shouldRejectInvalidArguments() {
     RaftLog log = log("n1");
     byte[] some = bytes("x");
-    List<byte[]> noPayload = Arrays.asList(some, null);
+    List<Message> noMessage = Arrays.asList(Message.of(some), null);
     assertThatThrownBy(() -> log.append("", 0, some)).isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> log.append("a".repeat(256), 0, some))
         .isInstanceOf(IllegalArgumentException.class)
@@ -425,16 +453,20 @@ class AppendContractTest {
         .hasMessageContaining("-1");
     assertThatThrownBy(() -> log.append(p, Long.MIN_VALUE, some))
         .isInstanceOf(IllegalArgumentException.class);
-    assertThatThrownBy(() -> log.append(p, Long.MAX_VALUE - 1, List.of(some, some)))
+    assertThatThrownBy(
+            () ->
+                log.appendMessages(
+                    p, Long.MAX_VALUE - 1, List.of(Message.of(some), Message.of(some))))
         .isInstanceOf(IllegalArgumentException.class);
-    assertThatThrownBy(() -> log.append(p, 0, List.of()))
+    assertThatThrownBy(() -> log.appendMessages(p, 0, List.of()))
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> log.append(null, 0, some)).isInstanceOf(NullPointerException.class);
     assertThatThrownBy(() -> log.append(p, 0, (byte[]) null))
         .isInstanceOf(NullPointerException.class);
-    assertThatThrownBy(() -> log.append(p, 0, (List<byte[]>) null))
+    assertThatThrownBy(() -> log.appendMessages(p, 0, null))
         .isInstanceOf(NullPointerException.class);
-    assertThatThrownBy(() -> log.append(p, 0, noPayload)).isInstanceOf(NullPointerException.class);
+    assertThatThrownBy(() -> log.appendMessages(p, 0, noMessage))
+        .isInstanceOf(NullPointerException.class);
     // and nothing was appended
     assertThat(countOf(p)).isZero();
   }

@@ -76,7 +76,11 @@ class AppendLimitsTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("sequence must be from 0 to 2^63 - 2, but was " + Long.MAX_VALUE);
     List<byte[]> two = List.of(bytes("x"), bytes("y"));
-    assertThatThrownBy(() -> log().append("p", Long.MAX_VALUE - 1, two))
+    assertThatThrownBy(
+            () ->
+                log()
+                    .appendMessages(
+                        "p", Long.MAX_VALUE - 1, two.stream().map(Message::of).toList()))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(
             "sequence must be from 0 to 2^63 - 2, but was "
@@ -93,14 +97,20 @@ class AppendLimitsTest {
     List<byte[]> tooLarge =
         List.of(new byte[1000], new byte[1000], new byte[1000], new byte[rest + 1]);
     // when, then
-    assertThatThrownBy(() -> log().append("p", 0, tooLarge))
+    assertThatThrownBy(
+            () -> log().appendMessages("p", 0, tooLarge.stream().map(Message::of).toList()))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("" + MAX_BATCH)
         .hasMessageContaining("" + (MAX_BATCH + 1));
-    assertAppended(0, get(log().append("p", 0, fitting)));
+    assertAppended(
+        0, get(log().appendMessages("p", 0, fitting.stream().map(Message::of).toList())));
     assertAppended(4, get(log().append("p", 4, bytes("next"))));
     // and a list of nothing but empty payloads has a limit too
-    assertThatThrownBy(() -> log().append("q", 0, Collections.nCopies(MAX_BATCH / 9, new byte[0])))
+    assertThatThrownBy(
+            () ->
+                log()
+                    .appendMessages(
+                        "q", 0, Collections.nCopies(MAX_BATCH / 9, Message.of(new byte[0]))))
         .isInstanceOf(IllegalArgumentException.class);
   }
 

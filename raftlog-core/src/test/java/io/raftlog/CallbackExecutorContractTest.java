@@ -78,7 +78,9 @@ class CallbackExecutorContractTest {
   void shouldCompleteACommitThatAnotherCallbackWaitsFor() {
     // given
     RaftLog log = logWith(Executors.newCachedThreadPool());
-    get(log.append("p", 0, List.of(bytes("0"), bytes("1"), bytes("2"))));
+    get(
+        log.appendMessages(
+            "p", 0, List.of(Message.ofText("0"), Message.ofText("1"), Message.ofText("2"))));
     Subscription subscription = get(log.subscription("s"));
     cluster.stored("n1").hang();
     CompletableFuture<Void> first = subscription.commit(1);
@@ -107,7 +109,7 @@ class CallbackExecutorContractTest {
               .thenApply(result -> completed.add("to " + end)));
     }
     // when: one append satisfies all three reads
-    get(log.append("p", 0, List.of(bytes("0"), bytes("1"))));
+    get(log.appendMessages("p", 0, List.of(Message.ofText("0"), Message.ofText("1"))));
     // then
     reads.forEach(TestCluster::get);
     assertThat(completed).containsExactly("to 1", "to 1", "to 2");

@@ -172,7 +172,11 @@ class ClientMovesTest {
 
     dialer.allowFailover(client);
     cluster.node("n1").close();
-    get(log.append("p", 0, Stream.of("a", "b", "c", "d").map(TestCluster::bytes).toList()));
+    get(
+        log.appendMessages(
+            "p",
+            0,
+            Stream.of("a", "b", "c", "d").map(TestCluster::bytes).map(Message::of).toList()));
 
     await()
         .atMost(SOON)

@@ -70,7 +70,7 @@ class ClientSharedRequestsTest {
             () ->
                 List.of(
                     producer.append(bytes("a")),
-                    producer.append(List.of(bytes("b"), bytes("c"))),
+                    producer.appendMessages(List.of(Message.ofText("b"), Message.ofText("c"))),
                     producer.append(Message.of(bytes("d")).withKey(bytes("key")))));
 
     assertThat(offsets(appends)).containsExactly(1L, 2L, 4L);
@@ -120,7 +120,7 @@ class ClientSharedRequestsTest {
 
   @Test
   void shouldFailOnlyTheAppendWhoseSequenceWasReused() {
-    get(member.append("p", 0, List.of(bytes("a"), bytes("different"))));
+    get(member.appendMessages("p", 0, List.of(Message.ofText("a"), Message.ofText("different"))));
 
     List<CompletableFuture<AppendResult>> appends = inOneRequest(() -> append("a", "b"));
 

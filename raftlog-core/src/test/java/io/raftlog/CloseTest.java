@@ -99,7 +99,7 @@ class CloseTest {
     RaftLogClient client = client(Duration.ofMillis(50));
     Producer producer = get(client.log(LOG).producer("p"));
     cluster.stopServing("n1");
-    var list = producer.append(List.of(RECORD, RECORD));
+    var list = producer.appendMessages(List.of(Message.of(RECORD), Message.of(RECORD)));
     client.log(LOG).append("plain", 0, RECORD).cancel(false);
 
     assertThatThrownBy(producer::close).isInstanceOf(AppendOutcomeUnknownException.class);
@@ -116,7 +116,10 @@ class CloseTest {
   void shouldThrowAndLogRecordsThatAreRejectedDuringTheFlush() {
     cluster.stopServing("n1");
     RaftLogClient client = client(SOON);
-    var unused = client.log("misspelled").append("p", 0, List.of(RECORD, RECORD));
+    var unused =
+        client
+            .log("misspelled")
+            .appendMessages("p", 0, List.of(Message.of(RECORD), Message.of(RECORD)));
 
     CompletableFuture<Void> closed = beginClose(client::close);
     cluster.serve("n1");
@@ -231,7 +234,7 @@ class CloseTest {
     List<CompletableFuture<?>> calls =
         List.of(
             sum.submit(1L),
-            node.log(LOG).append("p", 0, List.of(RECORD, RECORD)),
+            node.log(LOG).appendMessages("p", 0, List.of(Message.of(RECORD), Message.of(RECORD))),
             subscription.commit(1),
             subscription.commit(2));
 

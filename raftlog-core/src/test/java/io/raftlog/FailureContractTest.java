@@ -116,7 +116,9 @@ class FailureContractTest {
     // when
     CompletableFuture<AppendResult> append = cluster.log(survivor).append("p", 0, bytes("never"));
     CompletableFuture<AppendResult> list =
-        cluster.log(survivor).append("q", 0, List.of(bytes("never"), bytes("never")));
+        cluster
+            .log(survivor)
+            .appendMessages("q", 0, List.of(Message.ofText("never"), Message.ofText("never")));
     // then
     assertThat(failure(append, NoLeaderException.class).fate())
         .isEqualTo(RaftLogException.Fate.NOT_APPENDED);

@@ -51,6 +51,7 @@ class FailureTest {
         new Case(new OffsetOutOfRangeException(2, 0, 1), NONE, NEVER),
         new Case(new OffsetTrimmedException(0, 1), NONE, NEVER),
         new Case(new NodeStartException(NodeStartException.Reason.OTHER, "", null), NONE, NEVER),
+        new Case(new AccessRefusedException(""), NONE, NEVER),
         new Case(new CommandSkippedException(0), NONE, NEVER),
         new Case(new UnreadableAnswerException(0, new IllegalArgumentException()), CERTAIN, NEVER),
         new Case(new NumberFormatException(), POSSIBLE, NEVER),

@@ -27,7 +27,7 @@ class FeedContractTest {
   void shouldDeliverRecordsUntilClosed() {
     List<Long> seen = new CopyOnWriteArrayList<>();
     Feed feed = log.subscribe(StartAt.earliest(), record -> seen.add(record.offset()));
-    get(log.append("p", 0, List.of(bytes("a"), bytes("b"))));
+    get(log.appendMessages("p", 0, List.of(Message.ofText("a"), Message.ofText("b"))));
     until(() -> seen.size() == 2);
 
     feed.close();

@@ -56,7 +56,13 @@ class FilledRepliesTest {
       payloads.add(new byte[bytes]);
       random.nextBytes(payloads.get(first + i));
     }
-    get(member.append("p", first, List.copyOf(payloads.subList(first, first + records))));
+    get(
+        member.appendMessages(
+            "p",
+            first,
+            List.copyOf(payloads.subList(first, first + records)).stream()
+                .map(Message::of)
+                .toList()));
   }
 
   private void appendUpTo(int end) {

@@ -40,7 +40,7 @@ class GroupProgressContractTest {
   private RaftLog logWith(int records) {
     cluster.bootstrap("a");
     RaftLog log = cluster.log("a");
-    get(log.append("p", 0, Collections.nCopies(records, new byte[2_000])));
+    get(log.appendMessages("p", 0, Collections.nCopies(records, Message.of(new byte[2_000]))));
     return log;
   }
 
@@ -275,7 +275,7 @@ class GroupProgressContractTest {
   void shouldBlockWithoutNewAttemptsWhenTheDeadLetterIsTooLarge() {
     cluster.bootstrap("a");
     RaftLog log = cluster.log("a");
-    get(log.append("p", 0, Collections.nCopies(2, new byte[20_000])));
+    get(log.appendMessages("p", 0, Collections.nCopies(2, Message.of(new byte[20_000]))));
     RaftLog dead =
         get(cluster.node("a").createLog("dead", TestCluster.fast().maxPayloadBytes(1_000).build()));
     ConsumerFeed feed =

@@ -41,7 +41,7 @@ class HandlerTimeoutTest {
     assertThat(calls).hasValueLessThan(16);
     assertThat(feed.status().problem()).contains("have not returned");
     assertThat(feed.status().blockedOffset()).isEqualTo(OptionalLong.of(0));
-    get(log.append("p", 1, Collections.nCopies(2, new byte[1])));
+    get(log.appendMessages("p", 1, Collections.nCopies(2, Message.of(new byte[1]))));
     soon(() -> feed.status().handled() >= 1);
     get(log.skip("g", 0));
     soon(() -> feed.status().handled() >= 2);

@@ -100,7 +100,11 @@ class HungMachineTest {
     cluster.assertLines();
     AtomicBoolean isSlow = new AtomicBoolean(true);
     cluster.hook = (node, event) -> LockSupport.parkNanos(isSlow.get() ? 10_000_000 : 0);
-    get(cluster.nodes.log("n1").append("p", 0, Collections.nCopies(6_000, bytes("a"))));
+    get(
+        cluster
+            .nodes
+            .log("n1")
+            .appendMessages("p", 0, Collections.nCopies(6_000, Message.ofText("a"))));
 
     until(() -> !machine.status().isReady());
 

@@ -197,7 +197,8 @@ class LaggingMachinesTest {
         cluster
             .nodes
             .log("n1")
-            .append("import-" + command, 0, Collections.nCopies(count, bytes(command))));
+            .appendMessages(
+                "import-" + command, 0, Collections.nCopies(count, Message.of(bytes(command)))));
     until(
         () -> cluster.nodes.running().stream().noneMatch(id -> cluster.on(id).status().isReady()));
   }

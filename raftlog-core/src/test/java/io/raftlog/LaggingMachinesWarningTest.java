@@ -2,7 +2,6 @@ package io.raftlog;
 
 import static io.raftlog.TestCluster.LOG;
 import static io.raftlog.TestCluster.SOON;
-import static io.raftlog.TestCluster.bytes;
 import static io.raftlog.TestCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -27,7 +26,11 @@ class LaggingMachinesWarningTest {
       cluster.nodes.node("n1").awaitReady(SOON);
       cluster.hook = (id, event) -> LockSupport.parkNanos(20_000_000);
 
-      get(cluster.nodes.log("n1").append("import", 0, Collections.nCopies(6_000, bytes("a"))));
+      get(
+          cluster
+              .nodes
+              .log("n1")
+              .appendMessages("import", 0, Collections.nCopies(6_000, Message.ofText("a"))));
 
       await().atMost(SOON.multipliedBy(2)).until(() -> output.text().contains(WARNING));
       cluster.hook = (id, event) -> {};

@@ -142,7 +142,7 @@ class MembersTest {
     get(cluster.create("far", "t").append("p", 0, bytes("x")));
 
     cluster.stop("far");
-    get(cluster.log("a").append("p", 0, List.of(bytes("x"), bytes("y"))));
+    get(cluster.log("a").appendMessages("p", 0, List.of(Message.ofText("x"), Message.ofText("y"))));
 
     soon(() -> cluster.status("a").members().get(1).behind().orElse(0) == 2);
     assertThat(cluster.status("a").members())

@@ -110,7 +110,11 @@ class NewGroupContractTest {
                 }
                 handle(record);
               });
-      get(log.append("p", 0, IntStream.range(0, 8).mapToObj(i -> bytes("" + i)).toList()));
+      get(
+          log.appendMessages(
+              "p",
+              0,
+              IntStream.range(0, 8).mapToObj(i -> bytes("" + i)).map(Message::of).toList()));
       soon(() -> handled.size() == 4);
       feed.close();
       get(feed.stopped());

@@ -29,7 +29,7 @@ class ObserverContractTest {
   void shouldReportAppendsAndReads() {
     node.observe((opened, usage) -> seen);
 
-    get(log.append("p", 0, List.of(bytes("a"), bytes("b"))));
+    get(log.appendMessages("p", 0, List.of(Message.ofText("a"), Message.ofText("b"))));
     get(log.append("p", 1, bytes("b")));
     failure(log.append("p", 9, bytes("c")), SequenceGapException.class);
     get(log.read(0, ReadOptions.DEFAULT));

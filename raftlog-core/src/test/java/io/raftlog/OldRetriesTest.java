@@ -61,7 +61,8 @@ class OldRetriesTest {
   @Test
   void shouldCompareAPipelinedReplayAndEveryRecordOfALongList() {
     List<byte[]> lines = lines("line");
-    long first = get(member.append("p", 0, lines)).offset();
+    long first =
+        get(member.appendMessages("p", 0, lines.stream().map(Message::of).toList())).offset();
     forgetChecksums();
 
     List<CompletableFuture<AppendResult>> replay =
@@ -72,20 +73,26 @@ class OldRetriesTest {
     for (int i = 0; i < LIST; i++) {
       assertThat(get(replay.get(i)).offset()).isEqualTo(first + i);
     }
-    assertThat(failure(member.append("p", 0, changed), SequenceReusedException.class).sequence())
+    assertThat(
+            failure(
+                    member.appendMessages("p", 0, changed.stream().map(Message::of).toList()),
+                    SequenceReusedException.class)
+                .sequence())
         .isEqualTo(900);
   }
 
   @Test
   void shouldNotCompareWithTheRecordsOfAnEvictedId() {
-    get(member.append("p", 0, lines("old")));
+    get(member.appendMessages("p", 0, lines("old").stream().map(Message::of).toList()));
     forgetChecksums();
     get(member.append("p", 5, bytes("old 5")));
     for (int i = 0; i < 8; i++) {
       get(member.append("evictor-" + i, 0, bytes("x")));
     }
     otherSequence = 0;
-    long first = get(member.append("p", 0, lines("new"))).offset();
+    long first =
+        get(member.appendMessages("p", 0, lines("new").stream().map(Message::of).toList()))
+            .offset();
     forgetChecksums();
 
     failure(member.append("p", 5, bytes("old 5")), SequenceReusedException.class);
@@ -94,8 +101,13 @@ class OldRetriesTest {
 
   @Test
   void shouldNotAcknowledgeAnAppendWhoseOriginalWasTrimmed() {
-    long first = get(member.append("p", 0, lines("line").subList(0, 10))).offset();
-    get(member.append("p", 10, lines("line").subList(10, 20)));
+    long first =
+        get(member.appendMessages(
+                "p", 0, lines("line").subList(0, 10).stream().map(Message::of).toList()))
+            .offset();
+    get(
+        member.appendMessages(
+            "p", 10, lines("line").subList(10, 20).stream().map(Message::of).toList()));
     forgetChecksums();
     get(member.trimBefore(first + 10));
 
@@ -119,7 +131,9 @@ class OldRetriesTest {
   }
 
   private void appendOthers(int count) {
-    get(member.append("other", otherSequence, Collections.nCopies(count, new byte[0])));
+    get(
+        member.appendMessages(
+            "other", otherSequence, Collections.nCopies(count, Message.of(new byte[0]))));
     otherSequence += count;
   }
 }

@@ -117,12 +117,16 @@ class OversizedInputTest {
     calls.put("log", () -> logs.log(hugeText));
     calls.put("append, id", () -> log.append(hugeText, 0, new byte[0]));
     calls.put("append, payload", () -> log.append("p", 0, large));
-    calls.put("append, list", () -> log.append("p", 0, nCopies(2_000_000, new byte[0])));
+    calls.put(
+        "append, list",
+        () -> log.appendMessages("p", 0, nCopies(2_000_000, Message.of(new byte[0]))));
     calls.put("append, message", () -> log.append("p", 0, message));
     calls.put("appendMessages", () -> log.appendMessages("p", 0, many));
     calls.put("producer", () -> log.producer(hugeText));
     calls.put("producer, payload", () -> producer.append(large));
-    calls.put("producer, list", () -> producer.append(nCopies(2_000_000, new byte[0])));
+    calls.put(
+        "producer, list",
+        () -> producer.appendMessages(nCopies(2_000_000, Message.of(new byte[0]))));
     calls.put("producer, messages", () -> producer.appendMessages(many));
     calls.put("subscription", () -> log.subscription(hugeText));
     calls.put("consume", () -> log.consume(hugeText, record -> {}));

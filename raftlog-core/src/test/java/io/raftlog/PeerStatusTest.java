@@ -41,7 +41,7 @@ class PeerStatusTest {
       }
       // when
       cluster.network.isolate(lost);
-      get(log.append("p", 1, List.of(bytes("1"), bytes("2"))));
+      get(log.appendMessages("p", 1, List.of(Message.ofText("1"), Message.ofText("2"))));
       get(log.append("p", 3, bytes("3")));
       // then
       await().atMost(SOON).until(() -> peer(log, lost).behind().equals(OptionalLong.of(3)));

@@ -42,7 +42,8 @@ class ProducerContractTest {
     assertThat(producer.lastOffset()).isEqualTo(-1);
     // when
     assertAppended(0, get(producer.append(bytes("a"))));
-    assertAppended(1, get(producer.append(List.of(bytes("b"), bytes("c")))));
+    assertAppended(
+        1, get(producer.appendMessages(List.of(Message.ofText("b"), Message.ofText("c")))));
     // then
     assertThat(producer.lastSequence()).isEqualTo(2);
     assertThat(producer.lastOffset()).isEqualTo(2);
@@ -104,7 +105,7 @@ class ProducerContractTest {
     // given
     Producer producer = get(cluster.log("n1").producer("p"));
     get(producer.append(bytes("a")));
-    assertThatThrownBy(() -> producer.append(List.of()))
+    assertThatThrownBy(() -> producer.appendMessages(List.of()))
         .isInstanceOf(IllegalArgumentException.class);
     producer.close();
     get(producer.flush());
@@ -165,7 +166,7 @@ class ProducerContractTest {
   void shouldResumeAfterARestartOfAllNodes() {
     // given
     Producer first = get(cluster.log("n1").producer("p"));
-    get(first.append(List.of(bytes("0"), bytes("1"))));
+    get(first.appendMessages(List.of(Message.ofText("0"), Message.ofText("1"))));
     get(cluster.log("n1").producer("registered only"));
     // when
     cluster.members().forEach(cluster::stop);
@@ -330,7 +331,7 @@ class ProducerContractTest {
     Producer producer = get(cluster.log("n1").producer("p"));
     assertThatThrownBy(() -> producer.append(new byte[101]))
         .isInstanceOf(IllegalArgumentException.class);
-    assertThatThrownBy(() -> producer.append(List.of()))
+    assertThatThrownBy(() -> producer.appendMessages(List.of()))
         .isInstanceOf(IllegalArgumentException.class);
     assertAppended(0, get(producer.append(new byte[100])));
     assertThatThrownBy(() -> cluster.log("n1").producer(""))

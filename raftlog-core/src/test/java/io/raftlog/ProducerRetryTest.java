@@ -199,7 +199,7 @@ class ProducerRetryTest {
     await().atMost(SOON).until(() -> log.status().leader().isEmpty());
     byte[] reused = bytes("a");
 
-    appends.add(producer.append(List.of(reused, new byte[0])));
+    appends.add(producer.appendMessages(List.of(Message.of(reused), Message.of(new byte[0]))));
     reused[0] = 'b';
     appends.add(producer.append(Message.of(reused).withKey(bytes("key"))));
     reused[0] = 'c';

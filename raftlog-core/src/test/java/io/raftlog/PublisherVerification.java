@@ -92,7 +92,7 @@ public class PublisherVerification extends FlowPublisherVerification<LogRecord> 
     closed = started();
     closed.close();
     node.log("log")
-        .append("p", 0, Collections.nCopies(RECORDS, new byte[] {1}))
+        .appendMessages("p", 0, Collections.nCopies(RECORDS, Message.of(new byte[] {1})))
         .orTimeout(TestCluster.SOON.toSeconds(), SECONDS)
         .join();
   }

@@ -193,7 +193,9 @@ class ReadContractTest {
     int lists = 6;
     List<byte[]> empty = Collections.nCopies(perList, new byte[0]);
     for (int i = 0; i < lists; i++) {
-      get(log("n1").append(p, (long) i * perList, empty));
+      get(
+          log("n1")
+              .appendMessages(p, (long) i * perList, empty.stream().map(Message::of).toList()));
     }
     // when
     ReadResult result = get(log("n1").read(end, Integer.MAX_VALUE));
@@ -242,7 +244,7 @@ class ReadContractTest {
     String leader = cluster.awaitLeader();
     String follower = cluster.other(leader);
     cluster.network.isolate(follower);
-    get(log(leader).append(p, 0, List.of(bytes("tea"), bytes("cake"))));
+    get(log(leader).appendMessages(p, 0, List.of(Message.ofText("tea"), Message.ofText("cake"))));
     // when
     ReadOptions patient = ReadOptions.DEFAULT.withTimeout(SOON);
     CompletableFuture<ReadResult> valid = log(follower).read(end + 1, patient);

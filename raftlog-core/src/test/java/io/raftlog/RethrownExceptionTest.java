@@ -12,6 +12,10 @@ class RethrownExceptionTest {
     Throwable cause = new IllegalStateException("cause");
     return List.of(
         new AppendOutcomeUnknownException("m"),
+        new AccessRefusedException("m"),
+        new CommandSkippedException(1),
+        new StateMachineStoppedException("m", 1, Fate.UNKNOWN, cause),
+        new UnreadableAnswerException(1, cause),
         new BackpressureException("m"),
         new CorruptedLogException("m", cause),
         new LogFailedException(Fate.UNKNOWN, "m", cause),

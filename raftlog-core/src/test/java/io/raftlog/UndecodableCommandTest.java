@@ -26,7 +26,9 @@ class UndecodableCommandTest {
       List.of(
           logs -> logs.commands(LOG).submit(BAD),
           logs -> logs.commands(LOG).submit("id", BAD),
-          logs -> logs.log(LOG).append("plain", 0, List.of(bytes("1"), BAD)),
+          logs ->
+              logs.log(LOG)
+                  .appendMessages("plain", 0, List.of(Message.ofText("1"), Message.of(BAD))),
           logs ->
               logs.log(LOG)
                   .appendMessages("plain", 0, List.of(Message.of(BAD).withHeader("h", bytes("1")))),
@@ -153,7 +155,7 @@ class UndecodableCommandTest {
   void shouldMarkTheLogWhenItsUndecodableFirstCommandIsSkipped() {
     try (ServedCluster cluster = new ServedCluster(TestCluster.CALM)) {
       RaftLogNode node = cluster.node("n1");
-      get(node.log(LOG).append("p", 0, List.of(BAD, bytes("2"))));
+      get(node.log(LOG).appendMessages("p", 0, List.of(Message.of(BAD), Message.ofText("2"))));
       var sums =
           Stream.of("n1", "n2", "n3")
               .map(id -> cluster.node(id).replicated(LOG, TypedMachineTest.Sum::new))

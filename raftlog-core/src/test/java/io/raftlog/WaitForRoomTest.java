@@ -104,7 +104,7 @@ class WaitForRoomTest {
             () -> {
               for (int i = 0; i < 100; i += 4) {
                 var unused = producer.send(bytes("" + i));
-                unused = producer.send(List.of(bytes("" + (i + 1))));
+                unused = producer.sendMessages(List.of(Message.of(bytes("" + (i + 1)))));
                 unused = producer.send(Message.ofText("" + (i + 2)));
                 unused = producer.sendMessages(List.of(Message.ofText("" + (i + 3))));
               }

@@ -47,7 +47,10 @@ class IndexedTraceTest extends OrdersNodeTest {
   void shouldFindAKeyBeyondTheRangeOfOneScan() {
     shell.ok("append orders --key k tea");
     for (int i = 0; i < 11; i++) {
-      orders.append("filler", i * 10_000L, Collections.nCopies(10_000, new byte[0])).join();
+      orders
+          .appendMessages(
+              "filler", i * 10_000L, Collections.nCopies(10_000, Message.of(new byte[0])))
+          .join();
     }
     until(() -> node.keyIndex("orders").orElseThrow().lag() == 0);
 

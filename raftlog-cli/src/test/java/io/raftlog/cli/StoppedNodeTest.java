@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.LogBackup;
+import io.raftlog.Message;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.rocksdb.RocksDbStorage;
@@ -38,7 +39,7 @@ class StoppedNodeTest {
 
   private static void fill(RaftLog log) {
     log.append("p", 0, "first".getBytes(UTF_8)).join();
-    log.append("p", 1, List.of("second".getBytes(UTF_8), "third".getBytes(UTF_8))).join();
+    log.appendMessages("p", 1, List.of(Message.ofText("second"), Message.ofText("third"))).join();
   }
 
   @Test

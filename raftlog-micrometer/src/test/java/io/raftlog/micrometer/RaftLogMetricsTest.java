@@ -18,6 +18,7 @@ import io.raftlog.ConsumerFeed;
 import io.raftlog.LogOptions;
 import io.raftlog.LogRecord;
 import io.raftlog.LogStatus;
+import io.raftlog.Message;
 import io.raftlog.Producer;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogClient;
@@ -143,7 +144,8 @@ class RaftLogMetricsTest {
     RaftLog log = startWithMetrics(1).log("orders");
     Producer producer = log.producer("p").get();
     for (int i = 0; i < 3000; i++) {
-      var unused = producer.append(List.of(new byte[50], new byte[50]));
+      var unused =
+          producer.appendMessages(List.of(Message.of(new byte[50]), Message.of(new byte[50])));
     }
     producer.flush().get();
     int read = log.read(5990, ReadOptions.DEFAULT).get().records().size();
@@ -447,7 +449,7 @@ class RaftLogMetricsTest {
   private static RaftLog failTwoRecords(RaftLogNode node) throws Exception {
     node.createLog("failed", OPTIONS).get();
     RaftLog log = node.createLog("jobs", OPTIONS).get();
-    log.append("p", 0, List.of(new byte[1], new byte[1])).get();
+    log.appendMessages("p", 0, List.of(Message.of(new byte[1]), Message.of(new byte[1]))).get();
     ConsumerFeed feed =
         log.consume(
             "mails",

@@ -166,7 +166,10 @@ class DeadLettersTest {
         cluster.await(
             leader
                 .log("orders")
-                .append("shop", first, more.stream().map(text -> text.getBytes(UTF_8)).toList()));
+                .appendMessages(
+                    "shop",
+                    first,
+                    more.stream().map(text -> text.getBytes(UTF_8)).map(Message::of).toList()));
         cluster.await(() -> leader.log("dead").status().endOffset() > first);
         if (round % 2 == 0) {
           cluster.restart(leader);
@@ -202,7 +205,8 @@ class DeadLettersTest {
    */
   private static void crashInSecondRecord(TestCluster cluster, int steps) {
     byte[] bad = "-2".getBytes(UTF_8);
-    cluster.await(cluster.log().append("shop", 0, List.of("1".getBytes(UTF_8), bad)));
+    cluster.await(
+        cluster.log().appendMessages("shop", 0, List.of(Message.ofText("1"), Message.of(bad))));
     String writer = "dead-letters/orders/billing";
     RaftLog dead = cluster.log("dead");
     Producer producer = cluster.await(dead.producer(writer));

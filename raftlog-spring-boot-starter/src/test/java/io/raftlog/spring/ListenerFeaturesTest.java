@@ -391,7 +391,10 @@ class ListenerFeaturesTest {
     cluster.await(
         cluster
             .log("test")
-            .append("p", 0, Stream.of(texts).map(text -> text.getBytes(UTF_8)).toList()));
+            .appendMessages(
+                "p",
+                0,
+                Stream.of(texts).map(text -> text.getBytes(UTF_8)).map(Message::of).toList()));
   }
 
   private static void run(TestCluster cluster, Object bean, int records) {

@@ -160,7 +160,11 @@ class MicrometerObservationsTest {
       sendFromZero.apply("first", "monday").forEach(cluster::await);
       List<byte[]> list = Collections.nCopies(1_000, new byte[0]);
       for (int i = 0; i < 70; i++) {
-        cluster.await(cluster.leader().log("test").append("other", i * 1_000L, list));
+        cluster.await(
+            cluster
+                .leader()
+                .log("test")
+                .appendMessages("other", i * 1_000L, list.stream().map(Message::of).toList()));
       }
 
       assertThat(sendFromZero.apply("retry", "monday"))

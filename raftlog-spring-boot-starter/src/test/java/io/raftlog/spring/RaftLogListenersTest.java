@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlog.LogRecord;
+import io.raftlog.Message;
 import io.raftlog.SubscriptionStatus;
 import io.raftlog.junit.RaftLogCluster;
 import io.raftlog.junit.TestCluster;
@@ -170,7 +171,10 @@ class RaftLogListenersTest {
   @Test
   void shouldNotSkipTrimmedRecordsUnlessRequested(TestCluster cluster) {
     cluster.await(cluster.log().subscription("s"));
-    cluster.await(cluster.log().append("p", 0, List.of(new byte[1], new byte[1])));
+    cluster.await(
+        cluster
+            .log()
+            .appendMessages("p", 0, List.of(Message.of(new byte[1]), Message.of(new byte[1]))));
     cluster.await(cluster.log().trimBefore(1));
 
     try (Application application = new Application(cluster.leader(), new Durable())) {

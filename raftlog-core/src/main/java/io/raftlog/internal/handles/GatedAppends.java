@@ -1,5 +1,6 @@
 package io.raftlog.internal.handles;
 
+import io.raftlog.AccessRefusedException;
 import io.raftlog.AppendResult;
 import io.raftlog.NoLeaderException;
 import io.raftlog.RaftLogException;
@@ -77,8 +78,8 @@ record GatedAppends(LogBackend log, AppendGate gate) {
               }
 
               /**
-               * Fails the queued append. A cause that is not a {@link RaftLogException}, such as a
-               * rejected token, is replaced by an exception that makes the producer retry.
+               * Fails the queued append. A rejected token, or a cause that is not a {@link
+               * RaftLogException}, is replaced by an exception that makes the producer retry.
                */
               @Override
               public void fail(Throwable cause) {
@@ -87,6 +88,7 @@ record GatedAppends(LogBackend log, AppendGate gate) {
                 }
                 caller.failed(
                     cause instanceof RaftLogException known
+                            && !(cause instanceof AccessRefusedException)
                         ? known
                         : new NoLeaderException(cause.toString()),
                     () -> copy);

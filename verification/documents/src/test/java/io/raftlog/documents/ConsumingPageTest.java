@@ -70,7 +70,7 @@ class ConsumingPageTest {
     for (int i = 0; i < RECORDS; i++) {
       payloads.add(("order " + i).getBytes(UTF_8));
     }
-    log.append("checkout", 0, payloads).join();
+    log.appendMessages("checkout", 0, payloads.stream().map(Message::of).toList()).join();
   }
 
   @AfterEach

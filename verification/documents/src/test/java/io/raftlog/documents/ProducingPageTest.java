@@ -94,7 +94,8 @@ class ProducingPageTest {
 
   @Test
   void shouldAppendAListAndAMessage() {
-    log.append("transfers", 0, List.of(payload, payload)).join(); // takes 0 and 1
+    log.appendMessages("transfers", 0, List.of(Message.of(payload), Message.of(payload)))
+        .join(); // takes 0 and 1
     Message message =
         Message.ofText("3 teas").withTextKey("customer 7").withTextHeader("type", "order");
     long offset = log.append("transfers", 2, message).join().offset();

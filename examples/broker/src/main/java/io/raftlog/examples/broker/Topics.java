@@ -6,6 +6,7 @@ import static io.raftlog.examples.broker.Refusal.Code.RESOURCE_EXHAUSTED;
 import static io.raftlog.examples.broker.Refusal.Code.UNAVAILABLE;
 
 import io.raftlog.AppendResult;
+import io.raftlog.Message;
 import io.raftlog.Producer;
 import io.raftlog.RaftLog;
 import io.raftlog.Retention;
@@ -60,9 +61,9 @@ public final class Topics {
   public Published publish(PublishRequest request) {
     Limits.range(
         "the number of messages", request.getMessagesCount(), 1, Limits.MAX_PUBLISHED_MESSAGES);
-    List<byte[]> payloads =
+    List<Message> messages =
         request.getMessagesList().stream()
-            .map(message -> Limits.checked(message).toByteArray())
+            .map(message -> Message.of(Limits.checked(message).toByteArray()))
             .toList();
     boolean numbered = !request.getProducer().isEmpty() || request.getSequence() != 0;
     if (numbered) {
@@ -73,24 +74,25 @@ public final class Topics {
     AppendResult result =
         numbered
             ? Store.result(
-                log.append("client/" + request.getProducer(), request.getSequence(), payloads))
-            : appendAsNode(log, payloads);
+                log.appendMessages(
+                    "client/" + request.getProducer(), request.getSequence(), messages))
+            : appendAsNode(log, messages);
     boolean duplicate = numbered && result.outcome() == AppendResult.Outcome.DUPLICATE;
     EVENTS.info(
         "node={} published topic={} offset={} messages={} duplicate={}",
         store.node.id(),
         request.getTopic(),
         result.offset(),
-        payloads.size(),
+        messages.size(),
         duplicate);
     return Published.newBuilder().setOffset(result.offset()).setDuplicate(duplicate).build();
   }
 
-  private AppendResult appendAsNode(RaftLog log, List<byte[]> payloads) {
+  private AppendResult appendAsNode(RaftLog log, List<Message> messages) {
     CompletableFuture<Producer> producer =
         producers.computeIfAbsent(log.id(), id -> log.producer("node/" + store.node.id()));
     try {
-      return Store.result(Store.result(producer).append(payloads));
+      return Store.result(Store.result(producer).appendMessages(messages));
     } catch (Refusal e) {
       if (e.code() == RESOURCE_EXHAUSTED && !producer.isCompletedExceptionally()) {
         throw e;

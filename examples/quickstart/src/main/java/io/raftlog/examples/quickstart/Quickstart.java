@@ -109,7 +109,7 @@ public final class Quickstart {
       try (BlockingProducer producer = log.producer("publisher")) {
         next = (int) producer.lastSequence() + 1;
         if (next < end) {
-          producer.append(Input.firstBatch(lines.subList(next, end)));
+          producer.appendMessages(Input.firstBatch(lines.subList(next, end)));
         }
       }
     }

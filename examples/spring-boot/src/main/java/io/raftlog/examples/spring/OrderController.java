@@ -1,6 +1,5 @@
 package io.raftlog.examples.spring;
 
-import io.raftlog.AccessRefusedException;
 import io.raftlog.AppendResult;
 import io.raftlog.Consistency;
 import io.raftlog.Failure;
@@ -103,8 +102,8 @@ class OrderController {
   /**
    * Responds with 409 to a permanent failure, and with 503 if the request may be retried unchanged.
    */
-  @ExceptionHandler({RaftLogException.class, AccessRefusedException.class})
-  ResponseEntity<String> fail(RuntimeException e) {
+  @ExceptionHandler
+  ResponseEntity<String> fail(RaftLogException e) {
     boolean isPermanent = Failure.of(e).retry() == Failure.Retry.NEVER;
     return ResponseEntity.status(isPermanent ? HttpStatus.CONFLICT : HttpStatus.SERVICE_UNAVAILABLE)
         .body(e.getMessage());

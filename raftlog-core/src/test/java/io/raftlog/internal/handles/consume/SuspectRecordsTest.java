@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftlog.ConsumeOptions;
 import io.raftlog.ConsumerFeed;
+import io.raftlog.Message;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.StartAt;
@@ -49,7 +50,7 @@ class SuspectRecordsTest {
   @Test
   void shouldGiveASlowHandlerSmallBatchesAfterThePreviousOwnerCrashed() {
     // given
-    log.append("p", 0, Collections.nCopies(RECORDS, new byte[1])).join();
+    log.appendMessages("p", 0, Collections.nCopies(RECORDS, Message.of(new byte[1]))).join();
     ConsumeOptions options = ConsumeOptions.DEFAULT.withStart(StartAt.earliest());
     log.subscription(GROUP.toString()).join();
     GroupConsumer other = (GroupConsumer) log.consume("other", options, record -> {});

@@ -3,6 +3,7 @@ package io.raftlog.jepsen.node;
 import io.raftlog.AppendResult;
 import io.raftlog.Consistency;
 import io.raftlog.LogRecord;
+import io.raftlog.Message;
 import io.raftlog.OffsetOutOfRangeException;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.RaftLog;
@@ -122,7 +123,10 @@ abstract class Commands {
 
   static void append(RaftLog log, String[] fields, Consumer<String> reply) {
     answer(
-        log.append(fields[2], Long.parseLong(fields[3]), payloads(fields[4])),
+        log.appendMessages(
+            fields[2],
+            Long.parseLong(fields[3]),
+            payloads(fields[4]).stream().map(Message::of).toList()),
         Commands::appended,
         reply);
   }

@@ -1,6 +1,7 @@
 package io.raftlog.jepsen.node;
 
 import io.raftlog.AppendResult;
+import io.raftlog.Message;
 import io.raftlog.Producer;
 import io.raftlog.RaftLog;
 import java.util.HashMap;
@@ -58,7 +59,8 @@ final class Producers {
       if (own == null || !own.version().equals(version) || own.nextSequence() != sequence) {
         return Optional.empty();
       }
-      CompletableFuture<AppendResult> future = own.producer().append(payloads);
+      CompletableFuture<AppendResult> future =
+          own.producer().appendMessages(payloads.stream().map(Message::of).toList());
       if (!future.isCompletedExceptionally()) {
         byId.put(id, new Registered(own.producer(), version, sequence + payloads.size()));
       }

@@ -1,5 +1,6 @@
 package io.raftlog.simulation.machines;
 
+import io.raftlog.AccessRefusedException;
 import io.raftlog.Answer;
 import io.raftlog.AppendOutcomeUnknownException;
 import io.raftlog.BackpressureException;
@@ -12,6 +13,7 @@ import io.raftlog.ReadResult;
 import io.raftlog.SequenceReusedException;
 import io.raftlog.StateMachineStoppedException;
 import io.raftlog.StateStatus;
+import io.raftlog.UnreadableAnswerException;
 import io.raftlog.internal.replica.read.LogReader;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.cluster.SeededRandom;
@@ -162,14 +164,16 @@ final class MachineClients {
       return Model.Refusal.REUSED;
     } else if (thrown instanceof BackpressureException && message.contains("maxRequests")) {
       return Model.Refusal.NO_ROOM;
-    } else if (thrown instanceof RaftLogException failure) {
-      return failure.fate();
-    } else if (thrown instanceof StateMachineStoppedException stopped) {
-      return stopped.fate();
+    } else if (thrown instanceof CommandSkippedException) {
+      return Model.Refusal.SKIPPED;
     }
     Violation.unless(
-        thrown instanceof CommandSkippedException, "FailsAsDocumented", thrown::toString);
-    return Model.Refusal.SKIPPED;
+        thrown instanceof RaftLogException
+            && !(thrown instanceof UnreadableAnswerException
+                || thrown instanceof AccessRefusedException),
+        "FailsAsDocumented",
+        thrown::toString);
+    return ((RaftLogException) thrown).fate();
   }
 
   void queryLocally(Host host) {

@@ -1,6 +1,7 @@
 package io.raftlog.simulation.operations;
 
 import io.raftlog.LogRecord;
+import io.raftlog.Message;
 import io.raftlog.Producer;
 import io.raftlog.RaftLog;
 import io.raftlog.ReadOptions;
@@ -28,9 +29,10 @@ record BacklogReader(World world, ClientLoad load, SeededRandom random) {
     Producer producer = load.await(log.producer("backlog"));
     for (long batch = 0; batch < BATCHES; batch++) {
       load.await(
-          producer.append(
+          producer.appendMessages(
               LongStream.range(batch * BATCH_RECORDS, (batch + 1) * BATCH_RECORDS)
                   .mapToObj(BacklogReader::payload)
+                  .map(Message::of)
                   .toList()));
     }
 

@@ -1,5 +1,6 @@
 package io.raftlog.simulation.operations;
 
+import io.raftlog.AccessRefusedException;
 import io.raftlog.Answer;
 import io.raftlog.AppendResult;
 import io.raftlog.Commands;
@@ -190,7 +191,10 @@ final class ClientCalls {
     client.trace("failed", kind + " " + cause.getClass().getSimpleName());
     Supplier<String> detail = () -> what.get() + " failed with " + cause;
     group.require(!(cause instanceof OffsetOutOfRangeException), "MonotonicReads", detail);
-    group.require(cause instanceof RaftLogException, "FailsAsDocumented", detail);
+    group.require(
+        cause instanceof RaftLogException && !(cause instanceof AccessRefusedException),
+        "FailsAsDocumented",
+        detail);
     group.require(mayFail.contains(kind), "CallsSurviveTheFault", detail);
   }
 }

@@ -1,8 +1,11 @@
 package io.raftlog.simulation.tables;
 
+import io.raftlog.AccessRefusedException;
+import io.raftlog.CommandSkippedException;
 import io.raftlog.Commands;
 import io.raftlog.Failure;
 import io.raftlog.RaftLogException;
+import io.raftlog.UnreadableAnswerException;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.World;
@@ -109,7 +112,11 @@ final class MapClient {
 
   private static void checkFailure(Failure failure) {
     Violation.unless(
-        failure.retry() != Failure.Retry.NEVER || failure.cause() instanceof RaftLogException,
+        failure.retry() != Failure.Retry.NEVER
+            || (failure.cause() instanceof RaftLogException cause
+                && !(cause instanceof AccessRefusedException
+                    || cause instanceof CommandSkippedException
+                    || cause instanceof UnreadableAnswerException)),
         "FailsAsDocumented",
         failure::toString);
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlog.Commands;
 import io.raftlog.LogRecord;
+import io.raftlog.Message;
 import io.raftlog.Replicated;
 import io.raftlog.StateMachine;
 import io.raftlog.StateOptions;
@@ -57,7 +58,7 @@ class StateAlertsTest extends Scenario {
     cluster
         .member("n1")
         .log("other")
-        .append("import", 0, Collections.nCopies(6_000, new byte[] {SLOW}))
+        .appendMessages("import", 0, Collections.nCopies(6_000, Message.of(new byte[] {SLOW})))
         .join();
     recordBusy(LONG, ready(4).and(total(0, "state_ready")));
 
