@@ -290,6 +290,20 @@ class AdminServerTest {
   }
 
   @Test
+  void shouldReturnOnlyTheRecordsWithATextOrBinaryKey() throws IOException {
+    post("{'key':{'text':'a'},'payloads':[{'text':'first'}]}");
+    post("{'key':{'base64':'AAAA'},'payloads':[{'text':'second'}]}");
+    post("{'payloads':[{'text':'third'}]}");
+
+    assertThat(get("records?log=orders&key=a")).contains("first").doesNotContain("second", "third");
+    assertThat(get("records?log=orders&key=base64:AAAA"))
+        .contains("second")
+        .doesNotContain("first", "third");
+    assertThat(get("records?log=orders&key=b&from=1"))
+        .contains("\"records\":[],\"fromOffset\":1,\"nextOffset\":3");
+  }
+
+  @Test
   void shouldCloseAStalledConnection() throws IOException {
     try (AdminServer impatient = builder().headerTimeout(Duration.ofMillis(100)).start();
         Socket socket = connect(impatient)) {

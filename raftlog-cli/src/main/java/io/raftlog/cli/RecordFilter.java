@@ -1,9 +1,13 @@
 package io.raftlog.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.raftlog.admin.internal.protocol.Bytes;
 import io.raftlog.admin.internal.protocol.PayloadMatcher;
 import io.raftlog.admin.internal.protocol.PrintedBytes;
+import io.raftlog.admin.internal.protocol.Protocol;
 import io.raftlog.admin.internal.protocol.RecordView;
+import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -40,6 +44,13 @@ final class RecordFilter {
 
   boolean isEmpty() {
     return key == null && headers.isEmpty() && texts.isEmpty();
+  }
+
+  /** Returns the key by which a member can filter, or null if there is none or it is too long. */
+  @Nullable String keyForMember() {
+    return key != null && URLEncoder.encode(key, UTF_8).length() <= Protocol.MAX_URI_CHARS / 2
+        ? key
+        : null;
   }
 
   boolean matches(RecordView record) {

@@ -14,8 +14,17 @@ public record RecordView(
     @Nullable Bytes key,
     List<HeaderView> headers,
     Bytes payload) {
-  /** The response to a read; see {@link io.raftlog.ReadResult}. */
-  public record Page(List<RecordView> records, long nextOffset, long startOffset, long endOffset) {}
+  /**
+   * The response to a read; see {@link io.raftlog.ReadResult}.
+   *
+   * @param fromOffset the first offset that was searched for a key; null if no key was applied
+   */
+  public record Page(
+      List<RecordView> records,
+      @Nullable Long fromOffset,
+      long nextOffset,
+      long startOffset,
+      long endOffset) {}
 
   /**
    * One step of a payload search, which covered {@code fromOffset} to the exclusive {@code

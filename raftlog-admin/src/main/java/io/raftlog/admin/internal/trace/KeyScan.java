@@ -1,7 +1,5 @@
 package io.raftlog.admin.internal.trace;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.raftlog.BackpressureException;
 import io.raftlog.LogRecord;
 import io.raftlog.OffsetTrimmedException;
@@ -12,10 +10,8 @@ import io.raftlog.admin.internal.node.AdminCall;
 import io.raftlog.admin.internal.node.ScanBudget;
 import io.raftlog.admin.internal.protocol.Protocol;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
@@ -28,8 +24,6 @@ import java.util.function.Predicate;
  * @param fromOffset the lowest offset that was searched
  */
 record KeyScan(List<LogRecord> matches, long fromOffset) {
-  private static final String BINARY_PREFIX = "base64:";
-
   private static final long MAX_WINDOW_RECORDS = 50_000;
   private static final long WINDOW_GROWTH = 8;
 
@@ -47,34 +41,27 @@ record KeyScan(List<LogRecord> matches, long fromOffset) {
   static KeyScan run(
       RaftLogNode node, RaftLog log, String key, long from, long to, AdminCall request)
       throws IOException {
-    List<ByteBuffer> keys = candidateKeys(key);
-    Predicate<LogRecord> hasKey =
-        record -> {
-          ByteBuffer recordKey = record.key();
-          return recordKey != null && keys.contains(recordKey);
-        };
+    KeyFilter filter = new KeyFilter(key);
     if (node.keyIndex(log.id()).filter(index -> index.problem().isEmpty()).isEmpty()) {
-      return scan(log, hasKey, from, to, request);
+      return scan(log, filter::matches, from, to, request);
     }
     try {
-      return lookUp(node, log, keys, from, to, request);
+      return lookUp(node, log, filter.candidates(), from, to, request);
     } catch (BackpressureException | UnsupportedOperationException | OffsetTrimmedException e) {
       // The index has stopped working since the check, or a trim has overtaken the lookup.
-      return scan(log, hasKey, from, to, request);
+      return scan(log, filter::matches, from, to, request);
     }
   }
 
   private static KeyScan lookUp(
-      RaftLogNode node, RaftLog log, List<ByteBuffer> keys, long from, long to, AdminCall request)
+      RaftLogNode node, RaftLog log, List<byte[]> keys, long from, long to, AdminCall request)
       throws IOException {
     ScanBudget budget = new ScanBudget(request);
     Deque<LogRecord> matches = new ArrayDeque<>();
     while (true) {
       long before = matches.isEmpty() ? to : matches.getFirst().offset();
       List<LogRecord> page = new ArrayList<>();
-      for (ByteBuffer key : keys) {
-        byte[] bytes = new byte[key.remaining()];
-        key.duplicate().get(bytes);
+      for (byte[] bytes : keys) {
         page.addAll(request.awaitRead(node.findKey(log.id(), bytes, before, INDEX_PAGE_RECORDS)));
       }
       page.removeIf(record -> record.offset() < from);
@@ -163,24 +150,6 @@ record KeyScan(List<LogRecord> matches, long fromOffset) {
         next = Math.max(next + 1, page.nextOffset());
       } while (next < to && bytes < MAX_WINDOW_BYTES && !budget.isSpent());
       return new Window(matches, next, bytes);
-    }
-  }
-
-  /**
-   * Returns the possible interpretations of a key that an operator has entered: its UTF-8 bytes
-   * and, for valid {@code base64:DATA}, also the decoded bytes. {@code raftlog read --key} matches
-   * keys in the same way.
-   */
-  private static List<ByteBuffer> candidateKeys(String key) {
-    ByteBuffer text = UTF_8.encode(key);
-    try {
-      return key.startsWith(BINARY_PREFIX)
-          ? List.of(
-              text,
-              ByteBuffer.wrap(Base64.getDecoder().decode(key.substring(BINARY_PREFIX.length()))))
-          : List.of(text);
-    } catch (IllegalArgumentException notBase64) {
-      return List.of(text);
     }
   }
 }
