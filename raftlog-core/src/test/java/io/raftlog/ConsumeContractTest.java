@@ -256,6 +256,65 @@ class ConsumeContractTest {
   }
 
   @Test
+  void shouldRewindWithoutMovingABlockedSliceForwards() {
+    cluster.bootstrap("a");
+    append("a", 100);
+    RaftLog log = cluster.log("a");
+    ConsumerFeed blocked = consume("a", QUICK.withSlices(4), 2);
+    long ofOtherSlices =
+        get(log.read(0, 100)).records().stream()
+            .filter(
+                record ->
+                    Batch.sliceOf(record, 4)
+                        != Batch.sliceOf(get(log.read(2, 1)).records().get(0), 4))
+            .count();
+    soon(() -> handled.size() >= ofOtherSlices);
+    blocked.close();
+    get(blocked.ended());
+    List<Long> unhandled = range(0, 60).stream().filter(each -> !handled.contains(each)).toList();
+    handled.clear();
+
+    assertThat(get(log.rewind("g", StartAt.offset(60)))).isEqualTo(60);
+
+    consume("a", QUICK.withSlices(4));
+    awaitPosition("a", 100);
+    assertThat(unhandled).contains(2L, 52L);
+    assertThat(handled)
+        .containsAll(unhandled)
+        .containsAll(range(60, 100))
+        .hasSize(unhandled.size() + 40);
+    failure(log.rewind("g", StartAt.offset(101)), OffsetOutOfRangeException.class);
+    assertThat(thrown(log.rewind("typo", StartAt.earliest())))
+        .hasMessageContaining("no subscription");
+  }
+
+  @Test
+  void shouldRewindARunningGroup() {
+    cluster.bootstrap("a");
+    append("a", 5);
+    consume("a", ORDERLY);
+    awaitPosition("a", 5);
+
+    get(cluster.log("a").rewind("g", StartAt.offset(3)));
+
+    soon(() -> handled.size() == 7);
+    assertThat(handled).containsExactly(0L, 1L, 2L, 3L, 4L, 3L, 4L);
+  }
+
+  @Test
+  void shouldNotHideALossByARewind() {
+    cluster.bootstrap("a");
+    append("a", 10);
+    RaftLog log = cluster.log("a");
+    get(log.subscription("g")).close();
+    get(log.trimBefore(6));
+
+    assertThat(get(log.rewind("g", StartAt.earliest()))).isEqualTo(6);
+
+    assertThat(log.subscriptions()).map(SubscriptionStatus::position).containsExactly(0L);
+  }
+
+  @Test
   void shouldKeepTheCommittedOffsetAcrossASliceCountChangeAndARestart() {
     cluster.bootstrap("a");
     for (int slices : new int[] {1, 8, 3, 1}) {

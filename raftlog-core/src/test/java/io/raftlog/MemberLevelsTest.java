@@ -122,6 +122,23 @@ class MemberLevelsTest {
     assertThat(nodes).allMatch(node -> node.usedFeatureLevel("log").orElseThrow() == 13);
   }
 
+  @Test
+  void shouldRewindOnlyOnceAllMembersHaveTheNewLevel() {
+    start("n1", Envelope::featureLevel);
+    start("n2", Envelope::featureLevel);
+    start("n3", sent -> Math.min(levelOfN3, sent.featureLevel()));
+    awaitAppends();
+    RaftLog log = nodes.get(0).log("log");
+    get(log.subscription("mails")).close();
+
+    TestCluster.failure(log.rewind("mails", StartAt.earliest()), BackpressureException.class);
+    assertThat(nodes).allMatch(node -> node.usedFeatureLevel("log").orElseThrow() == 13);
+
+    levelOfN3 = FeatureLevels.OWN;
+    TestCluster.repeated(() -> log.rewind("mails", StartAt.earliest()));
+    assertThat(nodes.get(0).usedFeatureLevel("log")).hasValue(FeatureLevels.OWN);
+  }
+
   private boolean isAnnounced(int level) {
     return announced.values().stream().filter(last -> last == level).count() >= 2;
   }

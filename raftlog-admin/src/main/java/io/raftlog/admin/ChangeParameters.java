@@ -21,7 +21,13 @@ final class ChangeParameters {
           Route.CHANGE_STATE_MACHINE,
           Map.of("skip", List.of("offset", "overrule"), "rebuild", List.of("offset")),
           Route.CHANGE_SUBSCRIPTION,
-          Map.of("skip", List.of("offset"), "seek", List.of("offset", "earliest")),
+          Map.of(
+              "skip",
+              List.of("offset"),
+              "seek",
+              List.of("offset", "earliest"),
+              "rewind",
+              List.of("offset", "earliest")),
           Route.CHANGE_MEMBERS,
           Map.of(
               "add", List.of("id", "address"),

@@ -137,6 +137,25 @@ class RepairCommandsTest {
   }
 
   @Test
+  void shouldRewindOnlyBackwards() {
+    shell.ok("append orders a b c");
+    log.subscription("mails").join().close();
+    assertThat(shell.fails(Exit.USAGE, "subscriptions seek orders mails 1"))
+        .contains("subscriptions rewind");
+    shell.ok("subscriptions seek orders mails 2 --yes");
+    assertThat(shell.fails(Exit.USAGE, "subscriptions rewind orders mails 1"))
+        .contains("up to 2 records");
+
+    List<Long> positions = new ArrayList<>();
+    for (String place : List.of("end", "1", "2", "start")) {
+      shell.ok("subscriptions rewind orders mails --yes", place);
+      positions.add(position());
+    }
+
+    assertThat(positions).containsExactly(2L, 1L, 1L, 0L);
+  }
+
+  @Test
   void shouldSayThatATransactionalGroupSkipsAppliedRecordsAfterARewind() {
     shell.ok("append orders a b c");
     log.subscription("mails").join().close();

@@ -29,25 +29,25 @@ public final class SubscriptionChanges {
     CompletableFuture<?> call =
         switch (action) {
           case "skip" -> log.skip(name, request.offset("offset"));
-          case "seek" ->
-              log.seek(
-                  name,
-                  request.flag("earliest")
-                      ? StartAt.earliest()
-                      : StartAt.offset(request.offset("offset")));
+          case "seek" -> log.seek(name, target(request));
+          case "rewind" -> log.rewind(name, target(request));
           case "remove" ->
               remove(log, name)
                   .thenCompose(
                       removed -> removeHolds(node, new DeadLetterSource(log.id(), name)::equals));
           default ->
               throw new IllegalArgumentException(
-                  "action must be skip, skip-trimmed, seek or remove");
+                  "action must be skip, skip-trimmed, seek, rewind or remove");
         };
     Long offset = request.awaitChange(call) instanceof Long target ? target : null;
     // A removal is a rewind too, because a consumer that returns creates the group again.
     boolean mayRewind =
         offset == null ? action.equals("remove") : offset < log.status().endOffset();
     return new NodeView.Done(log.id(), offset, mayRewind ? RewindAdvice.SKIPS_APPLIED : null);
+  }
+
+  private static StartAt target(AdminCall request) {
+    return request.flag("earliest") ? StartAt.earliest() : StartAt.offset(request.offset("offset"));
   }
 
   /**

@@ -110,6 +110,7 @@ record ClientAudit(AuditLog audit, AuditEvent.Caller caller) {
     AuditEvent event =
         switch (control.getKind()) {
           case SEEK_MOVE -> event("seek", logId).withOffset(position);
+          case SEEK_REWIND -> event("rewind", logId).withOffset(position);
           case SEEK_SKIP -> event("skip", logId).withOffset(position);
           case COMMIT ->
               control.getSkipsTrimmed() ? event("skip", logId).withBefore(position) : null;

@@ -167,6 +167,19 @@ class EntryGoldenTest {
     }
   }
 
+  @Test
+  void shouldWriteAndReadTheGoldenBytesOfARewind() {
+    ControlRun rewind =
+        new ControlRun.Seek(3, 8, SubscriptionId.of("mails"), ControlRun.Seek.Mode.REWIND, 0, 2);
+
+    GoldenBytes.assertGolden(
+        "entry/records_rewind", SampleEntries.controlRuns(List.of(rewind)), WHEN_CHANGED);
+    RunCursor run = new RunCursor(ByteBuffer.wrap(GoldenBytes.read("entry/records_rewind")));
+    assertThat(run.nextRun()).isTrue();
+    assertThat(run.kind()).isEqualTo(RunKind.REWIND);
+    assertThat(run.control()).isEqualTo(rewind);
+  }
+
   /** A new LZ4 version may write different bytes. If so, keep this file as a test of reading. */
   @Test
   void shouldWriteAndDecompressTheGoldenBytesOfACompressedEntry() {

@@ -101,6 +101,7 @@ public final class Positions {
     Map<SubscriptionId, Long> old = of(seek.group());
     switch (seek.mode()) {
       case MOVE -> old.keySet().forEach(slice -> disown(slice, seek.position()));
+      case REWIND -> old.forEach((slice, at) -> disown(slice, Math.min(at, seek.position())));
       case SKIP ->
           old.forEach(
               (slice, position) -> {

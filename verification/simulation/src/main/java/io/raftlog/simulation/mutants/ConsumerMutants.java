@@ -92,6 +92,12 @@ public final class ConsumerMutants {
                   "case MOVE ->\n          old.forEach(",
                   "case MOVE -> old.stream().limit(1).forEach("),
               Mutant.of(
+                  "a rewind moves a slice forwards",
+                  "a slice that is behind loses records",
+                  "replica/tables/Subscribed.java",
+                  "withPosition(Math.min(position, offset))",
+                  "withPosition(offset)"),
+              Mutant.of(
                   "a seek that is in the log is not recognised",
                   "its caller seeks again and again",
                   TABLE,

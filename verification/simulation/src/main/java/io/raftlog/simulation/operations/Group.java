@@ -208,7 +208,11 @@ final class Group {
     } else {
       StartAt offset = StartAt.offset(random.between(0, log.reader().endOffset()));
       StartAt to = random.pick(List.of(offset, offset, StartAt.earliest(), StartAt.latest()));
-      order(process, Mode.MOVE, calls.seek(id.toString(), to));
+      if (random.chance(0.5)) {
+        order(process, Mode.MOVE, calls.seek(id.toString(), to));
+      } else {
+        order(process, Mode.REWIND, calls.rewind(id.toString(), to));
+      }
     }
     if (!site.isHealed && random.chance(0.5)) {
       process.deliveries.execute(

@@ -104,6 +104,8 @@ final class GroupHistory {
                 : null;
         if (!wasThere || mode == Mode.MOVE) {
           earlier.clear();
+        } else if (mode == Mode.REWIND && control instanceof ControlRun.Seek rewind) {
+          earlier.replaceAll((slice, at) -> Math.min(at, rewind.position()));
         } else if (mode == Mode.RESLICE) {
           positions.of(group.id).forEach((slice, at) -> earlier.merge(slice, at, Math::max));
         }
