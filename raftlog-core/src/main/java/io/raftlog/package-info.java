@@ -35,7 +35,7 @@
  *       {@link ConsumerStatus}, {@link GroupStatus}, {@link Batch}, {@link RetryLaterException},
  *       {@link UnfitInstanceException}, {@link ProblemKind}, {@link DeadLetter}
  *   <li><b>Reading:</b> {@link ReadOptions}, {@link Consistency}, {@link ReadResult}
- *   <li><b>Event store:</b> {@link Decider}, {@link Events}, {@link KeyIndexStatus}
+ *   <li><b>Event store:</b> {@link Decider}, {@link Events}
  *   <li><b>Subscribing:</b> {@link Feed}, {@link StartAt}, {@link SubscribeOptions}, {@link
  *       OnTrimmed}, {@link GapListener}, {@link Subscription}
  *   <li><b>Blocking calls:</b> {@link BlockingRaftLog}, {@link BlockingProducer}
@@ -45,13 +45,12 @@
  *       TypedReplicated}, {@link TypedCommands}, {@link TypedAnswer}
  *   <li><b>Clients:</b> {@link RaftLogClient}, {@link RaftLogs}, {@link Commands}, {@link
  *       NamedQueries}
- *   <li><b>Serving clients:</b> {@link ClientEndpoint}, {@link ClientStatus}, {@link QuotaStatus},
- *       {@link ClientAccess}, {@link ClientRights}, {@link AccessRefusedException}
- *   <li><b>Operating:</b> {@link Members}, {@link ClusterBackup}, {@link LogBackup}, {@link
- *       Backlog}
+ *   <li><b>Serving clients:</b> {@link ClientEndpoint}, {@link ClientAccess}, {@link ClientRights},
+ *       {@link AccessRefusedException}
+ *   <li><b>Operating:</b> {@link Members}, {@link ClusterBackup}, {@link LogBackup}
  *   <li><b>Status:</b> {@link LogStatus}, {@link PeerStatus}, {@link SubscriptionStatus}, {@link
  *       StateStatus}, {@link ClusterStatus}, {@link MemberStatus}, {@link DiskSpace}, {@link
- *       OutboxBacklog}, {@link FailingRecord}, {@link StatusLines}, {@link StatusLine}
+ *       StatusLines}, {@link StatusLine}
  *   <li><b>Failures of any call:</b> {@link RaftLogException}, {@link NoLeaderException}, {@link
  *       BackpressureException}, {@link NodeClosedException}, {@link LogFailedException}, {@link
  *       NodeStartException}

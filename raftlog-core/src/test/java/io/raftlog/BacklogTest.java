@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.raftlog.internal.shared.NodeInternals;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
 import java.util.Collections;
@@ -48,7 +49,7 @@ class BacklogTest {
   }
 
   private static void assertPending(RaftLogNode node, long count) {
-    assertThat(node.backlog("failed").join().deadLetters())
+    assertThat(NodeInternals.of(node).backlog("failed").join().deadLetters())
         .isEqualTo(Map.of("orders", Map.of("a/b", count)));
   }
 
@@ -71,6 +72,6 @@ class BacklogTest {
     node.log("failed").append("p", 0, new byte[1]).join();
     node.close();
 
-    await().until(node.backlog("failed")::isDone);
+    await().until(NodeInternals.of(node).backlog("failed")::isDone);
   }
 }

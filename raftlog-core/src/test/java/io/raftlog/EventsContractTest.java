@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlog.internal.handles.NodeLog;
+import io.raftlog.internal.shared.NodeInternals;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -254,7 +255,10 @@ class EventsContractTest {
         .filteredOn(header -> !header.name().equals("raftlog-append-scope")) // set for a client
         .extracting(Header::text)
         .containsExactly("own");
-    assertThat(get(cluster.node("n2").findKey(TestCluster.LOG, bytes("a"), Long.MAX_VALUE, 2)))
+    assertThat(
+            get(
+                NodeInternals.of(cluster.node("n2"))
+                    .findKey(TestCluster.LOG, bytes("a"), Long.MAX_VALUE, 2)))
         .extracting(LogRecord::offset)
         .containsExactly(2L, 1L);
   }

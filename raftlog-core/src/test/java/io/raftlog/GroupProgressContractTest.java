@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlog.ConsumerStatus.State;
+import io.raftlog.internal.shared.ConsumerInternals;
 import io.raftlog.internal.shared.StoreBatch;
 import java.io.IOException;
 import java.time.Duration;
@@ -394,19 +395,20 @@ class GroupProgressContractTest {
   void shouldShowAReportedProblemUntilItIsCleared() {
     ConsumerFeed feed = logWith(1).consume("g", QUICK, this::handle);
 
-    feed.setProblem(new RetryLaterException("the relay is stuck", Duration.ZERO));
+    ConsumerInternals.of(feed)
+        .setProblem(new RetryLaterException("the relay is stuck", Duration.ZERO));
 
     soon(() -> feed.status().state() == State.BLOCKED && handled.size() == 1);
     assertThat(feed.status().problemKind()).isEqualTo(ProblemKind.ENVIRONMENT);
-    feed.setProblem(null);
-    soon(() -> feed.status().problemKind().equals(ProblemKind.NONE));
+    ConsumerInternals.of(feed).setProblem(null);
+    soon(() -> feed.status().problemKind() == ProblemKind.NONE);
   }
 
   @Test
   void shouldReportThatADelayedGroupIsWaiting() {
     ConsumerFeed feed = logWith(1).consume("g", QUICK.withDelay(Duration.ofHours(1)), this::handle);
 
-    soon(() -> feed.status().problemKind().equals(ProblemKind.DELAYED));
+    soon(() -> feed.status().problemKind() == ProblemKind.DELAYED);
 
     assertThat(feed.status().state()).isEqualTo(State.ACTIVE);
   }

@@ -255,12 +255,13 @@ class NodeHealthTest {
       await().atMost(SOON).until(() -> !stuck.isReady());
       assertThat(cluster.log("n1").status().isReady()).isFalse();
       assertThat(cluster.log("n1").status().storageDelay()).isLessThan(LogStatus.MAX_STORAGE_DELAY);
-      assertThat(stuck.eventLoopDelay()).isGreaterThanOrEqualTo(LogStatus.MAX_STORAGE_DELAY);
+      assertThat(NodeInternals.of(stuck).report().eventLoopDelay())
+          .isGreaterThanOrEqualTo(LogStatus.MAX_STORAGE_DELAY);
       assertThat(stuck.isAlive()).isTrue();
     } finally {
       released.complete(null);
     }
-    await().atMost(SOON).until(() -> NodeInternals.of(stuck).starvedShare() > 0.2);
+    await().atMost(SOON).until(() -> NodeInternals.of(stuck).report().starvedShare() > 0.2);
     awaitReady();
   }
 }

@@ -3,6 +3,9 @@ package io.raftlog;
 import static io.raftlog.ElasticCluster.soon;
 import static io.raftlog.TestCluster.LOG;
 
+import io.raftlog.ConsumerStatus.OutboxBacklog;
+import io.raftlog.internal.shared.ConsumerInternals;
+import io.raftlog.internal.shared.LogReport;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -28,16 +31,16 @@ class OutboxBacklogsTest {
     ConsumerFeed onMember =
         cluster.node("n2").log(LOG).consume("outbox/shop", options, record -> {});
     RaftLog observer = cluster.node("n3").log(LOG);
-    OutboxBacklog old = OutboxBacklog.of(12, 3, Duration.ofSeconds(40));
-    OutboxBacklog empty = OutboxBacklog.of(0, 0, Duration.ZERO);
+    OutboxBacklog old = new OutboxBacklog(12, 3, Duration.ofSeconds(40));
+    OutboxBacklog empty = new OutboxBacklog(0, 0, Duration.ZERO);
 
-    onMember.setOutboxBacklog(empty);
-    soon(() -> observer.outboxBacklogs().equals(Map.of("outbox/shop", empty)));
-    onClient.setOutboxBacklog(old);
-    soon(() -> observer.outboxBacklogs().equals(Map.of("outbox/shop", old)));
+    ConsumerInternals.of(onMember).setOutboxBacklog(empty);
+    soon(() -> LogReport.outboxesOf(observer.consumers()).equals(Map.of("outbox/shop", empty)));
+    ConsumerInternals.of(onClient).setOutboxBacklog(old);
+    soon(() -> LogReport.outboxesOf(observer.consumers()).equals(Map.of("outbox/shop", old)));
 
-    onClient.setOutboxBacklog(null);
+    ConsumerInternals.of(onClient).setOutboxBacklog(null);
     onMember.close();
-    soon(() -> observer.outboxBacklogs().isEmpty());
+    soon(() -> LogReport.outboxesOf(observer.consumers()).isEmpty());
   }
 }

@@ -6,6 +6,7 @@ import static io.raftlog.TestCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlog.internal.shared.ReplicaReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -147,7 +148,7 @@ class UndecodableCommandTest {
 
       RaftLog log = cluster.client("newer", ServedCluster.TOKEN, "n2").log(LOG);
       assertThat(get(log.append("p", 1, BAD)).offset()).isEqualTo(2);
-      assertThat(node.log(LOG).hasStateMachine()).isFalse();
+      assertThat(ReplicaReport.of(node, LOG).hasStateMachine()).isFalse();
     }
   }
 
@@ -161,12 +162,12 @@ class UndecodableCommandTest {
               .map(id -> cluster.node(id).replicated(LOG, TypedMachineTest.Sum::new))
               .toList();
       sums.forEach(sum -> ServedCluster.thrownBy(sum.query(Consistency.LOCAL, state -> 0)));
-      assertThat(node.log(LOG).hasStateMachine()).isFalse();
+      assertThat(ReplicaReport.of(node, LOG).hasStateMachine()).isFalse();
 
       get(sums.get(0).skip(0));
 
       assertThat(get(sums.get(0).submit(bytes("3"))).value()).isEqualTo(bytes("5"));
-      assertThat(node.log(LOG).hasStateMachine()).isTrue();
+      assertThat(ReplicaReport.of(node, LOG).hasStateMachine()).isTrue();
     }
   }
 

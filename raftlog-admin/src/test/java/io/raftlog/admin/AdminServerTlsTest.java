@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import io.raftlog.RaftLogNode;
+import io.raftlog.internal.shared.NodeInternals;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
 import io.raftlog.tls.Certificates;
@@ -81,11 +82,11 @@ class AdminServerTlsTest {
     try (first) {
       AdminServer second = builder(node).tls(certificates).start();
       try (second) {
-        assertThat(node.certificates()).isEqualTo(certificates.status());
+        assertThat(NodeInternals.of(node).report().certificates()).isEqualTo(certificates.status());
       }
-      assertThat(node.certificates()).isEqualTo(certificates.status());
+      assertThat(NodeInternals.of(node).report().certificates()).isEqualTo(certificates.status());
     }
-    assertThat(node.certificates()).isEmpty();
+    assertThat(NodeInternals.of(node).report().certificates()).isEmpty();
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.raftlog.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.RaftLogNode;
+import io.raftlog.internal.shared.ReplicaReport;
 import io.raftlog.spi.KeyIndex;
 import io.raftlog.spi.NodeStorage;
 import java.util.Optional;
@@ -28,7 +29,7 @@ class BrokenKeyIndexTest extends OrdersNodeTest {
   @Test
   void shouldReportTheProblemWithoutStoppingAnUpdateOrATrace() {
     shell.ok("append orders --key k tea");
-    until(() -> node.keyIndex("orders").orElseThrow().problem().isPresent());
+    until(() -> ReplicaReport.of(node, "orders").keyIndex().orElseThrow().problem().isPresent());
 
     assertThat(shell.ok("status --wait 30s"))
         .containsPattern("PROBLEM: n1 cannot serve reads by key .*bad block.* .orders.");

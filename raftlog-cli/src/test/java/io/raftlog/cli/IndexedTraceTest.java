@@ -6,6 +6,7 @@ import io.raftlog.Message;
 import io.raftlog.RaftLogNode;
 import io.raftlog.admin.internal.protocol.Route;
 import io.raftlog.admin.internal.protocol.TraceView;
+import io.raftlog.internal.shared.ReplicaReport;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -52,7 +53,7 @@ class IndexedTraceTest extends OrdersNodeTest {
               "filler", i * 10_000L, Collections.nCopies(10_000, Message.of(new byte[0])))
           .join();
     }
-    until(() -> node.keyIndex("orders").orElseThrow().lag() == 0);
+    until(() -> ReplicaReport.of(node, "orders").keyIndex().orElseThrow().lag() == 0);
 
     TraceView trace = page("k", 0, Long.MAX_VALUE, 10);
 

@@ -11,6 +11,7 @@ import io.raftlog.RaftLogNode;
 import io.raftlog.Replicated;
 import io.raftlog.StateMachine;
 import io.raftlog.admin.AdminServer;
+import io.raftlog.internal.shared.ReplicaReport;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.time.Duration;
@@ -62,7 +63,9 @@ class MissingStateMachineTest {
     await()
         .atMost(Duration.ofMinutes(1))
         .until(
-            () -> nodes.stream().allMatch(n -> n.isReady() && n.log("orders").hasStateMachine()));
+            () ->
+                nodes.stream()
+                    .allMatch(n -> n.isReady() && ReplicaReport.of(n, "orders").hasStateMachine()));
   }
 
   @ParameterizedTest
@@ -112,6 +115,6 @@ class MissingStateMachineTest {
     assertThat(shell.fails(Exit.FAILED, "machine remove orders --yes"))
         .contains("cannot check whether [n2]");
 
-    assertThat(nodes).allMatch(node -> node.log("orders").hasStateMachine());
+    assertThat(nodes).allMatch(node -> ReplicaReport.of(node, "orders").hasStateMachine());
   }
 }

@@ -3,7 +3,9 @@ package io.raftlog.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.ConsumerFeed;
-import io.raftlog.OutboxBacklog;
+import io.raftlog.ConsumerStatus.OutboxBacklog;
+import io.raftlog.internal.shared.ConsumerInternals;
+import io.raftlog.internal.shared.LogReport;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,8 +18,8 @@ class OutboxStatusTest extends OrdersNodeTest {
     relay.subscribed().join();
     assertThat(shell.ok("status")).containsPattern("outbox/shop +- +- +-");
 
-    relay.setOutboxBacklog(OutboxBacklog.of(12, 3, Duration.ofHours(2)));
-    until(() -> !orders.outboxBacklogs().isEmpty());
+    ConsumerInternals.of(relay).setOutboxBacklog(new OutboxBacklog(12, 3, Duration.ofHours(2)));
+    until(() -> !LogReport.outboxesOf(orders.consumers()).isEmpty());
 
     assertThat(shell.ok("status")).containsPattern("outbox/shop +12 +3 +2h0m");
     assertThat(shell.ok("status --json")).contains("\"outbox\":{\"backlog\":12,\"delayed\":3,");

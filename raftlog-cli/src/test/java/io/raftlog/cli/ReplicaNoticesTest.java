@@ -10,6 +10,7 @@ import io.raftlog.RaftLogNode;
 import io.raftlog.admin.AdminServer;
 import io.raftlog.internal.shared.NodeInternals;
 import io.raftlog.internal.shared.ReplicaNotice;
+import io.raftlog.internal.shared.ReplicaReport;
 import io.raftlog.spi.KeyIndex;
 import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.NodeStorage;
@@ -86,7 +87,7 @@ class ReplicaNoticesTest {
 
     members.get(2).readFailure = null;
     until(() -> members.stream().noneMatch(member -> member.has(ReplicaNotice.Kind.UNREADABLE)));
-    assertThat(NodeInternals.of(members.get(0).node).repairs("orders")).isEqualTo(1);
+    assertThat(NodeInternals.of(members.get(0).node).replica("orders").repairs()).isEqualTo(1);
   }
 
   @Test
@@ -150,7 +151,7 @@ class ReplicaNoticesTest {
 
     onIndexing = () -> {};
     until(wiped.node::isReady);
-    assertThat(wiped.node.keyIndex("orders").orElseThrow().problem()).isEmpty();
+    assertThat(ReplicaReport.of(wiped.node, "orders").keyIndex().orElseThrow().problem()).isEmpty();
   }
 
   @Test
@@ -161,7 +162,8 @@ class ReplicaNoticesTest {
 
     wiped.node.awaitReady(Duration.ofMinutes(1));
 
-    assertThat(wiped.node.keyIndex("orders").orElseThrow().problem()).isPresent();
+    assertThat(ReplicaReport.of(wiped.node, "orders").keyIndex().orElseThrow().problem())
+        .isPresent();
   }
 
   @Test

@@ -7,7 +7,7 @@ import io.raftlog.Batch;
 import io.raftlog.ConsumeOptions;
 import io.raftlog.ConsumerFeed;
 import io.raftlog.ConsumerStatus;
-import io.raftlog.FailingRecord;
+import io.raftlog.ConsumerStatus.FailingRecord;
 import io.raftlog.Message;
 import io.raftlog.StartAt;
 import io.raftlog.admin.internal.protocol.Protocol;
@@ -76,10 +76,10 @@ class TraceCommandTest extends OrdersNodeTest {
     consume(ConsumeOptions.DEFAULT.withSlices(4));
     until(
         () ->
-            orders.failingRecords().size() == 4
+            orders.consumers().stream().anyMatch(each -> each.failingRecords().size() == 4)
                 && orders.consumers().get(0).blockedOffset().isPresent());
 
-    for (FailingRecord failing : orders.failingRecords()) {
+    for (FailingRecord failing : orders.consumers().get(0).failingRecords()) {
       assertThat(shell.ok("trace orders --offset " + failing.offset()))
           .containsPattern("at this record, which fails on n1: .*java.io.IOException")
           .doesNotContain("mailbox full");

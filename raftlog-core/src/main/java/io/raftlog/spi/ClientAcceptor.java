@@ -39,9 +39,8 @@ public interface ClientAcceptor extends Executor, AutoCloseable {
   }
 
   /**
-   * Returns the status of the client port's certificates, for {@link
-   * io.raftlog.RaftLogNode#certificates}. Any thread may call this method at any time; it must not
-   * block.
+   * Returns the status of the client port's certificates, for the node's status and metrics. Any
+   * thread may call this method at any time; it must not block.
    *
    * @return the certificates in any order; empty by default
    */

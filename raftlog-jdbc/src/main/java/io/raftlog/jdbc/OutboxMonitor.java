@@ -4,6 +4,7 @@ import io.raftlog.ConsumerFeed;
 import io.raftlog.ConsumerStatus;
 import io.raftlog.GroupStatus;
 import io.raftlog.RetryLaterException;
+import io.raftlog.internal.shared.ConsumerInternals;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -92,12 +93,12 @@ final class OutboxMonitor {
   private void check() {
     try {
       OutboxTable.Summary summary = connections.autoCommit(this::count);
-      feed.get().setOutboxBacklog(summary.backlog());
+      ConsumerInternals.of(feed.get()).setOutboxBacklog(summary.backlog());
       problem = findStall(summary);
     } catch (SQLException | RuntimeException | OutOfMemoryError e) {
       // Log only at DEBUG, because the relay and Outbox.status already report database failures.
       LOG.debug("{} cannot count its rows", group, e);
-      feed.get().setOutboxBacklog(null);
+      ConsumerInternals.of(feed.get()).setOutboxBacklog(null);
       progressNanos = System.nanoTime();
       problem = null;
     }

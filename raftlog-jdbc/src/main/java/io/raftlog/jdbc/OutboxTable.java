@@ -1,7 +1,7 @@
 package io.raftlog.jdbc;
 
+import io.raftlog.ConsumerStatus.OutboxBacklog;
 import io.raftlog.Message;
-import io.raftlog.OutboxBacklog;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -251,7 +251,7 @@ final class OutboxTable {
             row -> {
               Backlog due = toBacklog(row);
               return new Summary(
-                  OutboxBacklog.of(due.rows, row.getLong(4), due.oldestAge),
+                  new OutboxBacklog(due.rows, row.getLong(4), due.oldestAge),
                   row.getObject(5) == null ? NO_MARK : row.getLong(5));
             },
             group.logId(),

@@ -12,6 +12,7 @@ import io.raftlog.RetryLaterException;
 import io.raftlog.StartAt;
 import io.raftlog.SubscriptionFencedException;
 import io.raftlog.UnfitInstanceException;
+import io.raftlog.internal.shared.ConsumerInternals;
 import io.raftlog.internal.shared.ModuleThreads;
 import io.raftlog.internal.shared.Printable;
 import java.nio.ByteBuffer;
@@ -250,7 +251,7 @@ final class TableOutbox implements Outbox {
   private boolean report(@Nullable RetryLaterException problem) {
     boolean hasChanged = progress.finish(problem == null ? "" : Problems.describe(problem));
     if (hasChanged || problem != null) {
-      feed.setProblem(problem);
+      ConsumerInternals.of(feed).setProblem(problem);
     }
     return hasChanged;
   }

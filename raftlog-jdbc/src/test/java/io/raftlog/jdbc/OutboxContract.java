@@ -9,6 +9,7 @@ import io.raftlog.Header;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
 import io.raftlog.StartAt;
+import io.raftlog.internal.shared.LogReport;
 import io.raftlog.junit.TestCluster;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
@@ -498,7 +499,7 @@ abstract class OutboxContract extends DatabaseFixture {
 
     cluster.awaitAsserted(
         () ->
-            assertThat(cluster.log().outboxBacklogs())
+            assertThat(LogReport.outboxesOf(cluster.log().consumers()))
                 .hasEntrySatisfying(
                     "outbox/shop",
                     backlog -> {
@@ -508,7 +509,8 @@ abstract class OutboxContract extends DatabaseFixture {
                     }));
 
     pool.isDown = true;
-    cluster.await("an unknown backlog", () -> cluster.log().outboxBacklogs().isEmpty());
+    cluster.await(
+        "an unknown backlog", () -> LogReport.outboxesOf(cluster.log().consumers()).isEmpty());
   }
 
   @Test

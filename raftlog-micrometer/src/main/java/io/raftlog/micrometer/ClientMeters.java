@@ -1,7 +1,8 @@
 package io.raftlog.micrometer;
 
-import io.raftlog.ClientStatus;
 import io.raftlog.RaftLogNode;
+import io.raftlog.internal.shared.ClientStatus;
+import io.raftlog.internal.shared.NodeInternals;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -32,7 +33,7 @@ final class ClientMeters {
       if (!isRemoved && System.nanoTime() - refreshedNanos >= REFRESH_NANOS) {
         refreshedNanos = System.nanoTime();
         connections.show(
-            member.clients().stream()
+            NodeInternals.of(member).clients().stream()
                 .collect(Collectors.groupingBy(ClientStatus::principal, Collectors.counting())));
       }
     } finally {

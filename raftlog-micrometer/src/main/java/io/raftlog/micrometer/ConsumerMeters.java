@@ -2,10 +2,11 @@ package io.raftlog.micrometer;
 
 import io.micrometer.core.instrument.Tags;
 import io.raftlog.ConsumerStatus;
+import io.raftlog.ConsumerStatus.OutboxBacklog;
 import io.raftlog.NodeId;
-import io.raftlog.OutboxBacklog;
 import io.raftlog.ProblemKind;
 import io.raftlog.SubscriptionStatus;
+import io.raftlog.internal.shared.LogReport;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,9 +66,10 @@ final class ConsumerMeters {
     }
     counts.show(byGroup);
     blocked.show(flags);
+    showOutboxes(LogReport.outboxesOf(consumers));
   }
 
-  void showOutboxes(Map<String, OutboxBacklog> backlogs) {
+  private void showOutboxes(Map<String, OutboxBacklog> backlogs) {
     Map<String, Long> millis = new HashMap<>();
     backlogs.forEach((name, backlog) -> millis.put(name, backlog.oldestAge().toMillis()));
     outboxAges.show(millis);

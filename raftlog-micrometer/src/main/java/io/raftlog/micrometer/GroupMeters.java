@@ -1,13 +1,14 @@
 package io.raftlog.micrometer;
 
 import io.micrometer.core.instrument.Tags;
-import io.raftlog.Backlog;
 import io.raftlog.DeadLetter;
 import io.raftlog.GroupStatus;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.RaftLogs;
+import io.raftlog.internal.shared.Backlog;
 import io.raftlog.internal.shared.ModuleWaits;
+import io.raftlog.internal.shared.NodeInternals;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,8 +59,8 @@ final class GroupMeters {
             "Dead letters that have not been replayed, skipped or trimmed");
   }
 
-  void refresh(boolean isCurrent) {
-    showGroups(isCurrent ? log.groups() : List.of());
+  void refresh(List<GroupStatus> groups, long endOffset) {
+    showGroups(groups, endOffset);
     if (node instanceof RaftLogNode member && (measurement == null || measurement.isDone())) {
       if (measurement == null || measurement.isCompletedExceptionally()) {
         // No measurement is available. Remove the lag times but keep the dead-letter gauges, so
@@ -68,12 +69,13 @@ final class GroupMeters {
       } else {
         showBacklog(member, ModuleWaits.join(measurement));
       }
-      measurement = CompletableFuture.completedFuture(log.id()).thenCompose(member::backlog);
+      measurement =
+          CompletableFuture.completedFuture(log.id())
+              .thenCompose(NodeInternals.of(member)::backlog);
     }
   }
 
-  private void showGroups(List<GroupStatus> groups) {
-    long end = log.status().endOffset();
+  private void showGroups(List<GroupStatus> groups, long end) {
     Map<String, Long> flags = new HashMap<>();
     Map<Tags, Long> lags = new HashMap<>();
     for (GroupStatus group : groups) {
@@ -110,7 +112,7 @@ final class GroupMeters {
   }
 
   void remove() {
-    showGroups(List.of());
+    showGroups(List.of(), 0);
     lagTimes.show(Map.of());
     deadLetters.show(Map.of());
   }

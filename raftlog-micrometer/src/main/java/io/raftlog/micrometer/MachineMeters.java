@@ -20,8 +20,8 @@ final class MachineMeters {
     this.meters = meters;
   }
 
-  void refresh() {
-    if (status.get().isEmpty()) {
+  void refresh(boolean hasStateMachine) {
+    if (!hasStateMachine) {
       remove();
     } else if (!registered) {
       register();

@@ -55,11 +55,11 @@ final class NodeMeters {
     meters.flag("raftlog.node.alive", "0 if the node needs a restart", node::isAlive);
     meters.flag("raftlog.node.ready", "1 if the node can serve all its logs", node::isReady);
     if (node instanceof RaftLogNode member) {
-      registerMember(member, meters);
+      registerMember(NodeInternals.of(member), meters);
     }
   }
 
-  private void registerMember(RaftLogNode node, MeterGroup meters) {
+  private void registerMember(NodeInternals node, MeterGroup meters) {
     meters.bytes(
         "raftlog.disk.free",
         "Free space on the storage's disk",
@@ -73,11 +73,11 @@ final class NodeMeters {
     meters.duration(
         "raftlog.node.loop.delay",
         "Age of the event loop's current iteration",
-        node::eventLoopDelay);
+        () -> node.report().eventLoopDelay());
     meters.gauge(
         "raftlog.node.loop.starved",
         "Share of the time for which the event loop waited for CPU time or garbage collection",
-        NodeInternals.of(node)::starvedShare);
+        () -> node.report().starvedShare());
     meters.gauge(
         "raftlog.clients", "Clients connected to this member", () -> node.clients().size());
     // Registered even without TLS, because a client or admin port may be opened later.
@@ -85,18 +85,20 @@ final class NodeMeters {
         "raftlog.certificate.expiry",
         "Earliest expiry of a certificate or CA certificate, as Unix time",
         () ->
-            node.certificates().stream()
+            node.report().certificates().stream()
                 .mapToDouble(status -> (double) status.expiresAt().getEpochSecond())
                 .min()
                 .orElse(Double.NaN));
     meters.flag(
         "raftlog.certificate.due",
         "1 if a certificate or CA certificate expires soon, or has expired",
-        () -> node.certificates().stream().anyMatch(status -> status.isDue(Instant.now())));
+        () ->
+            node.report().certificates().stream().anyMatch(status -> status.isDue(Instant.now())));
     meters.flag(
         "raftlog.certificate.refused",
         "1 if the node rejects a renewed certificate, and must not be restarted",
-        () -> node.certificates().stream().anyMatch(status -> status.refusal().isPresent()));
+        () ->
+            node.report().certificates().stream().anyMatch(status -> status.refusal().isPresent()));
   }
 
   private static Timer phase(MeterGroup meters, String phase) {

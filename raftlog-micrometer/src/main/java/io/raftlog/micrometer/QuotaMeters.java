@@ -1,7 +1,7 @@
 package io.raftlog.micrometer;
 
 import io.micrometer.core.instrument.Tags;
-import io.raftlog.QuotaStatus;
+import io.raftlog.internal.shared.QuotaStatus;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

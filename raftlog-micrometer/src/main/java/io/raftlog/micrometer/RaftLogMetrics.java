@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -103,16 +102,7 @@ public final class RaftLogMetrics implements MeterBinder, AutoCloseable {
     NodeMeters shared = new NodeMeters(node, meters);
     Feed feed =
         node.observe(
-            (log, usage) ->
-                new LogMeters(
-                    log,
-                    usage,
-                    () ->
-                        node instanceof RaftLogNode member
-                            ? member.stateStatus(log.id())
-                            : Optional.empty(),
-                    meters.newGroup("log", log.id()),
-                    shared));
+            (log, usage) -> new LogMeters(log, usage, meters.newGroup("log", log.id()), shared));
     bound.add(shared);
     var unused =
         feed.ended()

@@ -12,6 +12,7 @@ import io.raftlog.StateMachine;
 import io.raftlog.StateOptions;
 import io.raftlog.TypedReplicated;
 import io.raftlog.TypedStateMachine;
+import io.raftlog.internal.shared.ReplicaReport;
 import io.raftlog.junit.RaftLogCluster;
 import io.raftlog.junit.TestCluster;
 import java.io.DataInputStream;
@@ -97,7 +98,7 @@ class MachineBeansTest {
       User user = context.getBean(User.class);
       cluster.await(user.texts().submit("a"));
     }
-    assertThat(cluster.leader().stateStatus("texts")).isEmpty();
+    assertThat(ReplicaReport.of(cluster.leader(), "texts").stateMachine()).isEmpty();
 
     try (var context = start(cluster.leader(), User.class, Texts.class, Count.class)) {
       User user = context.getBean(User.class);

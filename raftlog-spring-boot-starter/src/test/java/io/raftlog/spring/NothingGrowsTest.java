@@ -244,7 +244,14 @@ class NothingGrowsTest {
                 log ->
                     log.consume("stuck", record -> new CountDownLatch(1).await(1, TimeUnit.HOURS)))
             .toList();
-    await().atMost(TIMEOUT).until(() -> !node.log("poisoned").failingRecords().isEmpty());
+    await()
+        .atMost(TIMEOUT)
+        .until(
+            () ->
+                !node.log("poisoned").consumers().stream()
+                    .flatMap(each -> each.failingRecords().stream())
+                    .toList()
+                    .isEmpty());
     List<Query> queries = queriesOf(List.copyOf(feeds)).toList();
 
     assertNothingGrows(

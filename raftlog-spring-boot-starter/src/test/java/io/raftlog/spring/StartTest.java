@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.raftlog.Message;
 import io.raftlog.RaftLogNode;
 import io.raftlog.admin.AdminServer;
+import io.raftlog.internal.shared.ReplicaReport;
 import io.raftlog.spring.internal.StartFailureAnalyzer;
 import io.raftlog.spring.internal.node.KeepAlive;
 import java.io.IOException;
@@ -67,7 +68,7 @@ class StartTest {
                   .join()
                   .isAppended())
           .isTrue();
-      assertThat(node.keyIndex("c")).isEmpty();
+      assertThat(ReplicaReport.of(node, "c").keyIndex()).isEmpty();
     }
   }
 

@@ -34,7 +34,7 @@ public final class BacklogScanner {
   private static final int PAGE_RECORDS = 1_000;
 
   /**
-   * See {@link io.raftlog.Backlog}.
+   * See {@link io.raftlog.internal.shared.Backlog}.
    *
    * @param endOffset the offset up to which the log was examined
    */

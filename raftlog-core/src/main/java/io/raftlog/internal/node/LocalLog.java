@@ -134,7 +134,7 @@ public final class LocalLog {
     hasRejectedAppend = true;
   }
 
-  /** See {@link io.raftlog.RaftLogNode#isMissingStateMachineBlockingClients}. */
+  /** See {@link io.raftlog.internal.shared.ReplicaReport#blocksClients}. */
   boolean isMissingStateMachineBlockingClients() {
     return hasRejectedAppend && awaitsCodec();
   }

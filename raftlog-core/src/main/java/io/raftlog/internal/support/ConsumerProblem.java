@@ -1,61 +1,47 @@
 package io.raftlog.internal.support;
 
+import static io.raftlog.internal.shared.ProblemTexts.COUNT_CHANGE;
+import static io.raftlog.internal.shared.ProblemTexts.COUNT_CHANGE_WAIT;
+import static io.raftlog.internal.shared.ProblemTexts.DELAYED;
+import static io.raftlog.internal.shared.ProblemTexts.EXAMINING;
+import static io.raftlog.internal.shared.ProblemTexts.HUNG;
+import static io.raftlog.internal.shared.ProblemTexts.HUNG_BATCH;
+import static io.raftlog.internal.shared.ProblemTexts.RETRY_LATER;
+import static io.raftlog.internal.shared.ProblemTexts.UNFIT;
+import static io.raftlog.internal.shared.ProblemTexts.UNFIT_STANDBY;
+import static io.raftlog.internal.shared.ProblemTexts.WARNING;
+
 import io.raftlog.ProblemKind;
 import io.raftlog.RetryLaterException;
 import io.raftlog.UnfitInstanceException;
+import io.raftlog.internal.shared.ProblemTexts;
 import java.time.Instant;
 import java.util.Comparator;
-import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
 
 /**
  * Describes why a consumer or one of its slices (the group's equivalent of partitions) is not
  * advancing, and what an operator can do.
  *
- * <p>Heartbeats and {@link io.raftlog.ConsumerStatus} carry only the text and the offset, so the
- * start of the text determines the {@link ProblemKind}. Only this class writes and reads those
- * prefixes. Other versions of raftlog read them too, so they must not change.
- *
+ * @param text begins with the prefix of its kind, if that kind has one; see {@link ProblemTexts}
  * @param offset the record that an operator may skip; empty if a skip could lose a good record
  * @param isBlocking false if the work continues elsewhere, the record is in a short retry, or the
  *     work will continue once the record goes to the dead-letter log
  */
-public record ConsumerProblem(String text, OptionalLong offset, boolean isBlocking) {
+public record ConsumerProblem(
+    ProblemKind kind, String text, OptionalLong offset, boolean isBlocking) {
   public static final int MAX_CHARS = 400;
 
   /** The space that {@link #waitingUntil} needs. */
   private static final int WAITING_UNTIL_CHARS = 80;
 
-  private static final String WARNING = "warning: ";
-  private static final String DELAYED = "waiting for the delay";
-  private static final String EXAMINING = "examining slice ";
-  private static final String COUNT_CHANGE = "handles all records alone, ";
-  private static final String COUNT_CHANGE_WAIT = "idle until the slice count changes ";
-  private static final String HUNG = "the handler has not returned for a minute";
-  private static final String HUNG_BATCH = "batch of offsets ";
-  private static final String RETRY_LATER = "retry later";
-  private static final String UNFIT = "this instance is unfit: ";
-  private static final String UNFIT_STANDBY = "leaves its slices to other instances: ";
-
-  private static final List<Map.Entry<String, ProblemKind>> KIND_BY_PREFIX =
-      List.of(
-          Map.entry(WARNING, ProblemKind.WARNING),
-          Map.entry(DELAYED, ProblemKind.DELAYED),
-          Map.entry(EXAMINING, ProblemKind.EXAMINING),
-          Map.entry(COUNT_CHANGE, ProblemKind.SLICE_COUNT_CHANGE),
-          Map.entry(COUNT_CHANGE_WAIT, ProblemKind.SLICE_COUNT_CHANGE),
-          Map.entry(HUNG, ProblemKind.HUNG_HANDLER),
-          Map.entry(HUNG_BATCH, ProblemKind.HUNG_HANDLER),
-          Map.entry(RETRY_LATER, ProblemKind.ENVIRONMENT),
-          Map.entry(UNFIT, ProblemKind.INSTANCE),
-          Map.entry(UNFIT_STANDBY, ProblemKind.INSTANCE));
-
   /**
    * The notice for a configured delay. A delay is not a fault, so it never hides another problem.
    */
   public static final ConsumerProblem DELAY =
-      notice(DELAYED + " of the next record, as set with withDelay (delay in Spring)");
+      notice(
+          ProblemKind.DELAYED,
+          DELAYED + " of the next record, as set with withDelay (delay in Spring)");
 
   /**
    * Orders problems by urgency: blocking problems first, and then by the offset of the record that
@@ -70,45 +56,36 @@ public record ConsumerProblem(String text, OptionalLong offset, boolean isBlocki
     text = text.substring(0, Math.min(text.length(), MAX_CHARS));
   }
 
-  /**
-   * Returns the kind of the problem in a consumer's status, which may come from release be8fe89e.
-   */
-  public static ProblemKind kindOf(String text, OptionalLong offset) {
-    if (text.isEmpty()) {
-      return ProblemKind.NONE;
-    }
-    return KIND_BY_PREFIX.stream()
-        .filter(entry -> text.startsWith(entry.getKey()))
-        .map(Map.Entry::getValue)
-        .findFirst()
-        .orElse(offset.isPresent() ? ProblemKind.RECORD : ProblemKind.OTHER);
-  }
-
-  public ProblemKind kind() {
-    return kindOf(text, offset);
-  }
-
   /** Creates a blocking problem that names no record to skip. */
   public static ConsumerProblem of(String text) {
-    return new ConsumerProblem(text, OptionalLong.empty(), true);
+    return blocking(ProblemKind.OTHER, text);
+  }
+
+  private static ConsumerProblem blocking(ProblemKind kind, String text) {
+    return new ConsumerProblem(kind, text, OptionalLong.empty(), true);
   }
 
   /** Creates the problem for a record that blocks its slice, and that an operator may skip. */
   public static ConsumerProblem at(long offset, String text) {
-    return new ConsumerProblem(text, OptionalLong.of(offset), true);
+    return new ConsumerProblem(ProblemKind.RECORD, text, OptionalLong.of(offset), true);
   }
 
   /** A problem that blocks nothing. */
   public static ConsumerProblem notice(String text) {
-    return new ConsumerProblem(text, OptionalLong.empty(), false);
+    return notice(ProblemKind.OTHER, text);
+  }
+
+  private static ConsumerProblem notice(ProblemKind kind, String text) {
+    return new ConsumerProblem(kind, text, OptionalLong.empty(), false);
   }
 
   public static ConsumerProblem warning(String text) {
-    return notice(WARNING + text);
+    return notice(ProblemKind.WARNING, WARNING + text);
   }
 
   public static ConsumerProblem examining(int slice) {
     return notice(
+        ProblemKind.EXAMINING,
         EXAMINING
             + slice
             + ": its previous owner ended or lost its lease, so records are delivered one at a time in case one of them caused that");
@@ -116,13 +93,16 @@ public record ConsumerProblem(String text, OptionalLong offset, boolean isBlocki
 
   public static ConsumerProblem awaitsCountChange(int stored, int wanted) {
     return notice(
+        ProblemKind.SLICE_COUNT_CHANGE,
         COUNT_CHANGE_WAIT
             + "from %s to %s. Finish the rolling update, so that all instances have the same withSlices (concurrency in Spring). If they already do, see the status of the instance that owns the slices"
                 .formatted(stored, wanted));
   }
 
   public static ConsumerProblem countChange(String cause) {
-    return notice(COUNT_CHANGE + "because it cannot change the slice count yet: " + cause);
+    return notice(
+        ProblemKind.SLICE_COUNT_CHANGE,
+        COUNT_CHANGE + "because it cannot change the slice count yet: " + cause);
   }
 
   /**
@@ -134,13 +114,15 @@ public record ConsumerProblem(String text, OptionalLong offset, boolean isBlocki
         HUNG
             + ". A thread dump shows why; set withHandlerTimeout (handlerTimeout in Spring) to retry such calls";
     return firstOffset == lastOffset
-        ? at(firstOffset, text)
-        : of(HUNG_BATCH + "%s to %s: %s".formatted(firstOffset, lastOffset, text));
+        ? new ConsumerProblem(ProblemKind.HUNG_HANDLER, text, OptionalLong.of(firstOffset), true)
+        : blocking(
+            ProblemKind.HUNG_HANDLER,
+            HUNG_BATCH + "%s to %s: %s".formatted(firstOffset, lastOffset, text));
   }
 
   public static ConsumerProblem retryLater(long offset, String reason, boolean isBlocking) {
     String text = RETRY_LATER + " at offset %s: %s".formatted(offset, reason);
-    return new ConsumerProblem(text, OptionalLong.empty(), isBlocking);
+    return new ConsumerProblem(ProblemKind.ENVIRONMENT, text, OptionalLong.empty(), isBlocking);
   }
 
   /**
@@ -164,7 +146,7 @@ public record ConsumerProblem(String text, OptionalLong offset, boolean isBlocki
 
   private ConsumerProblem withSuffix(String suffix, int maxChars) {
     int kept = Math.min(text.length(), maxChars - suffix.length());
-    return new ConsumerProblem(text.substring(0, kept) + suffix, offset, isBlocking);
+    return new ConsumerProblem(kind, text.substring(0, kept) + suffix, offset, isBlocking);
   }
 
   /**
@@ -172,9 +154,9 @@ public record ConsumerProblem(String text, OptionalLong offset, boolean isBlocki
    * call.
    */
   public static ConsumerProblem reported(RetryLaterException cause) {
-    return of(
-        (cause instanceof UnfitInstanceException ? UNFIT : RETRY_LATER + ": ")
-            + cause.getMessage());
+    return cause instanceof UnfitInstanceException
+        ? blocking(ProblemKind.INSTANCE, UNFIT + cause.getMessage())
+        : blocking(ProblemKind.ENVIRONMENT, RETRY_LATER + ": " + cause.getMessage());
   }
 
   /**
@@ -182,6 +164,8 @@ public record ConsumerProblem(String text, OptionalLong offset, boolean isBlocki
    * blocking only while the consumer still has slices.
    */
   public static ConsumerProblem unfit(String cause, boolean hasSlices) {
-    return hasSlices ? of(UNFIT + cause) : notice(UNFIT_STANDBY + cause);
+    return hasSlices
+        ? blocking(ProblemKind.INSTANCE, UNFIT + cause)
+        : notice(ProblemKind.INSTANCE, UNFIT_STANDBY + cause);
   }
 }

@@ -41,13 +41,13 @@ public final class RaftLogActuatorAutoConfiguration {
 
   @Bean
   @Lazy
-  NodeReport raftLogNodeReport(
+  ActuatorReport raftLogActuatorReport(
       RaftLogs node,
       InstanceHealth health,
       RaftLogListeners listeners,
       ObjectProvider<OutboxReports> outbox,
       ObjectProvider<Table> tables) {
-    return new NodeReport(
+    return new ActuatorReport(
         node, health, listeners, outbox.getIfAvailable(), tables.stream().toList());
   }
 
@@ -56,7 +56,7 @@ public final class RaftLogActuatorAutoConfiguration {
   static class Endpoints {
     @Bean
     @ConditionalOnAvailableEndpoint
-    RaftLogEndpoint raftLogEndpoint(NodeReport report) {
+    RaftLogEndpoint raftLogEndpoint(ActuatorReport report) {
       return new RaftLogEndpoint(report);
     }
 
@@ -81,7 +81,7 @@ public final class RaftLogActuatorAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean(name = "raftlogHealthIndicator")
     @ConditionalOnEnabledHealthIndicator("raftlog")
-    HealthIndicator raftlogHealthIndicator(NodeReport report) {
+    HealthIndicator raftlogHealthIndicator(ActuatorReport report) {
       return () ->
           report.health((status, details) -> Health.status(status).withDetails(details).build());
     }
@@ -95,7 +95,7 @@ public final class RaftLogActuatorAutoConfiguration {
     @org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator(
         "raftlog")
     org.springframework.boot.health.contributor.HealthIndicator raftlogHealthIndicator(
-        NodeReport report) {
+        ActuatorReport report) {
       return () ->
           report.health(
               (status, details) ->

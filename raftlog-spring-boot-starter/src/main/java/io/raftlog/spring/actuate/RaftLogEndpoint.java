@@ -9,9 +9,9 @@ import org.springframework.boot.actuate.endpoint.annotation.Selector;
 /** Serves {@code /actuator/raftlog}. The endpoint is read-only, and exposes no record contents. */
 @Endpoint(id = "raftlog")
 public final class RaftLogEndpoint {
-  private final NodeReport report;
+  private final ActuatorReport report;
 
-  RaftLogEndpoint(NodeReport report) {
+  RaftLogEndpoint(ActuatorReport report) {
     this.report = report;
   }
 

@@ -117,8 +117,7 @@ final class GroupWarnings {
   private static boolean isDelayed(GroupsView.Group group, NodeView.Log log) {
     return log.consumers().stream()
         .anyMatch(
-            each ->
-                each.name().equals(group.name()) && each.problemKind().equals(ProblemKind.DELAYED));
+            each -> each.name().equals(group.name()) && each.problemKind() == ProblemKind.DELAYED);
   }
 
   private static Finding describe(

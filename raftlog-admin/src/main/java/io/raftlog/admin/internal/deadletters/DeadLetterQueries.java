@@ -18,6 +18,7 @@ import io.raftlog.admin.internal.protocol.RecordView;
 import io.raftlog.admin.internal.protocol.Route;
 import io.raftlog.admin.internal.protocol.Words;
 import io.raftlog.internal.shared.DeadLetterFrame;
+import io.raftlog.internal.shared.NodeInternals;
 import io.raftlog.internal.shared.deadletters.DeadLetterSource;
 import io.raftlog.internal.shared.deadletters.Redeliveries;
 import java.io.IOException;
@@ -282,7 +283,7 @@ public final class DeadLetterQueries {
     if (log.groups().stream().noneMatch(group -> group.name().equals(source.group()))
         && !(mayHaveDeadLetters
             && request
-                .await(node.backlog(deadLetterLog.id()))
+                .await(NodeInternals.of(node).backlog(deadLetterLog.id()))
                 .deadLetters()
                 .getOrDefault(source.log(), Map.of())
                 .containsKey(source.group()))) {

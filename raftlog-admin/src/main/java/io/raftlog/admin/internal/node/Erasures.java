@@ -5,6 +5,7 @@ import io.raftlog.admin.internal.protocol.ErasureView;
 import io.raftlog.admin.internal.protocol.Problem;
 import io.raftlog.admin.internal.protocol.ProblemException;
 import io.raftlog.internal.shared.ModuleWaits;
+import io.raftlog.internal.shared.NodeInternals;
 import io.raftlog.spi.StorageException;
 import java.io.IOException;
 import java.util.List;
@@ -63,7 +64,7 @@ public final class Erasures {
       long waitMillis = Math.min(WAIT_MILLIS, request.remaining().toMillis());
       ModuleWaits.get(ticket.outcome(), waitMillis, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
-      OptionalLong bytes = node.remainingErasureBytes();
+      OptionalLong bytes = NodeInternals.of(node).remainingErasureBytes();
       return new ErasureView(
           node.id().value(),
           ticket.id(),
@@ -79,7 +80,7 @@ public final class Erasures {
     } catch (InterruptedException e) {
       throw AdminCall.interrupted();
     }
-    List<String> unconfigured = node.unconfiguredLogs();
+    List<String> unconfigured = NodeInternals.of(node).unconfiguredLogs();
     return new ErasureView(
         node.id().value(), ticket.id(), true, null, unconfigured.isEmpty() ? null : unconfigured);
   }

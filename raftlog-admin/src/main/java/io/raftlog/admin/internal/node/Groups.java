@@ -1,6 +1,5 @@
 package io.raftlog.admin.internal.node;
 
-import io.raftlog.Backlog;
 import io.raftlog.Consistency;
 import io.raftlog.DeadLetter;
 import io.raftlog.GroupStatus;
@@ -10,6 +9,7 @@ import io.raftlog.admin.internal.protocol.GroupsView;
 import io.raftlog.admin.internal.protocol.Problem;
 import io.raftlog.admin.internal.protocol.ProblemException;
 import io.raftlog.admin.internal.protocol.ReservedNames;
+import io.raftlog.internal.shared.Backlog;
 import io.raftlog.internal.shared.ModuleWaits;
 import io.raftlog.internal.shared.NodeInternals;
 import io.raftlog.internal.shared.deadletters.Redeliveries;
@@ -64,7 +64,9 @@ public final class Groups {
         .forEach(
             log ->
                 backlogs.put(
-                    log, CompletableFuture.completedFuture(log.id()).thenCompose(node::backlog)));
+                    log,
+                    CompletableFuture.completedFuture(log.id())
+                        .thenCompose(NodeInternals.of(node)::backlog)));
     Map<RaftLog, Optional<Backlog>> results = new LinkedHashMap<>();
     for (var each : backlogs.entrySet()) {
       results.put(each.getKey(), await(each.getValue(), deadlineNanos));

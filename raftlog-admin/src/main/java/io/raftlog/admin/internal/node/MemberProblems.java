@@ -41,7 +41,7 @@ public final class MemberProblems {
 
   /** Polls the members for at most half of the request's remaining time. */
   public static Polled poll(RaftLogNode node, AdminCall request) throws IOException {
-    if (node.isCallbackExecutorStalled()) {
+    if (NodeInternals.of(node).report().isCallbackExecutorStalled()) {
       // The poll would not complete. The status names the executor instead of the other members.
       return new Polled(member -> null, ownNotices(node));
     }

@@ -99,7 +99,7 @@ public final class SubscriptionChanges {
   }
 
   private static CompletableFuture<Void> remove(RaftLog log, String name) {
-    Protocol.removalRefusal(name, NodeView.Consumer.allOf(log))
+    Protocol.removalRefusal(name, NodeView.Consumer.allOf(log.consumers()))
         .ifPresent(
             why -> {
               throw new IllegalStateException(why);

@@ -1,8 +1,10 @@
 package io.raftlog.admin.internal.protocol;
 
-import io.raftlog.ClientStatus;
-import io.raftlog.QuotaStatus;
 import io.raftlog.RaftLogNode;
+import io.raftlog.internal.shared.ClientStatus;
+import io.raftlog.internal.shared.NodeInternals;
+import io.raftlog.internal.shared.QuotaStatus;
+import io.raftlog.internal.shared.ReplicaReport;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -46,9 +48,12 @@ public record ClientsView(String node, List<Client> clients, List<Quota> quotas)
   public static ClientsView of(RaftLogNode node) {
     return new ClientsView(
         node.id().value(),
-        node.clients().stream().map(Client::of).toList(),
+        NodeInternals.of(node).clients().stream().map(Client::of).toList(),
         node.logs().stream()
-            .flatMap(log -> node.clientQuotas(log).stream().map(quota -> Quota.of(log, quota)))
+            .flatMap(
+                log ->
+                    ReplicaReport.of(node, log).quotas().stream()
+                        .map(quota -> Quota.of(log, quota)))
             .toList());
   }
 }

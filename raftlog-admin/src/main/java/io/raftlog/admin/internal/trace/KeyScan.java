@@ -9,6 +9,8 @@ import io.raftlog.ReadResult;
 import io.raftlog.admin.internal.node.AdminCall;
 import io.raftlog.admin.internal.node.ScanBudget;
 import io.raftlog.admin.internal.protocol.Protocol;
+import io.raftlog.internal.shared.NodeInternals;
+import io.raftlog.internal.shared.ReplicaReport;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -42,7 +44,10 @@ record KeyScan(List<LogRecord> matches, long fromOffset) {
       RaftLogNode node, RaftLog log, String key, long from, long to, AdminCall request)
       throws IOException {
     KeyFilter filter = new KeyFilter(key);
-    if (node.keyIndex(log.id()).filter(index -> index.problem().isEmpty()).isEmpty()) {
+    if (ReplicaReport.of(node, log.id())
+        .keyIndex()
+        .filter(index -> index.problem().isEmpty())
+        .isEmpty()) {
       return scan(log, filter::matches, from, to, request);
     }
     try {
@@ -62,7 +67,9 @@ record KeyScan(List<LogRecord> matches, long fromOffset) {
       long before = matches.isEmpty() ? to : matches.getFirst().offset();
       List<LogRecord> page = new ArrayList<>();
       for (byte[] bytes : keys) {
-        page.addAll(request.awaitRead(node.findKey(log.id(), bytes, before, INDEX_PAGE_RECORDS)));
+        page.addAll(
+            request.awaitRead(
+                NodeInternals.of(node).findKey(log.id(), bytes, before, INDEX_PAGE_RECORDS)));
       }
       page.removeIf(record -> record.offset() < from);
       page.sort(Comparator.comparingLong(LogRecord::offset).reversed());

@@ -2,9 +2,9 @@ package io.raftlog.admin.internal.trace;
 
 import io.raftlog.Batch;
 import io.raftlog.ConsumerStatus;
+import io.raftlog.ConsumerStatus.FailingRecord;
 import io.raftlog.CorruptedLogException;
 import io.raftlog.DeadLetter;
-import io.raftlog.FailingRecord;
 import io.raftlog.GroupStatus;
 import io.raftlog.LogRecord;
 import io.raftlog.OffsetTrimmedException;
@@ -227,10 +227,8 @@ public final class Trace {
     if (blocked >= position && blocked <= record.offset() && blocksSlice(blocked, slice, group)) {
       return describeFailure(record, blocked, owner, owner.problem());
     }
-    for (FailingRecord failing : log.failingRecords()) {
-      if (failing.group().equals(group.name())
-          && failing.node().equals(owner.node())
-          && failing.slice() == slice
+    for (FailingRecord failing : owner.failingRecords()) {
+      if (failing.slice() == slice
           && failing.offset() >= position
           && failing.offset() <= record.offset()) {
         return describeFailure(

@@ -4,11 +4,12 @@ import io.raftlog.Answer;
 import io.raftlog.ClientRights;
 import io.raftlog.Commands;
 import io.raftlog.NodeId;
-import io.raftlog.QuotaStatus;
 import io.raftlog.ReadOptions;
 import io.raftlog.internal.events.MemberEvents;
 import io.raftlog.internal.handles.ReplicaBackend;
 import io.raftlog.internal.handles.consume.Consumers;
+import io.raftlog.internal.shared.KeyIndexStatus;
+import io.raftlog.internal.shared.QuotaStatus;
 import io.raftlog.internal.support.Callbacks;
 import io.raftlog.internal.support.TaskTimer;
 import java.util.List;
@@ -30,7 +31,7 @@ public interface Host {
    */
   record Log(ReplicaBackend backend, Machine machine, @Nullable MemberEvents events) {
     /** Returns the state of the log's key index; empty if this member does not index the log. */
-    Optional<MemberEvents.IndexStatus> keyIndex() {
+    Optional<KeyIndexStatus> keyIndex() {
       return Optional.ofNullable(events).flatMap(MemberEvents::status);
     }
   }

@@ -53,7 +53,7 @@ record Moves(Endpoint endpoint) {
             .log(logId)
             .filter(log -> log.backend().status().isReady())
             .flatMap(Host.Log::keyIndex)
-            .filter(index -> index.problem() == null)
+            .filter(index -> index.problem().isEmpty())
             .isPresent();
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlog.ConsumerStatus;
 import io.raftlog.NodeId;
+import io.raftlog.ProblemKind;
 import io.raftlog.internal.format.entry.GoldenBytes;
 import io.raftlog.internal.format.entry.MalformedEntryException;
 import io.raftlog.internal.format.entry.ProducerId;
@@ -19,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -51,7 +53,10 @@ class ConsumeGoldenTest {
                         8,
                         9,
                         OptionalLong.of(10),
-                        "why"),
+                        "why",
+                        ProblemKind.RECORD,
+                        List.of(),
+                        Optional.empty()),
                     0)),
             List.of(new ConsumerHeartbeat.SliceAssignment(11, 12, held)));
 

@@ -5,9 +5,12 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.raftlog.ConsumerStatus;
 import io.raftlog.NodeId;
+import io.raftlog.ProblemKind;
 import io.raftlog.internal.support.ConsumerProblem;
 import io.raftlog.spring.ListenerStatus.State;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -15,7 +18,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ListenerStateTest {
   static List<Arguments> problems() {
     return List.of(
-        arguments(ConsumerProblem.notice(""), State.ACTIVE),
+        arguments(
+            new ConsumerProblem(ProblemKind.NONE, "", OptionalLong.empty(), false), State.ACTIVE),
         arguments(ConsumerProblem.warning("the database may have been restored"), State.ACTIVE),
         arguments(ConsumerProblem.countChange("a member is too old"), State.ACTIVE),
         arguments(ConsumerProblem.examining(0), State.ACTIVE),
@@ -37,7 +41,10 @@ class ListenerStateTest {
             0,
             0,
             problem.offset(),
-            problem.text());
+            problem.text(),
+            problem.kind(),
+            List.of(),
+            Optional.empty());
 
     assertThat(ListenerLoop.Activity.stateOf(consumer)).isEqualTo(expected);
   }

@@ -7,6 +7,7 @@ import io.raftlog.RaftLogNode;
 import io.raftlog.benchmarks.contender.Contender;
 import io.raftlog.benchmarks.contender.RaftLogNodes;
 import io.raftlog.harness.Waiting;
+import io.raftlog.internal.shared.ReplicaReport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -82,7 +83,7 @@ public final class EventsScenario implements Scenario {
         INDEX_LIMIT,
         () ->
             IntStream.range(0, Contender.REPLICAS)
-                .mapToObj(node -> cluster.node(node).keyIndex(INDEXED))
+                .mapToObj(node -> ReplicaReport.of(cluster.node(node), INDEXED).keyIndex())
                 .allMatch(index -> index.isPresent() && index.get().lag() == 0));
   }
 

@@ -15,6 +15,7 @@ import io.raftlog.benchmarks.contender.Seat;
 import io.raftlog.benchmarks.load.MemoryUse;
 import io.raftlog.harness.JavaProcess;
 import io.raftlog.harness.Waiting;
+import io.raftlog.internal.shared.ReplicaReport;
 import io.raftlog.rocksdb.RocksDbStorage;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
@@ -83,7 +84,8 @@ public final class RecoveryScenario implements Scenario {
       Waiting.until(
           "the key index",
           LIMIT,
-          () -> node.keyIndex(LOG).filter(index -> index.lag() == 0).isPresent());
+          () ->
+              ReplicaReport.of(node, LOG).keyIndex().filter(index -> index.lag() == 0).isPresent());
       figures.put("key index MB/s", rate(records, startNanos));
     }
 

@@ -204,8 +204,7 @@ final class ProgressGroup {
   /** Checks progress, status and accounting at this moment. */
   void check() {
     require(
-        mayRedeliver
-            || statuses().noneMatch(each -> each.problemKind().equals(ProblemKind.EXAMINING)),
+        mayRedeliver || statuses().noneMatch(each -> each.problemKind() == ProblemKind.EXAMINING),
         "OrderlyEndsUseNoAttempt",
         () -> "a slice is examined, although no owner has vanished");
     if (deadOffset >= 0 && site.running().stream().anyMatch(this::seesDeadLetter)) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
-class NodeReportTest {
+class ActuatorReportTest {
   private static final class Broken implements StateMachine {
     @Override
     public byte[] apply(LogRecord command) {
@@ -37,7 +37,7 @@ class NodeReportTest {
         .hasMessageContaining("stopped");
 
     Map<String, Object> log =
-        new NodeReport(cluster.leader(), null, null, null, List.of()).detailsOf(cluster.log());
+        new ActuatorReport(cluster.leader(), null, null, null, List.of()).detailsOf(cluster.log());
 
     assertThat(log).containsEntry("ready", false);
     assertThat(log.get("stateMachine")).asString().contains("STOPPED", "no such item", "overflow");

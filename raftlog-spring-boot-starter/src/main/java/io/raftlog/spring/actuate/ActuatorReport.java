@@ -9,6 +9,9 @@ import io.raftlog.RaftLogClient;
 import io.raftlog.RaftLogNode;
 import io.raftlog.RaftLogs;
 import io.raftlog.StateStatus;
+import io.raftlog.internal.shared.LogReport;
+import io.raftlog.internal.shared.NodeInternals;
+import io.raftlog.internal.shared.ReplicaReport;
 import io.raftlog.spi.LogObserver;
 import io.raftlog.spring.RaftLogListeners;
 import io.raftlog.spring.internal.InstanceHealth;
@@ -33,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * of maps, lists, strings and numbers, which every JSON library writes in the same way.
  * Thread-safe. Building a report blocks only to query the backlog of an outbox.
  */
-final class NodeReport {
+final class ActuatorReport {
   private final RaftLogs node;
   private final InstanceHealth health;
   private final RaftLogListeners listeners;
@@ -46,7 +49,7 @@ final class NodeReport {
    */
   private final Map<String, RaftLog> openedLogs = new ConcurrentHashMap<>();
 
-  NodeReport(
+  ActuatorReport(
       RaftLogs node,
       InstanceHealth health,
       RaftLogListeners listeners,
@@ -75,7 +78,8 @@ final class NodeReport {
 
   /** Derives the health status from the details, so that both describe the same moment. */
   <H> H health(BiFunction<String, Map<String, Object>, H> builder) {
-    Map<String, Object> details = describe(log -> summaryOf(log.id(), log.status()));
+    Map<String, Object> details =
+        describe(log -> summaryOf(log.status(), ReplicaReport.of(node, log.id())));
     if (Objects.equals(details.get("alive"), false)) {
       return builder.apply("DOWN", details);
     }
@@ -99,7 +103,7 @@ final class NodeReport {
     report.put("ready", problem.isEmpty());
     problem.ifPresent(text -> report.put("problem", text));
     if (node instanceof RaftLogNode member) {
-      member.certificates().stream()
+      NodeInternals.of(member).report().certificates().stream()
           .flatMap(certificate -> certificate.refusal().stream())
           .findFirst()
           .ifPresent(refusal -> report.put("certificateRefusal", refusal));
@@ -164,9 +168,8 @@ final class NodeReport {
         .or(() -> Optional.ofNullable(openedLogs.get(id)));
   }
 
-  private Map<String, Object> summaryOf(String logId, LogStatus status) {
-    Optional<StateStatus> stateMachine =
-        node instanceof RaftLogNode member ? member.stateStatus(logId) : Optional.empty();
+  private Map<String, Object> summaryOf(LogStatus status, ReplicaReport replica) {
+    Optional<StateStatus> stateMachine = replica.stateMachine();
     Map<String, Object> report = new LinkedHashMap<>();
     report.put("role", isMember() ? status.role() : "CLIENT");
     status.leader().ifPresent(leader -> report.put("leader", leader.value()));
@@ -198,8 +201,9 @@ final class NodeReport {
   }
 
   Map<String, Object> detailsOf(RaftLog log) {
-    LogStatus status = log.status();
-    Map<String, Object> report = summaryOf(log.id(), status);
+    LogReport state = LogReport.of(node, log);
+    LogStatus status = state.status();
+    Map<String, Object> report = summaryOf(status, state.replica());
     report.put("term", status.term());
     report.put("startOffset", status.startOffset());
     report.put("endOffset", status.endOffset());
@@ -209,12 +213,12 @@ final class NodeReport {
       report.put("caughtUp", status.caughtUp());
       report.put("storageDelayMillis", status.storageDelay().toMillis());
       status.disk().ifPresent(disk -> report.put("disk", disk));
-      report.put("peers", status.peers().stream().map(NodeReport::describePeer).toList());
+      report.put("peers", status.peers().stream().map(ActuatorReport::describePeer).toList());
     }
-    report.put("subscriptions", log.subscriptions());
+    report.put("subscriptions", state.subscriptions());
     report.put(
         "pausedSubscriptions",
-        log.groups().stream().filter(GroupStatus::isPaused).map(GroupStatus::name).toList());
+        state.groups().stream().filter(GroupStatus::isPaused).map(GroupStatus::name).toList());
     return report;
   }
 
