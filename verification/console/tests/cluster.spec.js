@@ -41,6 +41,14 @@ test("the demo has dead letters, a lagging group and outboxes", ({ ui }) =>
   Cluster.run(DEMO, async (cluster) => {
     await ui.signIn(cluster, "#/group?log=orders&name=shipping");
     await expect(ui.figure("Lag")).toHaveText(/\d{3}/);
+    await ui.openSection("Overview");
+    await expect(ui.rows("Groups with the most lag").first()).toContainText(/shipping.*\d{3}.*\d+ s.*orders/s);
+
+    await cluster.commandLine("subscriptions", "pause", "orders", "outbox/checkout");
+    await ui.link("outbox/checkout", ui.card("Groups with the most lag")).click();
+    await expect(ui.figure("Lag")).toHaveText(/^[1-9]\d+ rows$/);
+    await expect(ui.figure("Time behind")).toHaveText(/^[1-9]\d* s$/);
+
     await ui.openSection("Outboxes");
     await expect(ui.rows("Outboxes", "outbox/reviews").getByRole("cell")).toContainText([
       "n1",
@@ -53,6 +61,6 @@ test("the demo has dead letters, a lagging group and outboxes", ({ ui }) =>
     await ui.link("3 dead letters").click();
     await expect(ui.link("order-1042")).toBeVisible();
     await ui.button("Discard all").click();
-    await ui.confirm("Discard all", "Discarded the pending dead letters.");
+    await ui.confirm("Discard all", "Discarded 3 dead letters.");
     await expect(ui.card("Newest first")).toContainText("no pending dead letters");
   }));

@@ -47,7 +47,7 @@ test("accepts printed durations as ages, and rejects other text", async ({ ui, p
   await page.clock.setFixedTime(now);
   await ui.signIn(cluster, "#/records?log=orders");
   const field = page.getByLabel("From time");
-  for (const text of ["2026-02-30 12:00", "12:00", "1 month", "1,5h", "7"]) {
+  for (const text of ["2026-02-30 12:00Z", "2026-01-31 00:00", "12:00", "1 month", "1,5h", "7"]) {
     await field.fill(text);
     await expect(field).toHaveJSProperty("validity.valid", false);
   }

@@ -1,8 +1,9 @@
 import { readFileSync } from "node:fs";
 import { expect } from "@playwright/test";
+import { Cluster, FIXTURE } from "./cluster.js";
 import { test } from "./console-page.js";
 
-test("finds records by offset and by local time", async ({ ui, page, cluster }) => {
+test("finds records by offset and by time", async ({ ui, page, cluster }) => {
   await ui.signIn(cluster, "#/records?log=orders");
   const firstKey = ui.rows("Records").first().getByRole("link").last();
   await ui.submit("From offset", " 7 ");
@@ -12,15 +13,30 @@ test("finds records by offset and by local time", async ({ ui, page, cluster }) 
   await page.goBack();
   await expect(page.getByLabel("From offset")).toHaveValue("7");
 
-  await ui.submit("From time", "2001-01-01T05:30");
+  await ui.submit("From time", "2001-01-01T05:30+05:30");
   await expect(firstKey).toHaveText("order-0");
   expect(page.url()).toContain(`sinceMillis=${Date.UTC(2001, 0, 1)}`);
-  await ui.submit("From time", "2999-01-01T00:00");
+  await ui.submit("From time", "2999-01-01");
   await expect(ui.card("Records")).toContainText("There are no records here");
 
   await page.goto(`${cluster.url}#/records?log=missing`);
   await expect(page.getByRole("alert")).toContainText('has no log "missing"');
 });
+
+test("keeps the payload and the actions in view beside a long key", ({ ui, page }) =>
+  Cluster.run(FIXTURE, async (cluster) => {
+    await page.setViewportSize({ width: 1280, height: 800 });
+    await cluster.send("fail on a long key");
+    await ui.signIn(cluster, "#/records?log=uploads");
+    await expect(ui.rows("Records").getByRole("cell").last()).toBeInViewport({ ratio: 1 });
+
+    await ui.openSection("Dead letters");
+    await ui.link("1 dead letter", ui.rows("By consumer group", "uploads")).click();
+    await expect(ui.button("Discard")).toBeInViewport({ ratio: 1 });
+
+    await ui.rows("Newest first").getByRole("link").first().click();
+    await expect(ui.button("Discard", ui.card("Offset 0"))).toBeInViewport({ ratio: 1 });
+  }));
 
 test("formats JSON without changing it, and shortens large and binary payloads", async ({ ui, page, cluster }) => {
   await ui.signIn(cluster, "#/records?log=formats&from=0");

@@ -37,7 +37,7 @@ test("discards one dead letter, and replays all the others", async ({ ui, page, 
   await ui.button("Discard all").click();
   await ui.confirm("Cancel");
   await ui.button("Discard", ui.rows("Oldest first", "refund-27")).click();
-  await ui.confirm("Discard", "Discarded the dead letter.");
+  await ui.confirm("Discard", "Discarded 1 dead letter.");
   await expect(ui.rows("Oldest first")).toHaveCount(4);
   await ui.button("Replay all").click();
   await ui.confirm("Replay all", "Replayed 29 dead letters.");
@@ -46,7 +46,8 @@ test("discards one dead letter, and replays all the others", async ({ ui, page, 
   await expect.poll(() => cluster.printed("refunded").map(Number)).toEqual(others);
   await expect(ui.card("Oldest first")).toContainText("no pending dead letters");
   await page.getByLabel("Include replayed and discarded").click();
-  await expect(ui.rows("Newest first", "Replayed or discarded")).toHaveCount(25);
+  await expect(ui.rows("Newest first").getByText("Replayed", { exact: true })).toHaveCount(24);
+  await expect(ui.rows("Newest first", "refund-27")).toContainText("Discarded");
 });
 
 test("follows a finding to a blocked group, and skips the record", async ({ ui, page, cluster }) => {

@@ -29,6 +29,18 @@ test("keeps the token out of URLs and cookies, and forgets it on sign-out", asyn
   expect(await page.evaluate(() => sessionStorage.length)).toBe(0);
 });
 
+test("keeps the token if the member is unreachable at a reload", async ({ ui, page, cluster }) => {
+  await ui.signIn(cluster);
+  await expect(ui.card("Members")).toBeVisible();
+  await page.route("**/v1/**", (route) => route.abort());
+  await page.reload();
+  await expect(page.getByRole("alert")).toContainText("did not respond");
+  await expect(page.getByLabel("token")).toHaveCount(0);
+
+  await page.unrouteAll();
+  await expect(ui.card("Members")).toBeVisible();
+});
+
 test("lets a read-only token see records, but change nothing", async ({ ui, page, cluster }) => {
   const source = new URLSearchParams({ log: "markup", name: MARKUP, letters: "failed" });
   await ui.signIn(cluster, `#/dead-letter-list?${source}`, cluster.readOnlyToken);

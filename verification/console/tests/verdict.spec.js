@@ -32,7 +32,7 @@ test("reports lost records, another member's full disk, and a failing election",
     await expect(ui.dialog).toContainText("resuming does not restore them");
     await ui.confirm("Cancel");
     await ui.button("Skip trimmed records").click();
-    await ui.confirm("Skip trimmed records");
+    await ui.confirm("Skip trimmed records", "Skipped the trimmed records before offset 3.");
     await expect(ui.figure("State")).toHaveText("Paused");
     await expect(ui.figure("Lag")).toHaveText("2");
   }));

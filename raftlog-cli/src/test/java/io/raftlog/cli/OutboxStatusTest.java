@@ -23,5 +23,8 @@ class OutboxStatusTest extends OrdersNodeTest {
 
     assertThat(shell.ok("status")).containsPattern("outbox/shop +12 +3 +2h0m");
     assertThat(shell.ok("status --json")).contains("\"outbox\":{\"backlog\":12,\"delayed\":3,");
+
+    shell.ok("subscriptions pause orders outbox/shop");
+    assertThat(shell.ok("status")).contains("is paused, so its rows (12 so far) wait");
   }
 }

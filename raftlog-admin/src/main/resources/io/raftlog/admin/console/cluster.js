@@ -14,6 +14,7 @@ const STALE_MILLIS = 8_000;
  */
 export const cluster = { receivedAt: 0, error: "" };
 
+const polls = new EventTarget();
 let timer = 0;
 let latestPoll = 0;
 
@@ -35,6 +36,7 @@ export async function poll() {
     if (thisPoll !== latestPoll) return;
     Object.assign(cluster, { overview, receivedAt: Date.now(), error: "" });
     recordLag(overview.groups, cluster.receivedAt);
+    polls.dispatchEvent(new Event("overview"));
   } catch (error) {
     if (thisPoll !== latestPoll) return;
     if (error instanceof WrongTokenError) return signOut(error.message);
@@ -42,6 +44,23 @@ export async function poll() {
   }
   timer = window.setTimeout(poll, POLL_MILLIS);
   redraw();
+}
+
+/**
+ * Calls a function whenever a poll finds fewer pending dead letters of a log, as after another operator's replay.
+ * @param {string} log @param {AbortSignal} closed ends the calls @param {() => unknown} listener
+ */
+export function onFewerDeadLetters(log, closed, listener) {
+  let known = cluster.overview?.deadLetters ?? [];
+  const compare = () => {
+    const current = cluster.overview?.deadLetters ?? [];
+    /** @param {Overview["deadLetters"][number]} source */
+    const countOf = ({ name, deadLetterLog }) =>
+      current.find((each) => each.log === log && each.name === name && each.deadLetterLog === deadLetterLog)?.count;
+    if (known.some((source) => source.log === log && (countOf(source) ?? 0n) < source.count)) listener();
+    known = current;
+  };
+  polls.addEventListener("overview", compare, { signal: closed });
 }
 
 /** Forgets the token and the overview, and ignores the poll that is in flight. */

@@ -7,15 +7,20 @@ import { banner } from "./widgets.js";
 /**
  * @typedef {object} Plan
  * @property {unknown} preview what the change will do
- * @property {(report: (progress: string) => void) => Promise<string | undefined>} [run] makes the change, and
+ * @property {(report: (progress: string) => void) => Promise<Result | undefined>} [run] makes the change, and
  *     returns its result unless the page shows that anyway; absent if there is nothing to do
+ *
+ * @typedef {object} Result
+ * @property {string} text
+ * @property {boolean} isAsPreviewed false if the change did something else, for example after another operator's change
  *
  * @typedef {object} Change
  * @property {string} label the text of the buttons
  * @property {string} title
  * @property {boolean} [isDestructive]
  * @property {() => Promise<Plan>} plan
- * @property {() => unknown} [after] reloads the view, even after a failure, which may have had a partial effect
+ * @property {() => unknown} [after] reloads the view, even after a failure, which may have had a partial effect,
+ *     and when there is nothing to do, because the view that offered the change was then stale
  */
 
 /** @param {Change} change */
@@ -52,7 +57,7 @@ async function confirmChange(change) {
     const report = (/** @type {string} */ progress) => show(html`<p>${progress} Keep this tab open.</p>`);
     report("The change is in progress.");
     const outcome = await run(report).then(
-      (result) => banner("good", result),
+      (result) => banner(result?.isAsPreviewed ? "good" : "warn", result?.text),
       (error) => banner("bad", messageOf(error)),
     );
     void poll();
@@ -68,6 +73,7 @@ async function confirmChange(change) {
   try {
     const { preview, run } = await change.plan();
     show(preview, run);
+    if (!run) change.after?.();
   } catch (error) {
     show(banner("bad", messageOf(error)));
   }

@@ -1,6 +1,6 @@
 /** @file Keeps the recent lag of every consumer group, and draws it. */
 /** @import { Group } from "./types.js" */
-import { count, dateTimeInSeconds } from "./format.js";
+import { count, dateTimeInSeconds, plural } from "./format.js";
 import { html } from "./lit-html.js";
 
 const WINDOW_MILLIS = 10 * 60_000;
@@ -14,12 +14,40 @@ let history = new Map();
 /** @param {Group} group */
 const idOf = (group) => `${group.log}/${group.name}`;
 
+/** @param {Group} group */
+export function isOutbox(group) {
+  return group.name.startsWith("outbox/");
+}
+
 /**
- * Returns the lag of the slowest slice. Slices share the log's offsets, so their lags do not add up.
+ * Returns an outbox's waiting rows, if one of its instances reports them.
+ * @param {Group} group
+ */
+export function outboxOf(group) {
+  return group.consumers.find((consumer) => consumer.outbox)?.outbox;
+}
+
+/**
+ * Returns the lag of the slowest slice. Slices share the log's offsets, so their lags do not add up. An outbox lags by
+ * its due rows instead, which are not in the log yet.
  * @param {Group} group
  */
 export function lagOf(group) {
-  return maxLag(group.slices.map((slice) => slice.lag));
+  return outboxOf(group)?.backlog ?? maxLag(group.slices.map((slice) => slice.lag));
+}
+
+/** @param {Group} group */
+export function lagText(group) {
+  if (outboxOf(group)) return plural(lagOf(group), "row");
+  return isOutbox(group) ? "unknown" : count(lagOf(group));
+}
+
+/**
+ * Returns the age of the oldest record or row that waits for the group, if it is known.
+ * @param {Group} group
+ */
+export function millisBehind(group) {
+  return isOutbox(group) ? outboxOf(group)?.oldestMillis : group.lagMillis;
 }
 
 /** @param {bigint[]} lags */
@@ -39,10 +67,10 @@ export function recordLag(groups, time) {
 }
 
 /** @param {bigint} lag @param {bigint} longest the lag of a full bar */
-export function lagBar(lag, longest) {
+export function lagBar(lag, longest, label = count(lag)) {
   const percent = (100 * Number(lag)) / Math.max(10, Number(longest));
   return html`<span class="bar">
-    <span>${count(lag)}</span><svg aria-hidden="true"><rect width="${percent}%" height="100%" rx="4" /></svg>
+    <span>${label}</span><svg aria-hidden="true"><rect width="${percent}%" height="100%" rx="4" /></svg>
   </span>`;
 }
 

@@ -1,6 +1,6 @@
 /** @file Parses the times and ages that the console and the command line print. */
 
-const TIME = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d{1,9})?)?) ?(Z|[+-]\d\d:\d\d)?)?$/;
+const TIME = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d{1,9})?)?) ?(Z|[+-]\d\d:\d\d))?$/;
 const AGE_PART = /([1-9]\d{0,2}(?:,\d{3})+|\d+) *(?:(millisecond|second|minute|hour|day|week)s?|(min|ms|[smhdw])) */gy;
 const ISO_AGE = /^PT(?=\d)(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:\.\d+)?)S)?$/;
 
@@ -8,12 +8,12 @@ const ISO_AGE = /^PT(?=\d)(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:\.\d+)?)S)?$/;
 const UNIT_MILLIS = { ms: 1, millisecond: 1, s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000, w: 604_800_000 };
 
 /**
- * Returns the epoch milliseconds of a time or an age, or NaN if the text is neither. A time without a UTC offset is
- * in the browser's time zone. A date means midnight UTC, as on the command line.
+ * Returns the epoch milliseconds of a time or an age, or NaN if the text is neither. As on the command line, a
+ * time needs its UTC offset, and a date means midnight UTC.
  * @param {string} text
  */
 export function parseTime(text) {
-  const [, date, time, offset = ""] = TIME.exec(text.trim()) ?? [];
+  const [, date, time, offset] = TIME.exec(text.trim()) ?? [];
   if (!date) return Date.now() - parseAge(text.trim());
   // Date.parse would turn February 30 into a day in March.
   if (new Date(date).getUTCDate() !== Number(date.slice(-2))) return Number.NaN;

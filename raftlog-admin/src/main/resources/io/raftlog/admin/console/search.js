@@ -6,8 +6,9 @@ import { parseTime } from "./parse-time.js";
 import { onSubmit } from "./widgets.js";
 
 const OFFSET_PATTERN = String.raw`\s*(\d{1,19}|\d{1,3}([,._ ]\d{3}){1,6})\s*`;
-const TIME_ZONE = new Intl.DateTimeFormat().resolvedOptions().timeZone;
-const TIME_HINT = "Enter a time such as 2026-01-31 12:00 or 2026-01-31T12:00Z, or an age such as 1h30m.";
+const TIME_HINT =
+  "Enter a date such as 2026-01-31 (midnight UTC), a time with its UTC offset such as 2026-01-31 12:00+01:00, " +
+  "or an age such as 1h30m.";
 
 /** @param {string} log @param {Partial<Record<string, string>>} current the parameters of the open view */
 export function searchForms(log, { key = "", contains = "", from = "", sinceMillis }) {
@@ -29,8 +30,8 @@ export function searchForms(log, { key = "", contains = "", from = "", sinceMill
     </form>
     <form class="time"
       @submit=${onSubmit((value) => navigate("records", { log, sinceMillis: Math.max(0, parseTime(value)) }))}>
-      <label>From time (${TIME_ZONE})
-        <input required value=${since} spellcheck="false" placeholder="2026-01-31 12:00, or 1h30m" @input=${validateTime}>
+      <label>From time with offset, or UTC date
+        <input required value=${since} spellcheck="false" placeholder="2026-01-31 12:00Z, or 1h30m" @input=${validateTime}>
       </label>
       <button aria-label="Go to the time">Go</button>
     </form>

@@ -2,6 +2,7 @@
 /** @import { DeadLetter, DeadLetterPage, DeadLetterSource, View } from "./types.js" */
 import { get, READ } from "./api.js";
 import { replayAndDiscardButtons } from "./changes.js";
+import { onFewerDeadLetters } from "./cluster.js";
 import { count, dateTime, plural } from "./format.js";
 import { deadLettersLink, groupLink, href, logLink, navigate, traceLink } from "./links.js";
 import { html } from "./lit-html.js";
@@ -19,6 +20,8 @@ const STATES = {
   CONSUMED: badge("neutral", "Consumed"),
   REDELIVERED: badge("neutral", "Redelivered by a seek"),
   SOURCE_MISSING: badge("bad", "Original is missing"),
+  REPLAYED: badge("neutral", "Replayed"),
+  DISCARDED: badge("neutral", "Discarded"),
   REPLAYED_OR_DISCARDED: badge("neutral", "Replayed or discarded"),
 };
 
@@ -37,7 +40,7 @@ export function deadLettersView() {
 }
 
 /** @type {View} */
-export function deadLetterListView({ log = "", name = "", letters = "", from, before, all }) {
+export function deadLetterListView({ log = "", name = "", letters = "", from, before, all }, closed) {
   const newestFirst = from === undefined;
   /** @param {DeadLetterPage} page */
   const hasMore = (page) => (newestFirst ? page.nextOffset > 0n : page.nextOffset < page.endOffset);
@@ -55,6 +58,7 @@ export function deadLetterListView({ log = "", name = "", letters = "", from, be
     }
     return { ...page, causes, letters: newestFirst ? page.letters.toReversed() : page.letters };
   });
+  onFewerDeadLetters(log, closed, query.refresh);
 
   /** @param {{from?: bigint, before?: bigint, all?: true}} changed */
   const open = (changed) => () => navigate("dead-letter-list", { ...source, all, ...changed });
@@ -121,10 +125,10 @@ function deadLetterTable(source, rows, expanded, refresh) {
     ${frame && html`<p>at <code>${frame}</code></p>`}
     <p class="muted">${dateTime(record.timestamp)} ${instance && `on ${instance}`}</p>`;
   /** @param {DeadLetter} row */
-  const status = ({ state, committedBy, failedAgainIn }) =>
+  const status = ({ state, outcome, committedBy, failedAgainIn }) =>
     state === "CONSUMED" && failedAgainIn.length > 0
       ? [badge("bad", "Failed again"), readers("in", failedAgainIn)]
-      : [STATES[state], readers("by", committedBy)];
+      : [STATES[outcome ?? state], readers("by", committedBy)];
   /** @param {string} preposition @param {string[]} names */
   const readers = (preposition, names) =>
     names.map((name) => html`<p class="muted">${preposition} ${groupLink({ log: source.letters, name })}</p>`);

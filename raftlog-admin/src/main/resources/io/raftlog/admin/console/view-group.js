@@ -3,7 +3,7 @@
 import { pauseOrResumeButton, skipButton, skipTrimmedButton } from "./changes.js";
 import { groupFindings, hasFinding } from "./findings.js";
 import { count, duration } from "./format.js";
-import { lagBar, lagOf, lagPlot } from "./lag.js";
+import { isOutbox, lagBar, lagOf, lagPlot, lagText, millisBehind } from "./lag.js";
 import { logLink, offsetLink, traceLink } from "./links.js";
 import { html } from "./lit-html.js";
 import { sortableTable, table } from "./table.js";
@@ -30,15 +30,15 @@ export function groupView({ log = "", name = "" }) {
       title,
       figures({
         State: groupState(group, overview),
-        Lag: count(lagOf(group)),
-        "Time behind": duration(group.lagMillis),
+        Lag: lagText(group),
+        "Time behind": duration(millisBehind(group)),
         "Pending dead letters": pendingDeadLetters(group, overview),
       }),
       groupFindings(group, overview),
       problemsCard(group, hasLost ? logStart : 0n),
       otherFailuresCard(group, logStart),
       html`<div class="columns">
-        ${card("Lag by slice", slicesTable(group))}
+        ${isOutbox(group) ? "" : card("Lag by slice", slicesTable(group))}
         ${card("Lag over time", lagPlot(group), html`<span class="muted">While this page is open</span>`)}
       </div>`,
       card("Consumers", consumersTable(group.consumers)),

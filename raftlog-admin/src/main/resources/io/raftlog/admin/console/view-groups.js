@@ -1,12 +1,15 @@
 /** @file The list of consumer groups. */
 /** @import { Group, Overview, View } from "./types.js" */
+/** @import { Column } from "./table.js" */
 import { hasFinding } from "./findings.js";
 import { count, duration } from "./format.js";
-import { lagBar, lagOf, maxLag } from "./lag.js";
-import { deadLettersLink, groupLink, logLink } from "./links.js";
+import { lagBar, lagOf, lagText, maxLag, millisBehind } from "./lag.js";
+import { deadLettersLink, groupLink, href, logLink } from "./links.js";
 import { html } from "./lit-html.js";
-import { PagedCard } from "./table.js";
-import { badge, heading } from "./widgets.js";
+import { PagedCard, table } from "./table.js";
+import { badge, card, empty, heading } from "./widgets.js";
+
+const MOST_LAG_ROWS = 5;
 
 /** The groups with the lowest rank are listed first. */
 const STATES = {
@@ -25,18 +28,13 @@ export function groupsView({ log }) {
   const list = new PagedCard("Groups", "There are no consumer groups.");
   return (overview) => {
     const groups = overview.groups.filter((group) => !log || group.log === log);
-    const longest = maxLag(groups.map(lagOf));
     const subtitle = log
       ? html`The groups of the log ${logLink(log)}`
       : "A group's lag is the distance from its slowest slice to the end of the log";
     return [
       heading("Consumer groups", subtitle),
       list.render(worstFirst(groups, overview), (group) => `${group.name} ${group.log}`, [
-        ["Group", groupLink, "plain", (row) => row.name],
-        ["State", (group) => groupState(group, overview), "plain", (row) => stateOf(row, overview).rank],
-        ["Lag", (group) => lagBar(lagOf(group), longest), "plain", (row) => lagOf(row)],
-        ["Time behind", (group) => duration(group.lagMillis), "number", (row) => row.lagMillis],
-        ["Log", (group) => logLink(group.log), "plain", (row) => row.log],
+        ...lagColumns(groups, overview),
         ["Consumers", (group) => group.consumers.length, "number"],
         [
           "Dead letters",
@@ -49,6 +47,34 @@ export function groupsView({ log }) {
   };
 }
 
+/**
+ * Shows the groups that are furthest behind, even if they are not far enough behind for a warning.
+ * @param {Overview} overview
+ */
+export function mostLagCard(overview) {
+  const groups = overview.groups
+    .filter((group) => lagOf(group) > 0n)
+    .sort((a, b) => Number((millisBehind(b) ?? 0n) - (millisBehind(a) ?? 0n)) || Number(lagOf(b) - lagOf(a)))
+    .slice(0, MOST_LAG_ROWS);
+  return card(
+    "Groups with the most lag",
+    groups.length > 0 ? table(groups, lagColumns(groups, overview)) : empty("No consumer group is behind."),
+    html`<a href=${href("groups")}>All groups</a>`,
+  );
+}
+
+/** @param {Group[]} groups @param {Overview} overview @returns {Column<Group>[]} */
+function lagColumns(groups, overview) {
+  const longest = maxLag(groups.map(lagOf));
+  return [
+    ["Group", groupLink, "plain", (row) => row.name],
+    ["State", (group) => groupState(group, overview), "plain", (row) => stateOf(row, overview).rank],
+    ["Lag", (group) => lagBar(lagOf(group), longest, lagText(group)), "plain", lagOf],
+    ["Time behind", (group) => duration(millisBehind(group)), "number", millisBehind],
+    ["Log", (group) => logLink(group.log), "plain", (row) => row.log],
+  ];
+}
+
 /** @param {Group} group @param {Overview} overview */
 export function stateOf(group, overview) {
   if (hasFinding(group, overview, "TRIMMED")) return STATES.lost;
@@ -56,7 +82,7 @@ export function stateOf(group, overview) {
   if (group.consumers.some((consumer) => consumer.state === "BLOCKED")) return STATES.blocked;
   if (hasFinding(group, overview, "BEHIND")) return STATES.behind;
   if (group.consumers.some((consumer) => consumer.state === "ACTIVE")) {
-    return group.lagMillis === undefined && lagOf(group) > 0n ? STATES.unmeasured : STATES.active;
+    return millisBehind(group) === undefined && lagOf(group) > 0n ? STATES.unmeasured : STATES.active;
   }
   return lagOf(group) > 0n ? STATES.abandoned : STATES.idle;
 }
@@ -75,7 +101,7 @@ function worstFirst(groups, overview) {
     .map((group) => ({
       group,
       rank: stateOf(group, overview).rank,
-      minutes: Number((group.lagMillis ?? 0n) / 60_000n),
+      minutes: Number((millisBehind(group) ?? 0n) / 60_000n),
     }))
     .sort((a, b) => a.rank - b.rank || b.minutes - a.minutes)
     .map(({ group }) => group);

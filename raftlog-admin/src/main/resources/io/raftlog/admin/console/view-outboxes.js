@@ -1,6 +1,7 @@
 /** @file The outboxes of raftlog-jdbc, with the figures that their instances report. */
 /** @import { View } from "./types.js" */
 import { count, duration } from "./format.js";
+import { isOutbox, outboxOf } from "./lag.js";
 import { groupLink, logLink } from "./links.js";
 import { PagedCard } from "./table.js";
 import { groupState, stateOf } from "./view-groups.js";
@@ -10,12 +11,10 @@ import { badge, heading } from "./widgets.js";
 export function outboxesView() {
   const list = new PagedCard("Outboxes", "No log has an outbox.");
   return (overview) => {
-    const rows = overview.groups
-      .filter((group) => group.name.startsWith("outbox/"))
-      .map((group) => {
-        const relay = group.consumers.find((consumer) => consumer.slices.length > 0);
-        return { ...group, relay: relay?.node, outbox: group.consumers.find((consumer) => consumer.outbox)?.outbox };
-      });
+    const rows = overview.groups.filter(isOutbox).map((group) => {
+      const relay = group.consumers.find((consumer) => consumer.slices.length > 0);
+      return { ...group, relay: relay?.node, outbox: outboxOf(group) };
+    });
     return [
       heading("Outboxes", "Database rows that are waiting to be appended to a log"),
       list.render(rows, (row) => `${row.name} ${row.log}`, [

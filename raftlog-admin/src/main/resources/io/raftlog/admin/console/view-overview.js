@@ -1,4 +1,4 @@
-/** @file The start page: findings, members and logs. */
+/** @file The start page: findings, lagging groups, members and logs. */
 /** @import { Overview, View } from "./types.js" */
 import { isStale } from "./cluster.js";
 import { findingsCard } from "./findings.js";
@@ -6,6 +6,7 @@ import { byteSize, count, plural } from "./format.js";
 import { href, logLink } from "./links.js";
 import { html } from "./lit-html.js";
 import { PagedCard, sortableTable } from "./table.js";
+import { mostLagCard } from "./view-groups.js";
 import { logsCard } from "./view-logs.js";
 import { badge, card, figures, heading } from "./widgets.js";
 
@@ -27,6 +28,7 @@ export function overviewView() {
         "Pending dead letters": html`<a href=${href("dead-letters")}>${count(pending)}</a>`,
       }),
       findingsCard(findingList, overview),
+      groups.length === 0 ? "" : mostLagCard(overview),
       card("Members", membersTable(overview)),
       logsCard(logList, overview),
       machineLines.length === 0

@@ -2,6 +2,7 @@
 /** @import { Delivery, Trace, TracedRecord, View } from "./types.js" */
 import { get, READ } from "./api.js";
 import { replayAndDiscardButtons } from "./changes.js";
+import { onFewerDeadLetters } from "./cluster.js";
 import { dateTime, plural, sentence } from "./format.js";
 import { deadLettersLink, groupLink, href, logLink, offsetLink, traceLink } from "./links.js";
 import { html } from "./lit-html.js";
@@ -10,7 +11,7 @@ import { excerpt, keyLink, readable, recordDetails } from "./record.js";
 import { redraw } from "./screen.js";
 import { searchForms } from "./search.js";
 import { table } from "./table.js";
-import { badge, banner, card, empty, heading } from "./widgets.js";
+import { badge, banner, bounded, card, empty, heading } from "./widgets.js";
 
 const MAX_REQUESTS = 10;
 const MAX_MATCHES = 25;
@@ -53,6 +54,7 @@ export function traceView(params, closed) {
     if (!document.hidden && !query.isLoading && query.value && shouldRefresh(query.value)) void query.refresh();
   }, REFRESH_MILLIS);
   closed.addEventListener("abort", () => clearInterval(timer));
+  onFewerDeadLetters(log, closed, () => query.value && isShort(query.value) && query.refresh());
 
   /** @param {Trace} trace */
   const results = (trace) => [
@@ -63,7 +65,7 @@ export function traceView(params, closed) {
   ];
   return () => [
     offset === undefined
-      ? heading(key, html`Trace of a key in ${logLink(log)}`, query.refreshButton())
+      ? heading(key && excerpt({ text: key }, 100), html`Trace of a key in ${logLink(log)}`, query.refreshButton())
       : heading(`Record ${offset}`, html`Trace of a record in ${logLink(log)}`, query.refreshButton()),
     searchForms(log, params),
     banner("warn", key !== key.trim() && "This key begins or ends with white space, which must match too."),
@@ -78,9 +80,13 @@ function merge(older, newer) {
 }
 
 /** @param {Trace} trace */
-function shouldRefresh({ fromOffset, toOffset, records }) {
-  const isWaiting = records.some(({ groups }) => groups.some((group) => group.state === "WAITING"));
-  return isWaiting && toOffset - fromOffset <= MAX_REFRESHED_RECORDS;
+function shouldRefresh(trace) {
+  return isShort(trace) && trace.records.some(({ groups }) => groups.some((group) => group.state === "WAITING"));
+}
+
+/** @param {Trace} trace */
+function isShort({ fromOffset, toOffset }) {
+  return toOffset - fromOffset <= MAX_REFRESHED_RECORDS;
 }
 
 /** @param {string} log @param {string} key @param {Trace} trace */
@@ -106,7 +112,7 @@ function recordCard(log, { record, replayOf, groups }, refresh) {
         })
       : "";
   const deliveries = table(groups, [
-    ["Group", ({ name }) => groupLink({ log, name }), "nowrap"],
+    ["Group", ({ name }) => bounded(groupLink({ log, name })), "nowrap"],
     ["Slice", ({ slice }) => html`<span class="stacked-label">slice</span> ${slice}`, "number"],
     ["State", ({ state, skipped }) => (skipped && state === "COMMITTED" ? badge("warn", "Skipped") : STATES[state])],
     ["Detail", detail, "wide"],

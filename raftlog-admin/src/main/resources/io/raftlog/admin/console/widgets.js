@@ -35,6 +35,14 @@ export function banner(tone, message) {
   return message ? html`<p class="banner ${tone}" role=${tone === "bad" ? "alert" : "status"}>${message}</p>` : "";
 }
 
+/**
+ * Wraps a long key or name in a table, so that it does not push the other columns out of view.
+ * @param {unknown} content
+ */
+export function bounded(content) {
+  return html`<span class="bounded">${content}</span>`;
+}
+
 /** @param {string} message */
 export function empty(message) {
   return html`<p class="empty">${message}</p>`;

@@ -12,6 +12,7 @@ import io.raftlog.Producer;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.Retention;
+import io.raftlog.Subscription;
 import io.raftlog.examples.console.DemoCluster;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -41,6 +42,7 @@ public final class BrowserFixture {
     startConsumers(node);
     cluster.printAccess();
 
+    Subscription reader = null;
     BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, UTF_8));
     for (String command = commands.readLine(); command != null; command = commands.readLine()) {
       switch (command) {
@@ -63,6 +65,9 @@ public final class BrowserFixture {
                             .build())
                     .join(),
                 List.of(message("123e4567-e89b-12d3-a456-426614174000", "{}")));
+        case "fail on a long key" -> failOnLongKey(node.createLog("uploads").join());
+        case "trim a reader's records" -> reader = trimAheadOfReader(node.createLog("events").join());
+        case "move the reader" -> reader.commit(4).join();
         default -> throw new IllegalArgumentException("unknown command: " + command);
       }
       System.out.println("done: " + command);
@@ -96,6 +101,18 @@ public final class BrowserFixture {
     String json = "{\"orderId\":4711,\"names\":[\"O\\u0027Brien\",\"M\\u00fcller\"]}";
     append(log, List.of(Message.of(json.getBytes(UTF_8)).withKey(new byte[] {-5, -1, 0})));
     append(log, numbered("later", 2));
+  }
+
+  private static void failOnLongKey(RaftLog log) {
+    append(log, List.of(message("TENANT_WAREHOUSE_MANAGEMENT_".repeat(8), "{\"pages\":12}")));
+    log.consume("thumbnails_".repeat(8), DEAD_LETTERS, record -> failIf(true, "not an image"));
+  }
+
+  private static Subscription trimAheadOfReader(RaftLog log) {
+    Subscription reader = log.subscription("reader").join();
+    append(log, numbered("event", 10));
+    log.trimBefore(8).join();
+    return reader;
   }
 
   private static void appendClicks(RaftLog log) {

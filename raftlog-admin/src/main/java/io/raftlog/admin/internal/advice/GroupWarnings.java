@@ -231,7 +231,10 @@ final class GroupWarnings {
     String subject = "group %s of log %s".formatted(group.name(), group.log());
     if (group.paused()) {
       return Optional.of(
-          "%s is paused, and lags by %s".formatted(subject, Words.count(lag, "record")));
+          ReservedNames.isOutbox(group.name())
+              ? "%s is paused, so %s in the database"
+                  .formatted(subject, waitingRows(group, replicas))
+              : "%s is paused, and lags by %s".formatted(subject, Words.count(lag, "record")));
     }
     if (ReservedNames.isConnector(group.name())) {
       // A Kafka connector is not listed as a consumer, and always lags until Connect has stored its
@@ -257,5 +260,16 @@ final class GroupWarnings {
     return hasConsumer || lag == 0
         ? Optional.empty()
         : Optional.of(format.formatted(subject, Words.count(lag, "record")));
+  }
+
+  private static String waitingRows(GroupsView.Group outbox, List<NodeView.Log> replicas) {
+    return replicas.stream()
+        .flatMap(log -> log.consumers().stream())
+        .filter(each -> each.name().equals(outbox.name()))
+        .flatMap(each -> Stream.ofNullable(each.outbox()))
+        .map(NodeView.Outbox::backlog)
+        .max(Long::compare)
+        .map(rows -> "its rows (%s so far) wait".formatted(rows))
+        .orElse("its rows wait");
   }
 }
