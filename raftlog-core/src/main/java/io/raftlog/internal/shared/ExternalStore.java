@@ -1,6 +1,7 @@
 package io.raftlog.internal.shared;
 
 import io.raftlog.RaftLog;
+import io.raftlog.RetryLaterException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
