@@ -12,6 +12,7 @@ import io.raftlog.RetryLaterException;
 import io.raftlog.StartAt;
 import io.raftlog.internal.shared.ExternalStore;
 import io.raftlog.internal.shared.HiddenOptions;
+import io.raftlog.internal.shared.StoreBatch;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.OptionalLong;
@@ -159,7 +160,7 @@ abstract class LostCommitsContract extends DatabaseFixture {
     return (Batch)
         Proxy.newProxyInstance(
             Batch.class.getClassLoader(),
-            new Class<?>[] {Batch.class},
+            new Class<?>[] {StoreBatch.class},
             (proxy, method, arguments) ->
                 method.getName().equals("confirmed")
                     ? OptionalLong.of(offset)
