@@ -139,6 +139,34 @@ class MemberLevelsTest {
     assertThat(nodes.get(0).usedFeatureLevel("log")).hasValue(FeatureLevels.OWN);
   }
 
+  @Test
+  void shouldLetAKeyWaitAloneOnlyWhenAllMembersHaveTheNewLevel() {
+    RaftLogNode node = start("n1", Envelope::featureLevel);
+    start("n2", Envelope::featureLevel);
+    start("n3", sent -> Math.min(levelOfN3, sent.featureLevel()));
+    awaitAppends();
+    ConsumerFeed feed =
+        node.log("log")
+            .consume(
+                "g",
+                ConsumeOptions.DEFAULT.withSlices(2),
+                record -> {
+                  if (record.offset() == 0) {
+                    throw RetryLaterException.forKey("no endpoint", Duration.ZERO);
+                  }
+                });
+    await().atMost(SOON).until(() -> feed.status().state() == ConsumerStatus.State.BLOCKED);
+    assertThat(feed.status().problem()).contains("the whole slice waits", "feature level 16");
+    assertThat(node.usedFeatureLevel("log")).hasValue(13);
+
+    levelOfN3 = FeatureLevels.OWN;
+
+    await()
+        .atMost(SOON)
+        .until(
+            () -> feed.status().handled() == 2 && node.usedFeatureLevel("log").orElseThrow() == 16);
+  }
+
   private boolean isAnnounced(int level) {
     return announced.values().stream().filter(last -> last == level).count() >= 2;
   }

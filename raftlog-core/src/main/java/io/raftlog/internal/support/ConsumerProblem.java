@@ -126,6 +126,21 @@ public record ConsumerProblem(
   }
 
   /**
+   * Creates the problem for a slice's waiting keys, given the oldest one's offset and reason. The
+   * problem is blocking only if no further key can wait.
+   */
+  public static ConsumerProblem waitingKeys(
+      long offset, String reason, int slice, int keys, boolean isFull) {
+    String suffix =
+        isFull
+            ? "; slice %2$s takes no new records, because it has reached the limit of %1$s waiting keys. To retry them now, pause and resume the group"
+            : keys == 1
+                ? "; %s key waits in slice %s, and its other keys continue"
+                : "; %s keys wait in slice %s, and its other keys continue";
+    return retryLater(offset, reason, isFull).withSuffix(suffix.formatted(keys, slice), MAX_CHARS);
+  }
+
+  /**
    * Adds when a requested wait ends, and how to end it early. Shortens a long text to make that
    * fit.
    */

@@ -1,6 +1,7 @@
 package io.raftlog.simulation.clients;
 
 import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.KeyProgress;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.replica.log.ControlOutcome;
 import io.raftlog.simulation.checkers.RecordKey;
@@ -24,7 +25,7 @@ public final class Positions {
 
   private record Owner(String name, long generation) {}
 
-  private record State(long generation, long position) {}
+  private record State(long generation, long position, @Nullable KeyProgress keys) {}
 
   /** The generation of a slice that a seek has taken from its owner. */
   private static final long UNOWNED = -1;
@@ -51,7 +52,9 @@ public final class Positions {
           "PositionFencing",
           () -> "entry " + index + " holds " + claim + ", in force is " + state);
       long position = state == null ? claim.position() : state.position();
-      states.put(run.subscription(), new State(index, position));
+      states.put(
+          run.subscription(),
+          new State(index, position, state != null && claim.keepsKeys() ? state.keys() : null));
       began.put(new Owner(name, index), position);
       reached.put(new Owner(name, index), position);
       return;
@@ -101,14 +104,8 @@ public final class Positions {
     Map<SubscriptionId, Long> old = of(seek.group());
     switch (seek.mode()) {
       case MOVE -> old.keySet().forEach(slice -> disown(slice, seek.position()));
-      case REWIND -> old.forEach((slice, at) -> disown(slice, Math.min(at, seek.position())));
-      case SKIP ->
-          old.forEach(
-              (slice, position) -> {
-                if (position == seek.position()) {
-                  disown(slice, position + 1);
-                }
-              });
+      case REWIND -> old.keySet().forEach(slice -> rewind(slice, seek.position()));
+      case SKIP -> old.keySet().forEach(slice -> skip(slice, seek.position()));
       case SLICE -> {
         if (old.size() != seek.slices()) {
           long lowest = old.values().stream().min(Long::compare).orElse(seek.position());
@@ -143,8 +140,33 @@ public final class Positions {
     starts.forEach(this::disown);
   }
 
+  private void rewind(SubscriptionId slice, long offset) {
+    State state = Objects.requireNonNull(states.get(slice));
+    KeyProgress keys = state.keys();
+    long position = Math.min(state.position(), offset);
+    states.put(
+        slice,
+        new State(UNOWNED, position, beyond(position, keys == null ? null : keys.before(offset))));
+  }
+
+  private void skip(SubscriptionId slice, long offset) {
+    State state = Objects.requireNonNull(states.get(slice));
+    KeyProgress keys = state.keys();
+    if (state.position() == offset || (keys != null && keys.isNext(offset))) {
+      long position = state.position() == offset ? offset + 1 : state.position();
+      states.put(
+          slice,
+          new State(
+              UNOWNED, position, beyond(position, keys == null ? null : keys.afterSkip(offset))));
+    }
+  }
+
+  private static @Nullable KeyProgress beyond(long position, @Nullable KeyProgress keys) {
+    return keys == null || keys.ahead() <= position ? null : keys.from(position);
+  }
+
   private void disown(SubscriptionId slice, long position) {
-    states.put(slice, new State(UNOWNED, position));
+    states.put(slice, new State(UNOWNED, position, null));
   }
 
   /** The committed offset of each slice of a group. */
@@ -156,11 +178,21 @@ public final class Positions {
 
   private void move(long index, ControlRun.Position moved, @Nullable State state) {
     String name = moved.subscription().toString();
+    KeyProgress old = state == null ? null : state.keys();
+    KeyProgress keys = moved.keys();
+    boolean hasNewerKeys = keys != null && (old == null || old.sequence() < keys.sequence());
     Violation.unless(
-        state != null && state.position() < moved.position(),
+        state != null
+            && (state.position() < moved.position()
+                || (state.position() == moved.position() && hasNewerKeys)),
         "PositionsMoveForward",
         () -> "entry " + index + " holds " + moved + " after " + state);
-    states.put(moved.subscription(), new State(moved.generation(), moved.position()));
+    states.put(
+        moved.subscription(),
+        new State(
+            moved.generation(),
+            moved.position(),
+            beyond(moved.position(), keys == null ? old : keys)));
     reached.put(new Owner(name, moved.generation()), moved.position());
   }
 

@@ -128,6 +128,18 @@ public final class ConsumerMutants {
                       "known.position() == offset ? offset + 1 : known.position()",
                       "offset + 1"),
               Mutant.of(
+                  "an ordinary claim keeps the waiting keys",
+                  "after an older consumer has repeated some records of a key, the rest are not repeated",
+                  TABLE,
+                  "} else if (claim.keepsKeys()) {",
+                  "} else if (index > 0) {"),
+              Mutant.of(
+                  "a waiting key does not note its later records",
+                  "those records are lost",
+                  "handles/consume/delivery/WaitingKeys.java",
+                  "if (key != null) {",
+                  "if (key != null && key.isInPass) {"),
+              Mutant.of(
                   "a position that has passed only other slices' records is not committed",
                   "a slice without records holds back trimming",
                   "handles/consume/GroupConsumer.java",

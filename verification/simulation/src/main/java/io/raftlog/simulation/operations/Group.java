@@ -5,8 +5,10 @@ import io.raftlog.ConsumerFeed;
 import io.raftlog.LogRecord;
 import io.raftlog.NodeClosedException;
 import io.raftlog.RaftLog;
+import io.raftlog.RetryLaterException;
 import io.raftlog.StartAt;
 import io.raftlog.SubscriptionFencedException;
+import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.format.entry.ControlRun.Seek.Mode;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.replica.Replica;
@@ -63,6 +65,9 @@ final class Group {
   final List<Handled> handled = new ArrayList<>();
   final List<Order> orders = new ArrayList<>();
 
+  /** Whether the handler lets single keys wait, which gives up the order within a slice. */
+  final boolean hasWaitingKeys;
+
   /** The slice count that new consumers are configured with. */
   int slices;
 
@@ -73,6 +78,7 @@ final class Group {
   private final double churn;
   private final double failures;
   private final double seeks;
+  private final double keyWaits;
   private final long handlerNanos;
 
   /** The group's simulated database, or null if its consumers use no external store. */
@@ -93,6 +99,9 @@ final class Group {
     this.failures = random.pick(List.of(0.0, 0.02, 0.1));
     this.seeks = random.pick(List.of(0.005, 0.02, 0.05));
     this.handlerNanos = random.logUniform(Site.MILLI, 300 * Site.MILLI);
+    this.keyWaits = random.pick(List.of(0.0, 0.1, 0.4));
+    // A consumer with a store asks for such waits too, but must keep the order of its slices.
+    this.hasWaitingKeys = keyWaits > 0 && !hasStore;
   }
 
   /**
@@ -119,6 +128,9 @@ final class Group {
     }
     if (random.chance(0.2)) {
       skipBlocked(process, log);
+    }
+    if (hasWaitingKeys && !site.isHealed && random.chance(0.05)) {
+      claimLikeLastRelease(process, log);
     }
   }
 
@@ -191,6 +203,14 @@ final class Group {
       call.returned().completeExceptionally(refusal);
       throw refusal;
     }
+    if (keyWaits > 0 && !site.isHealed && random.chance(keyWaits)) {
+      note("waitForKey", process, "");
+      RetryLaterException later =
+          RetryLaterException.forKey(
+              "the key is down", Duration.ofMillis(random.logUniform(100, 8_000)));
+      call.returned().completeExceptionally(later);
+      throw later;
+    }
     if (store != null) {
       store.apply(StoreBatch.of(records));
     }
@@ -217,6 +237,21 @@ final class Group {
     if (!site.isHealed && random.chance(0.5)) {
       process.deliveries.execute(
           () -> seek(process, log), random.logUniform(Site.MILLI, 100 * Site.MILLI));
+    }
+  }
+
+  /**
+   * Claims a slice with waiting keys as a consumer of the last release does, which ignores those
+   * keys. That consumer may repeat any records before it dies, so the next owner must repeat all.
+   */
+  private void claimLikeLastRelease(NodeProcess process, Replica log) {
+    int count = Math.max(1, log.positions().slicesOf(id).size());
+    SubscriptionId slice = id.slice(random.nextInt(count), count);
+    Subscribed known = log.positions().get(slice);
+    if (known != null && known.keys() != null) {
+      note("ordinaryClaim", process, slice.toString());
+      long nonce = random.between(1, Integer.MAX_VALUE);
+      var unused = log.appends().append(new ControlRun.Claim(slice, known.generation(), nonce, 0));
     }
   }
 

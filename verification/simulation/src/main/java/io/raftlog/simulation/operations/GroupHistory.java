@@ -48,7 +48,10 @@ final class GroupHistory {
     /** The committed offsets of the slices that earlier slice-count changes have replaced. */
     final Map<SubscriptionId, Long> earlier;
 
-    Owner(String session, long began, Map<SubscriptionId, Long> earlier) {
+    final KeyOrder.Tenure keys;
+
+    Owner(String session, long began, Map<SubscriptionId, Long> earlier, KeyOrder.Tenure keys) {
+      this.keys = keys;
       this.earlier = Map.copyOf(earlier);
       this.session = session;
       this.began = began;
@@ -67,6 +70,7 @@ final class GroupHistory {
   private final Map<SubscriptionId, Long> earlier = new HashMap<>();
   private final Map<SubscriptionId, Long> confirmed = new HashMap<>();
   private final List<LogRecord> records = new ArrayList<>();
+  private final KeyOrder keys = new KeyOrder(records);
   private final Map<Claimed, Owner> owners = new LinkedHashMap<>();
   private final Map<SeekKey, List<Long>> seeks = new LinkedHashMap<>();
 
@@ -82,13 +86,17 @@ final class GroupHistory {
    * it.
    */
   static int sliceOf(LogRecord record, int slices) {
+    return (int) (hashOf(record) % slices);
+  }
+
+  static long hashOf(LogRecord record) {
     ByteBuffer key = record.key();
     if (key == null) {
-      return (int) (record.offset() % slices);
+      return record.offset();
     }
     CRC32C crc = new CRC32C();
     crc.update(key);
-    return (int) (((crc.getValue() * 0x9E3779B97F4A7C15L) >>> 32) % slices);
+    return (crc.getValue() * 0x9E3779B97F4A7C15L) >>> 32;
   }
 
   private void add(LogEntry entry) {
@@ -104,6 +112,7 @@ final class GroupHistory {
                 : null;
         if (!wasThere || mode == Mode.MOVE) {
           earlier.clear();
+          keys.clear();
         } else if (mode == Mode.REWIND && control instanceof ControlRun.Seek rewind) {
           earlier.replaceAll((slice, at) -> Math.min(at, rewind.position()));
         } else if (mode == Mode.RESLICE) {
@@ -145,6 +154,7 @@ final class GroupHistory {
     SubscriptionId slice = run.subscription();
     if (run instanceof ControlRun.Seek seek && seek.group().equals(group.id)) {
       world.counters.add("consumer.log." + seek.mode());
+      keys.add(seek);
       seeks
           .computeIfAbsent(
               new SeekKey(sessionOf(seek.nonce()), seek.mode()), k -> new ArrayList<>())
@@ -156,11 +166,15 @@ final class GroupHistory {
       Owner previous = owners.get(new Claimed(slice, claim.replaces()));
       String session = sessionOf(claim.nonce());
       session = session.isEmpty() && previous != null ? previous.session : session;
-      owners.put(new Claimed(slice, index), new Owner(session, position, earlier));
+      owners.put(new Claimed(slice, index), new Owner(session, position, earlier, keys.add(claim)));
     } else if (run instanceof ControlRun.Position moved) {
       Owner owner = owners.get(new Claimed(slice, moved.generation()));
       if (owner != null) {
         owner.committed = moved.position();
+        if (moved.keys() != null) {
+          world.counters.add("consumer.log.waitingKeys");
+          owner.keys.add(moved);
+        }
         long stored = confirmed.getOrDefault(slice, ControlRun.UNTRACKED);
         owner.confirmed = stored == ControlRun.UNTRACKED ? Long.MAX_VALUE : stored;
       }
@@ -175,6 +189,10 @@ final class GroupHistory {
     group.handled.forEach(this::check);
     owners.forEach(
         (claimed, owner) -> {
+          if (group.hasWaitingKeys) {
+            owner.keys.checkCommits(owed(claimed.slice(), owner), owner.committed, claimed);
+            return;
+          }
           long unhandled = next(claimed.slice(), owner, owner.handled);
           Violation.unless(
               owner.committed <= unhandled,
@@ -195,6 +213,28 @@ final class GroupHistory {
         call.beganNanos() >= owner.idleSinceNanos,
         "SlicesStayInOrder",
         () -> group.storageId + ": the call before has not returned: " + call);
+    if (group.hasWaitingKeys) {
+      owner.keys.check(owed(call.slice(), owner), call);
+      if (!call.returned().isCompletedExceptionally()) {
+        owner.idleSinceNanos = call.returned().getNow(Long.MAX_VALUE);
+      }
+    } else {
+      checkSliceOrder(call, owner);
+    }
+  }
+
+  /** The records of a slice that no committed offset covered when an owner claimed it. */
+  private List<LogRecord> owed(SubscriptionId slice, Owner owner) {
+    List<LogRecord> owed = new ArrayList<>();
+    for (long at = next(slice, owner, owner.began);
+        at < records.size();
+        at = next(slice, owner, at + 1)) {
+      owed.add(records.get((int) at));
+    }
+    return owed;
+  }
+
+  private void checkSliceOrder(Group.Handled call, Owner owner) {
     long from = owner.handled;
     for (long offset : call.offsets()) {
       long due = next(call.slice(), owner, from);

@@ -5,6 +5,7 @@ import io.raftlog.ConsumerFeed;
 import io.raftlog.DeadLetter;
 import io.raftlog.LogRecord;
 import io.raftlog.RaftLog;
+import io.raftlog.RetryLaterException;
 import io.raftlog.StartAt;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.cluster.SeededRandom;
@@ -36,6 +37,11 @@ final class QueueGroup {
   private final Map<NodeProcess, ConsumerFeed> feeds = new LinkedHashMap<>();
   private final Set<Long> handled = new HashSet<>();
 
+  /** The offsets whose key has waited. Each record makes its key wait at most once. */
+  private final Set<Long> postponed = new HashSet<>();
+
+  private final double keyWaits;
+
   QueueGroup(World world, String logId, String name) {
     this.world = world;
     this.random = world.newRandom();
@@ -49,6 +55,7 @@ final class QueueGroup {
             .withBackoff(Duration.ofMillis(10), Duration.ofMillis(200))
             .withAttempts(3)
             .withDeadLetters(Queues.DEAD_LETTERS);
+    this.keyWaits = random.pick(List.of(0.0, 0.2));
   }
 
   boolean runsOn(NodeProcess process) {
@@ -65,6 +72,11 @@ final class QueueGroup {
 
   private void handle(NodeProcess process, List<LogRecord> records) {
     process.deliveries.maybeSleep(random.exponential(20 * Site.MILLI));
+    if (random.chance(keyWaits) && postponed.add(records.get(0).offset())) {
+      world.counters.add("queue.waitForKey");
+      throw RetryLaterException.forKey(
+          "the key is down", Duration.ofMillis(random.between(100, 500)));
+    }
     if (records.stream().anyMatch(Application::isBad)) {
       throw new IllegalArgumentException("the record is empty");
     }

@@ -20,6 +20,9 @@ class FailureRuleTest {
           ENVIRONMENT, 5,       false,     WAIT
           INSTANCE,    1,       false,     WAIT
           INSTANCE,    5,       false,     WAIT
+          KEY,         5,       false,     SPLIT_BATCH
+          KEY,         1,       false,     PARK_KEY
+          KEY,         1,       true,      PARK_KEY
           EXCEPTION,   1,       true,      HAND_OVER
           EXCEPTION,   5,       true,      HAND_OVER
           ENVIRONMENT, 1,       true,      WAIT
