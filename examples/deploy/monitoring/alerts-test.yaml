@@ -162,6 +162,57 @@ tests:
         exp_samples:
           - {labels: '{alertname="RaftLogConsumerBlocked", job="raft", log="a", subscription="s"}', value: 1}
           - {labels: '{alertname="RaftLogOutboxBlocked", job="shop", log="a", subscription="outbox/shop"}', value: 1}
+  - name: a group with waiting keys is judged by its other keys
+    interval: 1m
+    input_series:
+      - {series: 'raftlog_leader{job="raft", log="a"}', values: '1+0x30'}
+      - {series: 'raftlog_log_ready{job="raft", log="a"}', values: '1+0x30'}
+      - {series: 'raftlog_subscription_lag{job="raft", log="a", subscription="idle"}', values: '8+0x30'}
+      - {series: 'raftlog_subscription_position{job="raft", log="a", subscription="idle"}', values: '1+0x30'}
+      - {series: 'raftlog_subscription_lag_time_seconds{job="raft", log="a", subscription="idle"}', values: '3600+60x30'}
+      - {series: 'raftlog_subscription_waiting_age_seconds{job="raft", log="a", subscription="idle"}', values: '3600+60x30'}
+      - {series: 'raftlog_subscription_ahead_lag{job="raft", log="a", subscription="idle"}', values: '0+0x30'}
+      - {series: 'raftlog_subscription_ahead_position{job="raft", log="a", subscription="idle"}', values: '9+0x30'}
+      - {series: 'raftlog_subscription_ahead_lag_time_seconds{job="raft", log="a", subscription="idle"}', values: '0+0x30'}
+      - {series: 'raftlog_subscription_lag{job="raft", log="a", subscription="busy"}', values: '8+0x30'}
+      - {series: 'raftlog_subscription_position{job="raft", log="a", subscription="busy"}', values: '1+0x30'}
+      - {series: 'raftlog_subscription_lag_time_seconds{job="raft", log="a", subscription="busy"}', values: '3600+60x30'}
+      - {series: 'raftlog_subscription_waiting_age_seconds{job="raft", log="a", subscription="busy"}', values: '3600+60x30'}
+      - {series: 'raftlog_subscription_ahead_lag{job="raft", log="a", subscription="busy"}', values: '3+0x30'}
+      - {series: 'raftlog_subscription_ahead_position{job="raft", log="a", subscription="busy"}', values: '9+5x30'}
+      - {series: 'raftlog_subscription_ahead_lag_time_seconds{job="raft", log="a", subscription="busy"}', values: '1+0x30'}
+      - {series: 'raftlog_subscription_lag{job="raft", log="a", subscription="stuck"}', values: '8+0x30'}
+      - {series: 'raftlog_subscription_position{job="raft", log="a", subscription="stuck"}', values: '1+0x30'}
+      - {series: 'raftlog_subscription_lag_time_seconds{job="raft", log="a", subscription="stuck"}', values: '3600+60x30'}
+      - {series: 'raftlog_subscription_waiting_age_seconds{job="raft", log="a", subscription="stuck"}', values: '3600+60x30'}
+      - {series: 'raftlog_subscription_ahead_lag{job="raft", log="a", subscription="stuck"}', values: '3+0x30'}
+      - {series: 'raftlog_subscription_ahead_position{job="raft", log="a", subscription="stuck"}', values: '9+0x30'}
+      - {series: 'raftlog_subscription_ahead_lag_time_seconds{job="raft", log="a", subscription="stuck"}', values: '0+60x30'}
+      - {series: 'raftlog_subscription_lag{job="raft", log="a", subscription="slow"}', values: '8+0x30'}
+      - {series: 'raftlog_subscription_position{job="raft", log="a", subscription="slow"}', values: '1+0x30'}
+      - {series: 'raftlog_subscription_lag_time_seconds{job="raft", log="a", subscription="slow"}', values: '3600+60x30'}
+      - {series: 'raftlog_subscription_waiting_age_seconds{job="raft", log="a", subscription="slow"}', values: '3600+60x30'}
+      - {series: 'raftlog_subscription_ahead_lag{job="raft", log="a", subscription="slow"}', values: '3+1x30'}
+      - {series: 'raftlog_subscription_ahead_position{job="raft", log="a", subscription="slow"}', values: '9+5x30'}
+      - {series: 'raftlog_subscription_ahead_lag_time_seconds{job="raft", log="a", subscription="slow"}', values: '400+10x30'}
+      - {series: 'raftlog_subscription_lag{job="raft", log="a", subscription="day"}', values: '8+0x30'}
+      - {series: 'raftlog_subscription_position{job="raft", log="a", subscription="day"}', values: '1+0x30'}
+      - {series: 'raftlog_subscription_lag_time_seconds{job="raft", log="a", subscription="day"}', values: '86400+60x30'}
+      - {series: 'raftlog_subscription_waiting_age_seconds{job="raft", log="a", subscription="day"}', values: '86400+60x30'}
+      - {series: 'raftlog_subscription_ahead_lag{job="raft", log="a", subscription="day"}', values: '0+0x30'}
+      - {series: 'raftlog_subscription_ahead_position{job="raft", log="a", subscription="day"}', values: '9+0x30'}
+      - {series: 'raftlog_subscription_ahead_lag_time_seconds{job="raft", log="a", subscription="day"}', values: '0+0x30'}
+      - {series: 'raftlog_subscription_lag{job="raft", log="a", subscription="old"}', values: '8+0x30'}
+      - {series: 'raftlog_subscription_position{job="raft", log="a", subscription="old"}', values: '1+0x30'}
+      - {series: 'raftlog_subscription_lag_time_seconds{job="raft", log="a", subscription="old"}', values: '3600+60x30'}
+    promql_expr_test:
+      - expr: count without (alertstate, severity) (last_over_time(ALERTS{alertstate="firing"}[1h]))
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="RaftLogSubscriptionStuck", job="raft", log="a", subscription="stuck"}', value: 1}
+          - {labels: '{alertname="RaftLogSubscriptionStuck", job="raft", log="a", subscription="old"}', value: 1}
+          - {labels: '{alertname="RaftLogGroupBehind", job="raft", log="a", subscription="slow"}', value: 1}
+          - {labels: '{alertname="RaftLogKeyWaiting", job="raft", log="a", subscription="day"}', value: 1}
   - name: a blocked group does not hide a listener that may use another cluster
     interval: 1m
     input_series:

@@ -1,6 +1,7 @@
 package io.raftlog;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -29,6 +30,9 @@ import java.util.OptionalLong;
  *     most about 25 of them, so a record that is not listed may still be failing
  * @param outboxBacklog the last count of the rows in the transactional outbox that the consumer's
  *     group relays; empty for any other consumer, or if this instance cannot count the rows
+ * @param nextAttempt when the record that {@code problem} describes is retried, by the consumer's
+ *     clock; empty unless its slice is in a backoff or a requested wait. For waiting keys, see
+ *     {@link GroupStatus#waitingKeys}
  */
 public record ConsumerStatus(
     String name,
@@ -42,7 +46,8 @@ public record ConsumerStatus(
     String problem,
     ProblemKind problemKind,
     List<FailingRecord> failingRecords,
-    Optional<OutboxBacklog> outboxBacklog) {
+    Optional<OutboxBacklog> outboxBacklog,
+    Optional<Instant> nextAttempt) {
   /** What a consumer does. */
   public enum State {
     /**

@@ -51,5 +51,11 @@ public enum ProblemKind {
   INSTANCE,
 
   /** Any other problem, such as a missing dead-letter log, permission or leader. */
-  OTHER
+  OTHER,
+
+  /**
+   * Some keys wait after {@link RetryLaterException#forKey}, and the other keys continue. A slice
+   * that has reached the limit of waiting keys reports {@link #ENVIRONMENT} instead.
+   */
+  WAITING_KEYS
 }

@@ -146,7 +146,7 @@ class WaitingKeysContractTest {
         .returns(State.ACTIVE, ConsumerStatus::state)
         .returns(0L, ConsumerStatus::failures)
         .returns(
-            "retry later at offset 0: no endpoint; 1 key waits in slice 0, and its other keys continue",
+            "retry later for a key at offset 0: no endpoint; 1 key waits in slice 0, and its other keys continue",
             ConsumerStatus::problem);
     recoverAndExpect(0L, 2L, 4L);
     soon(() -> feed.status().problem().isEmpty());

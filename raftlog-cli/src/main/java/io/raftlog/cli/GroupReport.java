@@ -49,6 +49,13 @@ final class GroupReport {
     return view.group(log, name);
   }
 
+  /** Returns the groups with waiting keys of one log, or of all logs if {@code log} is null. */
+  List<GroupsView.Group> withWaitingKeys(@Nullable String log) {
+    return view.groups().stream()
+        .filter(each -> each.waitingKeys() != null && (log == null || each.log().equals(log)))
+        .toList();
+  }
+
   @Nullable String lagTime(String log, String name) {
     return group(log, name).map(GroupsView.Group::lagMillis).map(Values::age).orElse(null);
   }

@@ -28,6 +28,7 @@ final class GroupMeters {
   private final KeyedGauges<Tags> sliceLags;
   private final KeyedGauges<String> lagTimes;
   private final KeyedGauges<Tags> deadLetters;
+  private final WaitingKeyMeters waitingKeys;
 
   /**
    * The backlog measurement in progress. The next refresh collects its result, so that a slow disk
@@ -45,13 +46,12 @@ final class GroupMeters {
         KeyedGauges.byTags(
             meters, "raftlog.subscription.slice.lag", "Offsets after the slice's committed offset");
     lagTimes =
-        new KeyedGauges<>(
-            name -> meters.newGroup(GROUP, name),
-            (row, millis) ->
-                row.seconds(
-                    "raftlog.subscription.lag.time",
-                    "Age of the record at the committed offset",
-                    () -> millis.doubleValue() / 1_000));
+        KeyedGauges.ofMillis(
+            meters,
+            "raftlog.subscription.lag.time",
+            "Age of the record at the committed offset",
+            GROUP);
+    waitingKeys = new WaitingKeyMeters(meters);
     deadLetters =
         KeyedGauges.byTags(
             meters,
@@ -66,6 +66,7 @@ final class GroupMeters {
         // No measurement is available. Remove the lag times but keep the dead-letter gauges, so
         // that a failed read does not clear an alert.
         lagTimes.show(Map.of());
+        waitingKeys.showAges(Map.of());
       } else {
         showBacklog(member, ModuleWaits.join(measurement));
       }
@@ -92,12 +93,14 @@ final class GroupMeters {
     flags.keySet().removeIf(DeadLetter::isReplayBookmark);
     paused.show(flags);
     sliceLags.show(lags);
+    waitingKeys.showGroups(groups);
   }
 
   private void showBacklog(RaftLogNode member, Backlog backlog) {
     Map<String, Long> millis = new HashMap<>();
     backlog.lagTimes().forEach((name, time) -> millis.put(name, time.toMillis()));
     lagTimes.show(millis);
+    waitingKeys.showAges(backlog.keyAges());
     Map<Tags, Long> counts = new HashMap<>();
     backlog
         .deadLetters()
@@ -114,6 +117,7 @@ final class GroupMeters {
   void remove() {
     showGroups(List.of(), 0);
     lagTimes.show(Map.of());
+    waitingKeys.showAges(Map.of());
     deadLetters.show(Map.of());
   }
 }

@@ -30,6 +30,14 @@ final class KeyedGauges<K> {
         key -> parent.newGroup(tag, key), (row, value) -> row.gauge(name, description, value::get));
   }
 
+  /** Time gauges whose key is the value of one tag, and whose values are given in milliseconds. */
+  static KeyedGauges<String> ofMillis(
+      MeterGroup parent, String name, String description, String tag) {
+    return new KeyedGauges<>(
+        key -> parent.newGroup(tag, key),
+        (row, millis) -> row.seconds(name, description, () -> millis.doubleValue() / 1_000));
+  }
+
   static KeyedGauges<Tags> byTags(MeterGroup parent, String name, String description) {
     return new KeyedGauges<Tags>(
         parent::newGroup, (row, value) -> row.gauge(name, description, value::get));

@@ -24,6 +24,7 @@ import io.raftlog.RaftLog;
 import io.raftlog.RaftLogClient;
 import io.raftlog.RaftLogNode;
 import io.raftlog.ReadOptions;
+import io.raftlog.RetryLaterException;
 import io.raftlog.StateMachine;
 import io.raftlog.Subscription;
 import io.raftlog.memory.MemoryNetwork;
@@ -398,7 +399,7 @@ class RaftLogMetricsTest {
   void shouldAgreeWithDocsDashboardAndAlerts() throws Exception {
     RaftLogNode leader = startWithMetrics(2);
     leader.log("orders").subscription("s").get();
-    failTwoRecords(leader);
+    letAKeyWait(failTwoRecords(leader));
     try (RaftLogClient client = clientOf(leader)) {
       client.log("orders").read(0).get();
     }
@@ -444,6 +445,32 @@ class RaftLogMetricsTest {
             });
     node.log("failed").trimBefore(2).get();
     until(() -> gauge("raftlog.subscription.dead.letters") == 0);
+  }
+
+  @Test
+  void shouldShowWaitingKeysAndTheLagOfTheOtherKeys() throws Exception {
+    letAKeyWait(failTwoRecords(startWithMetrics(1)));
+
+    await()
+        .ignoreExceptions()
+        .untilAsserted(
+            () -> {
+              assertThat(gauge("raftlog.subscription.waiting.keys")).isEqualTo(2);
+              assertThat(gauge("raftlog.subscription.waiting.offset")).isZero();
+              assertThat(gauge("raftlog.subscription.waiting.age")).isBetween(0.001, 60.0);
+              assertThat(gauge("raftlog.subscription.ahead.position")).isEqualTo(2);
+              assertThat(gauge("raftlog.subscription.ahead.lag")).isZero();
+              assertThat(gauge("raftlog.subscription.ahead.lag.time")).isZero();
+            });
+  }
+
+  private static void letAKeyWait(RaftLog log) {
+    log.consume(
+        "webhooks",
+        ConsumeOptions.DEFAULT.withSlices(2),
+        record -> {
+          throw RetryLaterException.forKey("no endpoint", Duration.ofSeconds(1));
+        });
   }
 
   private static RaftLog failTwoRecords(RaftLogNode node) throws Exception {

@@ -52,7 +52,7 @@ class StatusGoldenTest {
   /** The fields whose values differ between runs. Only their types are compared. */
   private static final Pattern VARYING =
       Pattern.compile(
-          ".*\\.(\\w*[dD]elayMillis|connectedMillis|address|formationId|failures|retainedBytes|term)|.*consumers.*\\.problem");
+          ".*\\.(\\w*[dD]elayMillis|connectedMillis|nextAttemptMillis|address|formationId|failures|retainedBytes|term)|.*consumers.*\\.problem");
 
   private final ObjectMapper json = new ObjectMapper();
   private final HttpClient http = HttpClient.newHttpClient();

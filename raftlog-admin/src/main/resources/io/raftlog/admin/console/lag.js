@@ -29,11 +29,11 @@ export function outboxOf(group) {
 
 /**
  * Returns the lag of the slowest slice. Slices share the log's offsets, so their lags do not add up. An outbox lags by
- * its due rows instead, which are not in the log yet.
+ * its due rows instead, which are not in the log yet. Waiting keys do not count.
  * @param {Group} group
  */
 export function lagOf(group) {
-  return outboxOf(group)?.backlog ?? maxLag(group.slices.map((slice) => slice.lag));
+  return outboxOf(group)?.backlog ?? group.waitingKeys?.aheadLag ?? maxLag(group.slices.map((slice) => slice.lag));
 }
 
 /** @param {Group} group */
@@ -47,6 +47,7 @@ export function lagText(group) {
  * @param {Group} group
  */
 export function millisBehind(group) {
+  if (group.waitingKeys) return group.waitingKeys.aheadLagMillis;
   return isOutbox(group) ? outboxOf(group)?.oldestMillis : group.lagMillis;
 }
 

@@ -2,8 +2,8 @@
 /** @import { Consumer, Group, View } from "./types.js" */
 import { pauseOrResumeButton, skipButton, skipTrimmedButton } from "./changes.js";
 import { groupFindings, hasFinding } from "./findings.js";
-import { count, duration } from "./format.js";
-import { isOutbox, lagBar, lagOf, lagPlot, lagText, millisBehind } from "./lag.js";
+import { count, dateTimeInSeconds, duration } from "./format.js";
+import { isOutbox, lagBar, lagOf, lagPlot, lagText, maxLag, millisBehind } from "./lag.js";
 import { logLink, offsetLink, traceLink } from "./links.js";
 import { html } from "./lit-html.js";
 import { sortableTable, table } from "./table.js";
@@ -35,6 +35,7 @@ export function groupView({ log = "", name = "" }) {
         "Pending dead letters": pendingDeadLetters(group, overview),
       }),
       groupFindings(group, overview),
+      waitingKeysCard(group),
       problemsCard(group, hasLost ? logStart : 0n),
       otherFailuresCard(group, logStart),
       html`<div class="columns">
@@ -44,6 +45,29 @@ export function groupView({ log = "", name = "" }) {
       card("Consumers", consumersTable(group.consumers)),
     ];
   };
+}
+
+/** @param {Group} group */
+function waitingKeysCard({ log, waitingKeys }) {
+  if (!waitingKeys) return "";
+  return card(
+    "Waiting keys",
+    table(
+      [waitingKeys],
+      [
+        ["Keys", (keys) => count(keys.count), "number"],
+        ["Oldest record", (keys) => traceLink(log, keys.oldestOffset), "nowrap"],
+        ["Age", (keys) => duration(keys.oldestMillis), "nowrap"],
+        ["Next attempt", (keys) => nextAttempt(keys) || "within seconds", "wide"],
+      ],
+    ),
+    html`<span class="muted">The lag on this page is that of the other keys</span>`,
+  );
+}
+
+/** @param {{nextAttemptMillis?: bigint}} wait */
+function nextAttempt({ nextAttemptMillis }) {
+  return nextAttemptMillis === undefined ? "" : dateTimeInSeconds(Number(nextAttemptMillis));
 }
 
 /**
@@ -71,6 +95,7 @@ function problemsCard(group, firstOffset) {
     table(affected, [
       ["Instance", (consumer) => consumer.node],
       ["Problem", (consumer) => consumer.problem, "wide"],
+      ["Next attempt", nextAttempt, "nowrap"],
       ["Offset", blockingRecord, "nowrap"],
     ]),
   );
@@ -107,7 +132,11 @@ function slicesTable(group) {
   const longest = lagOf(group);
   /** @param {{slice: bigint}} row */
   const owner = ({ slice }) => group.consumers.find((consumer) => consumer.slices.includes(slice))?.node;
-  return sortableTable("slices", group.slices, [
+  const slices = group.slices.map((row) => {
+    const ahead = group.waitingKeys?.aheadOffsets[Number(row.slice)] ?? row.position;
+    return { ...row, lag: maxLag([row.lag - (ahead - row.position)]) };
+  });
+  return sortableTable("slices", slices, [
     ["Slice", (row) => row.slice, "number"],
     ["Owner", (row) => owner(row) ?? badge("neutral", "None"), "nowrap", (row) => owner(row)],
     ["Committed offset", (row) => offsetLink(group.log, row.position), "number", (row) => row.position],

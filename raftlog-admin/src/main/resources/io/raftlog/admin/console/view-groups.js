@@ -35,6 +35,7 @@ export function groupsView({ log }) {
       heading("Consumer groups", subtitle),
       list.render(worstFirst(groups, overview), (group) => `${group.name} ${group.log}`, [
         ...lagColumns(groups, overview),
+        ["Waiting keys", (group) => group.waitingKeys?.count ?? 0n, "number"],
         ["Consumers", (group) => group.consumers.length, "number"],
         [
           "Dead letters",
@@ -84,7 +85,7 @@ export function stateOf(group, overview) {
   if (group.consumers.some((consumer) => consumer.state === "ACTIVE")) {
     return millisBehind(group) === undefined && lagOf(group) > 0n ? STATES.unmeasured : STATES.active;
   }
-  return lagOf(group) > 0n ? STATES.abandoned : STATES.idle;
+  return lagOf(group) > 0n || group.waitingKeys ? STATES.abandoned : STATES.idle;
 }
 
 /** @param {Group} group @param {Overview} overview */

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.raftlog.DeadLetter;
 import io.raftlog.Feed;
+import io.raftlog.GroupStatus;
 import io.raftlog.LogRecord;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.RaftLog;
@@ -12,17 +13,22 @@ import io.raftlog.ReadResult;
 import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.internal.handles.ReplicaBackend;
 import io.raftlog.internal.replica.tables.PositionTable;
+import io.raftlog.internal.shared.Backlog.KeyAges;
 import io.raftlog.internal.shared.deadletters.DeadLetterSource.Name;
 import io.raftlog.internal.support.Futures;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,8 +44,10 @@ public final class BacklogScanner {
    *
    * @param endOffset the offset up to which the log was examined
    */
-  public record Result(
-      Map<String, Duration> lagTimes, Map<String, Map<String, Long>> deadLetters, long endOffset) {}
+  public record Result(Ages ages, Map<String, Map<String, Long>> deadLetters, long endOffset) {}
+
+  /** The parts of a {@link Result} that need the timestamps of records. */
+  public record Ages(Map<String, Duration> lagTimes, Map<String, KeyAges> keyAges) {}
 
   /** Identifies the state of the subscriptions' owners. A checkpoint replaces the table. */
   private record Owners(PositionTable table, long changes) {}
@@ -111,7 +119,7 @@ public final class BacklogScanner {
         completedFuture(endOffset)
             .thenCompose(end -> detectDeadLetters(end, executor))
             .thenCompose(done -> indexUpTo(endOffset, executor))
-            .thenCompose(done -> lagTimes())
+            .thenCompose(done -> measureAges())
             .thenApply(
                 times ->
                     new Result(
@@ -188,11 +196,21 @@ public final class BacklogScanner {
             executor);
   }
 
-  private CompletableFuture<Map<String, Duration>> lagTimes() {
+  private CompletableFuture<Ages> measureAges() {
     Map<String, Long> offsets = new HashMap<>(log.positions().groupPositions());
     offsets.keySet().removeIf(DeadLetter::isReplayBookmark);
-    offsets.replaceAll((name, offset) -> Math.max(offset, log.startOffset()));
-    Set<Long> distinct = Set.copyOf(offsets.values());
+    Map<String, GroupStatus.WaitingKeys> waiting = new HashMap<>();
+    if (!log.positions().groupsWithKeys().isEmpty()) {
+      api.groups()
+          .forEach(group -> group.waitingKeys().ifPresent(keys -> waiting.put(group.name(), keys)));
+    }
+    Set<Long> distinct = new HashSet<>(offsets.values());
+    for (GroupStatus.WaitingKeys keys : waiting.values()) {
+      distinct.add(keys.oldestOffset());
+      distinct.add(Collections.min(keys.aheadOffsets()));
+    }
+    long start = log.startOffset();
+    distinct = distinct.stream().map(offset -> Math.max(offset, start)).collect(Collectors.toSet());
     timestamps.keySet().retainAll(distinct);
     List<Long> missing =
         distinct.stream()
@@ -207,16 +225,26 @@ public final class BacklogScanner {
                   page ->
                       page.records().forEach(record -> timestamps.put(offset, record.timestamp())));
     }
-    return reads.thenApply(done -> ages(offsets));
+    return reads.thenApply(done -> ages(offsets, waiting, start));
   }
 
-  private Map<String, Duration> ages(Map<String, Long> offsets) {
+  private Ages ages(
+      Map<String, Long> offsets, Map<String, GroupStatus.WaitingKeys> waiting, long start) {
     long now = wallClock.getAsLong();
-    Map<String, Duration> ages = new HashMap<>();
-    offsets.forEach(
-        (name, offset) ->
-            ages.put(
-                name, Duration.ofMillis(Math.max(0, now - timestamps.getOrDefault(offset, now)))));
+    LongFunction<Duration> ageAt =
+        offset ->
+            Duration.ofMillis(
+                Math.max(0, now - timestamps.getOrDefault(Math.max(offset, start), now)));
+    Ages ages = new Ages(new HashMap<>(), new HashMap<>());
+    offsets.forEach((name, offset) -> ages.lagTimes().put(name, ageAt.apply(offset)));
+    waiting.forEach(
+        (name, keys) ->
+            ages.keyAges()
+                .put(
+                    name,
+                    new KeyAges(
+                        ageAt.apply(keys.oldestOffset()),
+                        ageAt.apply(Collections.min(keys.aheadOffsets())))));
     return ages;
   }
 

@@ -18,6 +18,10 @@ public final class ProblemTexts {
   public static final String HUNG = "the handler has not returned for a minute";
   public static final String HUNG_BATCH = "batch of offsets ";
   public static final String RETRY_LATER = "retry later";
+
+  /** Begins with {@link #RETRY_LATER}, so that release be8fe89e shows it as a requested wait. */
+  public static final String WAITING_KEYS = RETRY_LATER + " for a key";
+
   public static final String UNFIT = "this instance is unfit: ";
   public static final String UNFIT_STANDBY = "leaves its slices to other instances: ";
 
@@ -30,6 +34,7 @@ public final class ProblemTexts {
           Map.entry(COUNT_CHANGE_WAIT, ProblemKind.SLICE_COUNT_CHANGE),
           Map.entry(HUNG, ProblemKind.HUNG_HANDLER),
           Map.entry(HUNG_BATCH, ProblemKind.HUNG_HANDLER),
+          Map.entry(WAITING_KEYS, ProblemKind.WAITING_KEYS),
           Map.entry(RETRY_LATER, ProblemKind.ENVIRONMENT),
           Map.entry(UNFIT, ProblemKind.INSTANCE),
           Map.entry(UNFIT_STANDBY, ProblemKind.INSTANCE));

@@ -50,6 +50,7 @@ public record ConsumerProblem(
   public static final Comparator<ConsumerProblem> URGENCY =
       Comparator.<ConsumerProblem, Boolean>comparing(problem -> !problem.isBlocking)
           .thenComparingLong(problem -> problem.offset.orElse(Long.MAX_VALUE))
+          .thenComparing(problem -> problem.kind == ProblemKind.WAITING_KEYS)
           .thenComparing(DELAY::equals);
 
   public ConsumerProblem {
@@ -137,7 +138,13 @@ public record ConsumerProblem(
             : keys == 1
                 ? "; %s key waits in slice %s, and its other keys continue"
                 : "; %s keys wait in slice %s, and its other keys continue";
-    return retryLater(offset, reason, isFull).withSuffix(suffix.formatted(keys, slice), MAX_CHARS);
+    ConsumerProblem problem =
+        isFull
+            ? retryLater(offset, reason, true)
+            : notice(
+                ProblemKind.WAITING_KEYS,
+                ProblemTexts.WAITING_KEYS + " at offset %s: %s".formatted(offset, reason));
+    return problem.withSuffix(suffix.formatted(keys, slice), MAX_CHARS);
   }
 
   /**

@@ -10,6 +10,7 @@ import io.raftlog.RaftLogNode;
 import io.raftlog.RaftLogs;
 import io.raftlog.StateStatus;
 import io.raftlog.internal.shared.LogReport;
+import io.raftlog.internal.shared.ModuleWaits;
 import io.raftlog.internal.shared.NodeInternals;
 import io.raftlog.internal.shared.ReplicaReport;
 import io.raftlog.spi.LogObserver;
@@ -27,6 +28,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +38,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Describes a node or client for the health indicator and the actuator endpoint. A report consists
  * of maps, lists, strings and numbers, which every JSON library writes in the same way.
- * Thread-safe. Building a report blocks only to query the backlog of an outbox.
+ * Thread-safe. Building a report blocks only to query the backlog of an outbox, and to read the age
+ * of a waiting record.
  */
 final class ActuatorReport {
   private final RaftLogs node;
@@ -219,7 +224,38 @@ final class ActuatorReport {
     report.put(
         "pausedSubscriptions",
         state.groups().stream().filter(GroupStatus::isPaused).map(GroupStatus::name).toList());
+    Map<String, Object> waiting = new TreeMap<>();
+    for (GroupStatus group : state.groups()) {
+      group.waitingKeys().ifPresent(keys -> waiting.put(group.name(), describeKeys(log, keys)));
+    }
+    if (!waiting.isEmpty()) {
+      report.put("waitingKeys", waiting);
+    }
     return report;
+  }
+
+  private static Map<String, Object> describeKeys(RaftLog log, GroupStatus.WaitingKeys keys) {
+    Map<String, Object> report = new LinkedHashMap<>();
+    report.put("count", keys.count());
+    report.put("oldestOffset", keys.oldestOffset());
+    ageMillis(log, keys.oldestOffset()).ifPresent(age -> report.put("oldestMillis", age));
+    keys.nextAttempt().ifPresent(time -> report.put("nextAttemptMillis", time.toEpochMilli()));
+    report.put("aheadLag", keys.aheadLag());
+    return report;
+  }
+
+  /** Returns a record's age, or empty if the record cannot be read within a second. */
+  private static Optional<Long> ageMillis(RaftLog log, long offset) {
+    try {
+      return ModuleWaits.get(log.read(offset, 1), 1, TimeUnit.SECONDS).records().stream()
+          .findFirst()
+          .map(record -> Math.max(0, System.currentTimeMillis() - record.timestamp()));
+    } catch (ExecutionException | TimeoutException e) {
+      return Optional.empty();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return Optional.empty();
+    }
   }
 
   private static Map<String, Object> describePeer(PeerStatus peer) {

@@ -12,6 +12,7 @@ import io.raftlog.Producer;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.Retention;
+import io.raftlog.RetryLaterException;
 import io.raftlog.Subscription;
 import io.raftlog.examples.console.DemoCluster;
 import java.io.BufferedReader;
@@ -67,6 +68,7 @@ public final class BrowserFixture {
                 List.of(message("123e4567-e89b-12d3-a456-426614174000", "{}")));
         case "fail on a long key" -> failOnLongKey(node.createLog("uploads").join());
         case "trim a reader's records" -> reader = trimAheadOfReader(node.createLog("events").join());
+        case "let a key wait" -> letKeyWait(node.createLog("hooks").join());
         case "move the reader" -> reader.commit(4).join();
         default -> throw new IllegalArgumentException("unknown command: " + command);
       }
@@ -106,6 +108,20 @@ public final class BrowserFixture {
   private static void failOnLongKey(RaftLog log) {
     append(log, List.of(message("TENANT_WAREHOUSE_MANAGEMENT_".repeat(8), "{\"pages\":12}")));
     log.consume("thumbnails_".repeat(8), DEAD_LETTERS, record -> failIf(true, "not an image"));
+  }
+
+  private static void letKeyWait(RaftLog log) {
+    append(log, numbered("tenant", 10));
+    log.consume(
+        "webhooks",
+        ConsumeOptions.DEFAULT.withSlices(2),
+        record -> {
+          if (record.offset() == 1) {
+            throw RetryLaterException.forKey("the endpoint is down", Duration.ofHours(1));
+          }
+        });
+    ConsumeOptions slow = ConsumeOptions.DEFAULT.withBackoff(Duration.ofHours(1), Duration.ofHours(1));
+    log.consume("audit", slow, record -> failIf(true, "no archive"));
   }
 
   private static Subscription trimAheadOfReader(RaftLog log) {

@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -31,6 +32,9 @@ final class GroupWarnings {
 
   /** The age of a group's oldest unhandled record above which the group gets a warning. */
   private static final Duration MAX_LAG = Duration.ofMinutes(5);
+
+  /** The age of a waiting key's oldest record above which the group gets a warning. */
+  private static final Duration MAX_KEY_WAIT = Duration.ofDays(1);
 
   private GroupWarnings() {}
 
@@ -63,6 +67,9 @@ final class GroupWarnings {
             nodes,
             (log, name) -> view.group(log, name).filter(GroupsView.Group::paused).isPresent()));
     warnings.addAll(lagWarnings(view, nodes, warnings));
+    view.groups().stream()
+        .filter(group -> logs.containsKey(group.log()))
+        .forEach(group -> keyWarning(group).ifPresent(warnings::add));
     if (!view.unmeasured().isEmpty()) {
       warnings.add(
           Finding.of(
@@ -71,6 +78,19 @@ final class GroupWarnings {
                       Words.count(view.unmeasured().size(), "log"), view.unmeasured().get(0))));
     }
     return warnings;
+  }
+
+  private static Optional<Finding> keyWarning(GroupsView.Group group) {
+    return Optional.ofNullable(group.waitingKeys())
+        .filter(
+            keys -> Objects.requireNonNullElse(keys.oldestMillis(), 0L) > MAX_KEY_WAIT.toMillis())
+        .map(
+            keys ->
+                Finding.ofGroup(
+                    group.log(),
+                    group.name(),
+                    "group %s of log %s has a waiting key whose record at offset %s is over a day old, and holds back retention. Fix the cause, or let the handler give up on old records"
+                        .formatted(group.name(), group.log(), keys.oldestOffset())));
   }
 
   private static String resumeAdvice(GroupsView.Group group) {
@@ -105,7 +125,7 @@ final class GroupWarnings {
   }
 
   private static Optional<String> slowWarning(GroupsView.Group group, NodeView.Log log) {
-    Long lagMillis = group.lagMillis();
+    Long lagMillis = group.millisBehind();
     if (lagMillis == null || lagMillis <= MAX_LAG.toMillis() || isDelayed(group, log)) {
       return Optional.empty();
     }

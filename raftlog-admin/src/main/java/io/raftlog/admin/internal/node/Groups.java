@@ -15,6 +15,7 @@ import io.raftlog.internal.shared.NodeInternals;
 import io.raftlog.internal.shared.deadletters.Redeliveries;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -25,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.jspecify.annotations.Nullable;
 
 /** Collects the state of all consumer groups of a node. Thread-safe. */
 public final class Groups {
@@ -39,10 +39,9 @@ public final class Groups {
       backlog.ifPresentOrElse(
           known -> view.deadLetters().addAll(deadLetters(node, log, known)),
           () -> view.unmeasured().add(log.id()));
-      Map<String, Duration> times = backlog.map(Backlog::lagTimes).orElse(Map.of());
       log.groups().stream()
           .filter(group -> !DeadLetter.isReplayBookmark(group.name()))
-          .forEach(group -> view.groups().add(group(log, group, times.get(group.name()))));
+          .forEach(group -> view.groups().add(group(log, group, backlog)));
     }
     view.deadLetters()
         .sort(
@@ -145,7 +144,7 @@ public final class Groups {
     return all;
   }
 
-  private static GroupsView.Group group(RaftLog log, GroupStatus group, @Nullable Duration lag) {
+  private static GroupsView.Group group(RaftLog log, GroupStatus group, Optional<Backlog> backlog) {
     long end = log.status().endOffset();
 
     List<GroupsView.Slice> slices = new ArrayList<>();
@@ -153,6 +152,29 @@ public final class Groups {
       slices.add(new GroupsView.Slice(slices.size(), offset, Math.max(0, end - offset)));
     }
     return new GroupsView.Group(
-        log.id(), group.name(), group.isPaused(), lag == null ? null : lag.toMillis(), slices);
+        log.id(),
+        group.name(),
+        group.isPaused(),
+        backlog
+            .map(known -> known.lagTimes().get(group.name()))
+            .map(Duration::toMillis)
+            .orElse(null),
+        slices,
+        group
+            .waitingKeys()
+            .map(keys -> waitingKeys(keys, backlog.map(known -> known.keyAges().get(group.name()))))
+            .orElse(null));
+  }
+
+  private static GroupsView.WaitingKeys waitingKeys(
+      GroupStatus.WaitingKeys keys, Optional<Backlog.KeyAges> ages) {
+    return new GroupsView.WaitingKeys(
+        keys.count(),
+        keys.oldestOffset(),
+        ages.map(known -> known.oldest().toMillis()).orElse(null),
+        keys.nextAttempt().map(Instant::toEpochMilli).orElse(null),
+        keys.aheadOffsets(),
+        keys.aheadLag(),
+        ages.map(known -> known.aheadLag().toMillis()).orElse(null));
   }
 }

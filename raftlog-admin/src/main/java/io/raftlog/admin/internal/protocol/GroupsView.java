@@ -11,14 +11,40 @@ import org.jspecify.annotations.Nullable;
  */
 public record GroupsView(
     List<Group> groups, List<DeadLetters> deadLetters, List<String> unmeasured) {
-  /** A consumer group. {@code lagMillis} is null if its log's backlog could not be read. */
+  /**
+   * A consumer group. {@code lagMillis} is null if its log's backlog could not be read, and {@code
+   * waitingKeys} is null if no key waits.
+   */
   public record Group(
-      String log, String name, boolean paused, @Nullable Long lagMillis, List<Slice> slices) {
+      String log,
+      String name,
+      boolean paused,
+      @Nullable Long lagMillis,
+      List<Slice> slices,
+      @Nullable WaitingKeys waitingKeys) {
+    /** Returns the lag of the keys that do not wait, as a time, or null if it is unknown. */
+    public @Nullable Long millisBehind() {
+      return waitingKeys == null ? lagMillis : waitingKeys.aheadLagMillis();
+    }
+
     /** Returns the committed offset of the slowest slice. */
     public long committedOffset() {
       return slices.stream().mapToLong(Slice::position).min().orElse(0);
     }
   }
+
+  /**
+   * The JSON form of {@link io.raftlog.GroupStatus.WaitingKeys}. The two ages are null if the log's
+   * backlog could not be read.
+   */
+  public record WaitingKeys(
+      int count,
+      long oldestOffset,
+      @Nullable Long oldestMillis,
+      @Nullable Long nextAttemptMillis,
+      List<Long> aheadOffsets,
+      long aheadLag,
+      @Nullable Long aheadLagMillis) {}
 
   /** A slice's committed offset, and its distance from the end of the log. */
   public record Slice(int slice, long position, long lag) {}

@@ -18,13 +18,16 @@ import io.raftlog.admin.internal.protocol.Problem;
 import io.raftlog.admin.internal.protocol.ProblemException;
 import io.raftlog.admin.internal.protocol.RecordView;
 import io.raftlog.admin.internal.protocol.TraceView;
+import io.raftlog.internal.shared.KeyStates;
 import io.raftlog.internal.shared.NodeInternals;
 import io.raftlog.internal.shared.deadletters.SkippedRecords;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.StringJoiner;
@@ -85,6 +88,9 @@ public final class Trace {
     // Read the committed offsets before the dead letters. A consumer writes them in the opposite
     // order, so a record that has just failed does not appear as committed.
     List<GroupStatus> groups = Groups.processing(log);
+    Map<String, KeyStates> keys = new HashMap<>();
+    groups.forEach(
+        group -> keys.put(group.name(), NodeInternals.of(node).keyStates(log.id(), group.name())));
     DeadLetterSearch deadLetters = new DeadLetterSearch(node, log, scan.matches(), request);
     List<String> notes = new ArrayList<>(deadLetters.run());
     if (request.flag("local") && !log.status().isReady()) {
@@ -99,7 +105,14 @@ public final class Trace {
       List<TraceView.Delivery> deliveries = new ArrayList<>();
       for (GroupStatus group : groups) {
         if (!DeadLetter.isReplayForOtherGroup(record, group.name())) {
-          deliveries.add(delivery(record, group, consumers, deadLetters, skips));
+          deliveries.add(
+              delivery(
+                  record,
+                  group,
+                  Objects.requireNonNull(keys.get(group.name())),
+                  consumers,
+                  deadLetters,
+                  skips));
         }
       }
       matches.add(
@@ -150,6 +163,7 @@ public final class Trace {
   private TraceView.Delivery delivery(
       LogRecord record,
       GroupStatus group,
+      KeyStates keys,
       List<ConsumerStatus> consumers,
       DeadLetterSearch deadLetters,
       @Nullable SkippedRecords skips)
@@ -159,9 +173,9 @@ public final class Trace {
     Optional<DeadLetterSearch.Found> failure = deadLetters.resultFor(group.name(), record.offset());
     StringJoiner detail = new StringJoiner("; ");
     TraceView.State state;
-    if (record.offset() >= position) {
+    if (record.offset() >= position && !keys.hasHandled(record)) {
       state = TraceView.State.WAITING;
-      detail.add(whyWaiting(record, group, consumers));
+      detail.add(whyWaiting(record, group, keys.waitOf(record), consumers));
     } else if (failure.isEmpty()) {
       state = TraceView.State.COMMITTED;
     } else {
@@ -195,11 +209,22 @@ public final class Trace {
         skippedAt.isPresent());
   }
 
-  private String whyWaiting(LogRecord record, GroupStatus group, List<ConsumerStatus> all)
+  private String whyWaiting(
+      LogRecord record, GroupStatus group, Optional<KeyStates.Wait> wait, List<ConsumerStatus> all)
       throws IOException {
     int slice = sliceOf(record, group);
     long position = group.committedOffsets().get(slice);
-    String place = describeQueuePosition(record, position);
+    List<Long> ahead =
+        group.waitingKeys().map(GroupStatus.WaitingKeys::aheadOffsets).orElse(List.of());
+    String place =
+        wait.map(known -> describeWait(record, known))
+            .orElseGet(
+                () ->
+                    describeQueuePosition(
+                        record,
+                        slice < ahead.size()
+                            ? Math.min(ahead.get(slice), record.offset())
+                            : position));
     if (group.isPaused()) {
       return place + ": the group is paused";
     }
@@ -238,6 +263,9 @@ public final class Trace {
             failing.rootCause().isEmpty() ? "see the log of that instance" : failing.rootCause());
       }
     }
+    if (wait.isPresent()) {
+      return place;
+    }
     if (owner.problem().isEmpty()) {
       return "%s: the consumer on %s reports no problem".formatted(place, owner.node());
     }
@@ -256,6 +284,15 @@ public final class Trace {
                 : "behind offset " + failingOffset,
             owner.node(),
             cause);
+  }
+
+  private static String describeWait(LogRecord record, KeyStates.Wait wait) {
+    return "its key waits %s, %s"
+        .formatted(
+            wait.offset() == record.offset() ? "at this record" : "at offset " + wait.offset(),
+            wait.nextAttempt()
+                .map(time -> "until " + time.truncatedTo(ChronoUnit.SECONDS))
+                .orElse("and is due within seconds"));
   }
 
   private static String describeQueuePosition(LogRecord record, long position) {

@@ -39,7 +39,8 @@ class GroupFindingsTest {
             "mails",
             false,
             Duration.ofMinutes(lagMinutes).toMillis(),
-            List.of(new GroupsView.Slice(0, position, 200 - position)));
+            List.of(new GroupsView.Slice(0, position, 200 - position)),
+            null);
     GroupsView view = new GroupsView(List.of(group), List.of(), List.of());
     return Finding.texts(GroupWarnings.of(view, nodes("mails", position, retention, consumers)));
   }
@@ -130,5 +131,34 @@ class GroupFindingsTest {
     assertThat(warnings(150, 5, "{}", ACTIVE)).isEmpty();
     assertThat(warnings(150, 100, "{}", "")).singleElement().asString().contains("no consumer");
     assertThat(warnings(150, 100, "{}", consumer("n1", "BLOCKED", "'problem': 'x'"))).isEmpty();
+  }
+
+  private static List<String> warningsWithKeys(Duration oldest, Duration aheadLag) {
+    GroupsView.WaitingKeys keys =
+        new GroupsView.WaitingKeys(
+            1, 150, oldest.toMillis(), null, List.of(190L), 10, aheadLag.toMillis());
+    GroupsView.Group group =
+        new GroupsView.Group(
+            "orders",
+            "mails",
+            false,
+            oldest.toMillis(),
+            List.of(new GroupsView.Slice(0, 150, 50)),
+            keys);
+    GroupsView view = new GroupsView(List.of(group), List.of(), List.of());
+    return Finding.texts(GroupWarnings.of(view, nodes("mails", 150, "{}", ACTIVE)));
+  }
+
+  @Test
+  void shouldJudgeAGroupWithWaitingKeysByItsOtherKeys() {
+    assertThat(warningsWithKeys(Duration.ofHours(23), Duration.ZERO)).isEmpty();
+    assertThat(warningsWithKeys(Duration.ofHours(23), Duration.ofMinutes(7)))
+        .singleElement()
+        .asString()
+        .contains("7 minutes behind");
+    assertThat(warningsWithKeys(Duration.ofHours(25), Duration.ZERO))
+        .singleElement()
+        .asString()
+        .contains("offset 150 is over a day old");
   }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class GroupWarningsTest {
   private static Optional<String> connectorWarning(Duration lag) {
     return GroupWarnings.idleWarning(
-        new GroupsView.Group("orders", "connect/copy", false, lag.toMillis(), List.of()),
+        new GroupsView.Group("orders", "connect/copy", false, lag.toMillis(), List.of(), null),
         List.of());
   }
 

@@ -56,6 +56,7 @@ class ConsumeGoldenTest {
                         "why",
                         ProblemKind.RECORD,
                         List.of(),
+                        Optional.empty(),
                         Optional.empty()),
                     0)),
             List.of(new ConsumerHeartbeat.SliceAssignment(11, 12, held)));
@@ -127,7 +128,8 @@ class ConsumeGoldenTest {
   @Test
   void shouldAppendTheExtensionAfterAllOtherFields() {
     ConsumerHeartbeat plain = decode(extended(""));
-    ConsumerDetails details = new ConsumerDetails(new ConsumerDetails.Outbox(300, 2, 7), List.of());
+    ConsumerDetails details =
+        new ConsumerDetails(new ConsumerDetails.Outbox(300, 2, 7), List.of(), 0);
     ConsumerHeartbeat heartbeat =
         new ConsumerHeartbeat(
             1,
@@ -153,13 +155,13 @@ class ConsumeGoldenTest {
             .toList();
     long max = Long.MAX_VALUE;
     ConsumerDetails details =
-        new ConsumerDetails(new ConsumerDetails.Outbox(max, max, max), failing);
+        new ConsumerDetails(new ConsumerDetails.Outbox(max, max, max), failing, max);
     ConsumerHeartbeat heartbeat =
         new ConsumerHeartbeat(
             1, 2, plain.echo(), List.of(plain.consumers().get(0).with(details)), List.of());
 
     assertThat(decode(heartbeat.encode()).consumers().get(0).details())
-        .isEqualTo(new ConsumerDetails(details.outbox(), failing.subList(0, 28)));
+        .isEqualTo(new ConsumerDetails(details.outbox(), failing.subList(0, 28), max));
   }
 
   @Test

@@ -44,6 +44,7 @@ class ListenerStateTest {
             problem.text(),
             problem.kind(),
             List.of(),
+            Optional.empty(),
             Optional.empty());
 
     assertThat(ListenerLoop.Activity.stateOf(consumer)).isEqualTo(expected);
